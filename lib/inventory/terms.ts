@@ -37,6 +37,7 @@ export function splitTerms(pattern: string): string[] {
  * `~regex` for IPv6 addresses has a double colon, or eight groups.
  */
 function isAddress(part: string): boolean {
+  if (!part.includes(':')) return false;
   const address = part.replace(/^[&!]\s*/, '');
   if (isIPv6(address) || unbracketed(address) !== address || /^[^:[\]~]+:\d+$/.test(address)) return true;
   // Sets, slices and, in a regular expression, escapes stand for a few characters.

@@ -6,13 +6,13 @@ import { Secret } from '../util/secret.ts';
 const TRUE = /^(?:yes|on|y)$/i;
 const FALSE = /^(?:no|off|n)$/i;
 
-/** What to write instead of a value that doesn't match its schema. @param values all values, by name */
+/** What to write instead of a value that doesn't match its schema. @param whole the variable's value, which contains the wrong one */
 export function adviceFor(
   { keyword, params, instancePath }: ErrorObject,
-  values: Readonly<Record<string, unknown>>,
+  whole: unknown,
   hasDefault: boolean,
 ): string {
-  const value = valueAt(values, instancePath.split('/').slice(1));
+  const value = valueAt(whole, instancePath.split('/').slice(1));
   if (keyword === 'type') {
     const typed = typeAdvice(params['type'], value);
     if (typed !== undefined) return typed;
@@ -36,12 +36,12 @@ function typeAdvice(type: unknown, value: unknown): string | undefined {
   return undefined;
 }
 
-function valueAt(values: unknown, path: readonly string[]): unknown {
+function valueAt(whole: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>(
     (value, key) =>
       typeof value === 'object' && value !== null && !(value instanceof Secret)
         ? (value as Readonly<Record<string, unknown>>)[key]
         : undefined,
-    values,
+    whole,
   );
 }

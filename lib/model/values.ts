@@ -27,33 +27,45 @@ export interface CheckedValues {
   readonly problem?: ValueProblem;
 }
 
+type Property = VarsSchema['properties'][string];
+
 const ajv = quickAjv({ useDefaults: true, strict: false });
 ajv.addFormat('secret', true);
-/** By schema, then by the names of the properties that the validator checks. */
-const validators = new WeakMap<VarsSchema, Map<string, ValidateFunction>>();
+/** By the rules that they check, as JSON. Compiling takes time, and many variables have the same rules. */
+const validators = new Map<string, ValidateFunction>();
 
 /** Checks values against their schema. An undefined value counts as not set. Names that are not in the schema are ignored. */
 export function checkValues(schema: VarsSchema, given: Readonly<Record<string, unknown>>): CheckedValues {
-  const values: Record<string, unknown> = {};
-  const defaults: Record<string, unknown> = {};
-  const toCheck: string[] = [];
-  for (const [name, property] of Object.entries(schema.properties)) {
-    const value = given[name];
-    if (value !== undefined) values[name] = plain(value, property);
-    if (value !== undefined || !isPlainDefault(property)) toCheck.push(name);
-    else if (property.default !== undefined) defaults[name] = property.default;
+  const missing = schema.required?.find(
+    (name) => given[name] === undefined && defaultOf(schema.properties[name]) === undefined,
+  );
+  if (missing !== undefined) {
+    const why = schema.properties[missing]?.description ?? '';
+    return {
+      values: given,
+      problem: { name: missing, missing: true, path: missing, rule: 'is required', why },
+    };
   }
-  const validate =
-    toCheck.length === 0 && !schema.required?.length ? undefined : validatorOf(schema, toCheck);
-  if (validate?.(values) === false)
-    return { values: given, problem: problemOf(schema, validate.errors ?? [], given) };
-  return { values: withSecrets({ ...defaults, ...values }, schema) as CheckedVars };
+  const values: Record<string, unknown> = {};
+  for (const [name, property] of Object.entries(schema.properties)) {
+    const isSet = given[name] !== undefined;
+    const value = plain(isSet ? given[name] : defaultOf(property), property);
+    if (value === undefined) continue;
+    const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
+    if (error !== undefined) return { values: given, problem: problemOf(name, property, error, given[name]) };
+    values[name] = withSecrets(value, property);
+  }
+  return { values: values as CheckedVars };
 }
 
-/** Whether the default can be used without a validator, which would only fill in nested defaults. */
-function isPlainDefault(schema: Schema): schema is Schema & { readonly default?: unknown } {
-  const value = 'default' in schema ? schema.default : undefined;
-  return typeof value !== 'object' || value === null || !partsOf(schema).some(hasDefaults);
+function defaultOf(schema: Schema | undefined): unknown {
+  return schema !== undefined && 'default' in schema ? schema.default : undefined;
+}
+
+/** Whether parts of the value may have defaults of their own. */
+function needsDefaults(value: unknown, schema: Schema): boolean {
+  const hasParts = typeof value === 'object' && value !== null && Object.keys(value).length > 0;
+  return hasParts && partsOf(schema).some(hasDefaults);
 }
 
 function hasDefaults(schema: Schema): boolean {
@@ -67,45 +79,30 @@ function partsOf(schema: Schema): readonly Schema[] {
   return 'properties' in schema ? Object.values(schema.properties) : [schema.additionalProperties];
 }
 
-/** Compiles a validator only for the properties to check. Most are not set, and compiling each one takes time. */
-function validatorOf(schema: VarsSchema, toCheck: readonly string[]): ValidateFunction {
-  const known = validators.get(schema) ?? new Map<string, ValidateFunction>();
-  validators.set(schema, known);
-  const key = toCheck.join();
-  const properties = Object.fromEntries(toCheck.map((name) => [name, schema.properties[name]]));
-  const validate = known.get(key) ?? ajv.compile({ ...schema, properties });
-  known.set(key, validate);
-  return validate;
+/** Validates a value, and adds the defaults of its parts to it. */
+function firstError(value: unknown, property: Property): ErrorObject | undefined {
+  const rules = JSON.stringify({
+    ...property,
+    description: undefined,
+    formerly: undefined,
+    default: undefined,
+  });
+  const validate = validators.get(rules) ?? ajv.compile({ ...property, default: undefined });
+  validators.set(rules, validate);
+  return validate(value) ? undefined : validate.errors?.[0];
 }
 
-function problemOf(
-  schema: VarsSchema,
-  [error]: readonly ErrorObject[],
-  given: Readonly<Record<string, unknown>>,
-): ValueProblem {
-  const missing =
-    error?.keyword === 'required' && error.instancePath === ''
-      ? String(error.params['missingProperty'])
-      : undefined;
-  if (missing !== undefined) {
-    const why = schema.properties[missing]?.description ?? '';
-    return { name: missing, missing: true, path: missing, rule: 'is required', why };
-  }
-  const [, name = '', ...rest] = error?.instancePath.split('/') ?? [];
-  const property = schema.properties[name];
-  // Not the value that was checked: in it, encrypted values are plain.
-  const shown = property ? shownValue(given[name], property) : JSON.stringify(given[name]);
+/** @param given not the value that was checked: in that one, encrypted values are plain */
+function problemOf(name: string, property: Property, error: ErrorObject, given: unknown): ValueProblem {
   const allowed =
-    error?.keyword === 'enum' ? `: ${(error.params['allowedValues'] as unknown[]).join(', ')}` : '';
+    error.keyword === 'enum' ? `: ${(error.params['allowedValues'] as unknown[]).join(', ')}` : '';
   return {
     name,
     missing: false,
-    path: [name, ...rest].join('.'),
-    rule: `${error?.message}${allowed}`,
-    why: `it is ${shown}${property ? `; ${property.description}` : ''}`,
-    ...(error === undefined
-      ? {}
-      : { next: adviceFor(error, given, property !== undefined && 'default' in property) }),
+    path: name + error.instancePath.replaceAll('/', '.'),
+    rule: `${error.message}${allowed}`,
+    why: `it is ${shownValue(given, property)}; ${property.description}`,
+    next: adviceFor(error, given, 'default' in property),
   };
 }
 

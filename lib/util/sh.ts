@@ -23,6 +23,7 @@ const parts: unique symbol = Symbol.for('ts-play.script.parts');
  */
 export class Script {
   readonly #parts: readonly ScriptPart[];
+  #code: string | undefined;
 
   private constructor(parts: readonly ScriptPart[]) {
     this.#parts = parts;
@@ -61,7 +62,8 @@ export class Script {
 
   /** The code in plain text, secrets included. */
   reveal(): string {
-    return this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
+    this.#code ??= this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
+    return this.#code;
   }
 
   /** The secrets in the code, unquoted. */
@@ -87,13 +89,18 @@ export class Script {
 
 brandClass(Script, 'script');
 
+/** The code of each template, which is the same for all hosts. */
+const unescaped = new WeakMap<TemplateStringsArray, readonly string[]>();
+
 /**
  * Shell code with every value quoted: ``sh`rm -f ${path}` ``.
  * An array becomes several words, a Script is inserted unchanged, a Secret is quoted and never shown.
  * Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
  */
 export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): Script {
-  return Script.fromTemplate(literals.raw.map(unescapeTemplate), values);
+  const code = unescaped.get(literals) ?? literals.raw.map(unescapeTemplate);
+  unescaped.set(literals, code);
+  return Script.fromTemplate(code, values);
 }
 
 /** Joins scripts line by line; `undefined` and `false` are left out. */

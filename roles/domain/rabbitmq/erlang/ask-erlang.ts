@@ -72,14 +72,21 @@ esac
 printf '%s\n' "$answer"`;
 }
 
+/** The JSON in each reply. Many gates, steps and tasks parse the same reply. */
+const unpacked = new WeakMap<Reply, string | undefined>();
+
 /** @returns undefined when the broker did not answer */
-export function parseAnswer<T>({ stdout }: Reply): T | undefined {
+export function parseAnswer<T>(reply: Reply): T | undefined {
+  const json = unpacked.get(reply) ?? unpack(reply);
+  unpacked.set(reply, json);
+  return json === undefined ? undefined : (JSON.parse(json) as T);
+}
+
+function unpack({ stdout }: Reply): string | undefined {
   // A long string may be printed quoted and on several lines. The base64 alphabet separates it from the rest.
   const [, packed] = /TSPLAY:([A-Za-z0-9+/=",\s]+):END/.exec(stdout) ?? [];
   if (packed === undefined) return undefined;
-  return JSON.parse(
-    gunzipSync(Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64')).toString('utf8'),
-  ) as T;
+  return gunzipSync(Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64')).toString('utf8');
 }
 
 /**
