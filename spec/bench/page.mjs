@@ -20,6 +20,8 @@ ${machine.map((line) => `- ${line}`).join('\n')}
 - Times are wall-clock times of the whole command, including loading and connecting.
 - First run: every run has new hosts, which have finished booting before the time starts. A check afterwards verifies the
   complete result.
+- Longest chain: no proxy can start before a compiler is installed and the sources are compiled. A playbook with only these two
+  plays of \`site.ts\` runs on new hosts. All hosts share the cores of one machine, so the rest of the job can't overlap for free.
 - Converged: it is an error when a run changes anything. Each tool has a lab of its own.
 - Floor: [\`spec/bench/floor.sh\`](../spec/bench/floor.sh), the probes of the roles in one handwritten script, run by
   three OpenSSH clients in parallel.

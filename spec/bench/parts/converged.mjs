@@ -63,7 +63,7 @@ export async function converged({ lab, peerLab, temp, rounds: count, say }) {
       against: `three parallel \`ssh HOST sh -s\`: ${times(floorRounds.floor)}`,
       figure: ratio(floorRounds.tsPlay, floorRounds.floor),
       bound: 'most',
-      target: 2,
+      target: 1.3,
       unit: '× the floor',
     }),
   ];

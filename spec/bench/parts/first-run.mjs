@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
 import { alternate, ratio } from '../measure.mjs';
@@ -9,6 +9,18 @@ import { row, times } from '../table.mjs';
 
 export const rounds = 1;
 
+/** The longest chain of the job: each proxy installs a compiler and compiles one source. Nothing is installed or joined. */
+const CHAIN = `import { definePlaybook, parallel } from 'ts-play';
+import { haproxySource } from 'ts-play/roles/haproxy-build';
+import { keepalivedSource } from 'ts-play/roles/keepalived-build';
+export default definePlaybook({
+  plays: parallel(
+    { name: 'haproxy', hosts: 'proxies', become: true, roles: [haproxySource()] },
+    { name: 'keepalived', hosts: 'proxies', become: true, roles: [keepalivedSource()] },
+  ),
+});
+`;
+
 /** The job on new hosts: with Ansible, with ts-play, and with ts-play when the builds are cached. */
 export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
   // Nothing else may run at the same time.
@@ -16,6 +28,8 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
   const ansible = new Ansible(lab, temp);
   // The state after the first round: the builds and the compiled playbook are cached.
   const warm = join(temp, 'cache');
+  const chain = join(temp, 'chain.ts');
+  await writeFile(chain, CHAIN);
 
   const onFreshHosts = (what, run) => async () => {
     await lab.fresh();
@@ -41,6 +55,12 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
         else await rename(cold, warm);
         return result;
       }),
+      chain: async () => {
+        await lab.fresh();
+        const { ms } = await play(lab, await mkdtemp(join(temp, 'chain-')), chain);
+        say(`first run: only the builds ${Math.round(ms / 1000)} s`);
+        return ms;
+      },
       cached: onFreshHosts('ts-play, build cached', () => play(lab, warm)),
     },
     count,
@@ -57,7 +77,16 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       unit: '× faster',
     });
   return [
-    compare('First run on fresh hosts', took.built, 2),
+    compare('First run on fresh hosts', took.built, 2.5),
+    row({
+      what: 'First run against its longest chain',
+      measured: times(took.built),
+      against: `only installing the compilers and compiling both sources: ${times(took.chain)}`,
+      figure: ratio(took.built, took.chain),
+      bound: 'most',
+      target: 1.25,
+      unit: '×',
+    }),
     compare('First run, build in the cache', took.cached, 7),
   ];
 }
