@@ -1,3 +1,4 @@
+import { willHaveAccount } from '../model/accounts.ts';
 import { defineFact } from '../model/fact.ts';
 import type { Assessment, Pending, Task } from '../model/task.ts';
 import { announce } from '../util/secret.ts';
@@ -20,14 +21,15 @@ export async function foresee(
 ): Promise<void> {
   if (assessment.changes.length === 0 || task.wait) return;
   hideSecrets(assessment);
-  const claims = pending.map((each) => Object.entries(each.claims));
-  if (claims.some((all) => all.length === 0 || !all.every(([name]) => NO_ACCOUNTS.test(name)))) return;
-  const needed = (task.accounts ?? []).filter((account) => !isMade(account, claims.flat()));
+  const claims = pending.map((each) => Object.keys(each.claims));
+  if (claims.some((all) => all.length === 0 || !all.every((name) => NO_ACCOUNTS.test(name)))) return;
+  const needed = (task.accounts ?? []).filter((account) => !willHaveAccount(pending, account));
   if (needed.length === 0) return;
   const answers = await shell.ask(needed.map(accountFact));
   for (const [index, account] of needed.entries()) {
     const answer = answers[index];
-    if (typeof answer !== 'object' || answer.stdout !== 'absent') continue;
+    const isAbsent = typeof answer === 'object' && answer.stdout === 'absent';
+    if (willHaveAccount(pending, account) ?? !isAbsent) continue;
     const [kind, name] = account.split(' ');
     throw new Error(`the host has no ${account}: add ${kind}({ name: '${name}' }) before it`);
   }
@@ -40,12 +42,6 @@ function hideSecrets({ apply }: Assessment): void {
   } catch {
     // The change needs something that check mode did not make, such as a build.
   }
-}
-
-/** Whether an earlier task makes the account. A new user has a group of the same name. */
-function isMade(account: string, claims: readonly (readonly [string, string])[]): boolean {
-  const names = [account, account.replace(/^group /, 'user ')];
-  return (claims.findLast(([name]) => names.includes(name))?.[1] ?? 'absent') !== 'absent';
 }
 
 function accountFact(account: string) {

@@ -12,7 +12,7 @@ import {
 import { type Entry, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
 import { hostPath } from './support/paths.ts';
-import { isParent } from './support/pending.ts';
+import { isParent, isRemovedWithParent } from './support/pending.ts';
 import { relabel } from './support/replace.ts';
 
 /** A directory; missing parents are created with mode 0755. A symbolic link to a directory counts as a directory. */
@@ -32,7 +32,9 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ path, state, owner = '', group = '', mode = '' }) => ({
     [`file ${hostPath(path)}`]:
-      state === 'absent' ? 'absent' : ['directory', owner, group, mode].filter(Boolean).join(' '),
+      state === 'absent'
+        ? 'absent'
+        : ['directory', owner && `owner ${owner}`, group && `group ${group}`, mode].filter(Boolean).join(' '),
   }),
   validate(want) {
     const path = hostPath(want.path);
@@ -78,8 +80,9 @@ function parse({ stdout }: Reply, { path, state }: DirectoryWant): DirectoryStat
   return parseEntry(stdout, path);
 }
 
-function diff(now: DirectoryState, want: DirectoryWant, pending: readonly Pending[]): readonly Change[] {
+function diff(read: DirectoryState, want: DirectoryWant, pending: readonly Pending[]): readonly Change[] {
   const { path, state, recurse } = want;
+  const now: DirectoryState = isRemovedWithParent(pending, hostPath(path)) ? { kind: 'absent' } : read;
   if (state === 'absent') {
     if (now.kind === 'absent') return [];
     if (now.kind === 'link')
@@ -102,12 +105,14 @@ function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryS
   const path = hostPath(want.path);
   if (want.state === 'absent')
     return want.recurse ? sh`rm -rf -- ${path}` : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
-  if ('mode' in now && exists(now)) return setAttributes(sh`${path}`, want) ?? sh`:`;
+  // With fewer than five digits, GNU chmod keeps the set-user-id and set-group-id bits of a directory.
+  const mode = want.mode?.padStart(5, '0');
+  if ('mode' in now && exists(now)) return setAttributes(sh`${path}`, { ...want, mode }) ?? sh`:`;
   // Nobody else can open it until it has its owner and mode.
   return lines(
     sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
 [ -d ${path} ] || mkdir -m 0700 -- ${path}`,
-    setAttributes(sh`${path}`, { ...want, mode: want.mode ?? '0755' }),
+    setAttributes(sh`${path}`, { ...want, mode: mode ?? '0755' }),
     relabel(sh`${path}`),
   );
 }

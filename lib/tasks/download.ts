@@ -28,8 +28,11 @@ export const downloadType: TaskType<DownloadWant, string> = {
   fact: ({ to }) =>
     defineFact({
       name: `checksum of ${to}`,
-      script: sh`if [ -f ${hostPath(to)} ]; then sha256sum <${hostPath(to)}; fi`,
-      parse: ({ stdout }) => stdout.slice(0, 64),
+      script: sh`if [ -f ${hostPath(to)} ]; then sha256sum <${hostPath(to)}; elif [ -d ${hostPath(to)} ]; then echo directory; fi`,
+      parse({ stdout }) {
+        if (stdout === 'directory') throw new Error(`${to} is a directory: add the name of the file`);
+        return stdout.slice(0, 64);
+      },
     }),
   diff: (sum, { sha256 }) =>
     sum === sha256.toLowerCase()

@@ -15,7 +15,7 @@ import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
 import { jointFile } from './support/joint-paths.ts';
 import { hostPath } from './support/paths.ts';
-import { requireParent } from './support/pending.ts';
+import { isRemovedWithParent, requireParent } from './support/pending.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 import { installClaim } from './support/unit.ts';
 
@@ -165,11 +165,9 @@ function parse({ stdout }: Reply, want: FileWant): FileState {
   return { entry, sha256, text: text?.includes('\0') ? undefined : text };
 }
 
-function diff(
-  { entry, sha256, text }: FileState,
-  want: FileWant,
-  pending: readonly Pending[],
-): readonly Change[] {
+function diff(now: FileState, want: FileWant, pending: readonly Pending[]): readonly Change[] {
+  const { sha256, text } = now;
+  const entry: Entry = isRemovedWithParent(pending, hostPath(want.path)) ? { kind: 'orphan' } : now.entry;
   if (want.state === 'absent') {
     return entry.kind === 'dangling' ? [{ what: 'file', from: 'present', to: 'absent' }] : [];
   }

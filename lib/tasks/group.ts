@@ -1,8 +1,8 @@
+import { primaryUsers, willHaveAccount } from '../model/accounts.ts';
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
 import { type Script, sh } from '../util/sh.ts';
 import { ACCOUNT, validateName } from './support/names.ts';
-import { hasOwnGroup } from './support/pending.ts';
 
 /** A group of users. */
 export interface GroupWant {
@@ -16,6 +16,8 @@ export interface GroupWant {
 /** The group's gid; undefined if the group does not exist. */
 export interface GroupState {
   readonly gid?: number | undefined;
+  /** Only for `absent`: the local users whose primary group it is. */
+  readonly users?: readonly string[];
 }
 
 export const groupType: TaskType<GroupWant, GroupState> = {
@@ -23,34 +25,54 @@ export const groupType: TaskType<GroupWant, GroupState> = {
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ name, state = 'present', gid = '' }) => ({ [`group ${name}`]: `${state} ${gid}`.trim() }),
   validate: ({ name }) => validateName('group', name, ACCOUNT),
-  fact: ({ name }) =>
+  fact: ({ name, state }) =>
     defineFact({
       name: `group ${name}`,
-      script: sh`getent group ${name} || echo absent`,
+      script: state === 'absent' ? absenceProbe(name) : sh`getent group ${name} || echo absent`,
       parse: (reply) => parse(reply, name),
     }),
   diff,
+  after: ({ gid }, want) => (want.state === 'absent' ? {} : { gid: want.gid ?? gid }),
   apply,
 };
 
 /** A group, present or absent. */
 export const group = defineTask(groupType);
 
+function absenceProbe(name: string): Script {
+  return sh`if g=$(getent group ${name}); then
+  printf '%s\n' "$g"
+  g=\${g%:*}
+  while IFS=: read -r user _ _ gid _; do
+    if [ "$gid" = "\${g##*:}" ]; then printf '%s\n' "$user"; fi
+  done </etc/passwd
+else echo absent; fi`;
+}
+
 function parse({ stdout }: Reply, name: string): GroupState {
   if (stdout === 'absent') return {};
   const gid = /^[^:]+:[^:]*:(\d+):/.exec(stdout)?.[1];
   if (gid === undefined) throw new Error(`unexpected output for group ${name}: '${stdout}'`);
-  return { gid: Number(gid) };
+  return { gid: Number(gid), users: stdout.split('\n').slice(1) };
 }
 
-function diff({ gid }: GroupState, want: GroupWant, pending: readonly Pending[]): readonly Change[] {
-  // A user's own group is created and removed together with the user.
-  const user = pending.map(({ claims }) => claims[`user ${want.name}`]).findLast(Boolean);
-  if (want.state === 'absent')
-    return gid === undefined || user === 'absent' ? [] : [{ what: 'group', from: 'present', to: 'absent' }];
-  if (gid === undefined && want.gid === undefined && user !== undefined && hasOwnGroup(user)) return [];
-  if (gid === undefined) return [{ what: 'group', from: 'absent', to: 'present' }];
+function diff(
+  { gid, users = [] }: GroupState,
+  want: GroupWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  const exists = willHaveAccount(pending, `group ${want.name}`) ?? gid !== undefined;
+  if (want.state === 'absent') {
+    if (!exists) return [];
+    const [user] = primaryUsers(pending, want.name, users);
+    if (user === undefined) return [{ what: 'group', from: 'present', to: 'absent' }];
+    throw new Error(
+      `${want.name} is the primary group of ${user}: remove the user or change its group first`,
+    );
+  }
+  if (!exists) return [{ what: 'group', from: 'absent', to: 'present' }];
   if (want.gid === undefined || want.gid === gid) return [];
+  if (gid === undefined) throw new Error(`the gid of group ${want.name} is known only after it is created`);
   return [{ what: 'gid', from: String(gid), to: String(want.gid) }];
 }
 

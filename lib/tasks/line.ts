@@ -18,7 +18,7 @@ import { type Edit, withLine, withoutLine } from './support/edit.ts';
 import { type Entry, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
 import { hostPath } from './support/paths.ts';
-import { isPending, requireParent } from './support/pending.ts';
+import { isPending, isRemovedWithParent, requireParent } from './support/pending.ts';
 import { replaceFile, type Validate } from './support/replace.ts';
 
 /** Maximum size in bytes of a file to edit. */
@@ -118,6 +118,7 @@ function parse({ stdout }: Reply, path: string): LineState {
 }
 
 function diff({ entry, text }: LineState, want: LineWant, pending: readonly Pending[]): readonly Change[] {
+  if (want.state === 'absent' && isRemovedWithParent(pending, hostPath(want.path))) return [];
   const { path, state, create } = want;
   const after = edited(text, want);
   if (!exists(entry)) {

@@ -2,7 +2,7 @@ import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
 import { type Script, sh } from '../util/sh.ts';
 import { besideName, hostPath } from './support/paths.ts';
-import { requireParent } from './support/pending.ts';
+import { isRemovedWithParent, requireParent } from './support/pending.ts';
 
 /** A symbolic link. */
 export interface LinkWant {
@@ -54,7 +54,10 @@ function parse({ stdout }: Reply, path: string): LinkState {
   throw new Error(`unexpected output for ${path}: '${stdout}'`);
 }
 
-function diff({ kind, to }: LinkState, want: LinkWant, pending: readonly Pending[]): readonly Change[] {
+function diff(now: LinkState, want: LinkWant, pending: readonly Pending[]): readonly Change[] {
+  const { kind, to }: LinkState = isRemovedWithParent(pending, hostPath(want.path))
+    ? { kind: 'orphan' }
+    : now;
   if (kind === 'orphan') requireParent({ kind }, hostPath(want.path), pending);
   if (kind === 'link') return to === want.to ? [] : [{ what: 'target', from: to, to: want.to }];
   if (kind === 'absent' || kind === 'orphan') return [{ what: 'link', from: 'absent', to: want.to }];

@@ -106,7 +106,7 @@ function isRestarted(pending: readonly Pending[], name: string): boolean {
 
 /** Whether systemd keeps the unit in memory. It reads the files of all others when it needs them. */
 function isKept({ load, active, file }: UnitState): boolean {
-  return load !== 'not-found' && (active !== 'inactive' || file.startsWith('enabled'));
+  return load !== 'not-found' && load !== 'masked' && (active !== 'inactive' || file.startsWith('enabled'));
 }
 
 /** Whether the place of the link that masks a unit is taken by its unit file. */

@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
+import { willHaveAccount } from '../model/accounts.ts';
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { ACCOUNT, validateName } from './support/names.ts';
 import { hostPath } from './support/paths.ts';
-import { hasOwnGroup, isPending } from './support/pending.ts';
 
 /** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
 export interface UserWant {
@@ -36,6 +36,7 @@ export interface Account {
   readonly group: string;
   /** Names of all groups, including the primary one. */
   readonly groups: readonly string[];
+  /** Whether the wanted home directory exists; without a wanted one, the current one. */
   readonly hasHome: boolean;
 }
 
@@ -55,6 +56,7 @@ export const userType: TaskType<UserWant, UserState> = {
   validate,
   fact: (want) => {
     const { name } = want;
+    const home = (want.state === 'absent' ? undefined : want.home) ?? sh`"\${h##*:}"`;
     return defineFact({
       name: `user ${name}`,
       script: sh`ids=
@@ -63,7 +65,7 @@ if u=$(getent passwd ${name}); then
   ids=$(id ${name})
   printf '%s\n' "$ids"
   h=\${u%:*}
-  if [ -d "\${h##*:}" ]; then echo home; else echo homeless; fi
+  if [ -d ${home} ]; then echo home; else echo homeless; fi
 else echo absent; fi
 for g in ${groupsOf(want)}; do
   case $ids in *"($g)"*) ;; *) getent group "$g" >/dev/null || printf 'missing %s\n' "$g" ;; esac
@@ -119,7 +121,9 @@ function diff(
   pending: readonly Pending[],
 ): readonly Change[] {
   if (want.state === 'absent') return account ? [{ what: 'user', from: 'present', to: 'absent' }] : [];
-  const group = missing.find((name) => !isMade(name, pending));
+  const group = groupsOf(want).find(
+    (name) => !(willHaveAccount(pending, `group ${name}`) ?? !missing.includes(name)),
+  );
   if (group !== undefined)
     throw new Error(`the host has no group ${group}: add group({ name: '${group}' }) before it`);
   if (!account) return [{ what: 'user', from: 'absent', to: 'present' }];
@@ -130,7 +134,9 @@ function diff(
   compare('uid', account.uid, want.uid);
   compare('group', account.group, want.group);
   if (want.groups) {
-    const others = account.groups.filter((name) => name !== (want.group ?? account.group));
+    const others = account.groups.filter(
+      (name) => name !== (want.group ?? account.group) && willHaveAccount(pending, `group ${name}`) !== false,
+    );
     const wanted = want.groups.filter((name) => name !== (want.group ?? account.group));
     const goal = want.onlyGroups ? wanted : [...new Set([...others, ...wanted])];
     compare('groups', others.toSorted().join(','), goal.toSorted().join(','));
@@ -141,15 +147,6 @@ function diff(
   if (want.createHome && !account.hasHome)
     changes.push({ what: 'home directory', from: 'absent', to: 'present' });
   return changes;
-}
-
-/** Whether an earlier task that is not applied yet will create a group, or a user with a group of its own. */
-function isMade(group: string, pending: readonly Pending[]): boolean {
-  return isPending(
-    pending,
-    (claim, value) =>
-      (claim === `group ${group}` && value !== 'absent') || (claim === `user ${group}` && hasOwnGroup(value)),
-  );
 }
 
 function apply(want: UserWant, changes: readonly Change[], { account }: UserState): Script {

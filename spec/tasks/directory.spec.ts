@@ -33,12 +33,14 @@ describe('directory', () => {
         .slice(0, 4)
         .join('\n'),
       '(umask 022; mkdir -p -- /srv)\n[ -d /srv/data ] || mkdir -m 0700 -- /srv/data' +
-        '\nchown app /srv/data\nchmod 2750 /srv/data',
+        '\nchown app /srv/data\nchmod 02750 /srv/data',
     );
   });
 
   it('has the same claim as a file at that path', () => {
-    assert.deepEqual(task.claims, { 'file /srv/data': 'directory app 2750' });
+    assert.deepEqual(task.claims, { 'file /srv/data': 'directory owner app 2750' });
+    const claims = ['owner', 'group', 'mode'].map((name) => directory({ path: '/a', [name]: '1234' }).claims);
+    assert.equal(new Set(claims.map((each) => each['file /a'])).size, 3);
   });
 
   it('refuses invalid arguments', () => {
@@ -70,6 +72,16 @@ inEveryShell('directory', (box) => {
     chmodSync(path, 0o700);
     await converge(box(), directory({ path, mode: '1777' }));
     assert.equal(statSync(path).mode & 0o7777, 0o1777);
+  });
+
+  it('removes a set-group-id bit that the mode does not have, also an inherited one', async () => {
+    const [parent, child] = [box().path('d'), box().path('d', 'e')];
+    mkdirSync(parent);
+    chmodSync(parent, 0o2755);
+    for (const path of [child, parent]) {
+      await converge(box(), directory({ path, mode: '0755' }));
+      assert.equal(statSync(path).mode & 0o7777, 0o755);
+    }
   });
 
   it('accepts a link to a directory', async () => {

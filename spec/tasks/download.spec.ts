@@ -16,6 +16,15 @@ inEveryShell('download', (box) => {
     assert.throws(() => download({ source: { path }, sha256: sha256Of('three'), to }), /has sha256/);
   });
 
+  it('refuses a directory as its target', async () => {
+    const task = download({
+      source: { url: 'https://example.com/f' },
+      sha256: sha256Of(''),
+      to: box().path('.'),
+    });
+    await assert.rejects(look(box(), task), /is a directory: add the name of the file/);
+  });
+
   it('keeps the old file if the downloaded one has another checksum', async () => {
     const to = box().path('file');
     writeFileSync(to, 'old');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type GroupWant, group } from '../../lib/tasks/group.ts';
-import { applyOnce, converge, inEveryShell } from '../support/sandbox.ts';
+import { applyOnce, converge, inEveryShell, look } from '../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
 const script = (want: GroupWant, stdout: string) =>
@@ -35,6 +35,11 @@ describe('group', () => {
 });
 
 inEveryShell('group', (box) => {
+  it('finds the users whose primary group it is, before it removes a group', async () => {
+    box().standIn('getent', 'echo app:x:0:ann');
+    await assert.rejects(look(box(), group({ name: 'app', state: 'absent' })), /primary group of root/);
+  });
+
   it('reads and creates a group with one call each', async () => {
     box().standIn('getent', 'grep "^$2:" @ROOT@/group 2>/dev/null || exit 2');
     box().standIn('groupadd', 'echo "app:x:990:" >@ROOT@/group');

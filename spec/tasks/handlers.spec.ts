@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { daemonReload, reload, restart } from '../../lib/tasks/handlers.ts';
 import { inEveryShell } from '../support/sandbox.ts';
 
@@ -23,6 +25,18 @@ esac`,
     systemctl('active', 'yes');
     assert.equal((await box().run(restart('web').script, { setE: true })).code, 0);
     assert.deepEqual(acts(), ['daemon-reload', '--no-ask-password restart -- web.service']);
+  });
+
+  it('make systemd read a new unit file that overrides the one of a running service', async () => {
+    box().rebase('/etc/systemd/system');
+    const own = box().path('etc/systemd/system/web.service');
+    mkdirSync(dirname(own), { recursive: true });
+    writeFileSync(own, '[Service]\n');
+    for (const loaded of ['/lib/systemd/system/web.service', own]) {
+      systemctl('active', `no; echo FragmentPath=${loaded}`);
+      await box().run(restart('web').script, { setE: true });
+      assert.equal(acts().includes('daemon-reload'), loaded !== own);
+    }
   });
 
   it("reload a running service, and don't start a stopped one", async () => {

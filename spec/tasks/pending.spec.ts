@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Pending, Task } from '../../lib/model/task.ts';
-import { archive, file, group, line, service, user } from '../../lib/tasks/index.ts';
+import { archive, directory, file, group, line, link, service, user } from '../../lib/tasks/index.ts';
 import { sha256Of } from '../../lib/tasks/support/checksum.ts';
 
 /** What a task would change after earlier tasks, given what its probe prints. */
@@ -24,6 +24,34 @@ describe('what a task would change after earlier tasks', () => {
     assert.throws(() => changes(task, 'absent\nmissing dev'), /the host has no group dev: add group/);
     assert.throws(() => changes(task, 'absent\nmissing dev', { 'group dev': 'absent' }), /no group dev/);
     assert.deepEqual(changes(task, 'absent\nmissing dev', { 'group dev': 'present' }), ['user']);
+  });
+
+  it('knows that a group is gone if an earlier task removes it or its user', () => {
+    const member = user({ name: 'ann', groups: ['dev'] });
+    assert.throws(() => changes(member, 'absent', { 'group dev': 'absent' }), /no group dev/);
+    assert.deepEqual(changes(group({ name: 'app' }), 'app:x:5:', { 'user app': 'absent' }), ['group']);
+  });
+
+  it('fails to remove the primary group of a user', () => {
+    const task = group({ name: 'dev', state: 'absent' });
+    assert.throws(() => changes(task, 'dev:x:5:\nann'), /dev is the primary group of ann/);
+    assert.throws(() => changes(task, 'dev:x:5:', { 'user bob': '{"group":"dev"}' }), /primary group of bob/);
+    for (const ann of ['absent', '{"group":"ops"}'])
+      assert.deepEqual(changes(task, 'dev:x:5:\nann', { 'user ann': ann }), ['group']);
+  });
+
+  it('knows that a user with a given group gets none of its own', () => {
+    assert.deepEqual(changes(group({ name: 'app' }), 'absent', { 'user app': '{"group":"dev"}' }), ['group']);
+  });
+
+  it('knows that everything in a removed directory is gone', () => {
+    const [removed, created] = [{ 'file /srv/a': 'absent' }, { 'file /srv/a': 'directory' }];
+    assert.deepEqual(changes(file({ path: '/srv/a/b', state: 'absent' }), 'present', removed), []);
+    assert.deepEqual(changes(file({ path: '/srv/ab', state: 'absent' }), 'present', removed), ['file']);
+    assert.deepEqual(changes(directory({ path: '/srv/a/b', state: 'absent' }), 'full', removed), []);
+    const current = link({ path: '/srv/a/b', to: 'c' });
+    assert.throws(() => changes(current, 'link\nc', removed), /the directory \/srv\/a doesn't exist/);
+    assert.deepEqual(changes(current, 'link\nc', removed, created), ['link']);
   });
 
   it('fails if a file would be written through a link to a missing directory', () => {
@@ -61,6 +89,25 @@ describe('what a task would change after earlier tasks', () => {
       // systemd loads no drop-ins of a masked unit.
       const masked = 'LoadState=masked\nActiveState=inactive\nUnitFileState=masked\nDropInPaths=';
       assert.deepEqual(changes(service({ name: 'web', enabled: false }), `${masked}\n${dropIn}`), []);
+    });
+
+    it('does not reload systemd for a masked unit with a drop-in, for which it always asks', () => {
+      const masked = 'LoadState=masked\nActiveState=inactive\nUnitFileState=masked\nNeedDaemonReload=yes';
+      assert.deepEqual(changes(service({ name: 'web', masked: true }), masked), []);
+    });
+
+    it('finds a new unit file with a higher priority, which systemd does not notice', () => {
+      const task = service({ name: 'web', state: 'started' });
+      const overridden = (folder: string) => `${loaded(`${folder}/web.service`)}\nOverridden=yes`;
+      assert.deepEqual(changes(task, overridden('/lib/systemd/system')), ['unit file']);
+      assert.deepEqual(changes(task, overridden('/run/systemd/transient')), []);
+    });
+
+    it('knows that a restart starts it', () => {
+      const stopped = loaded(etc).replace('=active', '=inactive');
+      const task = service({ name: 'web', state: 'started' });
+      assert.deepEqual(changes(task, stopped), ['running']);
+      assert.deepEqual(changes(task, stopped, { 'restart of web': 'run' }), []);
     });
 
     it("refuses to mask a unit whose file is in the link's place", () => {

@@ -81,6 +81,17 @@ inEveryShell('user', (box) => {
     box().remove('id');
   });
 
+  it('looks for the new home directory, not for the old one', async () => {
+    if (!box().canReplaceTools) return;
+    box().standIn('getent', 'echo ann:x:5:5::/:/bin/sh');
+    box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
+    const { changes } = await look(box(), user({ name: 'ann', home: box().path('new'), createHome: true }));
+    assert.deepEqual(
+      changes.map(({ what }) => what),
+      ['home', 'home directory'],
+    );
+  });
+
   it("uses an existing group with the user's name", async () => {
     box().standIn('useradd', `echo "ann:x:5:5:c:@ROOT@/home:/bin/sh" >@ROOT@/passwd`);
     box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');

@@ -15,8 +15,20 @@ export function isPending(
  * @param now whether it exists now
  */
 export function willExist(pending: readonly Pending[], path: string, now: boolean): boolean {
+  if (isRemovedWithParent(pending, path)) return false;
   const claimed = pending.map(({ claims }) => claims[`file ${path}`]).findLast((word) => word !== undefined);
   return claimed === undefined ? now || isParent(pending, path) : claimed !== 'absent';
+}
+
+/** Whether an earlier task that is not applied yet removes a directory above the path, and no later one creates the path again. */
+export function isRemovedWithParent(pending: readonly Pending[], path: string): boolean {
+  const own = `file ${path}/`;
+  let isRemoved = false;
+  for (const [claim, value] of pending.flatMap(({ claims }) => Object.entries(claims))) {
+    if (`${claim}/`.startsWith(own)) isRemoved &&= value === 'absent';
+    else if (own.startsWith(`${claim}/`)) isRemoved ||= value === 'absent';
+  }
+  return isRemoved;
 }
 
 /** Whether an earlier task that is not applied yet will create something below the path, and so the directory itself. */
@@ -32,9 +44,4 @@ export function requireParent(entry: Entry, path: string, pending: readonly Pend
   const parent = posix.dirname(path);
   if (!willExist(pending, parent, false))
     throw new Error(`the directory ${parent} doesn't exist: add directory({ path: '${parent}' }) before it`);
-}
-
-/** Whether a user has a group of the same name, which is created with the user. @param claim the claim of its task */
-export function hasOwnGroup(claim: string): boolean {
-  return claim !== 'absent' && !claim.includes('"group":');
 }

@@ -1,7 +1,15 @@
 import { posix } from 'node:path';
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { defineDropIns, dropInFolders, shortName, unitFiles, unitName } from './unit.ts';
+import {
+  defineDropIns,
+  defineOverridden,
+  dropInFolders,
+  isOverridden,
+  shortName,
+  unitFiles,
+  unitName,
+} from './unit.ts';
 
 /** The state of a systemd unit, as systemd reports it. */
 export interface UnitState {
@@ -32,21 +40,29 @@ const PROPERTIES =
 export function unitFact(name: string): Fact<UnitState> {
   return defineFact({
     name: `service ${shortName(name)}`,
-    script: sh`s=$(systemctl show -p ${PROPERTIES} -- ${unitName(name)})
-printf '%s\n' "$s"
-case $s in ${UNREAD}) ${defineInstallable()}
-  installable ${unitFiles(name)} ;;
-esac
-${defineDropIns()}
-found() { printf 'DropIn=%s\n' "$1"; }
-dropins found ${dropInFolders(name)}`,
+    script: lines(showUnits([name]), showFiles(name)),
     joint: { probe: jointUnits, item: [name] },
     parse: (reply) => parse(reply, name),
   });
 }
 
-/** A pattern for the output of systemctl if systemd has not read a unit file yet, or not its last version. */
-const UNREAD = sh`*LoadState=not-found* | *NeedDaemonReload=yes*`;
+/** Prints what systemd knows, and prepares {@link showFiles}. */
+function showUnits(names: readonly string[]): Script {
+  return sh`s=$(systemctl show -p ${PROPERTIES} -- ${names.map(unitName)})
+printf '%s\n' "$s"
+${defineInstallable()}
+${defineOverridden()}
+${defineDropIns()}
+found() { printf 'DropIn=%s\n' "$1"; }`;
+}
+
+/** Prints what the unit's files say. It starts a program only if systemd has not read one of them. */
+function showFiles(name: string): Script {
+  return sh`o=no
+if ${isOverridden(name, sh`"$s"`)}; then o=yes; echo Overridden=yes; fi
+case $o$s in yes* | *LoadState=not-found* | *NeedDaemonReload=yes*) installable ${unitFiles(name)} ;; esac
+dropins found ${dropInFolders(name)}`;
+}
 
 /** Defines the shell function `installable`: it prints whether the first of these files that exists has an `[Install]` section. */
 function defineInstallable(): Script {
@@ -65,17 +81,8 @@ const jointUnits: JointProbe = {
   name: 'units',
   script: (items) =>
     lines(
-      sh`s=$(systemctl show -p ${PROPERTIES} -- ${items.map(([name = '']) => unitName(name))})
-printf '%s\n' "$s"
-installable() { :; }
-case $s in ${UNREAD}) ${defineInstallable()} ;; esac
-${defineDropIns()}
-found() { printf 'DropIn=%s\n' "$1"; }`,
-      ...items.map(
-        ([name = ''], i) => sh`echo ${`files ${i}`}
-installable ${unitFiles(name)}
-dropins found ${dropInFolders(name)}`,
-      ),
+      showUnits(items.flat()),
+      ...items.flat().flatMap((name, i) => [sh`echo ${`files ${i}`}`, showFiles(name)]),
     ),
   split({ code, stdout, stderr }, items) {
     const [shown = '', ...files] = stdout.split(/\n?files \d+(?:\n|$)/);
@@ -83,7 +90,9 @@ dropins found ${dropInFolders(name)}`,
     const isComplete = blocks.length === items.length && files.length === items.length;
     if (!isComplete || !blocks.every((block) => block.includes('LoadState='))) return undefined;
     return blocks.map((block, i) => {
-      const isRead = !/^(?:LoadState=not-found|NeedDaemonReload=yes)$/m.test(block);
+      const isRead = !/^(?:LoadState=not-found|NeedDaemonReload=yes|Overridden=yes)$/m.test(
+        `${block}\n${files[i]}`,
+      );
       const own = (files[i] ?? '')
         .split('\n')
         .filter((line) => line.startsWith('DropIn=') || (line !== '' && !isRead));
@@ -105,18 +114,23 @@ function parse({ stdout, stderr }: Reply, name: string): UnitState {
   const dropIns = [...stdout.matchAll(/^DropIn=(.+)$/gm)].map(([, path = '']) => posix.basename(path));
   const load = values.get('LoadState');
   if (load === undefined) throw new Error(`unexpected output of systemctl for ${name}: ${stderr || stdout}`);
+  // For a masked unit with a drop-in, systemd asks for a reload also right after one.
+  const isMasked = load === 'masked' && values.get('UnitFileState')?.startsWith('masked');
+  const path = values.get('FragmentPath') ?? '';
+  // Generated and transient units can have a higher priority than any file.
+  const hasOtherFile = values.has('Overridden') && unitFiles(name).includes(path);
   const install = values.get('Install');
   return {
     load,
     active: values.get('ActiveState') ?? '',
     sub: values.get('SubState') ?? '',
     file: values.get('UnitFileState') ?? '',
-    path: values.get('FragmentPath') ?? '',
+    path,
     type: values.get('Type') ?? '',
     remains: values.get('RemainAfterExit') === 'yes',
     needsReload:
-      values.get('NeedDaemonReload') === 'yes' ||
-      (load === 'loaded' && dropIns.some((name) => !loaded.has(name))),
+      (values.get('NeedDaemonReload') === 'yes' && !isMasked) ||
+      (load === 'loaded' && (hasOtherFile || dropIns.some((name) => !loaded.has(name)))),
     unread: load === 'not-found' && install !== undefined,
     installable: install === undefined ? undefined : install === 'yes',
   };

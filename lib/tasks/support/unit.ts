@@ -20,19 +20,36 @@ export function shortName(name: string): string {
   return name.replace(/\.service$/, '');
 }
 
-const FOLDERS = [
-  '/etc/systemd/system',
-  '/run/systemd/system',
-  '/usr/local/lib/systemd/system',
-  '/usr/lib/systemd/system',
-  '/lib/systemd/system',
-];
+/** The folders for unit files that are not from packages, the highest priority first. */
+const LOCAL_FOLDERS = ['/etc/systemd/system', '/run/systemd/system', '/usr/local/lib/systemd/system'];
+const FOLDERS = [...LOCAL_FOLDERS, '/usr/lib/systemd/system', '/lib/systemd/system'];
 
 /** The paths that may define the unit; a template defines its instances. */
 export function unitFiles(name: string): readonly string[] {
   const unit = unitName(name);
   const template = unit.replace(/@[^@]+(\.[a-z]+)$/, '@$1');
   return FOLDERS.flatMap((folder) => [...new Set([unit, template])].map((file) => `${folder}/${file}`));
+}
+
+/**
+ * A shell condition: an administrator's unit file is not the one that systemd has loaded. For a running unit, systemd does not
+ * notice a new file in a folder with a higher priority. Needs {@link defineOverridden}.
+ * @param shown the output of `systemctl show -p FragmentPath`
+ */
+export function isOverridden(name: string, shown: Script): Script {
+  return sh`overridden ${shown} ${LOCAL_FOLDERS.map((folder) => `${folder}/${unitName(name)}`)}`;
+}
+
+/** Defines the shell function of {@link isOverridden}. A symbolic link is an alias or a mask, with another path. */
+export function defineOverridden(): Script {
+  return sh`overridden() {
+  shown=$1; shift
+  for f; do
+    if [ -L "$f" ]; then break; fi
+    if [ -s "$f" ]; then case $shown in *"FragmentPath=$f"*) break ;; *) return 0 ;; esac; fi
+  done
+  return 1
+}`;
 }
 
 /** The folders for drop-ins of the unit. */
@@ -101,10 +118,12 @@ export function unitFunctions(name: string): Script {
   return sh`unit=${unitName(name)}
 show_status() { systemctl status --no-pager --full --lines=15 -- "$unit" >&2 </dev/null || :; }
 ${defineDropIns()}
+${defineOverridden()}
 reload_if_changed() {
-  seen=$(systemctl show -p NeedDaemonReload,DropInPaths -- "$unit" </dev/null)
+  seen=$(systemctl show -p NeedDaemonReload,DropInPaths,FragmentPath -- "$unit" </dev/null)
   unread() { case "$seen " in *"/\${1##*/}"[!a-zA-Z0-9_.-]*) ;; *) seen="$seen=yes" ;; esac; }
   dropins unread ${dropInFolders(name)}
+  if ${isOverridden(name, sh`"$seen"`)}; then seen="$seen=yes"; fi
   case $seen in *=yes*) systemctl daemon-reload </dev/null ;; esac
 }
 state() { systemctl show -p ActiveState -- "$unit" </dev/null; }

@@ -7,7 +7,7 @@ import { learnAllSecrets } from '../../../lib/util/redact.ts';
 import { freshLab } from '../../e2e/support/cluster.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
 import { seeded } from '../../oracle/random.ts';
-import { printed } from './case.ts';
+import { type Case, printed } from './case.ts';
 import { type Deviation, deviations } from './compare.ts';
 import { makeFiles } from './files.ts';
 import { inherent } from './inherent.ts';
@@ -22,6 +22,8 @@ const CASES = Number(process.env.TS_PLAY_CHECK_CASES ?? 500);
 const SEED = Number(process.env.TS_PLAY_ORACLE_SEED ?? 1);
 /** The number of the first case, to repeat a single one. */
 const FIRST = Number(process.env.TS_PLAY_CHECK_FIRST ?? 0);
+/** A long run continues after a deviation, so that it finds the others too. */
+const MAX_FAILURES = 30;
 const HOSTS = ['hadoop001', 'hadoop002', 'hadoop003'];
 
 describe('check mode on real hosts', function () {
@@ -49,10 +51,13 @@ describe('check mode on real hosts', function () {
     const failures: string[] = [];
     // Each host always plays the same cases in the same order.
     const work = async (lane: Lane, first: number) => {
-      for (let next = FIRST + first; next < FIRST + CASES && failures.length === 0; next += lanes.length) {
+      for (
+        let next = FIRST + first;
+        next < FIRST + CASES && failures.length < MAX_FAILURES;
+        next += lanes.length
+      ) {
         const seed = SEED * 1_000_000 + next;
-        const given = makeCase(seeded(seed), folder);
-        if (!isValid(given, folder)) continue;
+        const given = validCase(seed, folder);
         // Every third case also looks for changes that no task reports.
         const [first] = deviations(await lane.play(given, seed % 3 === 0), given);
         if (first === undefined) continue;
@@ -61,11 +66,12 @@ describe('check mode on real hosts', function () {
           return deviations(await lane.play(smaller), smaller).find(({ kind }) => kind === first.kind);
         };
         const small = await shrink(given, async (smaller) => (await same(smaller)) !== undefined);
-        failures.push(`seed ${seed}\n${printed(small)}\n${shown((await same(small)) ?? first)}`);
+        console.log(`seed ${seed}\n${printed(small)}\n${shown((await same(small)) ?? first)}\n`);
+        failures.push(`seed ${seed}: ${first.kind}: ${first.task}`);
       }
     };
     await Promise.all(lanes.map(work));
-    assert.deepEqual(failures, [], failures.join('\n\n'));
+    assert.deepEqual(failures, [], failures.join('\n'));
   });
 });
 
@@ -79,6 +85,16 @@ describe("the deviations that check mode can't avoid", () => {
     );
   });
 });
+
+/** Cases that ts-play refuses before it contacts a host prove nothing, so they don't count. */
+function validCase(seed: number, folder: string): Case {
+  const random = seeded(seed);
+  for (let attempt = 0; attempt < 100; attempt += 1) {
+    const given = makeCase(random, folder);
+    if (isValid(given, folder)) return given;
+  }
+  throw new Error(`seed ${seed} gives no valid case`);
+}
 
 function shown({ kind, task, predicted, made }: Deviation): string {
   return `${kind}: ${task}\n--- predicted\n${predicted}\n--- made\n${made}`;

@@ -1,5 +1,6 @@
 import type { RunEvent } from '../../../lib/model/events.ts';
 import type { Case } from './case.ts';
+import { ROOT } from './world.ts';
 
 type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 
@@ -65,6 +66,16 @@ export const inherent: readonly Inherent[] = [
   {
     title: 'two paths of one file count as two files',
     reason: "a symbolic link on the host can lead from one task's path to that of another",
+    is: ({ task }, _, { start, tasks }) => {
+      const linked = new Set(
+        tasks
+          .map(({ want }) => String(want['path']))
+          .filter((path) =>
+            start.some((line) => line.startsWith(`ln -s ${ROOT}-`) && line.endsWith(` ${path}`)),
+          ),
+      );
+      return linked.size > 1 && [...linked].some((path) => task.includes(path));
+    },
   },
   {
     title: 'a second run changes something if two plays want different states of one thing',
