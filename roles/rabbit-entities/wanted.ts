@@ -48,7 +48,6 @@ export function wantedEntities(own: Vars): readonly Entity[] {
     ...wantedVhosts(own),
     ...own.rabbit_entities_users.map(user),
     ...own.rabbit_entities_permissions.map(permission),
-    ...own.rabbit_entities_topic_permissions.map(topicPermission),
     ...own.rabbit_entities_parameters.map(parameter),
     ...own.rabbit_entities_global_parameters.map(globalParameter),
     // A policy applies to the queues that are declared after it.
@@ -59,6 +58,8 @@ export function wantedEntities(own: Vars): readonly Entity[] {
     ...own.rabbit_entities_queues.map(queue),
     ...own.rabbit_entities_bindings.map(binding),
     ...own.rabbit_entities_definitions.map((path) => definitions(path)),
+    // RabbitMQ 4.3 accepts them only for exchanges that exist.
+    ...own.rabbit_entities_topic_permissions.map(topicPermission),
   ];
 }
 

@@ -30,7 +30,6 @@ else
   rabbitmqctl set_permissions ops '.*' '.*' '.*'
   rabbitmqctl add_user app app-password
   rabbitmqctl set_permissions app '.*' '.*' '.*'
-  rabbitmqctl set_topic_permissions app orders '^new' '.*'
   rabbitmqctl set_vhost_limits '{"max-queues":1000}'
   rabbitmqctl set_operator_policy --apply-to queues limit '^orders' '{"max-length":5000}'
   cat >/tmp/orders.json <<'END'
@@ -39,4 +38,6 @@ else
  "bindings": [{"source": "orders", "vhost": "/", "destination": "orders.new", "destination_type": "queue", "routing_key": "new.#", "arguments": {}}]}
 END
   rabbitmqctl import_definitions /tmp/orders.json
+  # RabbitMQ 4.3 needs the exchange for this.
+  rabbitmqctl set_topic_permissions app orders '^new' '.*'
 fi

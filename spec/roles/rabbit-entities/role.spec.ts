@@ -45,6 +45,27 @@ async function titles(
 }
 
 describe('the role rabbit-entities', () => {
+  it('sets topic permissions after their exchange, which RabbitMQ 4.3 requires', async () => {
+    const {
+      titles: [all = []],
+    } = await titles({
+      ...wanted,
+      rabbit_entities_topic_permissions: [{ user: 'app', vhost: 'v', exchange: 'x', write: '', read: '' }],
+      rabbit_entities_exchanges: [
+        {
+          name: 'x',
+          vhost: 'v',
+          type: 'topic',
+          durable: true,
+          auto_delete: false,
+          internal: false,
+          arguments: {},
+        },
+      ],
+    });
+    assert.match(all.join(), /exchange x on v.*topic permissions of app/);
+  });
+
   it('runs its tasks on one running member', async () => {
     assert.deepEqual((await titles(wanted)).titles, [['virtual host v', 'user app'], []]);
     const first = await titles(wanted, {}, { nodes: { ...both, a: down('a', members.members) } });
