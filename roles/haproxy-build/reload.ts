@@ -31,7 +31,8 @@ if update ${paths}; then echo 'HAProxy uses its current files without a reload'
 else
   reason=$why
   if [ -n "$reason" ]; then
-    reason="$reason; open connections: $(connections)"
+    open=$(connections)
+    reason="$reason\${open:+; open connections: $open}"
     printf 'HAProxy must reload: %s\n' "$reason"
   fi
 ${reload.script}
@@ -49,7 +50,7 @@ runs() { systemctl show -p MainPID --value haproxy.service </dev/null | grep -vx
 before=$(runs) || :
 open=$(connections)
 ${restart.script}
-if [ -n "$before" ] && [ "$(runs)" != "$before" ]; then note restart "its unit changed; open connections: $open"; fi`,
+if [ -n "$before" ] && [ "$(runs)" != "$before" ]; then note restart "its unit changed\${open:+; open connections: $open}"; fi`,
   };
 }
 
