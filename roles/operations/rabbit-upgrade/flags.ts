@@ -1,4 +1,4 @@
-import { defineFact, defineTask, sh, type TaskType } from '../../../lib/index.ts';
+import { defineFact, defineTask, lines, type TaskType } from '../../../lib/index.ts';
 import { erlangProbe, parseAnswer } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
 import { ctl, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 
@@ -12,13 +12,22 @@ export interface Flags {
   readonly khepri: boolean;
   /** Classic queues with mirrors, by name. */
   readonly mirrored: readonly string[];
+  /** Policies with `ha-mode`, also those that match no queue. */
+  readonly mirroring: readonly {
+    readonly kind: 'policy' | 'operator_policy';
+    readonly vhost: string;
+    readonly name: string;
+  }[];
 }
 
 const EXPRESSION = `
 T = fun(F, D) -> try F() catch _:_ -> D end end,
 B = fun(A) when is_atom(A) -> atom_to_binary(A, utf8); (L) when is_list(L) -> unicode:characters_to_binary(L); (X) -> X end,
 Up = T(fun() -> rabbit_nodes:list_running() end, T(fun() -> rabbit_mnesia:cluster_nodes(running) end, [node()])),
+G = fun(K, M) when is_map(M) -> maps:get(K, M, undefined); (K, L) -> proplists:get_value(K, L) end,
+Ha = fun(Kind, Policies) -> [#{kind => B(Kind), vhost => G(vhost, P), name => G(name, P)} || P <- Policies, G(<<"ha-mode">>, G(definition, P)) =/= undefined] end,
 J = #{
+mirroring => T(fun() -> Ha(policy, rabbit_policy:list()) ++ Ha(operator_policy, rabbit_policy:list_op()) end, []),
 disabled => T(fun() -> true = rabbit:is_running(), [B(N) || {N, P} <- maps:to_list(rabbit_feature_flags:list(all)), maps:get(stability, P, stable) =/= experimental, not rabbit_feature_flags:is_enabled(N), N =/= khepri_db] end, []),
 versions => lists:usort([B(rpc:call(N, rabbit_misc, version, [], 5000)) || N <- Up]),
 khepri => T(fun() -> rabbit_khepri:is_enabled() =:= true end, false),
@@ -44,10 +53,7 @@ export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined>
     if (flags.versions.length > 1) return [];
     return flags.disabled.map((name) => ({ what: name, from: 'disabled', to: 'enabled' }));
   },
-  apply: (_want, changes) => sh`${underLock}
-for flag in ${changes.map(({ what }) => what)}; do
-  ${ctl('enable_feature_flag')} "$flag"
-done`,
+  apply: (_want, changes) => lines(underLock, ...changes.map(({ what }) => ctl('enable_feature_flag', what))),
 };
 
 export const featureFlags = defineTask(featureFlagsType);

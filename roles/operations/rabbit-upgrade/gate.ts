@@ -1,4 +1,4 @@
-import type { Gate, GateContext, HostView } from '../../../lib/index.ts';
+import { type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
 import { erlangAfter } from '../../domain/rabbitmq/install/erlang.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
 import { askFlags, type Flags } from './flags.ts';
@@ -57,7 +57,10 @@ async function checkHost(
 }
 
 /** What has to be done before the upgrade, one sentence each. */
-export function unready({ disabled, versions, khepri, mirrored }: Flags, to: string): readonly string[] {
+export function unready(
+  { disabled, versions, khepri, mirrored, mirroring }: Flags,
+  to: string,
+): readonly string[] {
   const from = versions[0] ?? to;
   const into4 = compareVersions(to, '4') >= 0 && compareVersions(from, '4') < 0;
   const needsKhepri = compareVersions(to, '4.3') >= 0 && compareVersions(from, '4.3') < 0;
@@ -81,6 +84,11 @@ export function unready({ disabled, versions, khepri, mirrored }: Flags, to: str
     ...(into4 && mirrored.length > 0
       ? [
           `${to} has no mirrored queues, and these would be on one node only: ${mirrored.join(', ')}; convert them to quorum queues first`,
+        ]
+      : []),
+    ...(into4 && mirroring.length > 0
+      ? [
+          `${to} does not start while a policy has ha-mode, even if it matches no queue; when no queue needs mirrors any more, remove the key or the policy: ${mirroring.map(({ kind, vhost, name }) => sh`rabbitmqctl ${`clear_${kind}`} -p ${vhost} ${name}`).join(' && ')}`,
         ]
       : []),
   ];

@@ -10,7 +10,7 @@ import {
 } from '../../../../lib/index.ts';
 import { type Broker, brokerOf } from '../../haproxy/facts/servers.ts';
 import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../facts/snapshot.ts';
-import { restartUnit, stopUnit } from '../scripts/boot.ts';
+import { restartUnit, startUnit, stopUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, ctl, underLock } from '../scripts/commands.ts';
 import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
 import { type Component, OUT_FOLDER, putBack, takeOut } from './out-of-service.ts';
@@ -76,7 +76,7 @@ export function whileDown(title: string, between: Script | false): Task {
     sh`: >${BROKER_MARK}`,
     between ? stopUnit : restartUnit,
     between,
-    between && sh`systemctl start ${BROKER_SERVICE}`,
+    between && startUnit,
     ctl('await_startup', '--timeout', '300'),
     sh`rm -f ${BROKER_MARK}`,
   );
@@ -108,7 +108,7 @@ const brokerBackType: TaskType<Record<never, never>, Stopped> = {
       // A running broker is left alone, even if its unit can't be started, for example because it is masked.
       sh`systemctl is-active -q ${BROKER_SERVICE} || {
   systemctl reset-failed ${BROKER_SERVICE} 2>/dev/null || :
-  systemctl start ${BROKER_SERVICE}
+  ${startUnit}
 }`,
       ctl('await_startup', '--timeout', '300'),
       sh`rm -f ${BROKER_MARK}`,

@@ -14,7 +14,7 @@ const MIN_FOR_MAJORITY = 3;
 /** What to do about a deprecated feature before an upgrade. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   classic_queue_mirroring:
-    'RabbitMQ 4.0 and later ignore policies with ha-mode and keep one replica of each queue; use quorum queues',
+    'RabbitMQ 4.0 and later have no mirrors, and a rolling upgrade fails while a policy has ha-mode; use quorum queues',
   transient_nonexcl_queues:
     'some versions from RabbitMQ 4.3 on refuse queues that are neither durable nor exclusive; declare them as one of both',
 };

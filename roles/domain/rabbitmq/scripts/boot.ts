@@ -105,6 +105,18 @@ const stopByHand = sh`if ! systemctl is-active -q ${BROKER_SERVICE}; then
   ${ctl('shutdown')} >/dev/null 2>&1 || :
 fi`;
 
+/** Starts the broker. If that fails, shows the reason from its log, because systemd knows only the exit code. */
+export const startUnit: Script = sh`systemctl start ${BROKER_SERVICE} || {
+  set +e
+  ${setNode}
+  ${defineLone}
+  ${defineLastWords}
+  find_log
+  echo "$node did not start. From $log:" >&2
+  last_words >&2
+  exit 1
+}`;
+
 /** Stops the broker, but never while it boots. */
 export const stopUnit: Script = lines(bootOver, stopByHand, sh`systemctl stop ${BROKER_SERVICE}`);
 

@@ -32,7 +32,7 @@ fi`;
 /**
  * Runs a RabbitMQ tool as the broker's user. It doesn't use the scripts in /usr/sbin: Debian's pass their arguments
  * through a second shell, which expands special characters in passwords and patterns. The locale makes the tools read
- * names and passwords as UTF-8.
+ * names and passwords as UTF-8. The result is a group of commands, so no further arguments can follow it.
  */
 export function tool(name: string, ...args: readonly string[]): Script {
   return sh`{ ${readUnit}

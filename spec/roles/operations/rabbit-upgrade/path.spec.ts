@@ -68,7 +68,7 @@ describe('the package version to install', () => {
 });
 
 describe('the conditions for an upgrade', () => {
-  const ready: Flags = { disabled: [], versions: ['3.13.7'], khepri: false, mirrored: [] };
+  const ready: Flags = { disabled: [], versions: ['3.13.7'], khepri: false, mirrored: [], mirroring: [] };
 
   it('hold for a cluster that is ready', () => assert.deepEqual(unready(ready, '4.0.5'), []));
 
@@ -85,6 +85,18 @@ describe('the conditions for an upgrade', () => {
     assert.equal(unready(old, '4.0.5').length, 2);
     assert.deepEqual(unready(old, '3.13.8'), []);
     assert.deepEqual(unready({ ...old, versions: ['4.0.5'] }, '4.1.0'), []);
+  });
+
+  it('exclude policies with ha-mode on the way to 4.x, which would not start', () => {
+    const mirroring = [
+      { kind: 'policy', vhost: '/', name: 'ha-all' },
+      { kind: 'operator_policy', vhost: 'a b', name: 'two' },
+    ] as const;
+    assert.match(
+      unready({ ...ready, mirroring }, '4.1.3').join(),
+      /does not start.*rabbitmqctl clear_policy -p \/ ha-all && rabbitmqctl clear_operator_policy -p 'a b' two$/,
+    );
+    assert.deepEqual(unready({ ...ready, mirroring }, '3.13.8'), []);
   });
 
   it('require Khepri on the way to 4.3', () => {
