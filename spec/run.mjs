@@ -94,6 +94,7 @@ const LONGEST = [
   'inter-node-tls',
   'existing-cluster',
   'broker-life',
+  'proxy-health',
   'prove',
   'khepri',
 ];
@@ -176,9 +177,14 @@ function noHosts() {
   return undefined;
 }
 
+/** It runs only if it is named, because it needs micromamba and a quarter of an hour. */
+const isOnRequest = (file) => file.endsWith('/releases.spec.js');
+
 const all = only.includes('all');
 const life = specFiles('spec/life').filter(
-  (file) => all || only.includes('life') || only.some((name) => file.endsWith(`/${name}.spec.js`)),
+  (file) =>
+    ((all || only.includes('life')) && !isOnRequest(file)) ||
+    only.some((name) => file.endsWith(`/${name}.spec.js`)),
 );
 const wants = (part) => all || only.length === 0 || only.includes(part);
 const node = process.execPath;

@@ -4,15 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { NEW, OLD, type Sources, serveSources } from '../e2e/support/broker-sources.ts';
-import { BROKERS, freshLab, rabbit } from '../e2e/support/cluster.ts';
+import { BROKERS, brokerVersions, freshLab, rabbit } from '../e2e/support/cluster.ts';
 import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from '../e2e/support/lab.ts';
 
 const SINGLE = 'hadoop004';
 const HOSTS = [...BROKERS, SINGLE];
 
-/** The versions that the brokers themselves report. */
-const versions = (hosts: readonly string[]) =>
-  Promise.all(hosts.map((host) => on(host, `rabbitmqctl -q eval 'rabbit_misc:version().' | tr -d '"'`)));
 const gateReasons = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
 
@@ -80,12 +77,12 @@ describe('a broker from another source than the distribution', function () {
     await succeeds(run(SITE, BROKERS, from(sources.key, OLD)));
     assert.deepEqual(await succeeds(run(SITE, BROKERS, from(sources.key, OLD))), []);
     await on(BROKERS[0], 'apt-get update && apt-get -y upgrade');
-    assert.deepEqual(await versions(BROKERS), [OLD, OLD, OLD]);
+    assert.deepEqual(await brokerVersions(BROKERS), [OLD, OLD, OLD]);
     assert.match(gateReasons(await run(SITE, BROKERS, from(sources.key, NEW))), /upgrade-rolling\.ts/);
 
     await on(BROKERS[0], 'rabbitmqctl -q enable_feature_flag all');
     await succeeds(run(upgrade, BROKERS, from(sources.key, NEW)));
-    assert.deepEqual(await versions(BROKERS), [NEW, NEW, NEW]);
+    assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
     assert.match(await on(BROKERS[0], 'ls /var/lib/ts-play/rabbitmq/definitions'), /^\d+-\d+\.json$/);
     assert.equal(await on(BROKERS[0], 'apt-mark showhold'), 'erlang-base\nrabbitmq-server');
     assert.deepEqual(await succeeds(run(SITE, BROKERS, from(sources.key, NEW))), []);
@@ -102,7 +99,7 @@ describe('a broker from another source than the distribution', function () {
 
     await succeeds(run(SITE, [SINGLE], from(sources.sums.get(name))));
     assert.deepEqual(await succeeds(run(SITE, [SINGLE], from(sources.sums.get(name)))), []);
-    assert.deepEqual(await versions([SINGLE]), [OLD]);
+    assert.deepEqual(await brokerVersions([SINGLE]), [OLD]);
   });
 
   it('builds a cluster from a tarball, and upgrades it one broker at a time', async () => {
@@ -123,7 +120,7 @@ describe('a broker from another source than the distribution', function () {
 
     await on(BROKERS[0], 'rabbitmqctl -q enable_feature_flag all');
     await succeeds(run(upgrade, BROKERS, from(NEW)));
-    assert.deepEqual(await versions(BROKERS), [NEW, NEW, NEW]);
+    assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
     assert.deepEqual(await succeeds(run(SITE, BROKERS, from(NEW))), []);
   });
 });

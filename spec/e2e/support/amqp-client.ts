@@ -3,10 +3,10 @@ import { type ChannelModel, type ConfirmChannel, connect } from 'amqplib';
 
 /**
  * An AMQP client that publishes with confirms and consumes its own messages. It reconnects like real clients, and at
- * the end prints which confirmed messages were never delivered: `amqp-client.js URL SECONDS`, the password on stdin.
+ * the end prints which confirmed messages were never delivered: `amqp-client.js URL SECONDS [QUEUE_TYPE]`, the password on stdin.
  */
-const [, , url = '', seconds = '5'] = process.argv;
-const QUEUE = 'e2e.client';
+const [, , url = '', seconds = '5', type] = process.argv;
+const QUEUE = `e2e.${type ?? 'client'}`;
 const confirmed = new Set<string>();
 const consumed = new Set<string>();
 let reconnects = -1;
@@ -51,7 +51,7 @@ async function open(): Promise<{ connection: ChannelModel; channel: ConfirmChann
   connection.on('error', () => {});
   const channel = await connection.createConfirmChannel();
   channel.on('error', () => {});
-  await channel.assertQueue(QUEUE, { durable: true });
+  await channel.assertQueue(QUEUE, { durable: true, arguments: type ? { 'x-queue-type': type } : {} });
   return { connection, channel };
 }
 

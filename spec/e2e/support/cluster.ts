@@ -33,6 +33,10 @@ export async function rabbit<T>(host: string, call: string): Promise<T> {
   return JSON.parse(text.slice(text.search(/^[[{]/m))) as T;
 }
 
+/** The versions that the brokers themselves report. */
+export const brokerVersions = (hosts: readonly string[]) =>
+  Promise.all(hosts.map((host) => on(host, `rabbitmqctl -q eval 'rabbit_misc:version().' | tr -d '"'`)));
+
 /** The partition handling that each running broker uses. */
 export function partitionHandling(hosts: readonly string[] = BROKERS): Promise<readonly string[]> {
   const ask = "rabbitmqctl -q eval '{ok, H} = application:get_env(rabbit, cluster_partition_handling), H.'";
@@ -78,12 +82,23 @@ export interface ClientReport {
 }
 
 /** Runs a real AMQP client in the lab's network through virtual IP and HAProxy, for some seconds. */
-export async function client(seconds: number, password = 'lab-admin-password'): Promise<ClientReport> {
+export async function client(seconds: number, type?: 'quorum'): Promise<ClientReport> {
   const script = new URL('./amqp-client.js', import.meta.url).pathname;
   const url = `amqp://admin@${VIP}:${FRONT_PORT}`;
   const { code, stdout, stderr } = await tsPlay(
-    ['lab', 'enter', '--name', LAB, '--', process.execPath, script, url, String(seconds)],
-    { stdin: password, limit: (seconds + 60) * 1000 },
+    [
+      'lab',
+      'enter',
+      '--name',
+      LAB,
+      '--',
+      process.execPath,
+      script,
+      url,
+      String(seconds),
+      ...(type ? [type] : []),
+    ],
+    { stdin: 'lab-admin-password', limit: (seconds + 60) * 1000 },
   );
   if (code !== 0) throw new Error(`the client ended with ${code}: ${stdout}${stderr}`);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientReport;
