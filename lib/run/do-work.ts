@@ -31,7 +31,7 @@ export async function doWork(
   play: string,
   { hosts, running, session, canBecome }: WorkPlace,
 ): Promise<void> {
-  await hosts.onAll(async (host) => {
+  await hosts.connectAll(async (host) => {
     running.ids.last += 1;
     const ref = { id: `${play}/${running.ids.last}`, play, role: 'tasks', host: host.name, task: work.title };
     running.redactor.add(...secretsIn(withoutTemplates(host.vars)));

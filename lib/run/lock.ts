@@ -8,6 +8,7 @@ import type { InventoryHost } from '../inventory/inventory.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
 import { lines, sh } from '../util/sh.ts';
 import { becomeUser } from './become.ts';
+import { connectingAhead } from './connect-ahead.ts';
 import type { PlannedPlay } from './plan.ts';
 import { FORKS } from './play-hosts.ts';
 import type { Running } from './running.ts';
@@ -47,12 +48,14 @@ export async function withLock(
         .map((of) => [of.host.name, of]),
     );
     const queue = new PQueue({ concurrency: forks });
-    const results = await Promise.allSettled([
+    const attempts = Promise.allSettled([
       ...lock.hosts.map((host) => queue.add(() => lockHost(lock, host, running))),
       ...[...otherHosts.values()].map(({ host, become }) =>
         queue.add(() => checkHost(lock, host, become, running)),
       ),
     ]);
+    const hosts = [...lock.hosts, ...[...otherHosts.values()].map(({ host }) => host)];
+    const results = await connectingAhead(hosts, running.pool, forks, attempts);
     for (const result of results) {
       if (result.status === 'fulfilled' && result.value !== undefined) releases.push(result.value);
     }

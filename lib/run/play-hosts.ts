@@ -1,6 +1,7 @@
 import PQueue from 'p-queue';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
+import { connectingAhead } from './connect-ahead.ts';
 import { eventError } from './emit.ts';
 import type { Running } from './running.ts';
 
@@ -10,7 +11,7 @@ export const FORKS = 20;
 /** The hosts of a play. Runs functions on them in parallel and removes those that fail. */
 export class PlayHosts {
   readonly #play: string;
-  readonly #running: Pick<Running, 'emit' | 'options' | 'forks'>;
+  readonly #running: Pick<Running, 'emit' | 'options' | 'forks' | 'pool'>;
   readonly #left: Map<string, InventoryHost>;
   readonly #failed: string[] = [];
   readonly #queue: PQueue;
@@ -19,7 +20,7 @@ export class PlayHosts {
   constructor(
     play: string,
     hosts: readonly InventoryHost[],
-    running: Pick<Running, 'emit' | 'options' | 'forks'>,
+    running: Pick<Running, 'emit' | 'options' | 'forks' | 'pool'>,
     forks: number,
   ) {
     this.#play = play;
@@ -56,6 +57,11 @@ export class PlayHosts {
       ),
     );
     for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+
+  /** Like {@link PlayHosts.onAll}, for work that connects to the hosts. */
+  connectAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
+    return connectingAhead(this.left, this.#running.pool, this.#queue.concurrency, this.onAll(work));
   }
 
   /** Calls `work` as soon as the maximum number of hosts in parallel allows it. */

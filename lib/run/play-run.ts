@@ -79,7 +79,7 @@ export class PlayRun {
       return this.#hosts.failed;
     }
     const { refuse } = this.#running.options;
-    await this.#hosts.onAll(async (host) => {
+    await this.#hosts.connectAll(async (host) => {
       const refusal = refuse?.(host.name);
       if (refusal) throw refusal;
       await this.#shells.common(host);

@@ -30,6 +30,9 @@ export class Pool {
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
   readonly #opened: HostSession[] = [];
+  /** The hosts that have a session, or are getting one. */
+  readonly #used = new Set<string>();
+  readonly #attempts = { pending: 0, succeeded: 0 };
   readonly #epoch: Epoch = { value: 0 };
 
   constructor(options: PoolOptions) {
@@ -47,6 +50,20 @@ export class Pool {
     const opening = this.#open(host, become);
     this.#sessions.set(key, opening);
     return opening;
+  }
+
+  /** How many hosts are being connected, and how many were connected so far. */
+  get attempts(): { readonly pending: number; readonly succeeded: number } {
+    return this.#attempts;
+  }
+
+  isContacted({ name }: InventoryHost): boolean {
+    return this.#connections.has(name);
+  }
+
+  /** Begins to connect to a host. If that fails, its first session gets the error. */
+  connectEarly(host: InventoryHost): void {
+    this.#connection(host).catch(() => {});
   }
 
   /** The number of round trips to a host so far. */
@@ -72,7 +89,8 @@ export class Pool {
   /** A host counts as connected when its first shell is open, so that the duration includes everything. */
   async #open(host: InventoryHost, become: BecomeUser | undefined): Promise<HostSession> {
     const { emit, redactor, author, sudoPassword, run } = this.#options;
-    const first = !this.#connections.has(host.name);
+    const first = !this.#used.has(host.name);
+    this.#used.add(host.name);
     const started = performance.now();
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
@@ -120,10 +138,20 @@ export class Pool {
       this.#epoch.value += 1;
       emit({ type: 'warning', host: host.name, text: `${what}; connecting again` });
     };
-    const opening = open().then(
-      (first) =>
-        new RenewableConnection(first, { open, onLoss, signal: run.signal, seconds: run.reconnectSeconds }),
-    );
+    this.#attempts.pending += 1;
+    const opening = open()
+      .then((first) => {
+        this.#attempts.succeeded += 1;
+        return new RenewableConnection(first, {
+          open,
+          onLoss,
+          signal: run.signal,
+          seconds: run.reconnectSeconds,
+        });
+      })
+      .finally(() => {
+        this.#attempts.pending -= 1;
+      });
     this.#connections.set(host.name, opening);
     return opening;
   }

@@ -23,6 +23,7 @@ import { type PlannedPlay, plan } from './plan.ts';
 import { refuseUnknownExtraVars } from './play-vars.ts';
 import { type Connect, Pool } from './pool.ts';
 import { runPlays } from './run-plays.ts';
+import { refuseStaticConflicts } from './static-conflicts.ts';
 import { stopOf } from './stop.ts';
 import { TagBook } from './tag-book.ts';
 import { Tally } from './tally.ts';
@@ -75,6 +76,7 @@ async function runHiding(
   await loadUsedSecrets(playbook, options.inventory, options);
   const plays = plan(playbook, options.inventory, extra, options, (text) => warnings.add(text));
   refuseUsedTemplates(plays, extra);
+  refuseStaticConflicts(plays, options);
   await refuseUnknownTags(playbook, plays, options, extra);
   const connections = new Connections(
     [...builtinConnections, ...(playbook.connections ?? []), ...(options.connections ?? [])],

@@ -16,10 +16,19 @@ describe('the claims of a run', () => {
 
   it('in conflict are refused before anything changes', async () => {
     const site = new Site();
-    const result = await site.run([{ tasks: both([]) }]);
+    const result = await site.run([{ tasks: () => both([]) }]);
     assert.equal(result.exitCode, 2);
     assert.match(site.of('host-failed')[0]?.error.what ?? '', /two tasks want different states of thing x/);
     assert.deepEqual(site.host('h1').applied, []);
+  });
+
+  it('in conflict in a list of tasks are refused before any host is contacted', async () => {
+    const site = new Site();
+    await assert.rejects(site.run([{ tasks: things(1) }, { tasks: both([]) }]), {
+      kind: 'input',
+      what: /in play "p2", two tasks want different states of thing x/,
+    });
+    assert.deepEqual(site.connected, []);
   });
 
   it('of excluded tasks are ignored', async () => {
