@@ -1,5 +1,6 @@
 import type { EventError, RunEvent } from '../model/events.ts';
 import { AdHocSummary } from './ad-hoc-summary.ts';
+import { AlikeErrors } from './alike.ts';
 import { describeChanges, describeError, describeScript } from './describe.ts';
 import { showDiff } from './diff.ts';
 import { LineQueue } from './line-queue.ts';
@@ -59,6 +60,7 @@ class AdHocView {
   readonly #results: boolean;
   readonly #paint: Paint;
   readonly #summary = new AdHocSummary();
+  readonly #alike = new AlikeErrors();
   /** The hosts on which something changed. */
   readonly #changed = new Set<string>();
   #width = 0;
@@ -126,7 +128,7 @@ class AdHocView {
 
   #error(host: string, word: string, error: EventError): readonly string[] {
     const text = `${this.#paint('red', `${word}:`)} ${oneLine(error.what)}`;
-    return [this.#line(host, text, 'red'), ...describeError(error, this.#paint)];
+    return [this.#line(host, text, 'red'), ...describeError(this.#alike.add(host, error).shown, this.#paint)];
   }
 
   /** The names of the hosts have the same width, so that the output is aligned. */

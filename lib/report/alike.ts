@@ -1,7 +1,11 @@
+import type { EventError } from '../model/events.ts';
 import { plural } from './text.ts';
 
 /** Names of hosts in a line about all of them. */
 const MAX_NAMES = 10;
+
+/** After this many hosts with the same error, its reason and advice are not repeated. */
+export const MAX_EXPLAINED = 3;
 
 /** The text of an error without what differs from host to host: its name and addresses. */
 function withoutHost(text: string, host: string): string {
@@ -12,12 +16,14 @@ function withoutHost(text: string, host: string): string {
 export class AlikeErrors {
   readonly #counts = new Map<string, number>();
 
-  /** @returns how many hosts had this error so far, with this one */
-  add(host: string, text: string): number {
-    const key = withoutHost(text, host);
+  /** @returns how many hosts had this error so far, with this one; and what to show of it */
+  add(host: string, error: EventError): { readonly count: number; readonly shown: EventError } {
+    const { kind, what, where, why } = error;
+    // Most failed scripts have the same `what`. The reason of an unreachable host has the places of its own settings.
+    const key = withoutHost(kind === 'unreachable' ? what : [what, where, why].join('\n'), host);
     const count = (this.#counts.get(key) ?? 0) + 1;
     this.#counts.set(key, count);
-    return count;
+    return { count, shown: count > MAX_EXPLAINED ? { kind, what } : error };
   }
 }
 

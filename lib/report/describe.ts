@@ -2,7 +2,7 @@ import type { EventError, RunEvent, Status, TaskRef } from '../model/events.ts';
 import type { Change } from '../model/task.ts';
 import type { Paint, Style } from './paint.ts';
 import { type Counts, type TaskEvent, taskError } from './state.ts';
-import { clean, oneLine, shorten } from './text.ts';
+import { clean, oneLine, shorten, withoutBulk } from './text.ts';
 
 type ScriptEvent = Extract<RunEvent, { type: 'script' }>;
 
@@ -82,7 +82,7 @@ export function describeScript({ host, as, script, code, stdout, stderr }: Scrip
 
 /**
  * Where, why and next, one labelled line each; more lines of a text are indented. The line of the file follows its place.
- * Nothing is left out.
+ * Only very long lines are shortened.
  */
 export function describeError({ where, source, why, next }: EventError, paint: Paint): string[] {
   return [
@@ -94,6 +94,6 @@ export function describeError({ where, source, why, next }: EventError, paint: P
 
 function labelled(label: string, text: string | undefined, style: (line: string) => string): string[] {
   if (!text) return [];
-  const [first = '', ...rest] = clean(text).trimEnd().split('\n');
+  const [first = '', ...rest] = clean(text).trimEnd().split('\n').map(withoutBulk);
   return [`  ${label}: ${style(first)}`, ...rest.map((line) => style(`       ${line}`.trimEnd()))];
 }

@@ -1,4 +1,5 @@
 import type { EventError, RunEvent } from '../model/events.ts';
+import { AlikeErrors } from './alike.ts';
 import { describeChanges, describeError } from './describe.ts';
 import { showDiff } from './diff.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
@@ -17,6 +18,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
   const paint = painter(options.colour);
   const hosts = new Map<string, string[]>();
   const waiting = new WaitingLine(options.stderr, options.clock, () => {});
+  const alike = new AlikeErrors();
   const add = (host: string, lines: readonly string[]) => {
     hosts.set(host, [...(hosts.get(host) ?? []), ...lines]);
   };
@@ -30,7 +32,8 @@ export function driftReporter(options: ReporterOptions): Reporter {
       // In the order of the inventory.
       if (event.type === 'run') for (const host of event.plays.flatMap((play) => play.hosts)) add(host, []);
       if (event.type === 'task') add(event.host, taskLines(event, options, paint));
-      if (event.type === 'unreachable') add(event.host, errorLines('unreachable', event.error, paint));
+      if (event.type === 'unreachable')
+        add(event.host, errorLines('unreachable', alike.add(event.host, event.error).shown, paint));
       if (event.type === 'host-failed') add(event.host, errorLines('failed', event.error, paint));
       if (event.type === 'gate' && event.reasons.length > 0)
         say([

@@ -16,12 +16,10 @@ import { type Paint, painter } from './paint.ts';
 import { recapText } from './recap.ts';
 import { Sink } from './sink.ts';
 import { countTasks, type TaskEvent } from './state.ts';
-import { clean, duration, indent, oneLine, outputLine, plural } from './text.ts';
+import { clean, duration, indent, oneLine, outputLine, plural, withoutBulk } from './text.ts';
 import { Tracker } from './track.ts';
 
-/** After this many hosts with the same error, its reason and advice are not repeated. */
-const MAX_EXPLAINED = 3;
-/** After this many, unreachable hosts are only in the recap. */
+/** After this many with the same error, unreachable hosts are only in the recap. */
 const MAX_UNREACHABLE = 10;
 
 /** Prints events as lines, in order, for logs and CI; nothing is redrawn. */
@@ -74,7 +72,7 @@ class PlainLines {
       case 'script':
         return verbosity < 3 ? [] : describeScript(event).map((line) => paint('dim', line));
       case 'output':
-        return verbosity < 1 ? [] : [paint('dim', `${event.host} | ${outputLine(event.line)}`)];
+        return verbosity < 1 ? [] : [paint('dim', `${event.host} | ${withoutBulk(outputLine(event.line))}`)];
       case 'task':
         return this.#task(event);
       case 'role-end':
@@ -153,17 +151,17 @@ class PlainLines {
     const key = `${host}\n${error.what}`;
     if (this.#printed.has(key)) return [];
     this.#printed.add(key);
-    const count = this.#alike.add(host, error.what);
+    const { count, shown } = this.#alike.add(host, error);
     if (count === MAX_UNREACHABLE + 1)
       return ['unreachable: more hosts, for the same reason; the recap counts them'];
     if (count > MAX_UNREACHABLE) return [];
     const line = `${this.#paint('red', 'unreachable:')} ${host} — ${oneLine(error.what)}`;
-    return count > MAX_EXPLAINED ? [line] : [line, ...describeError(error, this.#paint)];
+    return [line, ...describeError(shown, this.#paint)];
   }
 
   /** The reason and the advice, unless several hosts had the same error. */
   #details(host: string, error: EventError): string[] {
-    return this.#alike.add(host, error.what) > MAX_EXPLAINED ? [] : describeError(error, this.#paint);
+    return describeError(this.#alike.add(host, error).shown, this.#paint);
   }
 
   #roleEnd({ play, host, role: name }: Omit<TaskRef, 'id' | 'task'>, now: number): string[] {

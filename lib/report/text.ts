@@ -5,6 +5,9 @@ export { duration, elapsed, plural } from './numbers.ts';
 /** Control characters other than newline and tab. */
 const CONTROL = /[^\P{Cc}\n\t]/gu;
 
+/** The most characters of a line that is shown in full. */
+const MAX_LINE = 2000;
+
 /** Removes escape sequences and control characters from a host's text, so that it can't control the terminal. */
 export function clean(text: string): string {
   return stripVTControlCharacters(text).replaceAll('\r\n', '\n').replaceAll(CONTROL, '');
@@ -31,6 +34,13 @@ export function untab(text: string): string {
 /** Cuts a text to `width` characters, with an ellipsis at the end. */
 export function shorten(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1)).trimEnd()}…`;
+}
+
+/** Leaves out the middle of a line that would fill the screen. */
+export function withoutBulk(line: string): string {
+  if (line.length <= MAX_LINE) return line;
+  const kept = MAX_LINE / 4;
+  return `${line.slice(0, kept)} … (${line.length - 2 * kept} more characters in --output json) … ${line.slice(-kept)}`;
 }
 
 export function indent(text: string, by: number): string {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { describeError } from '../../lib/report/describe.ts';
+import { painter } from '../../lib/report/paint.ts';
 import { clean, duration, elapsed, oneLine, outputLine, shorten } from '../../lib/report/text.ts';
 
 describe('text', () => {
@@ -23,6 +25,13 @@ describe('text', () => {
     assert.equal(oneLine(' a\n  b\n'), 'a ⏎ b');
     assert.equal(outputLine(' 10%\r100% done\r'), '100% done');
     assert.equal(outputLine('\r\r'), '');
+  });
+
+  it('of an error keeps only both ends of a very long line', () => {
+    const why = `first ${'x'.repeat(70_000)} last\nnext line`;
+    const [long = '', next] = describeError({ kind: 'failed', what: 'w', why }, painter(false));
+    assert.match(long, /why: first x{494} … \(69011 more characters in --output json\) … x{495} last$/);
+    assert.equal(next?.trim(), 'next line');
   });
 
   it('is shortened with an ellipsis', () => {

@@ -1,3 +1,4 @@
+import { AlikeErrors, MAX_EXPLAINED } from '../alike.ts';
 import { describeCounts, describeEnd, describeError, STATUS_STYLE, statusWord } from '../describe.ts';
 import { showDiff } from '../diff.ts';
 import type { ReporterOptions } from '../options.ts';
@@ -45,13 +46,24 @@ function playLines(play: PlayState, context: DrawContext, options: Options): str
   const hosts = [...play.hosts.values()];
   const mark = hosts.some(hasFailed) ? paint('red', '✖') : paint('green', '✔');
   const time = paint('dim', `(${duration((play.ended ?? now) - play.since)})`);
-  const shown = hosts.filter((host) => hasOwnLine(host, hosts.length));
-  const rest = hosts.length - shown.length;
+  const lost = lostAlike(hosts);
+  const shown = hosts.filter((host) => hasOwnLine(host, hosts.length) && !lost.has(host));
+  const rest = hosts.length - shown.length - lost.size;
   return [
     `${play.ended === undefined ? UNFINISHED : mark} ${name} ${time}`,
     ...shown.flatMap((host) => hostSummary(host, context, options)).map((line) => indent(line, 2)),
+    ...(lost.size > 0
+      ? [`  ${paint('red', '✖')} ${plural(lost.size, 'more host')}, unreachable for the same reasons`]
+      : []),
     ...(rest > 0 ? [`  ${paint('green', '✔')} ${plural(rest, 'more host')}, nothing to report`] : []),
   ];
+}
+
+/** The hosts that were never reached, for a reason that the summary explains for others. The recap names them. */
+function lostAlike(hosts: readonly HostState[]): ReadonlySet<HostState> {
+  const alike = new AlikeErrors();
+  const lost = hosts.filter(({ unreachable, roles }) => unreachable && roles.length === 0);
+  return new Set(lost.filter(({ host, error }) => error && alike.add(host, error).count > MAX_EXPLAINED));
 }
 
 /** With more than ten hosts, those without changes and failures are only counted. */
