@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadInventory } from '../inventory/load.ts';
@@ -5,6 +6,9 @@ import { ansibleSetting } from '../util/ansible-cfg.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { loadSeconds } from './guard.ts';
 import { loadCode } from './load-code.ts';
+
+/** Bytes of an inventory that takes seconds to read. */
+const LARGE = 1e6;
 
 /** The error of a command without an inventory. @param usage what to type */
 export function noInventory(usage: string): PlayError {
@@ -23,10 +27,18 @@ export function noInventory(usage: string): PlayError {
  * playbook, those in the current folder do, as in Ansible
  * @throws PlayError `input`
  */
-export function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
+export async function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
+  await Promise.all([given].flat().map(announceLarge));
   return loadInventory(given, {
     playbookFolder: dirname(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),
   });
+}
+
+/** The parser blocks the process, so no timer could show that it is still working. */
+async function announceLarge(source: string): Promise<void> {
+  // A list of hosts is no file. The loader reports other errors.
+  const { size } = await stat(source).catch(() => ({ size: 0 }));
+  if (size >= LARGE) process.stderr.write(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …\n`);
 }
