@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { directory, file, messageOf, type Script, Secret, sh, type Task } from '../../lib/index.ts';
+import { file, messageOf, type Script, Secret, sh, type Task } from '../../lib/index.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
-import { isConfManaged } from './conf.ts';
-import { ADVANCED, FOLDER, OWNED } from './paths.ts';
+import { ADVANCED, OWNED } from './paths.ts';
 
 /** The first line, so that the next run recognises the file. */
 const HEADER = '%% Written by ts-play: what is changed here by hand is undone by the next run.\n';
@@ -30,10 +29,7 @@ export function advancedConfig(own: Vars): Secret | undefined {
 export function advancedTasks(own: Vars): readonly Task[] {
   const content = advancedConfig(own);
   if (content === undefined) return [];
-  return [
-    ...(isConfManaged(own) ? [] : [directory({ path: FOLDER })]),
-    file({ path: ADVANCED, content, ...OWNED, mode: '0640', validate: consulted, backup: true }),
-  ];
+  return [file({ path: ADVANCED, content, ...OWNED, mode: '0640', validate: consulted, backup: true })];
 }
 
 /**

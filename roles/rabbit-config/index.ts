@@ -1,6 +1,7 @@
 import { defineRole, type Step, type Task } from '../../lib/index.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
+import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
 import { postponedRestarts, restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { actingHost, chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
@@ -58,12 +59,14 @@ export const rabbitConfig = defineRole({
         nodes,
         hosts.map(({ name }) => name),
       );
-      return ({ name, vars: own }) => {
+      return (host) => {
+        const { name, vars: own } = host;
+        const first = startFiles(own).length > 0 ? [configFolder(host), ...advancedTasks(own)] : [];
         const plan = partitions.get(name) ?? {};
         const type = name === actor ? own.rabbit_config_default_queue_type : undefined;
         return isConfManaged(own)
           ? [
-              ...advancedTasks(own),
+              ...first,
               ...(type === undefined ? [] : [pinnedTypes({ type })]),
               ...configTasks(
                 own,
@@ -72,7 +75,7 @@ export const rabbitConfig = defineRole({
                 plan,
               ),
             ]
-          : [...advancedTasks(own), ...partitionFiles(plan), ...partitionsRunning(plan)];
+          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan)];
       };
     },
     ...restartSteps<Vars>(({ vars: own }) =>

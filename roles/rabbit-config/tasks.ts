@@ -8,7 +8,7 @@ import { conf, HAS_SECRETS } from './conf.ts';
 import { envTasks, interNodeOptions } from './inter-node.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import type { PartitionPlan } from './partitions.ts';
-import { CONF, FOLDER, INTER_NODE, OWNED, TLS } from './paths.ts';
+import { CONF, INTER_NODE, OWNED, TLS } from './paths.ts';
 
 /** Clears Erlang's cache of certificates and keys, so that the broker reads the new ones without a restart. */
 const forgetCertificates: Handler = {
@@ -40,7 +40,6 @@ export function configTasks(
 ): readonly Task[] {
   const interNode = own.rabbit_config_tls_inter_node;
   return [
-    directory({ path: FOLDER }),
     ...tlsTasks(own),
     file({
       path: CONF,

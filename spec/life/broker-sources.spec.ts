@@ -108,6 +108,7 @@ describe('a broker from another source than the distribution', function () {
       const name = `rabbitmq-server-generic-unix-${version}.tar`;
       return {
         rabbit_source: { tarball: { url: `${sources.url}/${name}`, sha256: sources.sums.get(name) } },
+        rabbit_config_settings: { channel_max: '99' },
       };
     };
     await succeeds(run(SITE, BROKERS, from(OLD)));
@@ -117,6 +118,10 @@ describe('a broker from another source than the distribution', function () {
       'cluster_status',
     );
     assert.equal(running_nodes.length, 3);
+    assert.equal(
+      await on(BROKERS[0], "rabbitmqctl -q eval 'application:get_env(rabbit, channel_max).'"),
+      '{ok,99}',
+    );
 
     await on(BROKERS[0], 'rabbitmqctl -q enable_feature_flag all');
     await succeeds(run(upgrade, BROKERS, from(NEW)));

@@ -17,7 +17,7 @@ describe('advanced.config', () => {
     assert.deepEqual(advancedTasks(own()), []);
     assert.deepEqual(
       advancedTasks(own({ rabbit_config_advanced })).map(({ title }) => title),
-      ['directory /etc/rabbitmq', 'file /etc/rabbitmq/advanced.config'],
+      ['file /etc/rabbitmq/advanced.config'],
     );
   });
 

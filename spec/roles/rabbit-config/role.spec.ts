@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { RoleHost, StepContext } from '../../../lib/index.ts';
+import { type RoleHost, type StepContext, secret } from '../../../lib/index.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/rabbitmq/settings/config.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
@@ -45,6 +45,11 @@ describe('the role rabbit-config', () => {
     const query = () => Promise.reject(new Error('asked'));
     for (const index of [0, 2, 3, 4, 5]) assert.deepEqual(await step(index, {}, { query }), [[], []]);
     assert.deepEqual(await step(1, {}), [[], []]);
+  });
+
+  it('creates the folder before advanced.config, also without rabbitmq.conf', async () => {
+    const [titles] = await step(1, { rabbit_config_advanced: secret('[].') });
+    assert.deepEqual(titles, ['directory /etc/rabbitmq', 'file /etc/rabbitmq/advanced.config']);
   });
 
   const file = 'file /etc/rabbitmq/rabbitmq.conf';

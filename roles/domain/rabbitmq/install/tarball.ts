@@ -4,6 +4,7 @@ import {
   directory,
   file,
   group,
+  type HostView,
   line,
   link,
   type PackageFileWant,
@@ -29,6 +30,16 @@ const TOOLS = [
   'rabbitmq-upgrade',
 ];
 const OWNED = { owner: BROKER_USER, group: BROKER_USER } as const;
+const CONFIG_FOLDER = { path: '/etc/rabbitmq', ...OWNED, mode: '0755' } as const;
+
+/** The folder of the configuration. A package decides about its owner; for a tarball, it must be as in {@link systemTasks}. */
+export function configFolder(host: HostView): Task {
+  return directory(hasTarball(host) ? CONFIG_FOLDER : { path: CONFIG_FOLDER.path });
+}
+
+function hasTarball(host: HostView): boolean {
+  return host.setting(joinSettings, 'rabbit_source')?.tarball !== undefined;
+}
 
 /** Unpacks a version next to the others. It is in use when {@link CURRENT} points to it. */
 export function unpackTasks({ path, url = '', sha256 }: PackageFileWant, version: string): readonly Task[] {
@@ -57,7 +68,7 @@ export function systemTasks(): readonly Task[] {
     }),
     directory({ path: BROKER_HOME, ...OWNED, mode: '0755' }),
     directory({ path: '/var/log/rabbitmq', ...OWNED, mode: '0755' }),
-    directory({ path: '/etc/rabbitmq', ...OWNED, mode: '0755' }),
+    directory(CONFIG_FOLDER),
     directory({ path: ROOT }),
     link({ path: PROGRAMS, to: CURRENT }),
     file({ path: WRAPPER, content: wrapper, mode: '0755', ...keepForeign }),
@@ -74,7 +85,7 @@ export function systemTasks(): readonly Task[] {
 export const ownUnit = onlyOwnFiles({
   variable: 'rabbit_config_adopt',
   files: (host) => ({
-    written: host.setting(joinSettings, 'rabbit_source')?.tarball === undefined ? [] : [UNIT],
+    written: hasTarball(host) ? [UNIT] : [],
     adopted: host.setting(configSettings, 'rabbit_config_adopt'),
   }),
   content: () => unit,
