@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PlayError } from '../../lib/util/errors.ts';
 import { formatEnvelope, parseEnvelope } from '../../lib/vault/envelope.ts';
@@ -92,16 +93,22 @@ describe('Vault', () => {
     }
   });
 
-  it('decrypts 200 values with salts of their own in less than a second', async () => {
+  it('derives the keys of 200 values once each, at the same time in other threads', async () => {
     const texts = Array.from({ length: 200 }, (_, index) => seal(Buffer.from(`value ${index}`), dev, 'dev'));
     const vault = new Vault([dev]);
-    const started = process.cpuUsage();
-    const opened = await Promise.all(texts.map((text) => vault.openLater(text, 'it', {})));
-    const { user, system } = process.cpuUsage(started);
+    const begun = new Set<number>();
+    /** For each key that another thread has derived, how many were begun by then. */
+    const ended: number[] = [];
+    const hook = createHook({
+      init: (id, type) => type === 'PBKDF2REQUEST' && begun.add(id),
+      before: (id) => begun.has(id) && ended.push(begun.size),
+    }).enable();
+    const opened = await Promise.all(texts.map((text) => vault.openLater(text, 'it', {}))).finally(() =>
+      hook.disable(),
+    );
     assert.equal(opened.at(-1)?.plain.toString(), 'value 199');
-    // Other programs of a busy machine must not count. The threads share the work.
-    const took = (user + system) / 1000 / Math.min(availableParallelism(), 4);
-    assert.ok(took < 1000, `${Math.round(took)} ms`);
+    assert.equal(begun.size, 200);
+    assert.deepEqual(ended, Array(200).fill(200));
   });
 });
 
