@@ -59,6 +59,8 @@ describe('a cluster on Khepri, on real hosts', function () {
 
   it('names them too when the last node is stopped, and refuses to forget one offline', async () => {
     await on('hadoop003', 'systemctl kill -s KILL rabbitmq-server; systemctl stop rabbitmq-server');
+    // Otherwise the state depends on whether systemd noticed the signal before the stop.
+    await on('hadoop003', 'systemctl reset-failed');
     const started = await run('start-cluster');
     assert.match(troubles(started), /can't start without rabbit@hadoop001, rabbit@hadoop002/);
     assert.equal(await on('hadoop003', 'systemctl is-active rabbitmq-server || :'), 'inactive');

@@ -156,6 +156,13 @@ describe("a cluster's life cycle on real hosts", function () {
     assert.match(troubles(refused), /rabbit@hadoop003 is a member but does not run/);
     assert.deepEqual((await mainPids('rabbitmq-server', BROKERS)).slice(0, 2), before.slice(0, 2));
 
+    // Until the proxies see the broker again, check mode can't know that they will.
+    for (const proxy of PROXIES)
+      await until(
+        () => backends(proxy),
+        (servers) => servers['hadoop003'] === 'UP',
+        30,
+      );
     const predicted = await configure(['--check']);
     const restarted = await configure();
     assert.equal(restarted.code, 0, troubles(restarted));
@@ -173,9 +180,12 @@ describe("a cluster's life cycle on real hosts", function () {
       await on('hadoop002', "rabbitmqctl -q eval 'application:get_env(rabbit, heartbeat).'"),
       '{ok,30}',
     );
-    // Microseconds of the machine's clock, which all hosts share. hadoop003 has read the file already.
-    const [first, second] = await Promise.all(BROKERS.slice(0, 2).map(timeDown));
-    assert.ok(first && second && (first.until < second.from || second.until < first.from), 'never both');
+    // Microseconds of the machine's clock, which all hosts share.
+    const down = (await Promise.all(BROKERS.map(timeDown))).sort((one, other) => one.from - other.from);
+    assert.ok(
+      down.every(({ from }, i) => from > (down[i - 1]?.until ?? 0)),
+      'never two at the same time',
+    );
     await assertAllInService();
   });
 
