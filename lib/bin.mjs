@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Plain JavaScript, so that it starts fast and works in a fresh clone, where nothing is installed or compiled yet.
-import { readFileSync } from 'node:fs';
+const { readFileSync } = process.getBuiltinModule('node:fs');
 
 const args = process.argv.slice(2);
 if (args.length === 1 && (args[0] === '--version' || args[0] === '-V')) {

@@ -95,5 +95,6 @@ function toScript(id: string, group: readonly [string, Probe][]): ProbeScript {
 }
 
 function probeKey({ script, as }: Probe): string {
-  return `${as ?? ''} ${script.reveal()}`;
+  // Scripts can be long: the usual key is the code itself, not a copy. No script contains a null byte.
+  return as === undefined ? script.reveal() : `${as}\0${script.reveal()}`;
 }

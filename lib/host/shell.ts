@@ -90,9 +90,14 @@ export class HostShell {
       // After a loss, the rest is read from the log.
       if (this.#end) return;
       this.#received[stream] += chunk.length;
-      if (this.#frames && !this.#frames.over) this.#frames.push(stream, chunk);
-      else this.#outside = (this.#outside + chunk.toString()).slice(-2000);
-      this.#wake();
+      const frames = this.#frames;
+      if (frames === undefined || frames.over) {
+        this.#outside = (this.#outside + chunk.toString()).slice(-2000);
+        return;
+      }
+      const { group } = frames;
+      frames.push(stream, chunk);
+      if (frames.over || frames.group !== group || frames.kept > MAX_OUTPUT) this.#wake();
     };
     this.opened = new Promise((opened) => {
       this.#over = runAs(connection, become, author ? leaseShell(author, this.#log) : '/bin/sh', {
@@ -204,7 +209,7 @@ export class HostShell {
     this.#closed.abort(new PlayError({ kind: 'aborted', what: 'the shell was closed' }));
   }
 
-  /** Waits for output, the end of the shell or an interrupt, at most `ms` milliseconds. */
+  /** Waits for the begin or end of the batch, too much output, the end of the shell or an interrupt, at most `ms` milliseconds. */
   #nextEvent(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, Math.max(10, ms));

@@ -17,8 +17,6 @@ export async function bundle(root) {
     sourcemap: true,
     // Loaded from node_modules: they need files of their own next to them, or are optional.
     external: ['jiti', 'typescript', 'esbuild', 'cpu-features', '*.node'],
-    // Classes keep their names, also where esbuild has to rename them.
-    keepNames: true,
     logLevel: 'error',
   };
   const { cli, ...programs } = readJson(root, 'roles/programs.json');
@@ -71,6 +69,8 @@ async function library(root, programs, common) {
       ...Object.entries(programs).map(([out, source]) => ({ in: compiled(root, source), out })),
       ...exported(root),
     ],
+    // Classes keep their names, also where esbuild has to rename them.
+    keepNames: true,
     splitting: true,
     format: 'esm',
     // CommonJS packages expect these variables.

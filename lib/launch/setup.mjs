@@ -1,9 +1,9 @@
 // Prepares a clone to run: installs packages and compiles TypeScript. An installed package needs neither.
-import { spawnSync } from 'node:child_process';
-import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+const { spawnSync } = process.getBuiltinModule('node:child_process');
+const { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { join } = process.getBuiltinModule('node:path');
+const { setTimeout: sleep } = process.getBuiltinModule('node:timers/promises');
+const { fileURLToPath } = process.getBuiltinModule('node:url');
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const stamp = join(root, 'dist', '.built');
@@ -38,7 +38,8 @@ function isInstalled() {
 }
 
 function isCompiled(sources) {
-  return modified(stamp) >= newest(sources);
+  const settings = ['tsconfig.json', 'package.json'].map((name) => modified(join(root, name)));
+  return modified(stamp) >= Math.max(newest(sources), ...settings);
 }
 
 /** Makes several first runs in one clone take turns: they would delete each other's files. */
@@ -94,10 +95,10 @@ function modified(path) {
 }
 
 function newest(folders) {
-  let latest = Math.max(modified(join(root, 'tsconfig.json')), modified(join(root, 'package.json')));
+  let latest = 0;
   for (const folder of folders) {
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
+      const path = `${folder}/${entry.name}`;
       latest = Math.max(latest, modified(path), entry.isDirectory() ? newest([path]) : 0);
     }
   }

@@ -1,11 +1,11 @@
 // Loads the program together with V8's compiled code from an earlier run: compiling takes longer than checking a
 // converged host. Node.js 20 does not cache compiled code by itself.
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { Script } from 'node:vm';
-import { crc32 } from 'node:zlib';
+const { readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { createRequire } = process.getBuiltinModule('node:module');
+const { dirname } = process.getBuiltinModule('node:path');
+const { fileURLToPath } = process.getBuiltinModule('node:url');
+const { Script } = process.getBuiltinModule('node:vm');
+const { crc32 } = process.getBuiltinModule('node:zlib');
 
 const path = fileURLToPath(new URL('../../dist/bundle/cli.cjs', import.meta.url));
 /** Next to the program: a user who can write there could change the program itself. */

@@ -14,6 +14,8 @@ export class HostViews {
   /** All roles that the playbook has for a host, in order. */
   readonly #uses = new Map<string, RoleUse[]>();
   readonly #known = new Map<InventoryHost, HostView>();
+  /** By schema, then by variable and host. Roles read the same settings of all hosts in many steps. */
+  readonly #settings = new Map<VarsSchema, Map<string, unknown>>();
 
   constructor(inventory: Inventory, extra: ExtraVars) {
     this.#inventory = inventory;
@@ -23,6 +25,7 @@ export class HostViews {
   /** Adds the roles that a play has for these hosts, also those that `--role` or `--limit` exclude. */
   add(roles: readonly RoleUse[], hosts: readonly { readonly name: string }[]): void {
     for (const { name } of hosts) this.#uses.set(name, [...(this.#uses.get(name) ?? []), ...roles]);
+    this.#settings.clear();
   }
 
   of(host: InventoryHost): HostView {
@@ -78,13 +81,21 @@ export class HostViews {
 
   #setting<S extends VarsSchema, K extends keyof S['properties'] & string>(
     host: InventoryHost,
-    { vars: schema, ...role }: RoleSettings<S>,
+    of: RoleSettings<S>,
     name: K,
   ): SettingOf<S, K> {
+    const known = this.#settings.get(of.vars) ?? new Map<string, unknown>();
+    this.#settings.set(of.vars, known);
+    const key = `${name} ${host.name}`;
+    if (!known.has(key)) known.set(key, this.#read(host, of, name));
+    // The schema check guarantees the type.
+    return known.get(key) as SettingOf<S, K>;
+  }
+
+  #read(host: InventoryHost, { vars: schema, ...role }: RoleSettings<VarsSchema>, name: string): unknown {
     const uses = this.#uses.get(host.name) ?? [];
     const use = uses.findLast((each) => each.schema === schema && each.given[name] !== undefined);
     const unused: RoleUse = { ...role, schema, given: {}, tags: [], steps: [], validate: () => {} };
-    // The schema check guarantees the type.
-    return roleVar(use ?? unused, host, this.#extra, name) as SettingOf<S, K>;
+    return roleVar(use ?? unused, host, this.#extra, name);
   }
 }

@@ -45,6 +45,7 @@ export async function preflight(plays: readonly PlannedPlay[], running: Running)
     plays.map(async (planned) => {
       if (!gatesOf(planned).some(({ at }) => at?.includes('preflight'))) return true;
       const own = { ...running, handoffs: running.handoffs.forPlay() };
+      running.lookedAhead.set(planned.play, running.pool.epoch);
       const [holds] = await Promise.all([
         checkPlayGates(planned, own, 'preflight', planned.hosts),
         new PlayRun(planned, planned.batches[0] ?? [], own).lookAhead(),

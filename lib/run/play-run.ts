@@ -85,7 +85,8 @@ export class PlayRun {
       await this.#shells.common(host);
     });
     const stages = stagesOf(this.#play, this.#running);
-    await this.lookAhead(stages);
+    const { lookedAhead, pool } = this.#running;
+    if (this.#later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
     for (const together of joined(stages, this.#play.play.strategy)) {
       if (this.#hosts.left.length === 0) break;
       if (this.#isStopped) for (const { name } of this.#hosts.left) this.#unfinished.add(name);

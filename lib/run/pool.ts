@@ -57,6 +57,11 @@ export class Pool {
     return this.#attempts;
   }
 
+  /** Increases whenever the answers of the hosts become invalid. */
+  get epoch(): number {
+    return this.#epoch.value;
+  }
+
   isContacted({ name }: InventoryHost): boolean {
     return this.#connections.has(name);
   }

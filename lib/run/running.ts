@@ -2,6 +2,7 @@ import type { Connections } from '../connection/registry.ts';
 import type { Author } from '../host/apply-record.ts';
 import type { ExtraVars } from '../inventory/extra-vars.ts';
 import type { Listener } from '../model/events.ts';
+import type { Play } from '../model/play.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Redactor } from '../util/redact.ts';
 import type { Handoffs } from './handoffs.ts';
@@ -36,6 +37,8 @@ export interface Running {
   readonly forks: { add<T>(work: () => Promise<T>): Promise<T> };
   /** The turns of tasks with `oneAtATime`, in all plays. */
   readonly turns: Turns;
+  /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
+  readonly lookedAhead: Map<Play, number>;
   /** The branch of `parallel` that runs, except for the first one. It has its own shells. */
   readonly branch?: string;
 }

@@ -21,28 +21,15 @@ export function roleVars(role: RoleUse, host: InventoryHost, extra: ExtraVars): 
   return values;
 }
 
-/** Schemas with only one variable: by the original schema, then by the name of the variable. */
-const singleSchemas = new WeakMap<VarsSchema, Map<string, VarsSchema>>();
-
 /**
  * One of a host's variables for a role; undefined if it is not set. The others are not checked.
  * @throws PlayError `input` with the place of an invalid value
  */
 export function roleVar(role: RoleUse, host: InventoryHost, extra: ExtraVars, name: string): unknown {
-  return roleVars({ ...role, schema: schemaOf(role.schema, name) }, host, extra)[name];
-}
-
-function schemaOf(schema: VarsSchema, name: string): VarsSchema {
-  const known = singleSchemas.get(schema) ?? new Map<string, VarsSchema>();
-  singleSchemas.set(schema, known);
-  const { [name]: property } = schema.properties;
-  const single: VarsSchema = known.get(name) ?? {
-    type: 'object',
-    additionalProperties: false,
-    properties: property === undefined ? {} : { [name]: property },
-  };
-  known.set(name, single);
-  return single;
+  const { [name]: property } = role.schema.properties;
+  if (property === undefined) return undefined;
+  const schema = { type: 'object', additionalProperties: false, properties: { [name]: property } } as const;
+  return roleVars({ ...role, schema }, host, extra)[name];
 }
 
 /**
@@ -58,7 +45,11 @@ export function refuseUnknownVars(
   const former = new Set(
     roles.flatMap(({ schema }) => Object.values(schema.properties).flatMap(formerNames)),
   );
+  // Most hosts have the same variables.
+  const checked = new Set<string>();
   const check = (name: string, place: () => Place) => {
+    if (checked.has(name)) return;
+    checked.add(name);
     const parameter = roles.flatMap((role) => parameterOf(role, name) ?? [])[0];
     if (parameter !== undefined) {
       throw inputError(`${name} is no longer a variable: it was replaced by ${parameter}`, {

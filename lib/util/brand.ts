@@ -15,6 +15,13 @@ interface Brand {
   readonly version: string;
 }
 
+const KEYS: Readonly<Record<Kind, symbol>> = {
+  secret: Symbol.for('ts-play.secret'),
+  script: Symbol.for('ts-play.script'),
+  error: Symbol.for('ts-play.error'),
+  role: Symbol.for('ts-play.role'),
+};
+
 const ours: Brand = {
   contract: CONTRACT,
   get version() {
@@ -27,7 +34,7 @@ const ours: Brand = {
  * its own, where classes are other classes; a registered symbol is the same in all copies. Data can't have the key.
  */
 export function brand<T extends object>(target: T, kind: Kind): T {
-  return Object.defineProperty(target, Symbol.for(`ts-play.${kind}`), { value: ours });
+  return Object.defineProperty(target, KEYS[kind], { value: ours });
 }
 
 /** Makes `instanceof` true for instances of any compatible copy of the class. A subclass has instances of its own alone. */
@@ -55,5 +62,5 @@ export function foreignVersion(value: unknown, kind: Kind): string | undefined {
 
 function brandOf(value: unknown, kind: Kind): Brand | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  return (value as Readonly<Record<symbol, Brand | undefined>>)[Symbol.for(`ts-play.${kind}`)];
+  return (value as Readonly<Record<symbol, Brand | undefined>>)[KEYS[kind]];
 }

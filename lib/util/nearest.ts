@@ -27,7 +27,7 @@ export function didYouMean(word: string, known: Iterable<string>): string | unde
 
 /** Whether a word differs from another one in at most two letters. */
 export function isTypo(word: string, meant: string): boolean {
-  return distance(word.toLowerCase(), meant.toLowerCase()) <= 2;
+  return Math.abs(word.length - meant.length) <= 2 && distance(word.toLowerCase(), meant.toLowerCase()) <= 2;
 }
 
 /** How many edits count as a typo: 1 below four letters; from four on 2 (as many as swapped letters need) or a third. */

@@ -26,7 +26,7 @@ export class Script {
   #code: string | undefined;
 
   private constructor(parts: readonly ScriptPart[]) {
-    this.#parts = parts;
+    this.#parts = merged(parts);
   }
 
   /** @internal Use the {@link sh} tag. */
@@ -112,6 +112,21 @@ export function lines(...scripts: (Script | undefined | false)[]): Script {
 export function quote(value: string | number): string {
   const text = String(value);
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${escapeQuotes(text)}'`;
+}
+
+/** Joins adjacent texts, so that a script without secrets has one part, however many scripts it was made of. */
+function merged(parts: readonly ScriptPart[]): readonly ScriptPart[] {
+  const all: ScriptPart[] = [];
+  let text = '';
+  for (const part of parts) {
+    if (typeof part === 'string') text += part;
+    else {
+      all.push(text, part);
+      text = '';
+    }
+  }
+  all.push(text);
+  return all;
 }
 
 function quoteValue(value: Exclude<Interpolated, Script>): ScriptPart[] {
