@@ -7,8 +7,8 @@ import { certificateExchange } from './certificate-exchange.ts';
 import { dial } from './dial.ts';
 import type { HostKeyCheck } from './host-key.ts';
 import type { Login } from './login.ts';
-import { ignoreOtherHostKeys } from './other-host-keys.ts';
 import { CONNECT_TIMEOUT_MS, KEEPALIVE_COUNT_MAX, KEEPALIVE_INTERVAL_MS, type SshTarget } from './target.ts';
+import { tune } from './tuning.ts';
 import { allowCertificates } from './user-certificate.ts';
 
 /** The stage that an attempt reached: TCP connect, SSH handshake with the host key, login. */
@@ -80,7 +80,7 @@ export async function attempt(
         if (!client) throw new Error('the SSH library returned no connection');
         certificates?.offer(client, hostKey.certificateAlgorithms);
         if (login.hasCertificates) allowCertificates(client);
-        ignoreOtherHostKeys(client);
+        tune(client, sock);
         client.on('error', () => {});
         client.once('handshake', () => {
           stage = 'login';

@@ -1,6 +1,7 @@
 import type { Client, ParsedKey } from 'ssh2';
 import { keyType } from '../known-hosts.ts';
 import { certificateAlgorithm, plainAlgorithm } from './certificate.ts';
+import { protocolOf, send } from './protocol.ts';
 import { wireString } from './wire.ts';
 
 // ssh2 has no user certificates. It offers a key whose type and public part are those of the certificate, but then names the
@@ -11,22 +12,6 @@ import { wireString } from './wire.ts';
 export const RSA_HASH = 'sha512';
 const DER_SEQUENCE = 0x30;
 const RSA_ALGORITHM = 'rsa-sha2-512';
-
-type Sign = (data: Buffer, done: (signature: Buffer) => void) => void;
-type Offer = (user: string, key: ParsedKey, algorithm: string | undefined, sign?: Sign) => void;
-
-interface Protocol {
-  authPK: Offer;
-  readonly _authsQueue: string[];
-  readonly _cipher: { encrypt(packet: Buffer): void };
-  readonly _packetRW: {
-    readonly write: {
-      readonly allocStart: number;
-      alloc(size: number): Buffer;
-      finalize(packet: Buffer): Buffer;
-    };
-  };
-}
 
 /** A key that is offered with its certificate. */
 export function certifiedKey(key: ParsedKey, certificate: Buffer): ParsedKey {
@@ -40,7 +25,7 @@ export function certifiedKey(key: ParsedKey, certificate: Buffer): ParsedKey {
 
 /** Lets a client log in with keys of {@link certifiedKey}. Call it in the same tick as the client's `connect`. */
 export function allowCertificates(client: Client): void {
-  const { _protocol: protocol } = client as unknown as { readonly _protocol: Protocol };
+  const protocol = protocolOf(client);
   const offer = protocol.authPK.bind(protocol);
   protocol.authPK = (user, key, algorithm, sign) => {
     const plain = plainAlgorithm(key.type);
@@ -50,19 +35,11 @@ export function allowCertificates(client: Client): void {
       sign(signed, (signature) => {
         const message = signed.subarray(4 + signed.readUInt32BE(0));
         const value = plain.startsWith('ecdsa-') ? numbersOf(signature) : signature;
+        protocol._authsQueue.push('publickey');
         send(protocol, Buffer.concat([message, wireString(wireString(plain), wireString(value))]));
       }),
     );
   };
-}
-
-function send(protocol: Protocol, message: Buffer): void {
-  const { write } = protocol._packetRW;
-  const start = write.allocStart;
-  const packet = write.alloc(message.length);
-  packet.set(message, start);
-  protocol._authsQueue.push('publickey');
-  protocol._cipher.encrypt(write.finalize(packet));
 }
 
 /**
