@@ -27,14 +27,14 @@ export function keepalivedRecipe(vars: KeepalivedVars): Recipe {
     flags,
     needs: (platform) => needs(platform, ['openssl', 'libnl']),
     // The build excludes the files for /etc and lib (a sample configuration, an init script or unit): only the folder is
-    // packed. Debug symbols (-g) would only make the build slower: they are stripped at the end.
+    // packed. Its configure script always adds -g, so -g0 is needed: debug symbols make the build slower, and are stripped.
     script: (folder) => sh`case $(./configure --version) in
   *" "${version}"
 "*) ;;
   *) printf 'the source does not hold Keepalived %s\n' ${version} >&2; exit 1 ;;
 esac
 ./configure --prefix=${folder} --sysconfdir=/etc --disable-dependency-tracking --disable-systemd \
-  --with-init=systemd --with-systemdsystemunitdir=${folder}/lib/systemd CFLAGS=-O2 ${flags}
+  --with-init=systemd --with-systemdsystemunitdir=${folder}/lib/systemd CFLAGS='-O2 -g0' ${flags}
 make -j"$jobs"
 make install DESTDIR="$DESTDIR"
 rm -rf -- "$DESTDIR"${folder}/lib "$DESTDIR"${folder}/share/doc "$DESTDIR"${folder}/etc`,

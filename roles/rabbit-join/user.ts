@@ -7,10 +7,11 @@ import {
   sh,
   type TaskType,
 } from '../../lib/index.ts';
+import { editMetadata, type MetadataEdit } from '../domain/rabbitmq/erlang/metadata-edits.ts';
 import { askBroker, type BrokerUser, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
 import { vhostsWithoutAll } from '../domain/rabbitmq/rules/permissions.ts';
-import { ctl, tool } from '../domain/rabbitmq/scripts/commands.ts';
+import { tool } from '../domain/rabbitmq/scripts/commands.ts';
 import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
 import { passwordRefusal } from './administrator.ts';
 
@@ -62,8 +63,16 @@ function diff({ live }: Snapshot, want: BrokerUserWant): readonly Change[] {
 }
 
 function apply(want: BrokerUserWant, changes: readonly Change[], { live }: Snapshot): Script {
-  if (want.state === 'absent') return ctl('delete_user', want.name);
+  if (want.state === 'absent') return editMetadata([{ do: 'remove', what: 'user', name: want.name }]);
   const has = (what: string) => changes.some((change) => change.what === what);
+  const { name: user } = want;
+  const edits: MetadataEdit[] = [];
+  if (has('tags'))
+    edits.push({ do: 'tags', user, tags: tagsOf(live?.users?.find(({ name }) => name === user)) });
+  for (const vhost of live ? withoutPermission(live, want) : []) {
+    const permissions = [{ user, vhost, configure: '.*', write: '.*', read: '.*' }];
+    edits.push({ do: 'import', definitions: { permissions } });
+  }
   return lines(
     // The password goes to stdin, so that process lists don't show it. With any further argument, even -q, newer tools
     // don't read it.
@@ -71,11 +80,7 @@ function apply(want: BrokerUserWant, changes: readonly Change[], { live }: Snaps
     has('password') &&
       sh`printf '%s\n' ${want.password} | ${tool('rabbitmqctl', 'change_password', want.name)}`,
     (has('user') || has('password')) && recordPassword(want.name),
-    has('tags') &&
-      ctl('set_user_tags', want.name, ...tagsOf(live?.users?.find(({ name }) => name === want.name))),
-    ...(live ? withoutPermission(live, want) : []).map((vhost) =>
-      ctl('set_permissions', '-p', vhost, want.name, '.*', '.*', '.*'),
-    ),
+    edits.length > 0 && editMetadata(edits),
   );
 }
 

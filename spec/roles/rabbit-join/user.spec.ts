@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
+import { erlangData } from '../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
 import { brokerUser } from '../../../roles/rabbit-join/user.ts';
 import { HOSTILE, inEveryShell, whats } from '../../support/sandbox.ts';
 import { answer, appStopped, running, user } from '../domain/rabbitmq/nodes.ts';
@@ -51,7 +52,8 @@ describe("a broker's administrator", () => {
     assert.deepEqual(changes(tagged), []);
     const without = { ...good, users: [user('admin', PASSWORD, ['monitoring'])] };
     const { script } = admin.assess(answer(running('a', without)), []).apply();
-    assert.match(script.toString(), /set_user_tags admin monitoring administrator/);
+    const edit = { do: 'tags', user: 'admin', tags: ['monitoring', 'administrator'] };
+    assert.ok(script.reveal().includes(erlangData([edit])));
   });
 
   it('keeps the password of an existing user unless the update is confirmed', () => {
@@ -87,6 +89,7 @@ inEveryShell("a broker's user", (box) => {
   beforeEach(() => {
     // Arguments and environment, which a process list could show, go to one file, and stdin to another.
     box().standIn('runuser', 'printf "%s\\n" "$*" >>@ROOT@/argv; env >>@ROOT@/argv; cat >>@ROOT@/stdin');
+    box().standIn('erl_call', 'cat >/dev/null; echo "{ok, ts_play_done}"');
     writeFileSync(box().path('stdin'), '');
   });
 

@@ -64,10 +64,11 @@ const together: JointProbe = {
 /** Evaluates each expression in a function of its own, so that their variables are separate. */
 function askTogether(expressions: readonly string[]): Script {
   const code = `${expressions.map((each) => `(fun() -> ${each.trim()}${ANSWER} end)()`).join(' ++\n')}.`;
-  return sh`answer=$( ${evaluate(code)} || :)
+  return sh`query=${code}
+answer=$( ${evaluate(sh`"$query"`)} || :)
 case $answer in
   *:END*) ;;
-  *) if systemctl is-active -q ${BROKER_SERVICE}; then answer=$(printf '%s\n' ${code} | ${EVAL} 2>/dev/null); fi ;;
+  *) if systemctl is-active -q ${BROKER_SERVICE}; then answer=$(printf '%s\n' "$query" | ${EVAL} 2>/dev/null); fi ;;
 esac
 printf '%s\n' "$answer"`;
 }

@@ -111,7 +111,7 @@ node=$own_node name=$own_name`;
  * Makes the node evaluate Erlang, and prints `{ok, VALUE}`. This takes about 10 ms; `rabbitmqctl` takes a second. It runs as
  * root, because `runuser` takes as long again, and erl_call writes no files. The expression is sent only to stdin. Fails if erl_call is missing, or if the node rejects the cookie in the file.
  */
-export function evaluate(expression: string | Secret): Script {
+export function evaluate(expression: string | Secret | Script): Script {
   return sh`( command -v erl_call >/dev/null 2>&1 || exit 1
   ${setNode}
   printf '%s\n' ${expression} |

@@ -6,7 +6,7 @@ keepalived_options:
   - --disable-systemd
   - --with-init=systemd
   - --with-systemdsystemunitdir={{ keepalived_prefix }}/lib/systemd
-  - CFLAGS=-O2
+  - CFLAGS='-O2 -g0'
 keepalived_built: "{{ keepalived_prefix }}/.built-{{ keepalived_options | join(' ') | hash('sha1') }}"
 keepalived_build_packages: [gcc, make, pkg-config, libc6-dev, libssl-dev, libnl-3-dev, libnl-genl-3-dev]
 keepalived_router_id: 51
