@@ -27,7 +27,7 @@ ${machine.map((line) => `- ${line}`).join('\n')}
   three OpenSSH clients in parallel.
 - Latency: \`ts-play lab delay 50\`; the time of the run after the connect, minus the same
   time at 0 ms. What is subtracted is the host's own work, which does not depend on the distance.
-- 500 hosts: each of the lab's three hosts has many names. \`xargs -P 24\` runs OpenSSH's client, with as many hosts at a
-  time as ts-play.
+- 500 hosts: for the 20 tasks, they are addresses on the loopback interface of one host, with one sshd. For \`exec\`, each of the
+  lab's three hosts has many names. \`xargs -P 24\` runs OpenSSH's client, with as many hosts at a time as ts-play and Ansible.
 `;
 }

@@ -7,7 +7,8 @@ import { play } from '../site.mjs';
 import { assertComplete } from '../standing.mjs';
 import { row, times } from '../table.mjs';
 
-export const rounds = 1;
+/** One round can differ from the next by 15 %. */
+export const rounds = 3;
 
 /** The longest chain of the job: each proxy installs a compiler and compiles one source. Nothing is installed or joined. */
 const CHAIN = `import { definePlaybook, parallel } from 'ts-play';

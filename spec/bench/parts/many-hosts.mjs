@@ -7,9 +7,9 @@ import { row, times } from '../table.mjs';
 export const rounds = 3;
 
 const HOSTS = 500;
-/** Ansible takes minutes for these. */
-const HOSTS_OF_ANSIBLE = 30;
-/** sshd refuses some logins when more than ten wait for it at the same time. */
+/** A network that is reserved for benchmarks (RFC 2544). */
+const NETWORK = '198.18.0.0/22';
+const addresses = Array.from({ length: HOSTS }, (_, i) => `198.18.${Math.floor(i / 250)}.${(i % 250) + 1}`);
 const FORKS = 24;
 const TASKS = 20;
 const half = Array.from({ length: TASKS / 2 }, (_, index) => index);
@@ -38,29 +38,43 @@ const SCRIPT = `${half.map((i) => `[ "$(stat -c %a /run/many/${i})" = 755 ] || e
 ${half.map((i) => `grep -qFx option-${i}=on /run/many.conf || exit 1`).join('\n')}
 `;
 
-/** Twenty converged tasks on many hosts. Each host of the lab has many names. */
+/** Gives the loopback interface of one host all addresses. @returns the configuration of SSH for them */
+async function oneServer(lab) {
+  const [host] = names;
+  await lab.exec(
+    host,
+    `ip address replace ${NETWORK} dev lo
+# By default, sshd refuses some logins when more than ten wait for it.
+echo 'MaxStartups 100' >/etc/ssh/sshd_config.d/bench.conf && systemctl reload ssh`,
+  );
+  await lab.enter(['ip', 'route', 'replace', NETWORK, 'via', '192.0.2.11']);
+  return (await readFile(lab.sshConfig, 'utf8')).replace(/^Host .*/, `Host *\n  HostKeyAlias ${host}`);
+}
+
+/** Twenty converged tasks on many hosts, which are addresses of one sshd. */
 export async function manyHosts({ lab, temp, rounds: count, say }) {
   await lab.up();
   const path = (name) => join(temp, name);
+  const sshConfig = path('ssh_config');
+  await writeFile(sshConfig, await oneServer(lab));
   const inventoryOf = async (name, hosts) => {
-    const all = Array.from({ length: hosts }, (_, index) => [
-      `host${index}`,
-      { ansible_host: names[index % names.length] },
-    ]);
-    const vars = { ansible_user: 'root', ansible_ssh_common_args: `-F ${lab.sshConfig}` };
+    const all = addresses
+      .slice(0, hosts)
+      .map((address, index) => [`host${index}`, { ansible_host: address }]);
+    const vars = {
+      ansible_user: 'root',
+      ansible_ssh_common_args: `-F ${sshConfig}`,
+      ansible_python_interpreter: '/usr/bin/python3',
+    };
     await writeFile(path(name), JSON.stringify({ all: { hosts: Object.fromEntries(all), vars } }));
     return path(name);
   };
-  const one = await inventoryOf('one.json', names.length);
-  const some = await inventoryOf('some.json', HOSTS_OF_ANSIBLE);
+  const one = await inventoryOf('one.json', 1);
   const many = await inventoryOf('many.json', HOSTS);
   await writeFile(path('many.ts'), PLAYBOOK);
   await writeFile(path('many.yml'), ANSIBLE);
   await writeFile(path('many.sh'), SCRIPT);
-  await writeFile(
-    path('list'),
-    Array.from({ length: HOSTS }, (_, i) => `${names[i % names.length]}\n`).join(''),
-  );
+  await writeFile(path('list'), `${addresses.join('\n')}\n`);
 
   const used = [];
   const play = async (inventory) => {
@@ -78,8 +92,8 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
     if (changed) throw new Error('ts-play changed something on converged hosts');
     return ms;
   };
-  const logins = `xargs -a ${path('list')} -P ${FORKS} -I{} sh -c 'ssh -F ${lab.sshConfig} {} sh -s <${path('many.sh')}'`;
-  const ansible = ['ansible-playbook', '-i', some, '-f', String(FORKS), path('many.yml')];
+  const logins = `xargs -a ${path('list')} -P ${FORKS} -I{} sh -c 'ssh -F ${sshConfig} {} sh -s <${path('many.sh')}'`;
+  const ansible = ['ansible-playbook', '-i', many, '-f', String(FORKS), path('many.yml')];
   await play(one);
 
   say(`${HOSTS} hosts: OpenSSH`);
@@ -92,12 +106,21 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
   const memory = median(used.map(({ megabytes }) => megabytes));
   await play(one);
   const small = used.at(-1).megabytes;
-  say(`${HOSTS_OF_ANSIBLE} hosts: Ansible`);
-  const env = { ANSIBLE_PIPELINING: 'true', ANSIBLE_HOST_KEY_CHECKING: 'false', ANSIBLE_HOME: path('home') };
+  say(`${HOSTS} hosts: Ansible, which takes about 20 minutes`);
+  const env = {
+    ANSIBLE_PIPELINING: 'true',
+    ANSIBLE_HOME: path('home'),
+    // One task on all hosts takes longer than the default of 60 s. The connections end with the lab.
+    ANSIBLE_SSH_ARGS: '-o ControlMaster=auto -o ControlPersist=10m',
+  };
   const peer = await alternate(
-    { tsPlay: () => converged(some), ansible: async () => (await lab.enter(ansible, { env })).ms },
+    {
+      tsPlay: () => converged(many),
+      ansible: async () => (await lab.enter(ansible, { env, seconds: 7200 })).ms,
+    },
     1,
   );
+  await lab.down();
   const what = `${TASKS} converged tasks on`;
   return [
     row({
@@ -121,14 +144,14 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
     row({
       what: 'The same, memory of the controller for each host',
       measured: `${Math.round(memory)} MB`,
-      against: `${names.length} hosts: ${Math.round(small)} MB`,
-      figure: (memory - small) / (HOSTS - names.length),
+      against: `1 host: ${Math.round(small)} MB`,
+      figure: (memory - small) / (HOSTS - 1),
       bound: 'most',
       target: 0.3,
       unit: ' MB',
     }),
     row({
-      what: `${what} ${HOSTS_OF_ANSIBLE} hosts`,
+      what: 'The same against Ansible',
       measured: times(peer.tsPlay),
       against: `Ansible: ${times(peer.ansible)}`,
       figure: ratio(peer.ansible, peer.tsPlay),
