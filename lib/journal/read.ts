@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import type { RecordedEvent, RecordedRun, RunStart } from '../model/recorded-run.ts';
 import { inputError } from '../util/errors.ts';
 import { idsIn, runFile } from './folder.ts';
-import { FORMAT, type JournalHead, readEventLine } from './format.ts';
+import { FORMAT, type JournalHead, linesOf, readEventLine } from './format.ts';
 
 /**
  * Reads the journal of a run.
@@ -18,11 +18,9 @@ export async function readRun(
   const text = await readFile(file, 'utf8').catch((error: Error) => {
     throw inputError(`can't read the journal ${file}`, { why: error.message });
   });
-  // A run that was killed may have written only a part of its last line.
-  const [first = '', ...lines] = text
-    .slice(0, text.lastIndexOf('\n') + 1)
-    .split('\n')
-    .slice(0, -1);
+  const all = parsed(() => linesOf(text));
+  if (all === undefined) throw inputError('the file is incomplete or not valid JSON', { where: { file } });
+  const [first = '', ...lines] = all;
   const start = readStart(first, file);
   return { file, start, events: lines.map((line, index) => readEvent(line, file, index + 2)) };
 }

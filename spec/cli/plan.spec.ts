@@ -156,8 +156,10 @@ describe('a plan', function () {
     const journal = await place.run('apply', 'state/runs/1.ndjson');
     assert.match(journal.stderr, /not a plan, but the journal of a run/);
     await plan();
-    const lines = (read('plan.json') ?? '').trimEnd().split('\n');
-    place.write({ 'plan.json': `${lines.slice(0, -1).join('\n')}\n` });
+    const text = read('plan.json') ?? '';
+    place.write({ 'plan.json': text.slice(0, -20) });
+    assert.match((await apply()).stderr, /the file is incomplete or not valid JSON/);
+    place.write({ 'plan.json': JSON.stringify(JSON.parse(text).slice(0, -1), undefined, 2) });
     const cut = await apply();
     assert.deepEqual([cut.code, /the plan is incomplete/.test(cut.stderr)], [1, true]);
   });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { eventLine, headLine } from '../../journal/format.ts';
+import { runAsJson } from '../../journal/format.ts';
 import { readRun } from '../../journal/read.ts';
 import { EXIT } from '../../model/exit-code.ts';
 import type { RecordedRun } from '../../model/recorded-run.ts';
@@ -10,14 +10,13 @@ import { version } from '../../util/package.ts';
 import type { RunDocument } from '../documents.ts';
 import type { LoadedPlaybook } from '../load-playbook.ts';
 
-/** A plan: the journal of a run in check mode. Its first line also has the hashes of the playbook's files. */
+/** A plan: the journal of a run in check mode. Its first entry also has the hashes of the playbook's files. */
 export function planAt(path: string, playbook: LoadedPlaybook): RunDocument {
   const sources = sourcesOf(playbook);
   return {
     path,
     isPrivate: true,
-    text: async ({ start, events }) =>
-      [headLine({ ...start, sources }), ...events.map(eventLine), ''].join('\n'),
+    text: async ({ start, events }) => runAsJson({ start: { ...start, sources }, events }),
   };
 }
 
