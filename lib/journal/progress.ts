@@ -11,7 +11,10 @@ export class Progress {
   readonly #ended = new Set<string>();
   readonly #stopped = new Set<string>();
   readonly #failed = new Set<string>();
-  readonly #undone = new Set<string>();
+  /** By play, the hosts that had failed before it began. What such a play does is a clean-up, and must run again. */
+  readonly #failedBefore = new Map<string, ReadonlySet<string>>();
+  /** Hosts that were stopped or reverted because others failed. */
+  readonly #incomplete = new Set<string>();
 
   take(event: RunEvent): void {
     switch (event.type) {
@@ -19,13 +22,15 @@ export class Progress {
         this.#plays = event.plays;
         break;
       case 'play':
+        this.#failedBefore.set(event.play, new Set(this.#failed));
         this.#forget(event.play, event.hosts);
         break;
       case 'role-end': {
         const { play, host, role, ok } = event;
         const key = keyOf(play, host, role);
         if (!ok) this.#failed.add(host);
-        else if (!this.#failed.has(host)) this.#finished.set(key, (this.#finished.get(key) ?? 0) + 1);
+        else if (!this.#failedBefore.get(play)?.has(host))
+          this.#finished.set(key, (this.#finished.get(key) ?? 0) + 1);
         this.#begun.set(play, (this.#begun.get(play) ?? new Set()).add(host));
         break;
       }
@@ -38,6 +43,7 @@ export class Progress {
         break;
       case 'play-end':
         this.#ended.add(event.play);
+        for (const host of event.unfinished ?? []) this.#incomplete.add(host);
         break;
     }
   }
@@ -53,7 +59,8 @@ export class Progress {
       // A play of gates alone has no roles on any host.
       const begun = this.#begun.get(play) ?? new Set(hosts);
       const isOver = this.#ended.has(play) && !this.#stopped.has(play);
-      const isOpen = (host: string) => this.#failed.has(host) || this.#undone.has(host) || !begun.has(host);
+      const isOpen = (host: string) =>
+        this.#failed.has(host) || this.#incomplete.has(host) || !begun.has(host);
       return isOver ? hosts.filter(isOpen) : hosts;
     });
     return [...new Set(open)];
@@ -63,7 +70,7 @@ export class Progress {
   #forget(name: string, hosts: readonly string[]): void {
     const undone = this.#plays.find(({ play }) => undoName(play) === name);
     if (undone === undefined) return;
-    for (const host of hosts) this.#undone.add(host);
+    for (const host of hosts) this.#incomplete.add(host);
     for (const key of this.#finished.keys())
       if (hosts.some((host) => key.startsWith(keyOf(undone.play, host, '')))) this.#finished.delete(key);
   }

@@ -146,7 +146,12 @@ export type RunEvent =
     }
   /** The host was removed from the play because something other than a task failed, such as a fact or a step. */
   | { readonly type: 'host-failed'; readonly play: string; readonly host: string; readonly error: EventError }
-  | { readonly type: 'play-end'; readonly play: string }
+  | {
+      readonly type: 'play-end';
+      readonly play: string;
+      /** Hosts that have not failed, but did not run all steps because too many others failed. */
+      readonly unfinished?: readonly string[];
+    }
   /** An error, not Ctrl-C, stopped the whole run. The recap comes next. */
   | { readonly type: 'error'; readonly host?: string | undefined; readonly error: EventError }
   | {

@@ -111,6 +111,6 @@ export class Roll {
       ...(left.length > 0 ? [`hosts not changed: ${left.join(', ')}`] : []),
     ];
     this.#running.emit({ type: 'warning', text: parts.join('; ') });
-    this.#running.emit({ type: 'play-end', play: name });
+    this.#running.emit({ type: 'play-end', play: name, ...(unfinished.length > 0 ? { unfinished } : {}) });
   }
 }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Progress } from '../../lib/journal/progress.ts';
+import { parallel } from '../../lib/model/parallel.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
 import { role, Site } from '../run/site.ts';
@@ -46,6 +48,23 @@ describe('the progress of a run', () => {
   it('does not contain the hosts of batches that did not start', async () => {
     const plays = [{ serial: 1, tasks: [action({ name: 'a' })] }];
     assert.deepEqual(await twice(plays, ['h2', 'a']), { unfinished: ['h2', 'h3'], done: ['', 'a', 'a'] });
+  });
+
+  it('names the hosts that maxFailed stopped between two roles', async () => {
+    const plays = [{ maxFailed: 0, roles: [roleOf('a'), roleOf('b')] }];
+    assert.deepEqual(await twice(plays, ['h2', 'a']), {
+      unfinished: ['h1', 'h2', 'h3'],
+      done: ['b', 'a b', 'b'],
+    });
+  });
+
+  it('has a role that ended well after its host had failed in another branch', async () => {
+    const late = role('b', () => sleep(100, () => [action({ name: 'b' })]))();
+    const plays = parallel(
+      { name: 'a', hosts: 'all', roles: [roleOf('a')] },
+      { name: 'b', hosts: 'all', roles: [late] },
+    );
+    assert.deepEqual((await twice(plays, ['h2', 'a'])).done, ['', 'a', '']);
   });
 
   it('does not contain what was undone', async () => {
