@@ -27,9 +27,14 @@ export function plainReporter(options: ReporterOptions): Reporter {
   const sink = new Sink(options.stdout);
   const clock = options.clock ?? Date.now;
   const lines = new PlainLines(options, painter(options.colour));
+  let nextHeartbeat = 0;
   const timer = setInterval(() => {
-    for (const line of lines.long(clock())) sink.line(line);
-  }, LONG_MS).unref();
+    const now = clock();
+    if (now < nextHeartbeat) return;
+    const long = lines.long(now);
+    for (const line of long) sink.line(line);
+    if (long.length > 0) nextHeartbeat = now + LONG_MS;
+  }, 1000).unref();
   return {
     onEvent(event) {
       for (const line of lines.of(event, clock())) sink.line(line);

@@ -67,8 +67,9 @@ export function hasFailed(host: HostState): boolean {
   return host.roles.some(({ tasks }) => tasks.some(({ status }) => status === 'failed'));
 }
 
-/** The role that runs on the host, if any. */
-export function openRole(host: HostState): RoleState | undefined {
-  const last = host.roles.at(-1);
-  return last?.ended === undefined ? last : undefined;
+/** The role that runs on the host, if any. Of roles that run side by side, the one whose change has begun first. */
+export function openRole({ roles, applying }: HostState): RoleState | undefined {
+  const open = roles.filter(({ ended }) => ended === undefined);
+  const [oldest] = applying.values();
+  return open.find(({ role }) => role === oldest?.ref.role) ?? open.at(-1);
 }

@@ -4,7 +4,6 @@ import {
   type FirstError,
   type HostState,
   isRunning,
-  openRole,
   type PlayState,
   type RecapEvent,
   type RoleState,
@@ -25,6 +24,8 @@ export class Tracker {
   readonly connecting = new Map<string, number>();
   readonly firstErrors = new Map<string, FirstError>();
   readonly warnings: string[] = [];
+  /** The last warning of each host that has not continued since then, such as why it waits. */
+  readonly notices = new Map<string, string>();
   /** The reports of roles and the reasons of failed gates, in order. */
   readonly reports: { readonly title: string; readonly text: string }[] = [];
   recap: RecapEvent | undefined;
@@ -50,6 +51,7 @@ export class Tracker {
         return;
       case 'warning':
         this.warnings.push(event.host === undefined ? event.text : `${event.host}: ${event.text}`);
+        if (event.host !== undefined) this.notices.set(event.host, event.text);
         return;
       case 'report':
         this.reports.push(event);
@@ -88,7 +90,7 @@ export class Tracker {
       case 'role-end': {
         const host = this.#host(event, now);
         this.#role(host, event.role, now).ended = { at: now, ok: event.ok };
-        host.applying.clear();
+        for (const [id, { ref }] of host.applying) if (ref.role === event.role) host.applying.delete(id);
         return;
       }
       case 'host-failed':
@@ -111,7 +113,10 @@ export class Tracker {
   #startPlay({ play: name, hosts }: EventOf<'play'>, now: number): void {
     const waiting = this.plays.find((play) => play.play === name && play.since === undefined);
     // The hosts of a started play replace the planned ones: some may have failed before. Later batches only add hosts.
-    if (waiting) waiting.hosts.clear();
+    if (waiting) {
+      waiting.hosts.clear();
+      this.notices.clear();
+    }
     const play = waiting ?? this.#play(name, now);
     play.since ??= now;
     play.ended = undefined;
@@ -121,8 +126,8 @@ export class Tracker {
   /** A role of several steps emits one event per step; all of them belong to one role. */
   #planTasks({ role, tasks, ...event }: EventOf<'role'>, now: number): void {
     const host = this.#host(event, now);
-    const open = openRole(host);
-    if (open?.role === role) open.planned += tasks.length;
+    const open = host.roles.find((each) => each.role === role && each.ended === undefined);
+    if (open) open.planned += tasks.length;
     else host.roles.push(newRole(role, tasks.length, now));
   }
 
@@ -130,6 +135,7 @@ export class Tracker {
     const host = this.#host(event, now);
     host.applying.delete(event.id);
     host.tail = [];
+    this.notices.delete(event.host);
     this.#role(host, event.role, now).tasks.push(event);
     if (event.status === 'failed') {
       this.#recordError(event.host, taskError(event), event);

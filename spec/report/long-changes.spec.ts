@@ -1,8 +1,31 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { longChanges } from '../../lib/report/long-changes.ts';
+import { plainReporter } from '../../lib/report/plain.ts';
 import { Tracker } from '../../lib/report/track.ts';
+import { FakeTerminal } from '../support/fake-terminal.ts';
 
 describe('long changes', () => {
+  it('appear in plain output as soon as they have taken 30 s, and then every 30 s', async () => {
+    const stdout = new FakeTerminal();
+    let now = 0;
+    const reporter = plainReporter({
+      stdout,
+      stderr: stdout,
+      verbosity: 0,
+      diff: false,
+      colour: false,
+      clock: () => now,
+    });
+    reporter.onEvent({ type: 'applying', play: 'p', role: 'build', task: 'compile', host: 'h1', id: '1' });
+    for (const seconds of [31, 45, 61]) {
+      now = seconds * 1000;
+      await sleep(1100);
+    }
+    await reporter.end();
+    assert.deepEqual(stdout.text.match(/compile \(.*\)/g), ['compile (31 s)', 'compile (1 min 01 s)']);
+  }).timeout(20_000);
+
   it('are listed while they run, the oldest first', () => {
     const tracker = new Tracker();
     const names = Array.from({ length: 7 }, (_, index) => `h${index}`);

@@ -31,6 +31,10 @@ const SMALLEST: Detail = { roles: 'none', tail: 0, why: 0 };
 /** Which hosts are shown first when not all of them fit. */
 const URGENCY: readonly Activity[] = ['failed', 'running', 'connecting', 'idle', 'waiting'];
 
+const NOTICE_LINES = 3;
+/** The columns that Listr needs before and after a text. */
+const INDENT = 6;
+
 interface Row {
   readonly play: PlayState;
   readonly host: HostState;
@@ -53,6 +57,17 @@ export function frame(context: DrawContext, height: number): ReadonlyMap<PlaySta
       return [play, { title: playTitle(play, mine.length - drawn.length, context), hosts: new Map(lines) }];
     }),
   );
+}
+
+/** Why a host waits, for example for another run. With several hosts, only one of them. */
+export function noticeLines({ tracker, paint }: DrawContext, columns: number): readonly string[] {
+  const [first] = tracker.notices;
+  if (first === undefined) return [];
+  const [host, text] = first;
+  const width = Math.max(20, columns - INDENT);
+  const wrapped =
+    oneLine(`${host}: ${text}`).match(new RegExp(`.{1,${width}}(?: |$)|.{${width}}`, 'g')) ?? [];
+  return wrapped.slice(0, NOTICE_LINES).map((line) => paint('yellow', line.trimEnd()));
 }
 
 /** All plays if they fit; otherwise running plays first, then those with failed hosts, then those to come. */

@@ -23,8 +23,8 @@ export interface Screen {
   readonly stderr: Stream;
   readonly paint: Paint;
   readonly plays: readonly PlayState[];
-  /** What to draw now; called for every frame. */
-  frame(): ReadonlyMap<PlayState, PlayFrame>;
+  /** What to draw now, and lines to draw below it; called for every frame. */
+  frame(): { readonly plays: ReadonlyMap<PlayState, PlayFrame>; readonly footer: readonly string[] };
   /** Whether the host's row shows no spinner, because nothing runs on it. */
   isIdle(host: HostState): boolean;
   /** Resolves when the run has ended. */
@@ -48,7 +48,7 @@ export async function drawUntilEnd(screen: Screen): Promise<void> {
   const listr = new Listr<object, Renderer, 'silent'>(
     [
       ...screen.plays.map((play) => playTask(screen, play)),
-      // Not drawn, because it has no title; it keeps the frame on the screen between the last play and the recap.
+      // It draws the footer, and keeps the frame on the screen between the last play and the recap.
       { task: () => screen.over },
     ],
     {
@@ -101,10 +101,14 @@ type Tasks = Listr<object, Renderer, 'silent'>['tasks'];
 
 /** Gives every row its text; a row without text is not drawn. */
 function refresh(screen: Screen, rows: Rows, tasks: Tasks): void {
-  const shown = screen.frame();
+  const { plays: shown, footer } = screen.frame();
   tasks.forEach((task, i) => {
     const play = screen.plays[i];
-    if (play === undefined) return;
+    if (play === undefined) {
+      rows.set(task.id, () => true);
+      task.title = [...unplannedLines(shown, screen.plays), ...footer].join('\n');
+      return;
+    }
     rows.set(task.id, () => play.since === undefined);
     const playFrame = shown.get(play);
     task.title = playFrame?.title ?? '';
@@ -115,6 +119,13 @@ function refresh(screen: Screen, rows: Rows, tasks: Tasks): void {
       subtask.title = (host && playFrame?.hosts.get(host.host)?.join('\n')) ?? '';
     });
   });
+}
+
+/** Listr's tasks are fixed at its start. Plays that are added later, such as `undo`, are drawn as text. */
+function unplannedLines(shown: ReadonlyMap<PlayState, PlayFrame>, planned: readonly PlayState[]): string[] {
+  return [...shown].flatMap(([play, { title, hosts }]) =>
+    planned.includes(play) ? [] : [title, ...[...hosts.values()].flat()],
+  );
 }
 
 function rendererFor({ paint }: Screen, rows: Rows, beforeFrame: () => void) {

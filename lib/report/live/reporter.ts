@@ -5,7 +5,7 @@ import { Sink } from '../sink.ts';
 import { hasFailed } from '../state.ts';
 import { Tracker } from '../track.ts';
 import { Conditions } from './conditions.ts';
-import { frame } from './frame.ts';
+import { frame, noticeLines } from './frame.ts';
 import { activity } from './host-lines.ts';
 import { drawUntilEnd, type RowResult } from './listr.ts';
 import { summary } from './summary.ts';
@@ -27,8 +27,11 @@ export function liveReporter(options: ReporterOptions): Reporter {
       stderr,
       paint,
       plays: [...tracker.plays],
-      // One line less for the cursor below the frame, and one for the shell's line above it.
-      frame: () => frame(context(), Math.max(3, (stdout.rows ?? 24) - 2)),
+      frame() {
+        const footer = noticeLines(context(), stdout.columns || 80);
+        // One line less for the cursor below the frame, and one for the shell's line above it.
+        return { plays: frame(context(), Math.max(3, (stdout.rows ?? 24) - 2 - footer.length)), footer };
+      },
       isIdle: (host) => ['idle', 'waiting'].includes(activity(host, tracker)),
       over: conditions.until(() => false),
       started: (play) => conditions.until(() => play.since !== undefined),

@@ -67,6 +67,18 @@ describe('live', () => {
     await reporter.end();
   });
 
+  it('shows why a host waits, and plays that were not planned', async () => {
+    const { stdout, reporter } = live();
+    for (const event of firstRun.slice(0, 1)) reporter.onEvent(event);
+    reporter.onEvent({ type: 'warning', host: 'h1', text: 'waiting: ann@desk runs site.ts' });
+    reporter.onEvent({ type: 'play', play: 'other run', hosts: ['h2'] });
+    try {
+      await drawn(stdout, /other run.*\n.*h2.*\n.*h1: waiting: ann@desk runs site\.ts/);
+    } finally {
+      await reporter.end();
+    }
+  });
+
   it('keeps the drawing between the last play and the end', async () => {
     const { stdout, reporter } = live();
     for (const event of failingRun) reporter.onEvent(event);
