@@ -37,6 +37,7 @@ export { selectHosts, type Warn } from './inventory/patterns.ts';
 export { readableVars } from './inventory/templates.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
 export { type Block, block } from './model/block.ts';
+export type { BranchPart } from './model/branch.ts';
 export { defineConfig, type ProjectConfig } from './model/config.ts';
 export type { EventError, HostRecap, Listener, RunEvent, Status, TaskRef } from './model/events.ts';
 export {
@@ -59,9 +60,8 @@ export {
   type OperationDefinition,
   playSteps,
 } from './model/operation.ts';
-export { type Branch, parallel } from './model/parallel.ts';
+export { type Branch, parallel, sequence } from './model/parallel.ts';
 export {
-  type BranchPart,
   defineParametricPlaybook,
   definePlay,
   definePlaybook,

@@ -18,12 +18,16 @@ const RESTART_MS = 1000;
 /** Time limit for a look at such a host, in seconds. */
 const LOOK_SECONDS = 30;
 
+/** The replies of a dead run's applies that this run has followed, by their change. Valid until it changes the host itself. */
+export type Followed = Map<string, Reply>;
+
 export interface ChangesOptions {
   readonly host: string;
   /** What to do when another run is changing the host. */
   readonly patience: Patience;
   /** Called with a text for the user when a change waits for another run. */
   readonly onWait: (text: string) => void;
+  readonly followed: Followed;
 }
 
 export type ChangeOptions = BatchOptions & { readonly record: ApplyRecord };
@@ -58,6 +62,10 @@ export class HostChanges {
 
   /** @throws PlayError `failed` when another run is changing the host, {@link Waited} when it has ended meanwhile */
   async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<BatchResult> {
+    const { followed } = this.#options;
+    const made = followed.get(options.record.change);
+    if (followed.delete(options.record.change)) throw new Waited(made);
+    followed.clear();
     const result = await this.#batches.run(parts, limitSeconds, options);
     const refused = result.frames.reply(REFUSED);
     if (refused === undefined) return result;
@@ -113,18 +121,28 @@ export class HostChanges {
     }
   }
 
+  /** Reads the output of another run's apply up to its end. If that run is dead, an equal change of this one gets its reply. */
+  async follow(other: Underway, options: BatchOptions): Promise<void> {
+    const { change, isAbandoned } = other;
+    const reply = await this.#replyOf(other, options);
+    if (isAbandoned && change !== undefined && reply !== undefined) this.#options.followed.set(change, reply);
+  }
+
   /** With `--follow`, shows the output of another run's apply. @returns its reply, if it makes the same change */
   async #join(found: readonly Underway[], options: ChangeOptions): Promise<Reply | undefined> {
     if (this.#options.patience !== 'follow') return undefined;
     for (const each of found) {
-      const { log, mark, change } = each;
-      if (log === undefined || mark === undefined || !isLog(log)) continue;
-      this.#options.onWait(`following ${describeUnderway(each)}`);
-      const result = await this.#batches.join({ log, mark }, options);
-      const reply = result?.frames.reply('apply');
-      if (change !== undefined && change === options.record.change && reply !== undefined) return reply;
+      const reply = await this.#replyOf(each, options);
+      if (each.change === options.record.change && reply !== undefined) return reply;
     }
     return undefined;
+  }
+
+  async #replyOf(other: Underway, options: BatchOptions): Promise<Reply | undefined> {
+    const { log, mark } = other;
+    if (log === undefined || mark === undefined || !isLog(log)) return undefined;
+    this.#options.onWait(`following ${describeUnderway(other)}`);
+    return (await this.#batches.join({ log, mark }, options))?.frames.reply('apply');
   }
 }
 

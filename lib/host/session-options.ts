@@ -7,6 +7,7 @@ import type { Author } from './apply-record.ts';
 import type { OnScript, Renew } from './batches.ts';
 import type { BecomeUser } from './become-user.ts';
 import type { Patience } from './busy.ts';
+import type { Followed } from './changes.ts';
 import type { Answer, Cut } from './look.ts';
 
 export interface Applied {
@@ -42,6 +43,8 @@ export interface SessionOptions {
   readonly sudoPassword?: (() => Secret | undefined) | undefined;
   /** Shared by all sessions of a run. */
   readonly epoch?: Epoch;
+  /** Shared by all sessions of a host. */
+  readonly followed?: Followed;
   readonly signal?: AbortSignal | undefined;
   /** Time limit of one look, in seconds. */
   readonly lookSeconds?: number;

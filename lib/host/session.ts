@@ -11,6 +11,7 @@ import type { Part } from './batch.ts';
 import { HostBatches } from './batches.ts';
 import { type ChangeOptions, HostChanges, Waited } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
+import type { OnLine } from './frame.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
 import type { Applied, ApplyOptions, ExecOptions, SessionOptions } from './session-options.ts';
 import { claimFolder, tidyFolder } from './upload-folder.ts';
@@ -47,6 +48,7 @@ export class HostSession {
       become,
       sudoPassword = () => undefined,
       epoch = { value: 0 },
+      followed = new Map(),
       signal,
       lookSeconds = LOOK_SECONDS,
       author = makeAuthor(),
@@ -77,7 +79,7 @@ export class HostSession {
       renew,
       author,
     });
-    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait });
+    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, followed });
     this.#renew = renew;
   }
 
@@ -157,12 +159,7 @@ export class HostSession {
         { id: 'apply', script: apply.script, as, apply: true },
         ...look.parts,
       ];
-      const options: ChangeOptions = {
-        record,
-        onLine: (id, stream, line) => {
-          if (id === 'apply' && line !== '') onLine(stream, this.#redactor.clean(line));
-        },
-      };
+      const options: ChangeOptions = { record, onLine: this.#linesOfApply(onLine) };
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined
@@ -222,6 +219,12 @@ export class HostSession {
     }
   }
 
+  #linesOfApply(onLine: ApplyOptions['onLine']): OnLine {
+    return (id, stream, line) => {
+      if (id === 'apply' && line !== '') onLine(stream, this.#redactor.clean(line));
+    };
+  }
+
   #countChange(): void {
     this.#changeCount += 1;
     this.#answers.outdate();
@@ -236,6 +239,11 @@ export class HostSession {
   async recover(thrown: unknown): Promise<void> {
     if (!isLoss(thrown) || this.#renew === undefined) throw thrown;
     await this.#renew(thrown);
+  }
+
+  /** See {@link HostChanges.follow}. */
+  follow(other: Underway, onLine: ApplyOptions['onLine']): Promise<void> {
+    return this.#changes.follow(other, { onLine: this.#linesOfApply(onLine) });
   }
 
   /** Waits for the end of what other runs do on the host. @returns false if the user must decide that */

@@ -1,6 +1,7 @@
 // Prepares a clone to run: installs packages and compiles TypeScript. An installed package needs neither.
 const { spawnSync } = process.getBuiltinModule('node:child_process');
-const { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } =
+  process.getBuiltinModule('node:fs');
 const { join } = process.getBuiltinModule('node:path');
 const { setTimeout: sleep } = process.getBuiltinModule('node:timers/promises');
 const { fileURLToPath } = process.getBuiltinModule('node:url');

@@ -8,9 +8,6 @@ import type { Handler, Task } from './task.ts';
  */
 const MARKERS = '/var/lib/ts-play/owed';
 
-/** The type of the task that runs the pending handlers when its turn comes. */
-export const FLUSH = 'flush handlers';
-
 /** The handlers that the tasks notify, each once, in the order in which they are first notified. */
 export function handlersOf(tasks: readonly Task[]): readonly Handler[] {
   const byName = new Map<string, Handler>();

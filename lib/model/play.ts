@@ -1,5 +1,6 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
+import type { BranchPart } from './branch.ts';
 import type { Gate } from './gate.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
@@ -14,14 +15,6 @@ export type PlayHost<V = Vars> = Omit<RoleHost<CheckedVars>, 'vars' | 'inventory
 
 /** The order of a play's hosts, as in Ansible. */
 export type HostOrder = 'inventory' | 'reverse_inventory' | 'sorted' | 'reverse_sorted' | 'shuffle';
-
-/** The branch that contains a play. */
-export interface BranchPart {
-  /** Identifies the call of `parallel`. */
-  readonly parallel: symbol;
-  /** The number of the branch, from 0. */
-  readonly branch: number;
-}
 
 /** Roles and tasks for the hosts of one pattern. */
 export interface Play {

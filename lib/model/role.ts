@@ -1,4 +1,5 @@
 import { brand, isBranded } from '../util/brand.ts';
+import type { BranchPart } from './branch.ts';
 import type { Finding, Spot } from './finding.ts';
 import type { Gate } from './gate.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
@@ -58,6 +59,8 @@ export interface RoleUse {
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
+  /** The branches that contain the role, outermost first. Set by `parallel`. */
+  readonly branches?: readonly BranchPart[];
   /** Whether the role does anything on a host. Default: always. */
   appliesTo?(host: HostView): boolean;
   /** Checks variables that depend on each other, before any host is contacted. @throws Error for a mistake */

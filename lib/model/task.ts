@@ -52,6 +52,8 @@ export type Claims = Readonly<Record<string, string>>;
 /** An earlier task on the same host that check mode did not apply, and what it manages. */
 export interface Pending {
   readonly task: string;
+  /** The name of its task type, as in `file`. */
+  readonly type?: string;
   readonly claims: Claims;
 }
 
@@ -159,6 +161,8 @@ export interface Task {
   readonly always: boolean;
   /** Set for a task that waits. It is never applied. */
   readonly wait?: Wait | undefined;
+  /** Whether the pending handlers of the earlier tasks of its step run before it. */
+  readonly flushesHandlers?: boolean;
   readonly options: TaskOptions;
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../connection/abort.ts';
 import type { Answer } from '../host/look.ts';
-import { FLUSH, handlersOf, handlerTask, markPending, notified } from '../model/handler.ts';
+import { handlersOf, handlerTask, markPending, notified } from '../model/handler.ts';
 import type { Assessment, Change, Task, Wait } from '../model/task.ts';
 import { asPlayError } from '../util/errors.ts';
 import { Answers, type TaskHosts } from './answers.ts';
@@ -102,8 +102,8 @@ class Convergence {
     if (this.#results.isReported(index)) return true;
     const { check, selected } = this.#options;
     if (selected(task)) {
-      if (task.type === FLUSH && check) await this.#beforeWait.predict(index);
-      if (task.type === FLUSH && !check && !(await this.#beforeWait.flush(index))) return false;
+      if (task.flushesHandlers && check) await this.#beforeWait.predict(index);
+      if (task.flushesHandlers && !check && !(await this.#beforeWait.flush(index))) return false;
       if (task.wait !== undefined && !check && !(await this.#beforeWait.runDue(index))) return false;
     }
     return this.#results.report(index, await this.#timed(index, task));
@@ -205,17 +205,20 @@ class Convergence {
   }
 
   async #apply(index: number, task: Task, assessment: Assessment): Promise<readonly Change[] | undefined> {
-    const { role, progress } = this.#options;
+    const { host, role, progress, turns } = this.#options;
     progress.applying(index);
     this.#beforeWait.notifiedBy(task);
-    const applied = this.#answers.change(index, task.always ? index + 1 : index, {
-      title: task.title,
-      apply: assessment.apply(),
-      as: task.options.as,
-      timeLimit: task.options.timeLimit,
-      before: markPending(role, notified(task)),
-      onLine: (stream, line) => progress.line(index, stream, line),
-    });
+    const apply = assessment.apply();
+    const applied = turns.takeForUploads(task.options.on ?? host, apply.uploads ?? [], () =>
+      this.#answers.change(index, task.always ? index + 1 : index, {
+        title: task.title,
+        apply,
+        as: task.options.as,
+        timeLimit: task.options.timeLimit,
+        before: markPending(role, notified(task)),
+        onLine: (stream, line) => progress.line(index, stream, line),
+      }),
+    );
     const reply = await applied.catch((thrown: unknown) => {
       throw interruptedApply(thrown, task);
     });

@@ -1,14 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
-import { askUnderway, defineUnderway, readUnderway, type Underway } from '../host/apply-record.ts';
-import { describeUnderway, howToEnd } from '../host/busy.ts';
+import { defineUnderway } from '../host/apply-record.ts';
 import type { Held } from '../host/commands.ts';
 import type { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
+import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
 import { lines, sh } from '../util/sh.ts';
 import { becomeUser } from './become.ts';
 import { connectingAhead } from './connect-ahead.ts';
+import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
 import type { PlannedPlay } from './plan.ts';
 import { FORKS } from './play-hosts.ts';
 import type { Running } from './running.ts';
@@ -39,7 +40,7 @@ export async function withLock(
   if (lock === undefined || running.options.check) return work();
   const releases: (() => void)[] = [];
   try {
-    const { forks = FORKS } = running.options;
+    const { forks = FORKS, wait, follow } = running.options;
     // A script can continue after its run has ended, on any host of the run's plays.
     const others = plays.flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
     const otherHosts = new Map(
@@ -48,10 +49,13 @@ export async function withLock(
         .map((of) => [of.host.name, of]),
     );
     const queue = new PQueue({ concurrency: forks });
+    // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
+    const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
+    const sorted = lock.hosts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const attempts = Promise.allSettled([
-      ...lock.hosts.map((host) => queue.add(() => lockHost(lock, host, running))),
+      ...sorted.map((host) => queue.add(() => lockHost(lock, host, order, running))),
       ...[...otherHosts.values()].map(({ host, become }) =>
-        queue.add(() => checkHost(lock, host, become, running)),
+        queue.add(() => checkHost(host, become, running)),
       ),
     ]);
     const hosts = [...lock.hosts, ...[...otherHosts.values()].map(({ host }) => host)];
@@ -79,18 +83,24 @@ function refuse({ name }: Lock, refused: readonly unknown[], { emit }: Running):
 async function lockHost(
   lock: Lock,
   host: InventoryHost,
+  order: PQueue,
   running: Running,
 ): Promise<(() => void) | undefined> {
-  const session = await sessionOn(host, true, running);
-  if (session === undefined) return undefined;
-  const taken = await takeOn(session, lock, running);
+  const opening = sessionOn(host, true, running);
+  const [session, taken] = await Promise.all([
+    opening,
+    order.add(() => opening.then((opened) => opened && takeOn(opened, lock, running))),
+  ]);
+  if (session === undefined || taken === undefined) return undefined;
   const { line: said, release } = taken;
   const held = /^held (.*)$/s.exec(said)?.[1];
   if (held !== undefined) {
-    const before = underLock(lock, held.replaceAll(RECORD_END, '\n'), running);
-    if (before.length === 0 || (await session.outlast(before))) return keep(session, lock, taken, running);
-    release();
-    throw stillHeld(host.name, before);
+    const others = othersIn(held.replaceAll(RECORD_END, '\n'), running);
+    await awaitOthers(session, others, running).catch((thrown: unknown) => {
+      release();
+      throw thrown;
+    });
+    return keep(session, lock, taken, running);
   }
   release();
   const busy = /^busy (.*)$/s.exec(said)?.[1];
@@ -143,7 +153,7 @@ function lockLost(host: string, name: string, holder: string): PlayError {
 }
 
 /** Tries to take the lock, again and again if this run may wait for another one. */
-async function takeOn(session: HostSession, { name }: Lock, running: Running): Promise<Held> {
+async function takeOn(session: HostSession, { name, hosts }: Lock, running: Running): Promise<Held> {
   const { wait, follow, signal } = running.options;
   for (let tries = 0; ; tries += 1) {
     const taken = await session.hold(holdScript(name, running));
@@ -155,21 +165,30 @@ async function takeOn(session: HostSession, { name }: Lock, running: Running): P
         host: session.name,
         text: `waiting: ${taken.line.slice('busy '.length)}`,
       });
+    if (follow) await followHolder(hosts, running);
     await sleep(RETRY_MS, undefined, signal ? { signal } : {});
   }
 }
 
+/** Shows what the holder of the lock is doing now, on the hosts that this run has contacted. */
+async function followHolder(hosts: readonly InventoryHost[], running: Running): Promise<void> {
+  const contacted = hosts.filter((host) => running.pool.isContacted(host));
+  await allEnded(
+    contacted.map(async (host) => {
+      const session = await sessionOn(host, true, running);
+      if (session !== undefined) await followOthers(session, await othersOn(session, running), running);
+    }),
+  );
+}
+
 /** Checks a host without the lock for running scripts of earlier runs with this lock. @throws PlayError `failed` for one */
 async function checkHost(
-  lock: Lock,
   host: InventoryHost,
   become: boolean | string | undefined,
   running: Running,
 ): Promise<undefined> {
   const session = await sessionOn(host, become, running);
-  const [answer] = (await session?.ask([{ script: askUnderway() }], { fresh: true })) ?? [];
-  const before = typeof answer === 'object' ? underLock(lock, answer.stdout, running) : [];
-  if (before.length > 0 && !(await session?.outlast(before))) throw stillHeld(host.name, before);
+  if (session !== undefined) await awaitOthers(session, await othersOn(session, running), running);
 }
 
 /** Undefined for an unreachable host. The play that needs the host reports the error. */
@@ -185,18 +204,6 @@ async function sessionOn(
     if (error.kind === 'aborted') throw error;
     return undefined;
   }
-}
-
-function underLock({ name }: Lock, printed: string, { author }: Running): readonly Underway[] {
-  return readUnderway(printed).filter(({ lock, run }) => lock === name && run !== author.run);
-}
-
-function stillHeld(host: string, found: readonly Underway[]): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `${host}: an earlier run with this lock is still changing the host`,
-    why: `${found.map(describeUnderway).join(' and ')}; ${howToEnd(found)}`,
-  });
 }
 
 /** Separates the records, because they must be on one line. */

@@ -1,6 +1,6 @@
 import type { Pending, Predicted, Task } from '../model/task.ts';
 
-type TaskClaims = Pick<Task, 'title' | 'claims'>;
+type TaskClaims = Pick<Task, 'type' | 'title' | 'claims'>;
 
 /** The changes that check mode predicted for one host, in all plays and roles of the run. */
 export class PendingChanges {
@@ -20,8 +20,8 @@ export class PendingChanges {
   }
 
   /** Records a task that would change something. */
-  changed({ title, claims }: TaskClaims): void {
-    this.unknown({ title, claims });
+  changed({ type, title, claims }: TaskClaims): void {
+    this.unknown({ type, title, claims });
     for (const [thing, word] of Object.entries(claims)) this.#done.set(thing, word);
   }
 
@@ -37,8 +37,8 @@ export class PendingChanges {
   }
 
   /** Records a task that might change something. */
-  unknown({ title, claims }: TaskClaims): void {
-    this.#pending.push({ task: title, claims });
+  unknown({ type, title, claims }: TaskClaims): void {
+    this.#pending.push({ task: title, type, claims });
     this.#awaited = title;
   }
 

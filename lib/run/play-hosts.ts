@@ -1,5 +1,6 @@
 import PQueue from 'p-queue';
 import type { InventoryHost } from '../inventory/inventory.ts';
+import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
 import { connectingAhead } from './connect-ahead.ts';
 import { eventError } from './emit.ts';
@@ -34,6 +35,11 @@ export class PlayHosts {
     return [...this.#left.values()];
   }
 
+  /** Whether the host belongs to the play and has not failed. */
+  has(name: string): boolean {
+    return this.#left.has(name);
+  }
+
   /** The names of the hosts that failed or lost their connection. */
   get failed(): readonly string[] {
     return this.#failed;
@@ -42,7 +48,7 @@ export class PlayHosts {
   /** Calls `work` for every host that has not failed. If it throws, the host is removed from the play. */
   async onAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
     const { signal } = this.#running.options;
-    const results = await Promise.allSettled(
+    await allEnded(
       this.left.map((host) =>
         this.inTurn(async () => {
           signal?.throwIfAborted();
@@ -56,7 +62,6 @@ export class PlayHosts {
         }),
       ),
     );
-    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   /** Like {@link PlayHosts.onAll}, for work that connects to the hosts. */

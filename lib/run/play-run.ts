@@ -5,8 +5,10 @@ import type { HandoffContext } from '../model/handoff.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { Layout, StepContext } from '../model/step.ts';
 import type { Task } from '../model/task.ts';
+import { allEnded } from '../util/all-ended.ts';
 import { asPlayError } from '../util/errors.ts';
 import { basisFor } from './basis.ts';
+import { type Section, sectionsOf } from './branches.ts';
 import { ClaimBook } from './claims.ts';
 import { converge } from './converge.ts';
 import { AD_HOC_FORKS, doWork } from './do-work.ts';
@@ -37,6 +39,7 @@ export interface BatchOptions {
 /** A step, and the tasks that it returned for each host. */
 interface LaidOutStage {
   readonly stage: Stage;
+  readonly shells: Shells;
   readonly tasks: ReadonlyMap<string, readonly Task[]>;
   readonly whyOmitted: WhyOmitted;
 }
@@ -87,11 +90,10 @@ export class PlayRun {
     const stages = stagesOf(this.#play, this.#running);
     const { lookedAhead, pool } = this.#running;
     if (this.#later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
-    for (const together of joined(stages, this.#play.play.strategy)) {
-      if (this.#hosts.left.length === 0) break;
-      if (this.#isStopped) for (const { name } of this.#hosts.left) this.#unfinished.add(name);
-      else await this.#runTogether(together);
-    }
+    await this.#runSections(
+      sectionsOf(stages, ({ branches }) => branches, this.#running.options),
+      this.#shells,
+    );
     return this.#hosts.failed;
   }
 
@@ -106,7 +108,7 @@ export class PlayRun {
 
   /** The functions that gates use to read hosts. A host that can't be read is only missing from the result. */
   gateFunctions(): Pick<StepContext<CheckedVars>, 'query'> & HandoffContext {
-    const { query, handOff, received } = this.#mode('gates', () => false);
+    const { query, handOff, received } = this.#mode('gates', this.#shells, () => false);
     return { query, handOff, received };
   }
 
@@ -138,26 +140,44 @@ export class PlayRun {
     await lookAhead(steps, ask, this.#running.handoffs);
   }
 
-  async #runTogether(stages: readonly Stage[]): Promise<void> {
+  async #runSections(sections: readonly Section<Stage>[], shells: Shells): Promise<void> {
+    for (const section of sections) {
+      if ('branches' in section) {
+        await allEnded(
+          section.branches.map((each) => this.#runSections(each.sections, shells.forBranch(each.key))),
+        );
+        continue;
+      }
+      for (const together of joined(section.items, this.#play.play.strategy)) {
+        if (this.#hosts.left.length === 0) return;
+        if (this.#isStopped) for (const { name } of this.#hosts.left) this.#unfinished.add(name);
+        else await this.#runTogether(together, shells);
+      }
+    }
+  }
+
+  async #runTogether(stages: readonly Stage[], shells: Shells): Promise<void> {
     const laidOut: LaidOutStage[] = [];
     for (const stage of stages) {
-      const tasks = await this.#layOut(stage);
-      laidOut.push({ stage, tasks, whyOmitted: this.#omits(stage, tasks) });
+      const tasks = await this.#layOut(stage, shells);
+      laidOut.push({ stage, shells, tasks, whyOmitted: this.#omits(stage, tasks) });
     }
     await this.#hosts.onAll(async (host) => {
       for (const laid of laidOut) {
+        // It can also fail in another branch.
+        if (!this.#hosts.has(host.name)) return;
         if (this.#isStopped) this.#unfinished.add(host.name);
-        else if (!(await this.#converge(host, laid))) return;
+        else await this.#converge(host, laid);
       }
     });
   }
 
   /** The tasks of each host. Without any if the step failed. */
-  async #layOut(stage: Stage): Promise<LaidOutStage['tasks']> {
+  async #layOut(stage: Stage, shells: Shells): Promise<LaidOutStage['tasks']> {
     const { options } = this.#running;
     const tasks = new Map<string, readonly Task[]>();
     try {
-      const layout = await orAborted(stage.step(this.#context(stage)), options.signal);
+      const layout = await orAborted(stage.step(this.#context(stage, shells)), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.#first(stage);
       await this.#hosts.onAll(async (host) => void tasks.set(host.name, stage.layOut(host, layout, first)));
@@ -169,7 +189,10 @@ export class PlayRun {
     return tasks;
   }
 
-  async #converge(host: InventoryHost, { stage, tasks: all, whyOmitted }: LaidOutStage): Promise<boolean> {
+  async #converge(
+    host: InventoryHost,
+    { stage, shells, tasks: all, whyOmitted }: LaidOutStage,
+  ): Promise<void> {
     const tasks = all.get(host.name) ?? [];
     const { options, emit } = this.#running;
     const { confirm = async () => true } = options;
@@ -178,7 +201,7 @@ export class PlayRun {
     const selected = tasks.filter(isSelected);
     for (const task of selected)
       if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
-    const shell = await this.#shells.forTasks(host.name, selected);
+    const shell = await shells.forTasks(host.name, selected);
     const progress = taskEvents(tasks, of, this.#running, () => this.#shells.canBecome(host));
     emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
     const ok = await converge(tasks, {
@@ -199,7 +222,6 @@ export class PlayRun {
     });
     if (stage.last || !ok) emit({ type: 'role-end', ...of, ok });
     if (!ok) this.#hosts.leave(host.name);
-    return ok;
   }
 
   /** The host that runs the tasks with `once`. */
@@ -207,9 +229,9 @@ export class PlayRun {
     return this.#later ? undefined : this.#hosts.left.find((host) => stage.includes(host))?.name;
   }
 
-  #context(stage: Stage): StepContext<CheckedVars> {
-    const isInPlay = (name: string) => this.#hosts.left.some((host) => host.name === name);
-    return stepContext(this.#view(stage), this.#mode(stage.role, isInPlay));
+  #context(stage: Stage, shells: Shells): StepContext<CheckedVars> {
+    const mode = this.#mode(stage.role, shells, (name) => this.#hosts.has(name));
+    return stepContext(this.#view(stage), mode);
   }
 
   #view(stage: Stage): StepView {
@@ -227,12 +249,12 @@ export class PlayRun {
     };
   }
 
-  #mode(role: string, isInPlay: (host: string) => boolean): StepMode {
+  #mode(role: string, shells: Shells, isInPlay: (host: string) => boolean): StepMode {
     const { emit, handoffs } = this.#running;
     return realMode({
       isInPlay,
       handoffs,
-      shell: (name) => this.#shells.of(name),
+      shell: (name) => shells.of(name),
       drop: (name, error) => this.#hosts.drop(name, error.at({ role })),
       warn: (text) => emit({ type: 'warning', text }),
       report: (report) => emit({ type: 'report', play: this.#play.name, role, ...report }),

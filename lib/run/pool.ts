@@ -4,6 +4,7 @@ import type { Epoch } from '../host/answer-cache.ts';
 import type { Author } from '../host/apply-record.ts';
 import type { OnScript } from '../host/batches.ts';
 import type { BecomeUser } from '../host/become-user.ts';
+import type { Followed } from '../host/changes.ts';
 import { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { asPlayError, type PlayError } from '../util/errors.ts';
@@ -11,6 +12,12 @@ import type { Redactor } from '../util/redact.ts';
 import type { Secret } from '../util/secret.ts';
 import type { Emit } from './emit.ts';
 import type { RunOptions } from './options.ts';
+
+/**
+ * The most shells of a host for branches of `parallel`; further branches share them. A connection has 8 channels. The common
+ * shells, the lock and uploads need the others.
+ */
+const BRANCH_SHELLS = 4;
 
 /** Opens a connection to a host of the inventory. */
 export type Connect = (host: InventoryHost, signal: AbortSignal | undefined) => Promise<Connection>;
@@ -30,8 +37,10 @@ export class Pool {
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
   readonly #opened: HostSession[] = [];
-  /** The hosts that have a session, or are getting one. */
-  readonly #used = new Set<string>();
+  /** The hosts that have a session, or are getting one, and what their sessions share. */
+  readonly #used = new Map<string, Followed>();
+  /** The branches that have needed a shell, by host. */
+  readonly #branches = new Map<string, string[]>();
   readonly #attempts = { pending: 0, succeeded: 0 };
   readonly #epoch: Epoch = { value: 0 };
 
@@ -44,7 +53,7 @@ export class Pool {
    * @throws PlayError `unreachable`
    */
   session(host: InventoryHost, become: BecomeUser | undefined, branch = ''): Promise<HostSession> {
-    const key = `${become?.user ?? ''}\n${branch}\n${host.name}`;
+    const key = `${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}\n${host.name}`;
     const known = this.#sessions.get(key);
     if (known) return known;
     const opening = this.#open(host, become);
@@ -91,11 +100,19 @@ export class Pool {
     );
   }
 
+  #shellNumber({ name }: InventoryHost, branch: string): number {
+    const known = this.#branches.get(name) ?? [];
+    this.#branches.set(name, known);
+    if (!known.includes(branch)) known.push(branch);
+    return known.indexOf(branch) % BRANCH_SHELLS;
+  }
+
   /** A host counts as connected when its first shell is open, so that the duration includes everything. */
   async #open(host: InventoryHost, become: BecomeUser | undefined): Promise<HostSession> {
     const { emit, redactor, author, sudoPassword, run } = this.#options;
     const first = !this.#used.has(host.name);
-    this.#used.add(host.name);
+    const followed: Followed = this.#used.get(host.name) ?? new Map();
+    this.#used.set(host.name, followed);
     const started = performance.now();
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
@@ -103,6 +120,7 @@ export class Pool {
       become,
       sudoPassword: () => sudoPassword?.(host),
       epoch: this.#epoch,
+      followed,
       signal: run.signal,
       author,
       onScript: run.scripts ? this.#scriptListener(host.name) : undefined,

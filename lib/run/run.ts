@@ -149,6 +149,7 @@ async function runHiding(
       author,
       stop: (error: PlayError) => stopping.abort(error),
       pendingChanges: new Map(),
+      branch: '',
       lookedAhead: new Map(),
       handoffs: new Handoffs(),
       ids: { last: 0 },

@@ -39,6 +39,6 @@ export interface Running {
   readonly turns: Turns;
   /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
   readonly lookedAhead: Map<Play, number>;
-  /** The branch of `parallel` that runs, except for the first one. It has its own shells. */
-  readonly branch?: string;
+  /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
+  readonly branch: string;
 }

@@ -19,6 +19,12 @@ export class Shells {
     this.#running = running;
   }
 
+  /** The shells for a branch of the play's roles. */
+  forBranch(key: string): Shells {
+    if (key === '') return this;
+    return new Shells(this.#planned, { ...this.#running, branch: `${this.#running.branch}/roles${key}` });
+  }
+
   /** The host's common shell. @throws PlayError `unreachable` */
   common(host: InventoryHost): Promise<HostSession> {
     return this.#open(host);
@@ -29,7 +35,7 @@ export class Shells {
     const host = this.#host(name);
     const common = await this.common(host);
     const { branch } = this.#running;
-    return branch === undefined ? common : new BranchShell(common, () => this.#open(host, branch));
+    return branch === '' ? common : new BranchShell(common, () => this.#open(host, branch));
   }
 
   /** The shells of a host and of the hosts that its tasks name in `on`. */

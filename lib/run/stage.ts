@@ -1,4 +1,5 @@
 import type { InventoryHost, Vars } from '../inventory/inventory.ts';
+import type { BranchPart } from '../model/branch.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { Play } from '../model/play.ts';
 import type { Layout, StepContext } from '../model/step.ts';
@@ -12,6 +13,8 @@ import { asLayout, asTasks } from './well-formed.ts';
 /** One step of a role in a play, or the play's own tasks. */
 export interface Stage {
   readonly role: string;
+  /** The branches of `parallel` that contain its role. */
+  readonly branches?: readonly BranchPart[] | undefined;
   /** Whether it is the last step of its role. */
   readonly last: boolean;
   /** Whether the step looks at the hosts before it returns their tasks. */
@@ -37,6 +40,7 @@ export function stagesOf(
     use.steps.map((step, index) =>
       stageOf({
         role: use.name,
+        branches: use.branches,
         drift,
         views,
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,
@@ -87,7 +91,7 @@ export function joined(
   return groups;
 }
 
-interface Source extends Pick<Stage, 'role' | 'last' | 'hasContext' | 'includes' | 'vars' | 'selected'> {
+interface Source extends Omit<Stage, 'step' | 'layOut'> {
   /** The name for errors. */
   readonly title: string;
   readonly views: PlannedPlay['views'];

@@ -1,4 +1,3 @@
-import { FLUSH } from '../model/handler.ts';
 import type { Task, TaskOptions } from '../model/task.ts';
 import { sh } from '../util/sh.ts';
 
@@ -6,7 +5,8 @@ import { sh } from '../util/sh.ts';
 /** Runs the host's pending handlers now, not at the end of the step: those of earlier tasks and of earlier runs. */
 export function flushHandlers(options: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
   return {
-    type: FLUSH,
+    type: 'flush handlers',
+    flushesHandlers: true,
     title: options.title ?? 'flush handlers',
     always: false,
     options,

@@ -1,5 +1,5 @@
 import { defineFact } from '../model/fact.ts';
-import type { Handler, Task, TaskOptions } from '../model/task.ts';
+import type { Change, Handler, Pending, Task, TaskOptions } from '../model/task.ts';
 import { type Apply, defineTask, type TaskType } from '../model/task.ts';
 import { sh } from '../util/sh.ts';
 
@@ -20,10 +20,13 @@ interface RebootState {
 }
 
 const DEFAULT_SECONDS = 600;
+const MARKED = '/run/reboot-required exists';
+/** The claim of {@link requireReboot}. */
+const REQUIRED = 'handler that requires a reboot';
 
 const rebootFact = defineFact<RebootState>({
   name: 'reboot required',
-  script: sh`if [ -e /run/reboot-required ]; then echo '/run/reboot-required exists'; fi
+  script: sh`if [ -e /run/reboot-required ]; then echo ${MARKED}; fi
 running=$(uname -r); newest=
 for image in /boot/vmlinuz-*; do
   [ -e "$image" ] && [ -d "/lib/modules/\${image#*vmlinuz-}" ] && printf '%s\n' "\${image#*vmlinuz-}"
@@ -44,12 +47,20 @@ function validate({ within = DEFAULT_SECONDS }: RebootWant): void {
   if (!(within > 0)) throw new Error('within must be a number of seconds above 0');
 }
 
+/** In check mode, an earlier reboot removes all reasons, and a handler after it adds one. */
+function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pending[]): readonly Change[] {
+  const last = pending.findLastIndex(({ type }) => type === 'reboot');
+  const isMarked = pending.slice(last + 1).some(({ claims }) => REQUIRED in claims);
+  const all = new Set([...(isMarked ? [MARKED] : []), ...(last < 0 ? reasons : [])]);
+  return [...all].map((reason) => ({ what: 'reboot', to: reason }));
+}
+
 const whenNeeded: TaskType<RebootWant, RebootState> = {
   name: 'reboot',
   title: () => 'reboot if needed',
   validate,
   fact: () => rebootFact,
-  diff: ({ reasons }) => reasons.map((reason) => ({ what: 'reboot', to: reason })),
+  diff,
   apply: restart,
 };
 
@@ -65,11 +76,17 @@ const always = defineTask(inEveryRun);
 
 /** Restarts the host if it needs that, or always, and waits until it accepts commands again. */
 export function reboot(want: RebootWant = {}, options: TaskOptions = {}): Task {
-  return want.when === 'always' ? always(want, options) : needed(want, options);
+  const make = want.when === 'always' ? always : needed;
+  // A handler may require the reboot, or prepare it.
+  return { ...make(want, options), flushesHandlers: true };
 }
 
 /**
  * A handler that marks the host for the next {@link reboot}. The mark is gone after the restart.
  * @example sysctl({ name: 'vm.nr_hugepages', value: '1024' }, { notify: requireReboot })
  */
-export const requireReboot: Handler = { name: 'require a reboot', script: sh`: >/run/reboot-required` };
+export const requireReboot: Handler = {
+  name: 'require a reboot',
+  script: sh`: >/run/reboot-required`,
+  claims: { [REQUIRED]: 'run' },
+};

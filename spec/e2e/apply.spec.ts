@@ -30,7 +30,7 @@ echo B >>/root/counter\` })`;
     const file = join(folder, 'counter.ts');
     await writeFile(
       file,
-      `import { action, definePlaybook, file, flushHandlers, reboot, requireReboot, sh, until } from 'ts-play';
+      `import { action, definePlaybook, file, reboot, requireReboot, sh, until } from 'ts-play';
 export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', tasks: [${tasks}] }] });\n`,
     );
     return file;
@@ -76,6 +76,18 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
       assert.equal(next.code, 0, troubles(next));
       assert.equal(await counted(), 'ABAB');
     });
+
+    it(`follows the same script of a killed run with --follow, and takes its result, ${how}`, async () => {
+      const file = await playbook(count, more);
+      await runUntil(file, (kill) => kill('SIGKILL'));
+      const next = await play(file, ['--follow'], {
+        onLine: (line) => {
+          if (line.includes('"at 20"')) void on(HOST, ': >/root/end');
+        },
+      });
+      assert.equal(next.code, 0, troubles(next));
+      assert.equal(await counted(), 'AB', 'the script ran again');
+    });
   }
 
   const drop = () => on(HOST, 'kill -KILL $(pgrep -f "^sshd: root@notty")').catch(() => {});
@@ -119,18 +131,6 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
     assert.equal(await counted(), 'ABAB');
   });
 
-  it('follows the same script of a killed run with --follow, and takes its result', async () => {
-    const file = await playbook(count);
-    await runUntil(file, (kill) => kill('SIGKILL'));
-    const next = await play(file, ['--follow'], {
-      onLine: (line) => {
-        if (line.includes('"at 20"')) void on(HOST, ': >/root/end');
-      },
-    });
-    assert.equal(next.code, 0, troubles(next));
-    assert.equal(await counted(), 'AB', 'the script ran again');
-  });
-
   it('refuses another run also between two changes, but not check mode', async () => {
     const idle =
       "until({ that: 'it may end', probe: sh`ls /root/end`, holds: ({ code }) => code === 0 || 'no', within: 60 })";
@@ -157,11 +157,15 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
   });
 
   it('restarts the host if a task requires it, and continues', async () => {
-    const tasks = `file({ path: '/etc/new', content: 'x' }, { notify: requireReboot }), flushHandlers(), reboot(),
+    const tasks = `file({ path: '/etc/new', content: 'x' }, { notify: requireReboot }), reboot(), reboot({}, { title: 'again' }),
 file({ path: '/run/after', content: 'x' })`;
     const boot = () => on(HOST, 'cat /proc/sys/kernel/random/boot_id');
     const before = await boot();
+    const changes = ({ events }: Played) =>
+      events.flatMap((event) => (event.type === 'task' ? [[event.task, event.changes]] : []));
+    const predicted = await play(await playbook(tasks), ['--check']);
     const played = await play(await playbook(tasks));
+    assert.deepEqual(changes(predicted), changes(played));
     assert.equal(played.code, 0, troubles(played));
     const after = await boot();
     assert.notEqual(after, before);
@@ -169,6 +173,22 @@ file({ path: '/run/after', content: 'x' })`;
     const next = await play(await playbook(tasks));
     assert.equal(next.recap.hosts[HOST]?.changed, 0, troubles(next));
     assert.equal(await boot(), after);
+  });
+
+  it('has more branches than channels, which all send the same file', async () => {
+    await writeFile(join(folder, 'same'), Buffer.alloc(3_000_000, 'x'));
+    const file = join(folder, 'branches.ts');
+    await writeFile(
+      file,
+      `import { definePlaybook, file, parallel, sh } from 'ts-play';
+const copy = (i: number) => file({ path: '/root/same' + i, source: 'same', validate: () => sh\`sleep 0.\${i % 3}\` });
+export default definePlaybook({
+  plays: parallel(...Array.from({ length: 12 }, (_, i) => ({ name: 'p' + i, hosts: '${HOST}', tasks: [copy(i)] }))),
+});\n`,
+    );
+    const played = await play(file);
+    assert.equal(played.code, 0, troubles(played));
+    assert.equal(await on(HOST, 'cat /root/same* | wc -c'), '36000000');
   });
 
   it('ends a script cleanly when its run gets SIGHUP', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { action, type Lock, sh } from '../../lib/index.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import type { RunEvent } from '../../lib/model/events.ts';
@@ -30,7 +31,7 @@ describe('the lock of a playbook', () => {
   /** Starts a run that writes `word` into the log, on hosts that share this machine's file system. */
   function start(
     word: string,
-    { lock, host = 'h2', seconds = 0, check = false, deaf = false, wait = false, cut }: Options = {},
+    { lock, host = 'h2', seconds = 0, check = false, deaf = false, wait = false, cut, slow }: Options = {},
   ): Started {
     const events: RunEvent[] = [];
     const write = action({ title: 'write', run: sh`echo ${word} >>${log}; sleep ${seconds}` });
@@ -48,6 +49,7 @@ describe('the lock of a playbook', () => {
         onEvent: (event) => void events.push(event),
         connect: async ({ name }) => {
           if (deaf && name === 'h1') throw new Error('no route');
+          if (name === slow) await sleep(500);
           // Each host has its own processes, and each test has its own hosts.
           const local = rebasedLocal('/run/lock', `${folder}/${name}`, `${APPLIES}-${cases}-${name}`);
           const connection = cut ? cuttable(local, cut) : local;
@@ -69,6 +71,8 @@ describe('the lock of a playbook', () => {
     readonly seconds?: number | string;
     readonly check?: boolean;
     readonly wait?: boolean;
+    /** A host that connects later than the others. */
+    readonly slow?: string;
     readonly deaf?: boolean;
     /** Loses the connections to all hosts. */
     readonly cut?: AbortSignal;
@@ -81,6 +85,12 @@ describe('the lock of a playbook', () => {
     for (let i = 0; i < 500 && !events.some(({ type }) => type === 'applying'); i++)
       await new Promise((resolve) => setTimeout(resolve, 10));
   }
+
+  it('lets two waiting runs take turns, even if each reaches another host first', async () => {
+    const lock = { name: 'spec', hosts: 'h1,h2' };
+    await Promise.all(['h1', 'h2'].map((slow) => start(slow, { lock, slow, wait: true }).result));
+    assert.deepEqual(written().sort(), ['h1', 'h2']);
+  }).timeout(30_000);
 
   it('prevents a second run, and reports who holds it, from where and since when', async () => {
     const first = start('first', { seconds: 3 });

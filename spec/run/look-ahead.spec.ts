@@ -78,6 +78,20 @@ describe('the look-ahead of a play', () => {
     assert.deepEqual(site.host('h1').sent(1), ['0:get a-old', '1:get b-old', '2:get c-old']);
   });
 
+  it('is repeated after the preflight only if something has changed', async () => {
+    const callsAfter = async (tasks: readonly Task[]) => {
+      let calls = 0;
+      const counted: Step<object> = () => {
+        calls += 1;
+        return () => [];
+      };
+      const gates = [{ name: 'g', at: ['preflight'] as const, check: () => [] }];
+      await new Site().run([{ tasks }, { gates, roles: [role('one', counted, asking('a'))()] }]);
+      return calls;
+    };
+    assert.deepEqual([await callsAfter([]), await callsAfter(things(1))], [2, 3]);
+  });
+
   it('is skipped for a single step', async () => {
     const site = settledSite('a-old');
     const result = await site.run([{ roles: [role('one', asking('a'))()] }]);
