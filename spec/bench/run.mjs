@@ -83,7 +83,9 @@ try {
   const rows = [];
   for (const [name, { measure, rounds }] of chosen) {
     say(`${name} …`);
-    rows.push(...(await measure({ ...labs, temp, rounds: pairs ?? rounds, say })));
+    const own = await measure({ ...labs, temp, rounds: pairs ?? rounds, say });
+    for (const { what, figure, measured, against } of own) say(`${what}: ${figure}; ${measured}; ${against}`);
+    rows.push(...own);
   }
   const table = markdown(rows);
   process.stdout.write(`${table}\n`);
