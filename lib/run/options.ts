@@ -28,8 +28,8 @@ export interface RunOptions extends Selection, OmitOptions {
   /** Check mode: predict changes, but make none. */
   readonly check?: boolean;
   /**
-   * With `check`: only look for hosts that are not in their wanted state, and exit with 2 if there are any. Tasks that run every
-   * time have no state, so they are left out.
+   * Only look for hosts that are not in their wanted state, and exit with 2 if there are any. Implies `check`. Tasks that run
+   * every time have no state, so they are left out.
    */
   readonly drift?: boolean;
   /** Stop after all checks that are possible without contacting a host. */

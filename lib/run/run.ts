@@ -56,7 +56,8 @@ export interface RunResult {
  * the events
  */
 export function run(requested: Playbook | ParametricPlaybook, givenOptions: RunOptions): Promise<RunResult> {
-  return whileLearning((redactor) => runHiding(redactor, requested, givenOptions));
+  const options = givenOptions.drift ? { ...givenOptions, check: true } : givenOptions;
+  return whileLearning((redactor) => runHiding(redactor, requested, options));
 }
 
 /** @param redactor knows all secrets that were revealed since the run began */

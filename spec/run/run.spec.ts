@@ -31,6 +31,15 @@ describe('run', () => {
     );
   });
 
+  it('changes nothing when it looks for drift, also without `check`', async () => {
+    for (const options of [{ drift: true }, { drift: true, check: false }]) {
+      const site = new Site();
+      const { exitCode } = await site.run([{ tasks: things(1) }], options);
+      assert.equal(site.host('h1').values.get('t1'), undefined);
+      assert.equal(exitCode, 2);
+    }
+  });
+
   it('changes nothing in a second run', async () => {
     const site = new Site();
     await site.run([{ tasks: things(5) }]);
