@@ -24,7 +24,9 @@ function withComments(text) {
     else if (/^\s*\}/.test(line)) open.pop();
     const [, , description] = /^\s*readonly description: (["'])(.*)\1;$/.exec(line) ?? [];
     const property = open.at(-1);
-    if (description !== undefined && property !== undefined) comments.set(property, description);
+    if (description === undefined || property === undefined) continue;
+    // A file that the compiler did not write again has its comments already.
+    if (lines[property - 1] !== comment(lines[property], description)) comments.set(property, description);
   }
   return lines
     .flatMap((line, index) => (comments.has(index) ? [comment(line, comments.get(index)), line] : [line]))

@@ -8,6 +8,7 @@ const { fileURLToPath } = process.getBuiltinModule('node:url');
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const stamp = join(root, 'dist', '.built');
+const buildInfo = join(root, 'dist', '.tsbuildinfo');
 
 /** Installs and compiles only what is missing or older than its source. The check takes a few milliseconds. */
 export async function prepareClone({ specs = false } = {}) {
@@ -19,16 +20,26 @@ export async function prepareClone({ specs = false } = {}) {
       step('installing packages', 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit']);
     }
     if (isCompiled(sources)) return;
-    // Removes the JavaScript of files that were deleted or renamed.
-    rmSync(join(root, 'dist'), { recursive: true, force: true });
+    removeOutdated();
     const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-    step('compiling', process.execPath, [tsc, '-p', root]);
+    step('compiling', process.execPath, [tsc, '-p', root, '--incremental', '--tsBuildInfoFile', buildInfo]);
     const { describeTypes } = await import('./describe-types.mjs');
     describeTypes(join(root, 'dist', 'roles'));
     const { bundle } = await import('./bundle.mjs');
     await bundle(root);
     writeFileSync(stamp, '');
   });
+}
+
+/** Removes the bundle, and what was compiled from files that were deleted or renamed. The compiler reuses the rest. */
+function removeOutdated() {
+  const dist = join(root, 'dist');
+  if (!existsSync(dist)) return;
+  for (const path of [stamp, join(dist, 'bundle')]) rmSync(path, { recursive: true, force: true });
+  for (const file of readdirSync(dist, { recursive: true })) {
+    const source = file.replace(/\.(js|js\.map|d\.ts)$/, '.ts');
+    if (source !== file && !existsSync(join(root, source))) rmSync(join(dist, file));
+  }
 }
 
 function isInstalled() {
