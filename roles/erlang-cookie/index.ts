@@ -9,7 +9,7 @@ import { cookie } from './cookie.ts';
 import { brokerMissing, earlyCookie } from './early.ts';
 import { chosenCookie, reachesAllMembers } from './live-change.ts';
 
-/** Sets the same Erlang cookie on every node (section 2.1 of the tutorial). */
+/** Sets the same Erlang cookie on every node. */
 export const erlangCookie = defineRole({
   ...cookieSettings,
   description: 'Sets the same Erlang cookie on all nodes of the cluster.',

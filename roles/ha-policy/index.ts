@@ -23,7 +23,7 @@ import { validate } from './validate.ts';
 /** Stands for an unknown version. Nothing is set on such a broker. */
 const UNKNOWN_VERSION = '3.8';
 
-/** Replicates queues by policy, so that they survive the loss of nodes (section 2.5 of the tutorial). */
+/** Replicates queues by policy, so that they survive the loss of nodes. */
 export const haPolicy = defineRole({
   ...policySettings,
   description:

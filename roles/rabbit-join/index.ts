@@ -42,7 +42,7 @@ import { possibleType } from './node-type.ts';
 import { brokerUser } from './user.ts';
 import { validate } from './validate.ts';
 
-/** Starts brokers and joins them to one cluster (sections 2.2 to 2.4 of the tutorial). */
+/** Starts brokers and joins them to one cluster. */
 export const rabbitJoin = defineRole({
   ...joinSettings,
   description:

@@ -11,7 +11,7 @@ import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
 import { forgottenOffline } from './offline.ts';
 import { params } from './params.ts';
 
-/** Removes a lost node from its cluster, through the remaining nodes (sections 2.6 and 2.7 of the tutorial). */
+/** Removes a lost node from its cluster, through the remaining nodes. */
 export const rabbitForget = defineOperation({
   name: 'rabbit-forget',
   description: 'Removes a lost node from its cluster, also while the whole cluster is down.',

@@ -8,7 +8,7 @@ import { rolled, rolledHosts } from './progress.ts';
 export { type Roll, rollOver } from './roll.ts';
 
 /**
- * Restarts brokers one at a time, each without clients during its restart (section 2.7 of the tutorial). For a play with
+ * Restarts brokers one at a time, each without clients during its restart. For a play with
  * `serial: 1`, see {@link rollOver}.
  */
 export const rabbitRestart = defineOperation({

@@ -14,7 +14,7 @@ const forgottenHosts = defineHandoff<readonly string[]>({
   scope: 'play',
 });
 
-/** Starts a stopped cluster: checks the disks of its nodes, then starts all at once (section 2.7 of the tutorial). */
+/** Starts a stopped cluster: checks the disks of its nodes, then starts all at once. */
 export const rabbitStart = defineOperation({
   name: 'rabbit-start',
   description: 'Starts all nodes of a stopped cluster at once, after a check of their disks.',

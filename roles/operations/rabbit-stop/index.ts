@@ -16,7 +16,7 @@ import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.
 import { type Placed, splits, stopOrder } from './order.ts';
 import { params } from './params.ts';
 
-/** Stops a whole cluster, one node at a time, and records the order (section 2.7 of the tutorial). */
+/** Stops a whole cluster, one node at a time, and records the order. */
 export const rabbitStop = defineOperation({
   name: 'rabbit-stop',
   description: 'Stops a whole cluster, one node at a time, and records the order.',
