@@ -120,12 +120,12 @@ export function removeLogs(logs: readonly string[]): Script {
   return sh`rm -rf -- ${logs}`;
 }
 
-/** Removes the logs of runs that were killed or have lost the host. */
+/** Removes the logs of this user's runs that were killed or have lost the host. Any user can create names beside them. */
 export function sweepLogs(): Script {
-  return sh`set -- ${LOGS}*
-if [ $# -gt 1 ]; then
-  for left in $(find "$@" -maxdepth 0 -mmin +${KEPT_MINUTES}); do
-    { read -r shell parents <"$left/shell" && [ -d "/proc/$shell" ]; } || rm -rf -- "$left"
-  done 2>/dev/null
-fi`;
+  return sh`for left in ${LOGS}??????????????????; do
+  case \${left##*/ts-play-log-} in *[!0-9a-f]*) continue ;; esac
+  [ ! -L "$left" ] && [ -d "$left" ] && [ -O "$left" ] || continue
+  if [ -f "$left/shell" ] && read -r shell parents <"$left/shell" && [ -d "/proc/$shell" ]; then continue; fi
+  [ -z "$(find "$left" -maxdepth 0 -mmin +${KEPT_MINUTES})" ] || rm -rf -- "$left"
+done 2>/dev/null`;
 }
