@@ -49,9 +49,18 @@ describe('line', () => {
 
   it('removes every line that matches or is equal', () => {
     assert.equal(edited('a\nb\na\n', { line: 'a', state: 'absent' }), 'b\n');
-    assert.equal(edited('a1\nb\na2', { match: '^a', state: 'absent' }), 'b');
+    assert.equal(edited('a1\nb\na2', { match: '^a', state: 'absent' }), 'b\n');
     assert.equal(edited('a\n', { match: 'a', state: 'absent' }), '');
     assert.equal(edited('b\n', { match: 'a', state: 'absent' }), undefined);
+  });
+
+  it('keeps all other lines and their endings in a file that mixes LF and CRLF', () => {
+    const text = 'a=1\nb=2\n# pasted\r\nc=3\nd=4\n';
+    assert.equal(edited(text, { match: '^a=', line: 'a=9' }), 'a=9\nb=2\n# pasted\r\nc=3\nd=4\n');
+    assert.equal(edited(text, { match: 'pasted$', line: '#' }), 'a=1\nb=2\n#\r\nc=3\nd=4\n');
+    assert.equal(edited(text, { match: 'd=4', state: 'absent' }), 'a=1\nb=2\n# pasted\r\nc=3\n');
+    assert.equal(edited(text, { line: 'e=5' }), `${text}e=5\n`);
+    assert.equal(edited(text, { line: 'b=2' }), undefined);
   });
 
   it('needs the file, unless it or an earlier task may create it', () => {

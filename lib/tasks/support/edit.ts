@@ -12,43 +12,43 @@ export interface Edit {
  * equal already, it is inserted after (or before) the last line that matches, or at the end.
  */
 export function withLine(text: string, edit: Edit & { readonly line: string }): string {
-  const { rows, eol, open } = split(text);
-  const place = edit.match ? lastIndex(rows, edit.match) : -1;
-  if (place >= 0) {
-    if (rows[place] === edit.line) return text;
-    rows[place] = edit.line;
-    return join(rows, eol, open);
-  }
-  if (rows.includes(edit.line)) return text;
-  const at = insertionPoint(rows, edit);
-  rows.splice(at, 0, edit.line);
-  return join(rows, eol, open && at < rows.length - 1);
+  const rows = split(text);
+  const texts = rows.map((row) => row.text);
+  const place = edit.match ? lastIndex(texts, edit.match) : -1;
+  if (place >= 0) return join(rows.map((row, i) => (i === place ? { ...row, text: edit.line } : row)));
+  if (texts.includes(edit.line)) return text;
+  const at = insertionPoint(texts, edit);
+  const end = usualEnd(rows);
+  const above = rows.slice(0, at).map((row) => ({ ...row, end: row.end || end }));
+  return join([...above, { text: edit.line, end }, ...rows.slice(at)]);
 }
 
 /** Returns the text without the lines that match or are equal. */
 export function withoutLine(text: string, { line, match }: Edit): string {
-  const { rows, eol, open } = split(text);
-  const kept = rows.filter((row) => row !== line && !match?.test(row));
-  return kept.length === rows.length ? text : join(kept, eol, open && kept.length > 0);
+  return join(split(text).filter((row) => row.text !== line && !match?.test(row.text)));
 }
 
-interface Rows {
-  readonly rows: string[];
-  readonly eol: string;
-  /** True if the last line has no line ending. */
-  readonly open: boolean;
+/** Each line has its own ending, because a file may mix them. The last one may have none. */
+interface Row {
+  readonly text: string;
+  readonly end: string;
 }
 
-function split(text: string): Rows {
-  const eol = text.includes('\r\n') ? '\r\n' : '\n';
-  const rows = text.split(eol);
-  const open = text !== '' && rows.at(-1) !== '';
-  if (!open) rows.pop();
-  return { rows, eol, open };
+function split(text: string): readonly Row[] {
+  return (text.match(/[^\n]*\n|[^\n]+/g) ?? []).map((row) => {
+    const end = /\r?\n$/.exec(row)?.[0] ?? '';
+    return { text: row.slice(0, row.length - end.length), end };
+  });
 }
 
-function join(rows: readonly string[], eol: string, open: boolean): string {
-  return rows.length === 0 ? '' : rows.join(eol) + (open ? '' : eol);
+function join(rows: readonly Row[]): string {
+  return rows.map(({ text, end }) => text + end).join('');
+}
+
+/** The ending of a new line: the one that most lines have. */
+function usualEnd(rows: readonly Row[]): string {
+  const count = (end: string) => rows.filter((row) => row.end === end).length;
+  return count('\r\n') > count('\n') ? '\r\n' : '\n';
 }
 
 function insertionPoint(rows: readonly string[], { insertAfter, insertBefore }: Edit): number {
