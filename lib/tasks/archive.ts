@@ -20,6 +20,7 @@ import { localFile } from './support/checksum.ts';
 import { absoluteSource, download, type FileSource, validateSource } from './support/download.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
+import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { besideName, hostPath } from './support/paths.ts';
 import { isParent } from './support/pending.ts';
 import { relabel } from './support/replace.ts';
@@ -52,6 +53,8 @@ export interface ArchiveState {
   readonly stamp?: string | undefined;
   /** True if the directory is not empty. */
   readonly full: boolean;
+  /** The mount points in a directory that has another archive, as in `./data`. */
+  readonly mounts?: readonly string[];
 }
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
@@ -63,11 +66,11 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   }),
   localPaths: absoluteSource,
   validate,
-  fact: ({ to }) =>
+  fact: (want) =>
     defineFact({
-      name: `archive in ${to}`,
+      name: `archive in ${want.to}`,
       script: lines(
-        entryProbe(hostPath(to)),
+        entryProbe(hostPath(want.to)),
         sh`if [ -d "$p" ]; then
   stamp=; full=empty
   if [ -f "$p"/${STAMP} ]; then IFS= read -r stamp <"$p"/${STAMP}; fi
@@ -75,9 +78,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
     if [ -e "$f" ] || [ -L "$f" ]; then full=full; break; fi
   done
   printf '%s\n%s\n' "$full" "$stamp"
+  if [ "$stamp" != ${stampOf(want)} ]; then ${listMounts(sh`"$p"`)}; fi
 fi`,
       ),
-      parse: (reply) => parse(reply, to),
+      parse: (reply) => parse(reply, want.to),
     }),
   accounts: accountsOf,
   diff,
@@ -97,12 +101,17 @@ function validate(want: ArchiveWant): void {
 }
 
 function parse({ stdout }: Reply, to: string): ArchiveState {
-  const [first, full, stamp] = stdout.split('\n');
-  return { entry: parseEntry(first, to), full: full === 'full', stamp: stamp || undefined };
+  const [first, full, stamp, ...mounts] = stdout.split('\n');
+  return {
+    entry: parseEntry(first, to),
+    full: full === 'full',
+    stamp: stamp || undefined,
+    ...(mounts.length > 0 && { mounts }),
+  };
 }
 
 function diff(
-  { entry, stamp, full: isFull }: ArchiveState,
+  { entry, stamp, full: isFull, mounts }: ArchiveState,
   want: ArchiveWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -113,6 +122,7 @@ function diff(
   if (exists(entry) && entry.kind !== 'directory')
     throw new Error(`${want.to} exists and is not a directory`);
   if (exists(entry) && stamp === stampOf(want)) return attributeChanges(entry, want);
+  refuseMounts(hostPath(want.to), mounts);
   if (full && stamp === undefined && !want.force) {
     throw new Error(
       `${want.to} contains files that no archive task unpacked: set force: true to replace them`,
@@ -141,6 +151,7 @@ if [ -L "$path" ]; then path=$(readlink -f -- "$path"); fi
 dir=\${path%/*}/
 old=$dir${`${beside}old`}
 if [ -e "$old" ] && [ ! -e "$path" ]; then mv -T -- "$old" "$path"; fi
+${requireNoMounts(sh`"$old"`)}
 rm -rf -- "$old" "$dir"${beside}??????
 new= file=
 trap 'code=$?; rm -rf -- \${new:+"$new"} \${file:+"$file"}; exit "$code"' EXIT
@@ -169,6 +180,7 @@ printf '%s\n' ${stampOf(want)} >"$new"/${STAMP}`,
     ownTree(sh`"$new"`, { owner, group }),
     sh`chmod ${mode ?? '0755'} "$new"
 sync -f "$new" 2>/dev/null || :
+${requireNoMounts(sh`"$path"`)}
 if [ -e "$path" ]; then
   mv -T -- "$path" "$old"
   mv -T -- "$new" "$path" || { mv -T -- "$old" "$path"; exit 1; }

@@ -11,6 +11,7 @@ import {
 } from './support/attributes.ts';
 import { type Entry, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
+import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { hostPath } from './support/paths.ts';
 import { isParent, isRemovedWithParent } from './support/pending.ts';
 import { relabel } from './support/replace.ts';
@@ -25,7 +26,9 @@ export interface DirectoryWant extends Attributes {
 }
 
 /** What exists at the path. For `absent` also: `full` is a directory with contents, `link` a symbolic link. */
-export type DirectoryState = Entry | { readonly kind: 'full' | 'empty' | 'link' };
+export type DirectoryState =
+  | Entry
+  | { readonly kind: 'full' | 'empty' | 'link'; readonly mounts?: readonly string[] };
 
 export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   name: 'directory',
@@ -69,13 +72,16 @@ elif [ -d "$p" ]; then
     if [ -e "$f" ] || [ -L "$f" ]; then answer=full; break; fi
   done
   echo "$answer"
+  ${listMounts(sh`"$p"`)}
 elif [ -e "$p" ]; then echo other
 else echo absent; fi`;
 }
 
 function parse({ stdout }: Reply, { path, state }: DirectoryWant): DirectoryState {
   if (state !== 'absent') return parseEntry(stdout, path);
-  if (stdout === 'full' || stdout === 'empty' || stdout === 'link') return { kind: stdout };
+  const [kind, ...mounts] = stdout.split('\n');
+  if (kind === 'full' || kind === 'empty' || kind === 'link')
+    return { kind, ...(mounts.length > 0 && { mounts }) };
   if (stdout === 'other') throw new Error(`${path} is not a directory: use file({ state: 'absent' })`);
   return parseEntry(stdout, path);
 }
@@ -87,6 +93,7 @@ function diff(read: DirectoryState, want: DirectoryWant, pending: readonly Pendi
     if (now.kind === 'absent') return [];
     if (now.kind === 'link')
       throw new Error(`${path} is a symbolic link: use file({ state: 'absent' }) to remove it`);
+    if ('mounts' in now) refuseMounts(hostPath(path), now.mounts);
     if (now.kind === 'full' && !recurse)
       throw new Error(`${path} is not empty: set recurse: true to remove it with all its contents`);
     return [{ what: 'directory', from: 'present', to: 'absent' }];
@@ -104,7 +111,9 @@ function diff(read: DirectoryState, want: DirectoryWant, pending: readonly Pendi
 function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryState): Script {
   const path = hostPath(want.path);
   if (want.state === 'absent')
-    return want.recurse ? sh`rm -rf -- ${path}` : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
+    return want.recurse
+      ? lines(requireNoMounts(sh`${path}`), sh`rm -rf -- ${path}`)
+      : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
   // With fewer than five digits, GNU chmod keeps the set-user-id and set-group-id bits of a directory.
   const mode = want.mode?.padStart(5, '0');
   if ('mode' in now && exists(now)) return setAttributes(sh`${path}`, { ...want, mode }) ?? sh`:`;

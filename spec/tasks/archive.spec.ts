@@ -16,6 +16,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ArchiveWant, archive } from '../../lib/tasks/archive.ts';
+import { directory } from '../../lib/tasks/directory.ts';
 import { localFile } from '../../lib/tasks/support/checksum.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look } from '../support/sandbox.ts';
 
@@ -135,6 +136,31 @@ inEveryShell('archive', (box) => {
     assert.notEqual(result?.code, 0);
     assert.ok(existsSync(join(to, 'app-1')));
     assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app', 'var']);
+  });
+
+  it('deletes no directory with a mount below it, also if that appears after the check', async () => {
+    const to = box().path('app 1');
+    const [one, two] = [pack('1'), pack('2')];
+    await converge(box(), archive({ source: one, sha256: one.sha256, to }));
+    box().rebase('/proc/self/mountinfo');
+    mkdirSync(box().path('proc/self'), { recursive: true });
+    const mount = (point: string) =>
+      writeFileSync(
+        box().path('proc/self/mountinfo'),
+        `9 1 8:1 /volume ${box().path(point)} rw - ext4 /dev/sda1 rw\n`,
+      );
+    for (const task of [
+      archive({ source: two, sha256: two.sha256, to }),
+      directory({ path: to, state: 'absent', recurse: true }),
+    ]) {
+      mount('app\\04012');
+      const { apply } = await look(box(), task);
+      mount('app\\0401/app-1');
+      await assert.rejects(look(box(), task), /app 1\/app-1 is a mount point/);
+      box().upload(two.path, two.sha256);
+      assert.match((await box().run(apply().script, { setE: true })).stderr, /app 1\/app-1 is a mount point/);
+      assert.equal(readFileSync(join(to, 'app-1/bin/run'), 'utf8'), '1');
+    }
   });
 
   it('converges after a crash at any step, and restores the old directory', async function () {
