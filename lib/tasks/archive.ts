@@ -176,6 +176,9 @@ esac
 cd "$new"
 tar -x -o \${packed:+"$packed"} -f - ${want.strip ? [`--strip-components=${want.strip}`] : []} <"$archive"
 )
+if [ -z "$(ls -A -- "$new")" ]; then
+  printf '%s: %s was not changed\n' ${want.strip ? `strip: ${want.strip} leaves nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
+fi
 printf '%s\n' ${stampOf(want)} >"$new"/${STAMP}`,
     ownTree(sh`"$new"`, { owner, group }),
     sh`chmod ${mode ?? '0755'} "$new"

@@ -163,6 +163,14 @@ inEveryShell('archive', (box) => {
     }
   });
 
+  it('keeps the old directory if strip leaves no member', async () => {
+    const packed = pack('1');
+    const want = { source: packed, sha256: packed.sha256, to: box().path('app') };
+    await converge(box(), archive(want));
+    await assert.rejects(converge(box(), archive({ ...want, strip: 3 })), /strip: 3 leaves nothing/);
+    assert.equal(readFileSync(join(want.to, 'app-1/bin/run'), 'utf8'), '1');
+  });
+
   it('converges after a crash at any step, and restores the old directory', async function () {
     if (!box().canReplaceTools) this.skip();
     const to = box().path('app');
