@@ -3,13 +3,13 @@ import { NodeSSH } from 'node-ssh';
 import type { Client } from 'ssh2';
 import { orAborted } from '../abort.ts';
 import { parseCertificate } from './certificate.ts';
-import { certificateExchange } from './certificate-exchange.ts';
 import { dial } from './dial.ts';
 import type { HostKeyCheck } from './host-key.ts';
 import type { Login } from './login.ts';
+import { certificateExchange } from './ssh2-internals/certificate-exchange.ts';
+import { tune } from './ssh2-internals/tuning.ts';
+import { allowCertificates } from './ssh2-internals/user-certificate.ts';
 import { CONNECT_TIMEOUT_MS, KEEPALIVE_COUNT_MAX, KEEPALIVE_INTERVAL_MS, type SshTarget } from './target.ts';
-import { tune } from './tuning.ts';
-import { allowCertificates } from './user-certificate.ts';
 
 /** The stage that an attempt reached: TCP connect, SSH handshake with the host key, login. */
 export type ConnectStage = 'dial' | 'handshake' | 'login';

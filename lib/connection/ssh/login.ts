@@ -4,8 +4,8 @@ import { fingerprint } from '../known-hosts.ts';
 import { type AgentKey, agentKeys, type HeldKeys } from './agent.ts';
 import { type CertificateFile, readCertificates } from './certificate-files.ts';
 import { type KeyFile, readKeyFile } from './keys.ts';
+import { certifiedKey } from './ssh2-internals/user-certificate.ts';
 import type { SshTarget } from './target.ts';
-import { certifiedKey } from './user-certificate.ts';
 
 /** One credential. */
 interface Offer {

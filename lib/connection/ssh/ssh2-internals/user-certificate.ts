@@ -1,8 +1,8 @@
 import type { Client, ParsedKey } from 'ssh2';
-import { keyType } from '../known-hosts.ts';
-import { certificateAlgorithm, plainAlgorithm } from './certificate.ts';
+import { keyType } from '../../known-hosts.ts';
+import { certificateAlgorithm, plainAlgorithm } from '../certificate.ts';
+import { wireString } from '../wire.ts';
 import { protocolOf, send } from './protocol.ts';
-import { wireString } from './wire.ts';
 
 // ssh2 has no user certificates. It offers a key whose type and public part are those of the certificate, but then names the
 // signature after the certificate, which sshd refuses. So this file writes that one message. It depends on the inside of

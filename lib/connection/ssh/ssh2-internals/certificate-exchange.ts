@@ -1,39 +1,10 @@
 import type { Client } from 'ssh2';
-import { plainAlgorithm } from './certificate.ts';
+import { plainAlgorithm } from '../certificate.ts';
+import { type Directions, type KeyExchange, type Offer, protocolOf } from './protocol.ts';
 
 // ssh2 has no host certificates. Its key exchange works with them when it sees the plain key and its algorithm in the two
 // places where it verifies the host's signature, and the certificate everywhere else. This file depends on the inside of
 // ssh2; its spec connects to a real sshd with a certificate.
-
-interface KeyExchange {
-  readonly negotiated: { serverHostKey: string };
-  _hostKey?: Buffer;
-}
-
-interface AlgorithmList {
-  readonly array: readonly string[];
-}
-
-interface Directions {
-  readonly cipher: AlgorithmList;
-  readonly mac: AlgorithmList;
-  readonly compress: AlgorithmList;
-  readonly lang: AlgorithmList;
-}
-
-interface Offer {
-  readonly lists: {
-    readonly kex: AlgorithmList;
-    readonly serverHostKey: AlgorithmList;
-    readonly cs: Directions;
-    readonly sc: Directions;
-  };
-}
-
-interface Protocol {
-  _offer: Offer;
-  _kex: KeyExchange | undefined;
-}
 
 /** Lets a client accept host certificates. */
 export interface CertificateExchange {
@@ -49,7 +20,7 @@ export function certificateExchange(): CertificateExchange {
   let negotiated = '';
   return {
     offer(client, algorithms) {
-      const { _protocol: protocol } = client as unknown as { readonly _protocol: Protocol };
+      const protocol = protocolOf(client);
       protocol._offer = withHostKeys(protocol._offer, algorithms);
       Object.defineProperty(protocol, '_kex', {
         get: () => current,
