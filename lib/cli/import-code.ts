@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
 import * as library from '../index.ts';
 import { inputError, type Place, PlayError } from '../util/errors.ts';
+import { packageRoot } from '../util/package.ts';
 import { ownPlace } from '../util/stack.ts';
 import { whileLoading } from './guard.ts';
 import { missingModule } from './missing-module.ts';
@@ -51,6 +52,8 @@ export function loaderFor(path: string, cacheDir: string, modules: Readonly<Reco
     interopDefault: false,
     // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
     virtualModules: { 'ts-play': library, ...modules },
+    // From their sources, so that they use this copy too.
+    alias: { 'ts-play/playbooks': join(packageRoot, 'playbooks') },
   });
 }
 

@@ -92,7 +92,11 @@ function tsconfig(files: readonly string[]): object {
       checkJs: false,
       types: ['node'],
       typeRoots: [types],
-      paths: Object.fromEntries([...exportedTypes()].map(([name, file]) => [name, [file]])),
+      paths: {
+        ...Object.fromEntries([...exportedTypes()].map(([name, file]) => [name, [file]])),
+        // The loader reads their sources, and a clone may not have compiled them.
+        'ts-play/playbooks/*': [join(packageRoot, 'playbooks', '*')],
+      },
     },
     files,
   };

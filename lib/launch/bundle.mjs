@@ -1,8 +1,9 @@
-// Bundles the compiled engine, the shipped roles and their dependencies into a few files: finding and reading hundreds
-// of small modules takes longer than checking a converged host.
-import { readdirSync, readFileSync } from 'node:fs';
+// Bundles the compiled engine and the shipped roles into a few files: finding and reading hundreds of small modules takes
+// longer than checking a converged host. Only the command line contains other packages; the library imports them.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { notices } from './notices.mjs';
 
 /**
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
@@ -15,25 +16,29 @@ export async function bundle(root) {
     platform: 'node',
     target: 'node20',
     sourcemap: true,
-    // Loaded from node_modules: they need files of their own next to them, or are optional.
-    external: ['jiti', 'typescript', 'esbuild', 'cpu-features', '*.node'],
+    absWorkingDir: root,
+    metafile: true,
     logLevel: 'error',
   };
   const { cli, ...programs } = readJson(root, 'roles/programs.json');
-  await Promise.all([
+  const built = await Promise.all([
     commandLine(compiled(root, cli), common),
     library(root, programs, common),
     reportPage(root),
   ]);
+  const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), notices(root, inputs));
 }
 
 /** One script, which lib/launch/start.mjs can load together with its cached code. */
-async function commandLine(source, common) {
-  await build({
+function commandLine(source, common) {
+  return build({
     ...common,
     entryPoints: [{ in: source, out: 'cli' }],
     outExtension: { '.js': '.cjs' },
     format: 'cjs',
+    // Loaded from node_modules: they need files of their own next to them, or are optional.
+    external: ['jiti', 'typescript', 'cpu-features', '*.node'],
     // Less to read and to checksum. Names stay, because stacks show them.
     minifyWhitespace: true,
     minifySyntax: true,
@@ -44,15 +49,17 @@ async function commandLine(source, common) {
 }
 
 /** The script and the style of the page that `--report` writes. Each page contains them. */
-async function reportPage(root) {
+function reportPage(root) {
   const client = join(root, 'lib/report/html/client');
-  await build({
+  return build({
     entryPoints: [
       { in: join(client, 'main.ts'), out: 'report' },
       { in: join(client, 'page.css'), out: 'report' },
     ],
     outdir: join(root, 'dist/bundle'),
     bundle: true,
+    absWorkingDir: root,
+    metafile: true,
     format: 'iife',
     target: 'es2022',
     minify: true,
@@ -61,8 +68,8 @@ async function reportPage(root) {
   });
 }
 
-async function library(root, programs, common) {
-  await build({
+function library(root, programs, common) {
+  return build({
     ...common,
     entryPoints: [
       { in: join(root, 'dist/lib/lab/relay.js'), out: 'relay' },
@@ -73,25 +80,15 @@ async function library(root, programs, common) {
     keepNames: true,
     splitting: true,
     format: 'esm',
-    // CommonJS packages expect these variables.
-    banner: {
-      js: [
-        "import { createRequire as bundledRequire } from 'node:module';",
-        "import { dirname as bundledDirname } from 'node:path';",
-        "import { fileURLToPath as bundledPath } from 'node:url';",
-        'const require = bundledRequire(import.meta.url);',
-        'const __filename = bundledPath(import.meta.url);',
-        'const __dirname = bundledDirname(__filename);',
-      ].join('\n'),
-    },
+    packages: 'external',
   });
 }
 
-/** The modules that package.json exports. An entry with `*` stands for all files that match. */
+/** The modules that package.json exports from the bundle. An entry with `*` stands for all files that match. */
 function exported(root) {
   const { exports } = readJson(root, 'package.json');
   return Object.values(exports).flatMap((entry) => {
-    if (typeof entry === 'string') return [];
+    if (typeof entry === 'string' || !entry.default.startsWith('./dist/bundle/')) return [];
     const source = entry.types.replace(/\.d\.ts$/, '.js');
     const out = entry.default.replace(/^\.\/dist\/bundle\//, '').replace(/\.js$/, '');
     return namesFor(root, source).map((name) => ({

@@ -1,6 +1,6 @@
 // Prepares a clone to run: installs packages and compiles TypeScript. An installed package needs neither.
 const { spawnSync } = process.getBuiltinModule('node:child_process');
-const { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } =
+const { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } =
   process.getBuiltinModule('node:fs');
 const { join } = process.getBuiltinModule('node:path');
 const { setTimeout: sleep } = process.getBuiltinModule('node:timers/promises');
@@ -9,34 +9,60 @@ const { fileURLToPath } = process.getBuiltinModule('node:url');
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const stamp = join(root, 'dist', '.built');
 const buildInfo = join(root, 'dist', '.tsbuildinfo');
+const PRODUCT = ['lib', 'roles'];
 
-/** Installs and compiles only what is missing or older than its source. The check takes a few milliseconds. */
-export async function prepareClone({ specs = false } = {}) {
-  // A normal run does not need the specs.
-  const sources = ['lib', 'roles', ...(specs ? ['spec'] : [])].map((name) => join(root, name));
-  if (!existsSync(join(root, 'tsconfig.json')) || (isInstalled() && isCompiled(sources))) return;
+/**
+ * Installs and compiles only what is missing or older than its source. The check takes a few milliseconds.
+ * Specs and playbooks are compiled only on request, so a type error in one stops nothing that does not need it.
+ */
+export async function prepareClone({ specs = false, playbooks = specs, install = true } = {}) {
+  const extras = [...(playbooks ? ['playbooks'] : []), ...(specs ? ['spec'] : [])];
+  const hasPackages = () => !install || isInstalled();
+  const isBuilt = () =>
+    isCompiled(stamp, PRODUCT) && extras.every((name) => isCompiled(`${stamp}-${name}`, [...PRODUCT, name]));
+  if (!existsSync(join(root, 'tsconfig.json')) || (hasPackages() && isBuilt())) return;
   await withLock(async () => {
-    if (!isInstalled()) {
-      step('installing packages', 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit']);
+    if (!hasPackages()) {
+      // As a script of npm, this inherits the options of the outer command.
+      const here = [
+        '--global=false',
+        '--location=project',
+        '--include=dev',
+        '--dry-run=false',
+        `--prefix=${root}`,
+      ];
+      step('installing packages', 'npm', ['ci', '--ignore-scripts', '--no-fund', '--no-audit', ...here]);
     }
-    if (isCompiled(sources)) return;
-    removeOutdated();
-    const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-    step('compiling', process.execPath, [tsc, '-p', root, '--incremental', '--tsBuildInfoFile', buildInfo]);
-    const { describeTypes } = await import('./describe-types.mjs');
-    describeTypes(join(root, 'dist', 'roles'));
-    const { bundle } = await import('./bundle.mjs');
-    await bundle(root);
-    writeFileSync(stamp, '');
+    if (!isBuilt()) await build(extras);
   });
 }
 
-/** Removes the bundle, and what was compiled from files that were deleted or renamed. The compiler reuses the rest. */
+async function build(extras) {
+  const isBundled = isCompiled(stamp, PRODUCT);
+  removeOutdated();
+  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
+  const project = join(root, 'dist', 'tsconfig.build.json');
+  const include = [...PRODUCT, ...extras].map((name) => `../${name}`);
+  mkdirSync(join(root, 'dist'), { recursive: true });
+  writeFileSync(project, JSON.stringify({ extends: '../tsconfig.json', include }));
+  step('compiling', process.execPath, [tsc, '-p', project, '--incremental', '--tsBuildInfoFile', buildInfo]);
+  const { describeTypes } = await import('./describe-types.mjs');
+  describeTypes(join(root, 'dist', 'roles'));
+  if (!isBundled) {
+    rmSync(join(root, 'dist', 'bundle'), { recursive: true, force: true });
+    const { bundle } = await import('./bundle.mjs');
+    await bundle(root);
+    writeFileSync(stamp, '');
+  }
+  for (const name of extras) writeFileSync(`${stamp}-${name}`, '');
+}
+
+/** Removes what was compiled from files that were deleted or renamed. The compiler reuses the rest. */
 function removeOutdated() {
   const dist = join(root, 'dist');
   if (!existsSync(dist)) return;
-  for (const path of [stamp, join(dist, 'bundle')]) rmSync(path, { recursive: true, force: true });
   for (const file of readdirSync(dist, { recursive: true })) {
+    if (file.startsWith('bundle/')) continue;
     const source = file.replace(/\.(js|js\.map|d\.ts)$/, '.ts');
     if (source !== file && !existsSync(join(root, source))) rmSync(join(dist, file));
   }
@@ -49,9 +75,11 @@ function isInstalled() {
   return modified(join(modules, '.package-lock.json')) >= modified(join(root, 'package-lock.json'));
 }
 
-function isCompiled(sources) {
-  const settings = ['tsconfig.json', 'package.json'].map((name) => modified(join(root, name)));
-  return modified(stamp) >= Math.max(newest(sources), ...settings);
+function isCompiled(marker, folders) {
+  const settings = ['tsconfig.json', 'package.json', 'package-lock.json'].map((name) =>
+    modified(join(root, name)),
+  );
+  return modified(marker) >= Math.max(newest(folders.map((name) => join(root, name))), ...settings);
 }
 
 /** Makes several first runs in one clone take turns: they would delete each other's files. */
@@ -117,5 +145,10 @@ function newest(folders) {
   return latest;
 }
 
-// `npm pack` runs `node lib/launch/setup.mjs` first.
-if (process.argv[1] === fileURLToPath(import.meta.url)) await prepareClone();
+// `npm run build`, and the script `prepare` for `npm pack` and for an installation from a git URL.
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  // A package manager that is at work in this folder must not lose its packages.
+  const isInstalling =
+    process.env.npm_lifecycle_event === 'prepare' && existsSync(join(root, 'node_modules', 'esbuild'));
+  await prepareClone({ playbooks: true, install: !isInstalling });
+}

@@ -1,6 +1,6 @@
 // Loads the program together with V8's compiled code from an earlier run: compiling takes longer than checking a
 // converged host. Node.js 20 does not cache compiled code by itself.
-const { readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
 const { createRequire } = process.getBuiltinModule('node:module');
 const { dirname } = process.getBuiltinModule('node:path');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
@@ -14,6 +14,13 @@ const DIGEST_BYTES = 8;
 
 /** Runs the program. @returns its exit code */
 export async function start(args) {
+  if (!existsSync(path)) {
+    process.stderr.write(
+      `error: ts-play was installed without being built\n  why: ${path} is missing; from a git URL, the script "prepare" builds it\n` +
+        '  next: install it again with scripts allowed, or install the tarball that "npm pack" makes in a clone\n',
+    );
+    return 1;
+  }
   const source = readFileSync(path);
   const cachedData = readCompiled(source);
   const wrapper = `(function (exports, require, module, __filename, __dirname) { ${source.toString('latin1')}\n})`;
@@ -28,10 +35,13 @@ export async function start(args) {
   return exitCode;
 }
 
-/** V8 compares only the length of the source, and crashes on damaged code: check both with a checksum. */
+/**
+ * V8 compares only the length of the source, and crashes on damaged code: check both with a checksum. It includes the path,
+ * because the code keeps its file name for stacks, by which the engine tells its own code from the user's.
+ */
 function digestOf(source, code) {
   const digest = Buffer.alloc(DIGEST_BYTES);
-  digest.writeUInt32BE(crc32(source), 0);
+  digest.writeUInt32BE(crc32(source, crc32(path)), 0);
   digest.writeUInt32BE(crc32(code), 4);
   return digest;
 }
