@@ -10,6 +10,7 @@ import { run } from '../lib/run/run.ts';
 import { packageRoot } from '../lib/util/package.ts';
 import { shipped } from '../roles/program.ts';
 import { Workplace } from './cli/command.ts';
+import { manual } from './support/manual.ts';
 
 /** Checks that the TypeScript examples in the documentation compile, and that the first playbook works. */
 describe('the examples in the documentation', function () {
@@ -26,7 +27,11 @@ describe('the examples in the documentation', function () {
   });
 
   function examples(document: string): readonly string[] {
-    const text = readFileSync(join(packageRoot, document), 'utf8');
+    // The other examples of this page are fragments.
+    const text =
+      document === 'docs/playbooks.md'
+        ? manual('playbooks.md', 'Variables', 'When a task fails')
+        : readFileSync(join(packageRoot, document), 'utf8');
     return [...text.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
   }
 
@@ -45,23 +50,23 @@ describe('the examples in the documentation', function () {
   it('compile', async () => {
     const files = [
       'README.md',
+      'docs/playbooks.md',
       'docs/roles.md',
       'docs/tasks.md',
-      'docs/failures.md',
-      'docs/testing.md',
+      'docs/getting-started.md',
+      'docs/library.md',
       'docs/connections.md',
       'docs/inventory.md',
-      'docs/configuration.md',
+      'docs/cli.md',
       'docs/secrets.md',
-      'docs/ad-hoc.md',
-      'docs/ansible.md',
+      'docs/from-ansible.md',
     ].flatMap(written);
     assert.ok(files.length >= 4);
     await typeCheck(files, join(folder, 'cache'));
   });
 
   it('for people who know Ansible run as they are', async () => {
-    const text = readFileSync(join(packageRoot, 'docs/ansible.md'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'docs/from-ansible.md'), 'utf8');
     // A file begins with its name; the playbook in YAML is for Ansible.
     for (const [, name = '', code = ''] of text.matchAll(/^```\w+\n((?:#|\/\/) \S+\n)([\s\S]*?)^```/gm))
       place.write({ [name.replace(/^\S+ /, '').trim()]: code });

@@ -22,9 +22,9 @@ if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
     for (const { mark, table } of await variableTables(root, path))
       putTable(`${path}/README.md`, mark, table);
   }
-  putTable('README.md', 'roles', await roleTable(root, 'roles'));
+  putTable('docs/cluster.md', 'roles', await roleTable(root, 'roles'));
   if (existsSync(join(root, 'roles/operations')))
-    putTable('README.md', 'operations', await roleTable(root, 'roles/operations'));
+    putTable('docs/cluster.md', 'operations', await roleTable(root, 'roles/operations'));
 }
 
 if (checkOnly && stale.length > 0) {

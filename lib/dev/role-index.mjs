@@ -72,7 +72,7 @@ export async function roleTable(root, under) {
   const rows = [];
   for (const { name, path } of folders(root, under).filter(({ name }) => name !== 'proof')) {
     const own = (await definitions(root, path)).find((each) => each.name === name);
-    if (own) rows.push(`| [${name}](${path}/README.md) | ${own.description.replaceAll('|', '\\|')} |`);
+    if (own) rows.push(`| [${name}](../${path}/README.md) | ${own.description.replaceAll('|', '\\|')} |`);
   }
   return ['| name | what it does |', '| --- | --- |', ...rows].join('\n');
 }

@@ -24,7 +24,7 @@ export interface ProjectConfig {
   readonly journal?: string | false;
 }
 
-/** The defaults of a project: the default export of `ts-play.config.ts`. `docs/configuration.md` describes them. */
+/** The defaults of a project: the default export of `ts-play.config.ts`. `docs/cli.md` describes them. */
 export function defineConfig(config: ProjectConfig): ProjectConfig {
   return config;
 }

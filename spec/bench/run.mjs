@@ -2,7 +2,7 @@
 //   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, version, loading
 //                 (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -12,7 +12,6 @@ import { interrupt } from './execute.mjs';
 import { Lab, root } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
-import { page } from './page.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
 import { converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
@@ -85,19 +84,25 @@ try {
     say(`${name} …`);
     const own = await measure({ ...labs, temp, rounds: pairs ?? rounds, say });
     for (const { what, figure, measured, against } of own) say(`${what}: ${figure}; ${measured}; ${against}`);
-    rows.push(...own);
+    rows.push(...own.map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds })));
   }
   const table = markdown(rows);
   process.stdout.write(`${table}\n`);
   if (only.length === 0) {
     const command = pairs === undefined ? 'npm run bench' : `npm run bench -- --pairs ${pairs}`;
+    const page = join(root, 'docs', 'measurements.md');
+    const notes = [`\`${command}\``, ...(await describeMachine())].map((line) => `- ${line}\n`).join('');
+    const results = /(?<=<!-- benchmark -->\n).*(?=<!-- \/benchmark -->)/s;
     await writeFile(
-      join(root, 'docs', 'benchmarks.md'),
-      page({ table, command, machine: await describeMachine() }),
+      page,
+      (await readFile(page, 'utf8')).replace(results, () => `${table}\n\n${notes}`),
     );
-    say('written to docs/benchmarks.md');
+    say('written to docs/measurements.md');
   }
-  if (rows.some(({ met }) => !met)) exitCode ||= 2;
+  for (const { what, figure, target } of rows.filter(({ met }) => !met)) {
+    say(`${what}: ${figure}, but it must be ${target}`);
+    exitCode ||= 2;
+  }
 } catch (error) {
   if (exitCode !== 130) process.stderr.write(`bench: ${error.message}\n`);
   exitCode ||= 1;

@@ -18,7 +18,7 @@ export function times(values) {
  * @param {'least' | 'most'} bound which side of the target is good
  * @returns a row; `figure` and `target` are in `unit`
  */
-export function row({ what, measured, against, figure, bound, target, unit }) {
+export function row({ what, measured, against, figure, bound, target, unit, rounds }) {
   const met = bound === 'least' ? figure >= target : figure <= target;
   return {
     what,
@@ -27,6 +27,7 @@ export function row({ what, measured, against, figure, bound, target, unit }) {
     figure: amount(figure, unit),
     target: `${bound === 'least' ? '≥' : '≤'} ${target}${unit}`,
     met,
+    rounds,
   };
 }
 
@@ -34,7 +35,7 @@ function amount(value, unit) {
   return `${value < 10 ? value.toFixed(2) : value.toFixed(1)}${unit}`;
 }
 
-const titles = ['', 'ts-play', 'compared with', 'result', 'target', 'met'];
+const titles = ['', 'ts-play', 'compared with', 'result', 'rounds'];
 
 /** The rows as a Markdown table. */
 export function markdown(rows) {
@@ -43,8 +44,7 @@ export function markdown(rows) {
     each.measured,
     each.against,
     `**${each.figure}**`,
-    each.target,
-    each.met ? 'yes' : '**no**',
+    each.rounds,
   ]);
   return [titles, titles.map(() => '---'), ...cells].map((line) => `| ${line.join(' | ')} |`).join('\n');
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { packageRoot } from '../../lib/util/package.ts';
 import { ends } from '../host/processes.ts';
+import { manual } from '../support/manual.ts';
 import { Workplace } from './command.ts';
 
 const INVENTORY = `all:
@@ -136,7 +136,7 @@ describe('ad hoc commands on the command line', () => {
   });
 
   it('list the hosts without contacting them, also in each example of the documentation', async () => {
-    const text = readFileSync(join(packageRoot, 'docs/ad-hoc.md'), 'utf8');
+    const text = manual('running.md', 'Ad hoc commands');
     const examples = [...text.matchAll(/^ts-play .*$/gm)].map(([line]) => line);
     assert.ok(examples.length >= 10);
     mkdirSync(place.path('docs/site'), { recursive: true });

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { manual } from '../support/manual.ts';
 import { type CommandOutput, Workplace } from './command.ts';
 import { LanguageServer } from './language-server.ts';
 
@@ -76,11 +77,14 @@ describe('a project that ts-play init creates', function () {
     assert.equal(readFileSync(path, 'utf8'), 'Welcome to localhost\n');
   });
 
-  it('works with all commands in docs/project.md', async () => {
-    const text = readFileSync(join(packageRoot, 'docs/project.md'), 'utf8');
+  it('works with all commands in the manual', async () => {
+    const text =
+      manual('getting-started.md', 'A project of your own') +
+      manual('inventory.md', 'See the inventory') +
+      manual('cli.md', 'Completion in the shell');
     const blocks = [...text.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, block = '']) => block);
     // `init` was the first command.
-    const script = blocks.join('').replace('npx ts-play init site\n', '');
+    const script = blocks.join('').replace('ts-play init site\n', '');
     const { code, stdout, stderr } = await run('sh', '-euc', script.replaceAll('npx ', 'node_modules/.bin/'));
     assert.equal(code, 0, stdout + stderr);
     const [, example = ''] = /^```\n(greeting_path[\s\S]*?)^```/m.exec(text) ?? [];

@@ -1,23 +1,21 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { builtinConnections } from '../../lib/connection/builtin.ts';
 import { Connections } from '../../lib/connection/registry.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { becomeUser } from '../../lib/run/become.ts';
-import { packageRoot } from '../../lib/util/package.ts';
+import { manual } from '../support/manual.ts';
 
 describe('the inventories in the documentation', () => {
   const connections = new Connections(builtinConnections);
 
-  function hostsIn(document: string) {
-    const text = readFileSync(join(packageRoot, 'docs', document), 'utf8');
+  function hostsIn(...headings: string[]) {
+    const text = manual('connections.md', ...headings);
     const inventories = [...text.matchAll(/^```yaml\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
-    return inventories.flatMap((code) => [...parseInventory(code, document).hosts.values()]);
+    return inventories.flatMap((code) => [...parseInventory(code, 'hosts.yml').hosts.values()]);
   }
 
   it('of connections are valid', () => {
-    const routes = hostsIn('connections.md').map((host) => connections.route(host));
+    const routes = hostsIn("The system's ssh", 'Containers').map((host) => connections.route(host));
     assert.deepEqual(
       routes.map(({ user, warnings }) => [user, warnings]),
       [
@@ -28,7 +26,9 @@ describe('the inventories in the documentation', () => {
   });
 
   it('of become set users, methods and passwords', () => {
-    const users = hostsIn('become.md').map((host) => becomeUser(host, true, undefined, connections));
+    const users = hostsIn('Becoming another user').map((host) =>
+      becomeUser(host, true, undefined, connections),
+    );
     assert.deepEqual(
       users.map((become) => [become?.user, become?.method, become?.password?.reveal()]),
       [
@@ -39,7 +39,7 @@ describe('the inventories in the documentation', () => {
   });
 
   it('name every connection', () => {
-    const text = readFileSync(join(packageRoot, 'docs', 'connections.md'), 'utf8');
+    const text = manual('connections.md');
     for (const { names } of builtinConnections) assert.ok(text.includes(`\`${names[0]}\``), names[0]);
   });
 });

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { loadInventory } from '../../lib/inventory/load.ts';
-import { packageRoot } from '../../lib/util/package.ts';
+import { manual } from '../support/manual.ts';
 import { Tree } from './tree.ts';
 
 /** The examples in docs/inventory.md are the files of one inventory. */
 describe('the examples of inventories in the documentation', () => {
-  const text = readFileSync(join(packageRoot, 'docs/inventory.md'), 'utf8');
+  const text = manual('inventory.md', 'Formats', 'Variables in files', 'Scripts');
   const examples = [...text.matchAll(/^```(?:yaml|ini|sh)\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
   let tree: Tree;
   before(() => {

@@ -5,11 +5,10 @@ import { parseInventory } from '../../lib/inventory/load.ts';
 import { selectHosts } from '../../lib/inventory/patterns.ts';
 import { supported } from '../../lib/template/evaluate.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { manual } from '../support/manual.ts';
 
 /** The inventory of a page, and the rows of its tables whose first two cells match. */
-function page(name: string, row: RegExp) {
-  // Later tables compare with Ansible.
-  const [text = ''] = readFileSync(join(packageRoot, 'docs', name), 'utf8').split('\n## ');
+function page(text: string, row: RegExp) {
   const [, inventory = ''] = /^```yaml\n([\s\S]*?)^```/m.exec(text) ?? [];
   const rows = text.split('\n').flatMap((line) => {
     const [, input, result] = row.exec(line) ?? [];
@@ -21,10 +20,13 @@ function page(name: string, row: RegExp) {
 }
 
 describe('the page about patterns', () => {
-  const { inventory, rows } = page('patterns.md', /^\| `([^`]+)` \| ([\w:. ]+) \| [^|]*\|$/);
+  const { inventory, rows } = page(
+    manual('inventory.md', 'Host patterns'),
+    /^\| `([^`]+)` \| ([\w:. ]+) \| [^|]*\|$/,
+  );
 
   it('has the hosts that each pattern selects', () => {
-    const hosts = parseInventory(inventory, 'patterns.md');
+    const hosts = parseInventory(inventory, 'hosts.yml');
     assert.ok(rows.length >= 16);
     for (const { input, result } of rows) assert.equal(selectHosts(input, hosts).join(' '), result, input);
   });
@@ -47,7 +49,7 @@ describe('the page about templates', () => {
     );
   });
 
-  const { inventory, rows } = page('templates.md', /^\| `(\{[{%].*[%}]\})` \| `(.*)` \|$/);
+  const { inventory, rows } = page(manual('templates.md'), /^\| `(\{[{%].*[%}]\})` \| `(.*)` \|$/);
 
   it('has the value of each template', () => {
     assert.ok(rows.length >= 11);

@@ -1,5 +1,5 @@
 // Injects faults into runs on a real host at random moments, and counts what each run did there.
-// `node spec/life/faults.mjs connections --count 200`; docs/reliability.md explains the faults and has results.
+// `node spec/life/faults.mjs connections --count 200`; docs/measurements.md explains the faults and has results.
 //   FAULT…       the faults to inject; default: all
 //   --count N    how often; default: a few of each
 //   --host HOST  the host of the lab (hadoop001); several processes can use different hosts

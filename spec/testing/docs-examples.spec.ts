@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { packageRoot } from '../../lib/util/package.ts';
+import { manual } from '../support/manual.ts';
 
-/** The examples of docs/testing.md as files in a user's project with ts-play installed. */
-describe('the examples of docs/testing.md', function () {
+/** The examples of specs in docs/roles.md as files in a user's project with ts-play installed. */
+describe('the examples of specs in docs/roles.md', function () {
   this.timeout(60_000);
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-testing-'));
   before(() => {
@@ -18,8 +19,8 @@ describe('the examples of docs/testing.md', function () {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  const text = readFileSync(join(packageRoot, 'docs/testing.md'), 'utf8');
-  const parts = text.split(/^## /m).slice(1);
+  const text = manual('roles.md', 'Testing');
+  const parts = text.split(/^### /m).slice(1);
   for (const part of parts) {
     const [title = ''] = part.split('\n');
     it(`pass: ${title.toLowerCase()}`, async () => {

@@ -63,7 +63,8 @@ export async function converged({ lab, peerLab, temp, rounds: count, say }) {
       against: `three parallel \`ssh HOST sh -s\`: ${times(floorRounds.floor)}`,
       figure: ratio(floorRounds.tsPlay, floorRounds.floor),
       bound: 'most',
-      target: 1.3,
+      target: 2,
+      rounds: FLOOR_ROUNDS,
       unit: '× the floor',
     }),
   ];

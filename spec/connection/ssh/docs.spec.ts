@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseKnownHosts } from '../../../lib/connection/known-hosts.ts';
@@ -7,10 +7,10 @@ import { SshConfig } from '../../../lib/connection/ssh/config.ts';
 import { readSshVars } from '../../../lib/connection/ssh/vars.ts';
 import { VarReader } from '../../../lib/connection/var-reader.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
-import { packageRoot } from '../../../lib/util/package.ts';
+import { manual } from '../../support/manual.ts';
 
-describe('the examples in docs/ssh.md', () => {
-  const text = readFileSync(join(packageRoot, 'docs/ssh.md'), 'utf8');
+describe('the examples of SSH in the manual', () => {
+  const text = manual('connections.md', 'SSH');
   const example = (language: string) => {
     const [, code] = new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, 'm').exec(text) ?? [];
     assert.ok(code);

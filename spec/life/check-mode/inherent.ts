@@ -6,7 +6,7 @@ type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 
 const GUARDED = /^(?:command|check that|wait until) /;
 
-/** A deviation that no check mode can avoid. docs/check-mode.md has the same list. */
+/** A deviation that no check mode can avoid. docs/running.md has the same list. */
 interface Inherent {
   readonly title: string;
   readonly reason: string;

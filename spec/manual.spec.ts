@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { packageRoot } from '../lib/util/package.ts';
+import { Workplace } from './cli/command.ts';
+import { manual } from './support/manual.ts';
+
+const markdownIn = (folder: string, recursive = false) =>
+  readdirSync(join(packageRoot, folder), { recursive, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => join(folder, name));
+const read = (page: string) => readFileSync(join(packageRoot, page), 'utf8');
+const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
+const anchorsOf = (page: string) =>
+  [...prose(page).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) =>
+    title
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+
+describe('the manual', () => {
+  const pages = [...markdownIn('.'), ...markdownIn('docs'), ...markdownIn('roles', true)];
+
+  it('links only to files and headings that exist', () => {
+    const links = pages.flatMap((page) =>
+      [...prose(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)].map(([, path, anchor]) => ({
+        page,
+        file: path ? join(dirname(page), path) : page,
+        anchor,
+      })),
+    );
+    assert.ok(links.length > 100);
+    const broken = links.filter(
+      ({ file, anchor }) =>
+        !existsSync(join(packageRoot, file)) || (anchor && !anchorsOf(file).includes(anchor)),
+    );
+    assert.deepEqual(broken, []);
+  });
+
+  it('has each page in the table of the README', () => {
+    assert.deepEqual(
+      markdownIn('docs').filter((page) => !read('README.md').includes(`](${page}) |`)),
+      [],
+    );
+  });
+
+  it('never fetches the name ts-play from a registry, where somebody else could publish it', () => {
+    const fetches = /(npm|pnpm|yarn) (i|install|add|dlx)( -\S+)* ts-play(?![\w-])|npx ts-play init/;
+    assert.deepEqual(
+      pages.filter((page) => fetches.test(read(page))),
+      [],
+    );
+  });
+
+  it('names each command and option of --help', async () => {
+    const place = new Workplace();
+    const { stdout } = await place.run('--help').finally(() => place.dispose());
+    const names = [...stdout.slice(stdout.indexOf('Options:')).matchAll(/^ {2}(?:-\w, )?([\w-]+)/gm)];
+    assert.ok(names.length > 40);
+    const page = manual('cli.md');
+    assert.deepEqual(
+      names.map(([, name]) => name).filter((name) => !page.includes(`\`${name}`)),
+      [],
+    );
+  });
+});
