@@ -20,6 +20,8 @@ export { openConnectionVars } from './connection/known-vars.ts';
 export { connectLocal } from './connection/local.ts';
 export type { HostKeyChecking } from './connection/ssh/target.ts';
 export { VarReader } from './connection/var-reader.ts';
+export type { Host, KnownHost, Question } from './deprecated/names.ts';
+export { defineTask, type ProbeTaskType, type TaskType } from './deprecated/task-type.ts';
 export {
   defineInventory,
   type GivenValue,
@@ -92,12 +94,11 @@ export {
   type BlockPart,
   type Change,
   type Claims,
-  defineTask,
   type Handler,
   type Pending,
   type Task,
   type TaskOptions,
-  type TaskType,
+  type TaskType as FactTaskType,
   type Upload,
   uploadedPath,
   type Wait,

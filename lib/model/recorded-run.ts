@@ -16,6 +16,8 @@ export interface RunStart {
   readonly check: boolean;
   /** Only in a plan: the hex sha256 of each file of the playbook, by its path relative to the playbook's folder. */
   readonly sources?: Readonly<Record<string, string>> | undefined;
+  /** Only in a plan: the version of the hashes in its `basis`. Default 1. */
+  readonly basisVersion?: number | undefined;
 }
 
 /** An event, and when it happened: milliseconds since the run was started. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
@@ -185,6 +186,8 @@ export interface Predicted {
 
 /** The changes that a task needs, and how to make them. */
 export interface Assessment {
+  /** The arguments of the task. */
+  readonly want?: unknown;
   /** The state that the changes start from, in the form that the task type reads. */
   readonly state: unknown;
   readonly changes: readonly Change[];
@@ -235,6 +238,7 @@ export function defineTask<Want, State>(
         const state = predicted ? (predicted.state as State) : fact.parse(reply);
         const changes = type.diff(state, want, pending);
         return {
+          want,
           state,
           changes,
           after: () => type.after && { state: type.after(state, want, changes) },
@@ -248,6 +252,12 @@ export function defineTask<Want, State>(
   };
 }
 
+/** A path that exists only in the working directory is taken from there, as playbooks of the first release expect. */
+function localPath(folder: string, path: string): string {
+  const beside = resolve(folder, path);
+  return existsSync(beside) || !existsSync(path) ? beside : resolve(path);
+}
+
 /** Checks the arguments and makes local paths absolute. Errors get the stack of the caller. */
 function checked<Want, State>(
   type: TaskType<Want, State>,
@@ -257,7 +267,7 @@ function checked<Want, State>(
 ): Want {
   try {
     const want = type.localPaths?.(given, (path) =>
-      isAbsolute(path) ? path : resolve(callerFolder(), path),
+      isAbsolute(path) ? path : localPath(callerFolder(), path),
     );
     refuseReplaced(want ?? given);
     type.validate?.(want ?? given);

@@ -2,16 +2,27 @@ import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import type { Basis } from '../model/events.ts';
-import type { Apply, Assessment } from '../model/task.ts';
+import type { Apply, Assessment, Task } from '../model/task.ts';
 
 /** Hashes what a predicted change rests on. */
-export type BasisOf = (assessment: Assessment) => Basis;
+export type BasisOf = (assessment: Assessment, task: Task) => Basis;
+
+/** A change that check mode predicts. */
+export interface PredictedChange {
+  readonly host: InventoryHost;
+  readonly role: string;
+  readonly task: Task;
+  readonly assessment: Assessment;
+}
 
 /**
  * Returns a function that hashes what a predicted change of a host rests on. A hash of a guessable secret would reveal it. So if
  * the script has secrets, only its other parts count, and the state of the host does not.
  */
-export function basisFor({ name, vars }: Pick<InventoryHost, 'name' | 'vars'>): BasisOf {
+export function basisFor({
+  name,
+  vars,
+}: Pick<InventoryHost, 'name' | 'vars'>): (assessment: Assessment) => Basis {
   const address = hash([vars['ansible_host'] ?? name, vars['ansible_port'] ?? ''].map(String));
   return (assessment) => {
     const script = scriptOf(assessment);

@@ -144,7 +144,7 @@ class Convergence {
       const { changes } = assessment;
       if (this.#options.check) {
         await foresee(task, assessment, this.#prediction.pending(task), this.#shellOf(task));
-        return this.#withBasis(assessment, this.#prediction.of(task, assessment));
+        return this.#withBasis(task, assessment, this.#prediction.of(task, assessment));
       }
       if (changes.length === 0) return { status: 'ok', changes };
       if (task.wait) {
@@ -163,10 +163,10 @@ class Convergence {
     }
   }
 
-  #withBasis(assessment: Assessment, outcome: Outcome): Outcome {
+  #withBasis(task: Task, assessment: Assessment, outcome: Outcome): Outcome {
     const { basis } = this.#options;
     if (basis === undefined || outcome.status !== 'changed') return outcome;
-    return { ...outcome, basis: basis(assessment) };
+    return { ...outcome, basis: basis(assessment, task) };
   }
 
   async #waitFor(index: number, task: Task, wait: Wait): Promise<void> {

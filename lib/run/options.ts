@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import type { AskSecret, ConnectionType } from '../connection/definition.ts';
 import type { ExtraVars } from '../inventory/extra-vars.ts';
 import type { Inventory } from '../inventory/inventory.ts';
-import type { Listener, TaskRef } from '../model/events.ts';
+import type { Basis, Listener, TaskRef } from '../model/events.ts';
 import type { Change } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secret.ts';
+import type { PredictedChange } from './basis.ts';
 import type { OmitOptions } from './omissions.ts';
 import type { Selection } from './plan.ts';
 import type { Connect } from './pool.ts';
@@ -36,6 +37,8 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly syntaxCheck?: boolean;
   /** With `check`: add to each predicted change what it rests on. */
   readonly basis?: boolean;
+  /** @internal Replaces the hashes of `basis`, for the plan of an earlier version. */
+  readonly basisOf?: ((change: PredictedChange) => Basis) | undefined;
   /** Why a host must not be changed. It then fails at the start of each play. */
   readonly refuse?: (host: string) => PlayError | undefined;
   /** Called before a task changes a host. If the result is false, the task is skipped. If it throws, the task fails. */

@@ -195,7 +195,7 @@ export class PlayRun {
   ): Promise<void> {
     const tasks = all.get(host.name) ?? [];
     const { options, emit } = this.#running;
-    const { confirm = async () => true } = options;
+    const { confirm = async () => true, basisOf } = options;
     const of = { play: this.#play.name, role: stage.role, host: host.name };
     const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
     const selected = tasks.filter(isSelected);
@@ -204,6 +204,7 @@ export class PlayRun {
     const shell = await shells.forTasks(host.name, selected);
     const progress = taskEvents(tasks, of, this.#running, () => this.#shells.canBecome(host));
     emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
+    const basis = options.basis ? basisFor(host) : undefined;
     const ok = await converge(tasks, {
       host: host.name,
       shell,
@@ -214,7 +215,7 @@ export class PlayRun {
       pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),
       selected: isSelected,
       whyOmitted: (task) => whyOmitted(host.name, task),
-      basis: options.basis ? basisFor(host) : undefined,
+      basis: basisOf ? (assessment, task) => basisOf({ host, role: stage.role, task, assessment }) : basis,
       confirm: (task, changes) =>
         confirm({ ...of, task: shownTitle(task), changes, isRescue: isRescue(task) }),
       progress,

@@ -4,6 +4,7 @@ import { useVaultPasswords } from '../../vault/current.ts';
 import type { CommandContext } from '../commands.ts';
 import { failedCommand } from '../failed.ts';
 import { runOfPlan } from '../plan/apply.ts';
+import type { Migration } from '../plan/compare.ts';
 import { readPlan, refuseOtherSources } from '../plan/file.ts';
 import { applyOptions, flagsOfPlan, refuseHidden } from '../plan/options.ts';
 import type { RunFlags } from '../run-command.ts';
@@ -26,15 +27,23 @@ export function applyCommand({ shipped, args, exit }: CommandContext): Command {
         if (!namesPasswords(given) && namesPasswords(flags)) await useVaultPasswords(vaultOptions(flags));
         const loaded = await loadWithFiles(playbook, shipped);
         refuseOtherSources(plan, loaded);
+        const migration = plan.start.basisVersion === undefined ? await migrationOf(shipped) : undefined;
         const asked = {
           playbook: loaded.playbook,
           usage: `ts-play apply ${file}`,
           extraVars: (extra: ExtraVars) => refuseHidden(extra, file),
-          run: runOfPlan(plan, given.limit !== undefined),
+          run: runOfPlan(plan, given.limit !== undefined, migration),
         };
         exit(await runCommand(playbook, flags, shipped, asked, args));
       } catch (thrown) {
         exit(failedCommand(thrown, given.output ?? 'plain'));
       }
     });
+}
+
+async function migrationOf(shipped: CommandContext['shipped']): Promise<Migration> {
+  const { firstBasis } = await import('../plan/first-basis/migration.ts');
+  const migration = await firstBasis(shipped);
+  process.stderr.write(`warning: ${migration.warning}\n`);
+  return migration;
 }

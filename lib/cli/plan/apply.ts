@@ -4,7 +4,7 @@ import type { RecordedRun } from '../../model/recorded-run.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { run } from '../../run/run.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
-import { differenceOf, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';
 
 const NEXT = 'make a new plan';
 
@@ -13,11 +13,18 @@ const NEXT = 'make a new plan';
  * check mode: a host whose prediction is not that of the plan fails before anything changes it.
  * @param isLimited whether hosts of the plan may be missing
  */
-export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof run {
+export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Migration): typeof run {
   const planned = plan.events.map(({ event }) => event);
   return async (playbook, options) => {
     const now: RunEvent[] = [];
-    const check = { check: true, write: false, basis: true, diff: true, scripts: false };
+    const check = {
+      check: true,
+      write: false,
+      basis: true,
+      diff: true,
+      scripts: false,
+      basisOf: migration?.basisOf,
+    };
     const checked = await run(playbook, { ...options, ...check, onEvent: (event) => now.push(event) });
     const hosts = hostsOf(now);
     const missing = [...hostsOf(planned)].filter((host) => !hosts.has(host));
@@ -25,7 +32,7 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof run {
       throw inputError(`hosts of the plan are missing: ${missing.join(', ')}`, {
         next: `${NEXT}, or choose hosts with --limit`,
       });
-    const before = predictedBy(planned);
+    const before = predictedBy(migration?.events(planned, now) ?? planned);
     const predicted = predictedBy(now);
     const refused = refusals(before, predicted, now);
     const isDone = refused.size === 0 && predicted.size === 0;

@@ -3,6 +3,7 @@ import type { Basis, RunEvent, TaskRef } from '../../model/events.ts';
 import type { Change } from '../../model/task.ts';
 import { describeChanges } from '../../report/describe.ts';
 import type { TaskEvent } from '../../report/state.ts';
+import type { PredictedChange } from '../../run/basis.ts';
 import type { Proposal } from '../../run/options.ts';
 import { unifiedDiff } from '../../util/diff.ts';
 import { withoutSecrets } from '../../util/redact.ts';
@@ -16,6 +17,16 @@ const PARTS: Readonly<Record<keyof Basis, string>> = {
 
 /** The tasks that a run in check mode did not find in their wanted state, by host. */
 export type Predicted = ReadonlyMap<string, readonly TaskEvent[]>;
+
+/** Makes the plan of an earlier version comparable. */
+export interface Migration {
+  /** Hashes a predicted change like that version. */
+  readonly basisOf: (change: PredictedChange) => Basis;
+  /** The events of the plan, in the form of today's prediction wherever they mean the same. */
+  events(planned: readonly RunEvent[], now: readonly RunEvent[]): readonly RunEvent[];
+  /** What can't be compared. */
+  readonly warning: string;
+}
 
 /** Reads the predictions from the events of a run in check mode. */
 export function predictedBy(events: readonly RunEvent[]): Predicted {

@@ -6,9 +6,11 @@ import { readRun } from '../../journal/read.ts';
 import { EXIT } from '../../model/exit-code.ts';
 import type { RecordedRun } from '../../model/recorded-run.ts';
 import { inputError } from '../../util/errors.ts';
-import { version } from '../../util/package.ts';
 import type { RunDocument } from '../documents.ts';
 import type { LoadedPlaybook } from '../load-playbook.ts';
+
+/** Increases when a release hashes predicted changes differently. Plans with a lower one need a migration. */
+const BASIS_VERSION = 2;
 
 /** A plan: the journal of a run in check mode. Its first entry also has the hashes of the playbook's files. */
 export function planAt(path: string, playbook: LoadedPlaybook): RunDocument {
@@ -16,21 +18,22 @@ export function planAt(path: string, playbook: LoadedPlaybook): RunDocument {
   return {
     path,
     isPrivate: true,
-    text: async ({ start, events }) => runAsJson({ start: { ...start, sources }, events }),
+    text: async ({ start, events }) =>
+      runAsJson({ start: { ...start, sources, basisVersion: BASIS_VERSION }, events }),
   };
 }
 
 /** Reads a plan that can be applied. @throws PlayError `input` */
 export async function readPlan(path: string): Promise<RecordedRun> {
   const plan = await readRun(resolve(path), '');
-  const { program, sources } = plan.start;
+  const { program, sources, basisVersion = 1 } = plan.start;
   const next = 'make a new plan: ts-play plan PLAYBOOK -i INVENTORY -o plan.json';
   if (sources === undefined) throw inputError(`not a plan, but the journal of a run: ${path}`, { next });
   const last = plan.events.at(-1)?.event;
   if (last?.type !== 'recap' || last.exitCode === EXIT.aborted)
     throw inputError(`the plan is incomplete: ${path}`, { why: 'ts-play plan was interrupted', next });
-  if (program !== version())
-    throw inputError(`the plan was made with ts-play ${program}, but this is ${version()}`, { next });
+  if (basisVersion > BASIS_VERSION)
+    throw inputError(`the plan was made with a newer ts-play, ${program}`, { next });
   return plan;
 }
 
