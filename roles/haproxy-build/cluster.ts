@@ -1,4 +1,5 @@
 import type { HostView } from '../../lib/index.ts';
+import { haproxyWord } from '../domain/formats.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { bracketed, serverName } from '../domain/haproxy/names.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
@@ -7,7 +8,9 @@ import { checkLines } from './check.ts';
 
 /** The lines for the client side: addresses, ports, connection limit, balancing and TCP keepalive. */
 export function frontLines(vars: HaproxyVars): readonly string[] {
-  const addresses = frontAddresses(vars).map(bracketed);
+  const addresses = frontAddresses(vars).map((address) =>
+    bracketed(haproxyWord(address, 'haproxy_front_bind')),
+  );
   const tls = `ssl crt ${PEM} ssl-min-ver ${vars.haproxy_tls_min_version}`;
   const idle = vars.haproxy_keepalive_idle;
   return [
@@ -45,11 +48,12 @@ export function backendLines(vars: HaproxyVars, backends: readonly HostView[]): 
     // With an explicit `port`, HAProxy's checks don't use the PROXY protocol.
     ...(vars.haproxy_proxy_protocol ? [`port ${vars.haproxy_backend_port} send-proxy-v2`] : []),
   ].join(' ');
+  const addressOf = (broker: HostView) => haproxyWord(clientAddress(broker), `the address of ${broker.name}`);
   return [
     ...checkLines(vars),
     ...backends.map(
       (broker) =>
-        `server ${serverName(broker.name)} ${bracketed(clientAddress(broker))}:${vars.haproxy_backend_port} ${options}`,
+        `server ${serverName(broker.name)} ${bracketed(addressOf(broker))}:${vars.haproxy_backend_port} ${options}`,
     ),
   ];
 }

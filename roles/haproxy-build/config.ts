@@ -1,4 +1,5 @@
 import type { HostView } from '../../lib/index.ts';
+import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { CHROOT, SOCKET } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
@@ -14,14 +15,15 @@ const RESERVED_CONNECTIONS = 100;
  * @param position how many proxies of the play come before this one
  */
 export function haproxyConfig(vars: HaproxyVars, backends: readonly HostView[], position = 0): string {
+  const group = haproxyWord(vars.haproxy_group, 'haproxy_group');
   return `# Written by ts-play (role haproxy-build): changes made here are lost.
 global
     log stdout format short local0 info
     maxconn ${vars.haproxy_maxconn + RESERVED_CONNECTIONS}
-    user ${vars.haproxy_user}
-    group ${vars.haproxy_group}
+    user ${haproxyWord(vars.haproxy_user, 'haproxy_user')}
+    group ${group}
     chroot ${CHROOT}
-    stats socket ${SOCKET} user root group ${vars.haproxy_group} mode 660 level admin expose-fd listeners
+    stats socket ${SOCKET} user root group ${group} mode 660 level admin expose-fd listeners
     stats timeout 30s
     # After a reload, the old worker runs until its connections end, but no longer than this.
 ${hardStop(vars, position)}

@@ -1,3 +1,4 @@
+import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
@@ -9,7 +10,7 @@ export function monitorSections(vars: HaproxyVars): readonly string[] {
 
 function stats(vars: HaproxyVars): string {
   return `listen monitor
-    bind ${vars.haproxy_stats_bind}:${vars.haproxy_stats_port}
+    bind ${haproxyWord(vars.haproxy_stats_bind, 'haproxy_stats_bind')}:${vars.haproxy_stats_port}
     mode http
     option httplog
     timeout client 30s
@@ -44,7 +45,7 @@ function metrics(vars: HaproxyVars): readonly string[] {
   if (port === undefined) return [];
   return [
     `frontend metrics
-    bind ${bind}:${port}
+    bind ${haproxyWord(bind, 'haproxy_metrics_bind')}:${port}
     mode http
     option httplog
     option dontlog-normal

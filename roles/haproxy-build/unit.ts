@@ -1,7 +1,9 @@
+import { unitWord } from '../domain/formats.ts';
 import { CONFIG, PID_FILE, USERS } from '../domain/haproxy/paths.ts';
 
 /** haproxy.service, which replaces the distribution's. It names no version, so that a new version needs only a reload. */
-export function haproxyUnit(haproxy: string): string {
+export function haproxyUnit(program: string): string {
+  const haproxy = unitWord(program, 'haproxy_root');
   const check = `${haproxy} -c -f ${CONFIG} -f ${USERS}`;
   return `# Written by ts-play (role haproxy-build): changes made here are lost.
 [Unit]

@@ -5,6 +5,7 @@ import { serverName } from '../domain/haproxy/names.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 import { certificateOf } from './certificate.ts';
+import { haproxyConfig } from './config.ts';
 import { validatePorts } from './ports.ts';
 import { HAPROXY_SOURCE, haproxyOrigin } from './recipe.ts';
 
@@ -20,6 +21,8 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
     validateCheck(vars);
     certificateOf(vars, context);
     validatePorts(host, context);
+    // Refuses the values that can't be written.
+    haproxyConfig(vars, context.group(vars.haproxy_backend_group));
   }
 }
 

@@ -1,4 +1,5 @@
 import { type Secret, secret } from '../../lib/index.ts';
+import { keepalivedWord } from '../domain/formats.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../domain/haproxy/paths.ts';
 import type { Instance } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
@@ -22,11 +23,7 @@ const WITHOUT_BROKERS = 100;
 /** The content of keepalived.conf. It contains no secrets. */
 export function keepalivedConfig(vars: KeepalivedVars, site: Site): string {
   return `# Written by ts-play (role keepalived-build): changes made here are lost.
-global_defs {
-    router_id ${site.routerId}
-    enable_script_security
-    script_user ${vars.keepalived_script_user}
-}
+${globalDefs(vars, site.routerId)}
 
 # Without a weight, a failed check is a FAULT: the host releases the addresses, and can take them again when HAProxy works.
 vrrp_script haproxy {
@@ -38,6 +35,15 @@ vrrp_script haproxy {
 }
 ${vars.keepalived_preempt ? brokersScript(vars) : ''}
 ${site.instances.map((instance) => instanceSection(vars, site, instance)).join('\n')}${extra(vars)}`;
+}
+
+/** The section that needs no facts of the host. @throws PlayError `input` for a value that can't be written */
+export function globalDefs(vars: KeepalivedVars, routerId: string): string {
+  return `global_defs {
+    router_id ${keepalivedWord(routerId, "keepalived_router_id (by default the host's name)")}
+    enable_script_security
+    script_user ${keepalivedWord(vars.keepalived_script_user, 'keepalived_script_user')}
+}`;
 }
 
 /** The sections of others, as they were given. */
@@ -61,9 +67,10 @@ vrrp_script brokers {
 }
 
 function instanceSection(vars: KeepalivedVars, site: Site, instance: Instance): string {
+  const device = keepalivedWord(site.interface, 'the name of the interface');
   return `vrrp_instance ${instance.name} {
     state ${vars.keepalived_state}
-${vars.keepalived_preempt ? '' : '    nopreempt\n'}    interface ${site.interface}
+${vars.keepalived_preempt ? '' : '    nopreempt\n'}    interface ${device}
     virtual_router_id ${instance.virtualRouterId}
     priority ${instance.priority}
     advert_int ${vars.keepalived_advert_int}
@@ -72,7 +79,7 @@ ${unicastLines(site)}    include ${AUTH}
         haproxy
 ${vars.keepalived_preempt ? '        brokers\n' : ''}    }
     virtual_ipaddress {
-${instance.vips.map((vip) => `        ${vip} dev ${site.interface}`).join('\n')}
+${instance.vips.map((vip) => `        ${keepalivedWord(vip, 'keepalived_vips')} dev ${device}`).join('\n')}
     }
 }
 `;
@@ -80,9 +87,9 @@ ${instance.vips.map((vip) => `        ${vip} dev ${site.interface}`).join('\n')}
 
 function unicastLines({ unicast }: Site): string {
   if (unicast === undefined) return '';
-  return `    unicast_src_ip ${unicast.own}
+  return `    unicast_src_ip ${keepalivedWord(unicast.own, "the host's address")}
     unicast_peer {
-${unicast.peers.map((peer) => `        ${peer}`).join('\n')}
+${unicast.peers.map((peer) => `        ${keepalivedWord(peer, 'the address of a peer')}`).join('\n')}
     }
 `;
 }
@@ -91,7 +98,7 @@ ${unicast.peers.map((peer) => `        ${peer}`).join('\n')}
 export function keepalivedAuth(password: Secret): Secret {
   return secret(`authentication {
     auth_type PASS
-    auth_pass ${password.reveal()}
+    auth_pass ${keepalivedWord(password.reveal(), 'keepalived_auth_pass')}
 }
 `);
 }

@@ -1,4 +1,5 @@
 import { type Script, sh } from '../../lib/index.ts';
+import { unitWord } from '../domain/formats.ts';
 import { AUTH, CONFIG, PID_FILE, VRRP_PID_FILE } from './paths.ts';
 
 /**
@@ -10,7 +11,8 @@ export function configTest(keepalived: string, path: string | Script): Script {
 }
 
 /** keepalived.service, which replaces the distribution's. */
-export function keepalivedUnit(keepalived: string): string {
+export function keepalivedUnit(program: string): string {
+  const keepalived = unitWord(program, 'keepalived_root');
   const check = `/bin/sh -c "${configTest(keepalived, CONFIG).toString()}"`;
   return `# Written by ts-play (role keepalived-build): changes made here are lost.
 [Unit]

@@ -3,6 +3,7 @@ import { validateSource } from '../domain/build/source.ts';
 import { isVip } from '../domain/keepalived/addresses.ts';
 import { allVips, instancesOf } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import { globalDefs } from './config.ts';
 import { priorities } from './priority.ts';
 import { KEEPALIVED_SOURCE } from './recipe.ts';
 
@@ -15,6 +16,7 @@ export function validateKeepalived(hosts: Hosts, context: Context): void {
     validateInstall(vars, context);
     validateInstances(vars, context);
     validateVips(vars, context);
+    globalDefs(vars, vars.keepalived_router_id ?? name);
     if (vars.keepalived_state === 'MASTER' && !vars.keepalived_preempt) {
       throw inputError(
         `keepalived_state of ${name} is MASTER without keepalived_preempt: a MASTER takes the addresses back whenever it starts`,

@@ -1,4 +1,5 @@
 import type { Value } from '../../lib/index.ts';
+import { yamlKey, yamlValue } from '../domain/formats.ts';
 
 /** The maximum number of names in a list. */
 const MAX_NAMES = 50;
@@ -49,7 +50,7 @@ export function render({ title, groups, notes }: Adopted): string {
       ...(vars.length === 0 ? [] : [row(6, 'vars'), ...vars.flatMap((line) => variable(8, line))]),
       hosts.length === 0 ? row(6, 'hosts', '{}', 'none: see the end of this file') : row(6, 'hosts'),
       ...hosts.flatMap((host) => [
-        row(8, quoted(host.name), '', host.from),
+        row(8, yamlKey(host.name), '', host.from),
         ...host.vars.flatMap((line) => variable(10, line)),
       ]),
     ]),
@@ -85,22 +86,16 @@ function variable(indent: number, { name, value, from, isOff = false }: Line): r
 
 /** A value on one line. */
 function inline(value: Value): string {
-  if (typeof value === 'string') return quoted(value);
+  if (typeof value === 'string') return yamlValue(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(inline).join(', ')}]`;
-  const entries = Object.entries(value).map(([key, item]) => `${quoted(key)}: ${inline(item)}`);
+  const entries = Object.entries(value).map(([key, item]) => `${yamlKey(key)}: ${inline(item)}`);
   return `{ ${entries.join(', ')} }`;
-}
-
-/** A string in YAML. JSON's strings are valid YAML. */
-function quoted(text: string): string {
-  const isPlain = /^[A-Za-z/][\w./@-]*$/.test(text) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(text);
-  return isPlain ? text : JSON.stringify(text);
 }
 
 /** Names in a cluster may contain any character, also line breaks. */
 function comment(text: string): string {
-  return `# ${text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, ' ')}`;
+  return `# ${text.replaceAll(/[\p{Cc}\u2028\u2029\ufffe\uffff]+/gu, ' ')}`;
 }
 
 /** One line for each text, with the hosts that it is about. */

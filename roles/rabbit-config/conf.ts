@@ -1,4 +1,5 @@
 import { Secret } from '../../lib/index.ts';
+import { rabbitValue } from '../domain/formats.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { KEY } from './partition-files.ts';
 import { TLS } from './paths.ts';
@@ -28,7 +29,7 @@ export function settings(own: Vars, nodes: readonly string[]): readonly Row[] {
 
 /** The wanted content of rabbitmq.conf. It is a Secret if a value is one. */
 export function conf(own: Vars, nodes: readonly string[]): string | Secret {
-  const content = written(own, nodes, (value) => (value instanceof Secret ? value.reveal() : value));
+  const content = written(own, nodes, rabbitValue);
   return hasSecrets(own) ? new Secret(content) : content;
 }
 
@@ -37,11 +38,15 @@ export function shownConf(own: Vars, nodes: readonly string[]): string {
   return written(own, nodes, String);
 }
 
-function written(own: Vars, nodes: readonly string[], show: (value: string | Secret) => string): string {
+function written(
+  own: Vars,
+  nodes: readonly string[],
+  show: (value: string | Secret, key: string) => string,
+): string {
   return [
     '# Written by ts-play: what is changed here by hand is undone by the next run.',
     ...(hasSecrets(own) ? [HAS_SECRETS] : []),
-    ...settings(own, nodes).map(([key, value]) => `${key} = ${show(value)}`),
+    ...settings(own, nodes).map(([key, value]) => `${key} = ${show(value, key)}`),
     '',
   ].join('\n');
 }

@@ -3,9 +3,22 @@ import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 
 /** @throws PlayError if the broker is too old for a wanted setting. A broker of unknown version is not checked. */
 export function refuseOld(host: string, own: Vars, version: string | null | undefined): void {
-  if (!version || own.rabbit_config_default_queue_type === undefined) return;
+  if (!version) return;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > 3 || minor >= 13) return;
+  const given = Object.entries({ ...own.rabbit_config_settings, ...own.rabbit_config_secret_settings });
+  const [cut] =
+    given.find(([, value]) => (typeof value === 'string' ? value : value.reveal()).includes('#')) ?? [];
+  if (cut !== undefined) {
+    throw new PlayError({
+      kind: 'failed',
+      what: `RabbitMQ ${version} would read the value of ${cut} only up to its #`,
+      why: 'this version has no quotes in rabbitmq.conf',
+      next: 'choose a value without #, or set it in rabbit_config_advanced',
+      where: { host },
+    });
+  }
+  if (own.rabbit_config_default_queue_type === undefined) return;
   throw new PlayError({
     kind: 'failed',
     what: `RabbitMQ ${version} has no default_queue_type in rabbitmq.conf`,

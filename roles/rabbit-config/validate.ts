@@ -1,4 +1,5 @@
-import { type RoleHost, Secret, type ValidateContext } from '../../lib/index.ts';
+import type { RoleHost, Secret, ValidateContext } from '../../lib/index.ts';
+import { rabbitValue } from '../domain/formats.ts';
 import { isSecretName } from '../domain/passwords.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { advancedConfig } from './advanced.ts';
@@ -34,6 +35,8 @@ export function validate(
     if (own.rabbit_config_listeners?.length === 0 && own.rabbit_config_tls_certificate === undefined) {
       throw new Error('rabbit_config_listeners is empty and TLS is off: no client could connect');
     }
+    for (const name of ['rabbit_config_listeners', 'rabbit_config_tls_listeners'] as const)
+      for (const listener of own[name] ?? []) rabbitValue(listener, name);
     validateLines('rabbit_config_settings', own.rabbit_config_settings);
     const open = Object.keys(own.rabbit_config_settings).find(isSecretName);
     if (open !== undefined) {
@@ -56,14 +59,7 @@ export function validate(
 
 function validateLines(variable: string, given: Readonly<Record<string, string | Secret>>): void {
   for (const [key, value] of Object.entries(given)) {
-    const text = value instanceof Secret ? value.reveal() : value;
-    if (/[\r\n]/.test(text) || !/^[\w.$-]+$/.test(key)) {
-      throw new Error(`${variable}: "${key}" must be a valid key with a value on one line`);
-    }
-    if (value instanceof Secret && text.includes('#') && !/^'[^']*'$/.test(text)) {
-      throw new Error(
-        `${variable}: the value of "${key}" contains #, with which a comment begins: put it in single quotes (RabbitMQ 4.0 and later), or choose another one`,
-      );
-    }
+    if (!/^[\w.$-]+$/.test(key)) throw new Error(`${variable}: ${JSON.stringify(key)} is not a valid key`);
+    rabbitValue(value, `${variable}: the value of "${key}"`);
   }
 }

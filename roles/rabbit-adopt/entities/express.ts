@@ -64,7 +64,6 @@ function obstacle({ item, entities }: Candidate, schema: ItemSchema, state: Enti
   const text = JSON.stringify(item);
   // Also passwords in the options of a URI, as in `amqp://host?password=…`.
   if (shown(item) !== text || /:\/\/[^"]*[?@]|"encrypted:/.test(text)) return 'it may contain a password';
-  if (/\{[{%#]/.test(text)) return 'it looks like a template';
   if (!isAccepted(item, schema)) return 'the variable does not accept its type';
   const isSame = entities.every(
     (each) => each.refusal?.(state) === undefined && each.differences(state).length === 0,

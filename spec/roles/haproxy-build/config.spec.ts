@@ -5,7 +5,7 @@ import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
 import { checkLogin } from '../../../roles/haproxy-build/check.ts';
 import { haproxyConfig } from '../../../roles/haproxy-build/config.ts';
 import { haproxyProfile } from '../../../roles/haproxy-build/profile.ts';
-import { configWord, haproxyUsers } from '../../../roles/haproxy-build/secrets.ts';
+import { haproxyUsers } from '../../../roles/haproxy-build/secrets.ts';
 import { haproxyUnit } from '../../../roles/haproxy-build/unit.ts';
 import { brokers, haproxyWith, known } from './hosts.ts';
 
@@ -135,7 +135,7 @@ describe("HAProxy's configuration", () => {
     const users = haproxyUsers('admin', secret(`a b'c"d#e\\f$g`));
     assert.equal(String(users), '***');
     assert.match(users.reveal(), /^ {4}user admin insecure-password a\\ b\\'c\\"d\\#e\\\\f\$g$/m);
-    assert.equal(configWord('plain-1'), 'plain-1');
+
     const password = secret('gu3ss-me');
     assert.ok(!haproxyConfig(haproxyWith({ haproxy_stats_password: password }), brokers).includes('gu3ss'));
   });

@@ -229,6 +229,7 @@ describe('the role rabbit-adopt', () => {
       {
         topic_permissions: state.topicPermissions,
         parameters: state.parameters.slice(1, 3),
+        global_parameters: [{ name: 'motd', value: '{{ x }}' }],
         policies: vars['rabbit_entities_policies'],
       },
     );
@@ -248,7 +249,7 @@ describe('the role rabbit-adopt', () => {
         text,
         new RegExp(`- parameters: federation-upstream ${name} on shop: it may contain a password$`, 'm'),
       );
-    assert.match(text, /# - global parameters: motd: it looks like a template$/m);
+    assert.match(text, /name: motd, value: .*!unsafe "/);
     assert.match(text, /# - queues: old on shop: the variable does not accept its type$/m);
   });
 

@@ -132,7 +132,7 @@ describe('the role rabbit-config refuses', () => {
         validate({ rabbit_config_proxy_protocol: true, rabbit_config_settings: { proxy_protocol: 'false' } }),
       /sets proxy_protocol, which has its own variable/,
     );
-    assert.throws(() => validate({ rabbit_config_settings: { a: 'b\nc = d' } }), /on one line/);
+    assert.throws(() => validate({ rabbit_config_settings: { a: 'b\nc = d' } }), /"a" contains a line break/);
     assert.throws(
       () => validate({ rabbit_config_settings: { 'cluster_formation.aws.secret_key': 'x' } }),
       /sets cluster_formation\.aws\.secret_key, which is a secret.*rabbit_config_secret_settings/,
@@ -144,7 +144,7 @@ describe('the role rabbit-config refuses', () => {
         rabbit_config_secret_settings: { [key]: secret(value) },
       });
     hidden('c', "'x#y'");
-    assert.throws(() => hidden('c', 'x\ny'), /secret_settings: "c" must be .* on one line/);
+    assert.throws(() => hidden('c', 'x\ny'), /secret_settings: the value of "c" contains a line break/);
     assert.throws(() => hidden('a', 'x'), /secret_settings sets a, which another variable sets, too/);
     assert.throws(() => hidden('c', 'x#y'), /the value of "c" contains #, with which a comment begins/);
   });
@@ -154,6 +154,9 @@ describe('the role rabbit-config refuses', () => {
     assert.throws(() => refuseOld('a', wanting, '3.12.1'), /3\.12\.1 has no default_queue_type/);
     for (const version of ['3.13.0', '4.0.5', null, undefined]) refuseOld('a', wanting, version);
     refuseOld('a', own(), '3.10.8');
+    const quoted = own({ rabbit_config_settings: { default_vhost: "'team#1'" } });
+    assert.throws(() => refuseOld('a', quoted, '3.10.8'), /default_vhost only up to its #/);
+    refuseOld('a', quoted, '4.0.5');
   });
 
   it('to change TLS between the nodes of a running cluster', () => {
