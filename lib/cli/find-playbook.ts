@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { nearest } from '../util/nearest.ts';
@@ -7,15 +7,47 @@ import { packageRoot } from '../util/package.ts';
 const CODE = /\.[cm]?[jt]sx?$/;
 /** How many files of a folder an error lists. */
 const MOST_NAMES = 5;
+const SHIPPED = join(packageRoot, 'playbooks');
+
+/** The path of the shipped playbook that `NAME.ts` or `playbooks/NAME.ts` means; undefined if a file of the user has that name. */
+export function shippedPlaybook(given: string): string | undefined {
+  const path = join(SHIPPED, basename(given));
+  const isName = CODE.test(given) && spellingsOf(given).includes(given);
+  return isName && !isThere(given) && existsSync(path) && namesake(given) === undefined ? path : undefined;
+}
+
+/** Where the settings, variables and files for a playbook are. A shipped one has those of the current folder. */
+export function playbookFolder(given: string): string {
+  return shippedPlaybook(given) === undefined ? dirname(given) : '.';
+}
+
+function spellingsOf(given: string): readonly string[] {
+  return [basename(given), `playbooks/${basename(given)}`];
+}
+
+/** The user's playbook with this name. A slip in its path must not run a shipped playbook on the hosts. */
+function namesake(given: string): string | undefined {
+  return spellingsOf(given).find((path) => isThere(path) && dirname(resolve(path)) !== SHIPPED);
+}
+
+/** Also true for a broken link. */
+function isThere(path: string): boolean {
+  try {
+    lstatSync(path);
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 /**
- * The absolute path of a playbook.
+ * The absolute path of a playbook: the user's, or else a shipped one.
  * @throws PlayError `input` if it does not exist or is not a code file
  */
 export function findPlaybook(given: string): string {
   if (given === '')
     throw inputError('the path of the playbook is empty', { next: 'give the path of a .ts file' });
-  const path = resolve(given);
+  const path = shippedPlaybook(given) ?? resolve(given);
   if (!existsSync(path)) throw missing(given, path);
   const found = statSync(path);
   if (found.isDirectory()) throw isFolder(given, path);
@@ -26,12 +58,17 @@ export function findPlaybook(given: string): string {
 }
 
 function missing(given: string, path: string): PlayError {
-  const names = codeIn(dirname(path));
+  const isName = spellingsOf(given).includes(given);
   const name = basename(path);
+  const names = [...codeIn(dirname(path)), ...(isName ? codeIn(SHIPPED) : [])].filter(
+    (each) => each !== name,
+  );
   const close = names.find((each) => each === `${name}.ts`) ?? nearest(name, names);
+  const meant =
+    (isName ? spellingsOf(given).find(existsSync) : undefined) ?? (close && join(dirname(given), close));
   return inputError(`no such playbook: ${given}`, {
-    next: close
-      ? `did you mean ${join(dirname(given), close)}?`
+    next: meant
+      ? `did you mean ${meant}?`
       : `give the path of a .ts file${/[./]/.test(given) ? '' : `\nto run a command on hosts: ts-play exec ${given} -i hosts.yml -- uptime`}`,
   });
 }

@@ -1,9 +1,10 @@
 import { stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadInventory } from '../inventory/load.ts';
 import { ansibleSetting } from '../util/ansible-cfg.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
+import { playbookFolder } from './find-playbook.ts';
 import { loadSeconds } from './guard.ts';
 import { loadCode } from './load-code.ts';
 
@@ -30,7 +31,7 @@ export function noInventory(usage: string): PlayError {
 export async function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
   await Promise.all([given].flat().map(announceLarge));
   return loadInventory(given, {
-    playbookFolder: dirname(playbook),
+    playbookFolder: playbookFolder(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),
   });
