@@ -2,7 +2,7 @@ import type { RunEvent } from '../model/events.ts';
 import { exitCodeOf } from '../model/exit-code.ts';
 import type { Output } from '../report/options.ts';
 import { eventError } from '../run/emit.ts';
-import { asPlayError, formatError, type PlayError } from '../util/errors.ts';
+import { asPlayError, errorsIn, formatError, MOST_ERRORS, type PlayError } from '../util/errors.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../util/redact.ts';
 import { stackLines } from '../util/stack.ts';
 
@@ -26,8 +26,9 @@ export function failedCommand(thrown: unknown, output: Output, isRun = true): nu
   const error = asPlayError(thrown, 'failed');
   const exitCode = exitCodeOf(error);
   if (output === 'json') {
-    const [cause, recap] = lastEvents(error);
-    for (const event of isRun ? [cause, recap] : [cause]) process.stdout.write(`${JSON.stringify(event)}\n`);
+    const events = lastEvents(error);
+    for (const event of isRun ? events : events.slice(0, -1))
+      process.stdout.write(`${JSON.stringify(event)}\n`);
   }
   printError(error);
   return exitCode;
@@ -44,9 +45,13 @@ export function printError(error: PlayError, text = formatError(error)): void {
 }
 
 /** The last events of a run that ended with an error, without secrets. */
-export function lastEvents(error: PlayError): readonly [RunEvent, RunEvent] {
-  const { host } = error.where;
-  const cause = { type: 'error', ...(host === undefined ? {} : { host }), error: eventError(error) };
+export function lastEvents(error: PlayError): readonly RunEvent[] {
+  const causes = errorsIn(error)
+    .slice(0, MOST_ERRORS)
+    .map((each) => {
+      const { host } = each.where;
+      return { type: 'error', ...(host === undefined ? {} : { host }), error: eventError(each) };
+    });
   const recap: RunEvent = { type: 'recap', exitCode: exitCodeOf(error), durationMs: 0, hosts: {} };
-  return [JSON.parse(jsonWithoutSecrets(cause)) as RunEvent, recap];
+  return [...causes.map((cause) => JSON.parse(jsonWithoutSecrets(cause)) as RunEvent), recap];
 }

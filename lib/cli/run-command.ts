@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
 import { type ExtraVars, parseExtraVars } from '../inventory/extra-vars.ts';
 import { inPlaybook } from '../inventory/templates.ts';
@@ -9,12 +8,13 @@ import { defaultCacheDir } from '../run/options.ts';
 import { run } from '../run/run.ts';
 import { askSecret } from '../util/ask-secret.ts';
 import { inputError } from '../util/errors.ts';
+import { readAll } from '../util/mistakes.ts';
 import { withSettings } from './configuration.ts';
 import { confirmer } from './confirm.ts';
 import type { RunDocument } from './documents.ts';
 import { expectedDurations } from './expected.ts';
 import { failedCommand } from './failed.ts';
-import { findPlaybook } from './find-playbook.ts';
+import { findPlaybook, playbookFolder, shippedPlaybook } from './find-playbook.ts';
 import { hiddenArgs } from './hidden-args.ts';
 import { listHosts, listTasks } from './list.ts';
 import { withTypes } from './load-code.ts';
@@ -112,7 +112,7 @@ export async function runCommand(
 ): Promise<number> {
   let flags = givenFlags;
   try {
-    flags = await withSettings(givenFlags, dirname(given), SETTINGS);
+    flags = await withSettings(givenFlags, playbookFolder(given), SETTINGS);
     return await runPlaybook(given, flags, outputOf(flags), shipped, loaded, args);
   } catch (thrown) {
     return failedCommand(thrown, outputOf(flags));
@@ -144,7 +144,7 @@ async function runPlaybook(
     });
   }
   const cacheDir = defaultCacheDir();
-  const [playbook, inventory, givenVars] = await Promise.all([
+  const [playbook, inventory, givenVars] = await readAll([
     loaded?.playbook ?? loadGiven(given, shipped),
     openInventory(flags.inventory, given),
     parseExtraVars([...flags.extraVars], process.cwd()),
@@ -153,7 +153,7 @@ async function runPlaybook(
   const finished =
     flags.resume === undefined ? undefined : await finishedBy(flags.resume, given, flags.journal);
   const options = {
-    inventory: inPlaybook(inventory, dirname(given)),
+    inventory: inPlaybook(inventory, playbookFolder(given)),
     playbookName: given,
     extraVars: extra,
     limit: flags.limit,
@@ -245,6 +245,7 @@ export async function loadGiven(given: string, shipped: Shipped): Promise<Playbo
 /** The same, with the files of the playbook. @throws PlayError `input` */
 export function loadWithFiles(given: string, shipped: Shipped): Promise<LoadedPlaybook> {
   const path = findPlaybook(given);
+  if (shippedPlaybook(given) !== undefined) process.stderr.write(`using the shipped playbook ${path}\n`);
   const cacheDir = defaultCacheDir();
   return withTypes(path, cacheDir, loadPlaybook(path, cacheDir, shipped), (loaded) =>
     misspeltVars(loaded.playbook, loaded.files),

@@ -12,7 +12,7 @@ const MOST = 10;
 /**
  * `--syntax-check`: everything that a run checks before it contacts a host, and the tasks that are known without a host. The
  * types are already checked, because the playbook is loaded. Prints what it checked, and warnings on stderr.
- * @throws PlayError `input` for the first mistake
+ * @throws PlayError `input` with all mistakes
  */
 export async function syntaxCheck(
   playbook: Playbook | ParametricPlaybook,

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { inputError, type Place } from '../util/errors.ts';
+import { readAll } from '../util/mistakes.ts';
 import type { Entry } from './entry.ts';
 import type { Inventory, InventoryHost, Value, VarDefinition, Vars } from './inventory.ts';
 import { combineMistakes } from './mistakes.ts';
@@ -39,10 +40,13 @@ export async function parseExtraVars(args: readonly string[], cwd: string): Prom
   const templates = new Map<string, Place>();
   const loose = new Set<string>();
   const definitions = new Map<string, readonly VarDefinition[]>();
-  for (const arg of args) {
+  const reading = args.map(async (arg) => {
     const text = arg.trim();
     const isLoose = !/^[@{[]/.test(text);
-    for (const entry of isLoose ? assignments(text) : await structured(text, cwd)) {
+    return { text, isLoose, entries: isLoose ? assignments(text) : await structured(text, cwd) };
+  });
+  for (const { text, isLoose, entries } of await readAll(reading)) {
+    for (const entry of entries) {
       const { key: name, value, template } = entry;
       vars.set(name, value);
       const place = text.startsWith('@') && entry.place !== undefined ? entry.place : { file: '-e' };

@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
+import { readAll } from '../util/mistakes.ts';
 import { dataPart, type Part, refuse, textPart } from './formats.ts';
 import { hostListPart } from './host-list.ts';
 import type { Inventory } from './inventory.ts';
@@ -31,14 +32,14 @@ export interface LoadOptions {
  * Reads an inventory from one or several sources; later ones override earlier ones. Each is a file in YAML, JSON or INI, an
  * executable script, a TypeScript file, a folder of those, or a list of hosts such as `web1,web2,`. Files in `group_vars` and
  * `host_vars` next to them are read, too. A host's `place()` of a variable it doesn't have is where the host was first named.
- * @throws PlayError of kind `input` with file, line and column; all mistakes of a file in one error.
+ * @throws PlayError of kind `input` with file, line and column; further mistakes are in its `others`.
  */
 export async function loadInventory(
   given: string | readonly string[],
   options: LoadOptions = {},
 ): Promise<Inventory> {
-  const sources = await Promise.all([given].flat().map(findSource));
-  const parts = (await Promise.all(sources.map((source) => readSource(source, options)))).flat();
+  const sources = await readAll([given].flat().map(findSource));
+  const parts = (await readAll(sources.map((source) => readSource(source, options)))).flat();
   const draft = draftOf(parts);
   const folders = await readFolders(
     draft,
@@ -57,7 +58,7 @@ export function parseInventory(text: string, file: string): Inventory {
 
 function readSource({ given, files }: Source, options: LoadOptions): Promise<readonly Part[]> {
   if (files === undefined) return Promise.resolve([hostListPart(given)]);
-  return Promise.all(files.map((file) => readFile(file, options)));
+  return readAll(files.map((file) => readFile(file, options)));
 }
 
 async function readFile(file: string, { loadModule, seconds = SECONDS }: LoadOptions): Promise<Part> {

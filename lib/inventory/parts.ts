@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { buildInventory } from './build.ts';
 import { Draft } from './draft.ts';
 import type { Part } from './formats.ts';
@@ -26,7 +27,9 @@ export function draftOf(parts: readonly Part[]): Draft {
     });
   }
   const draft = new Draft();
-  for (const part of parts) part.addTo(draft);
+  const mistakes = new Mistakes();
+  for (const part of parts) mistakes.attempt(() => part.addTo(draft));
+  mistakes.refuse();
   return draft;
 }
 

@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
 import { codeOf, inputError } from '../util/errors.ts';
+import { readAll } from '../util/mistakes.ts';
 import { type Definition, type Draft, define } from './draft.ts';
 import { readVars } from './extra-vars.ts';
 import type { FolderVars, Layer, VarsFolders } from './precedence.ts';
@@ -28,15 +29,15 @@ export async function readFolders(
     known.set(path, vars);
     return vars;
   };
-  const [inventory, ofPlaybook] = await Promise.all([
-    Promise.all(sources.map(read)),
-    Promise.all(playbook === undefined ? [] : [read(playbook)]),
+  const [inventory, ofPlaybook] = await readAll([
+    readAll(sources.map(read)),
+    readAll(playbook === undefined ? [] : [read(playbook)]),
   ]);
   return { inventory, playbook: ofPlaybook };
 }
 
 async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
-  const [groups, hosts] = await Promise.all([
+  const [groups, hosts] = await readAll([
     readKind(folder, 'group_vars', draft.groups.keys(), draft),
     readKind(folder, 'host_vars', draft.hosts.keys(), draft),
   ]);
@@ -68,7 +69,7 @@ async function readKind(
     const layers = files
       .slice(start, start + AT_ONCE)
       .map(async ({ name, path }) => ({ name, layer: await readLayer(folder, path, draft) }));
-    for (const { name, layer } of await Promise.all(layers)) {
+    for (const { name, layer } of await readAll(layers)) {
       found.set(name, [...(found.get(name) ?? []), layer]);
     }
   }

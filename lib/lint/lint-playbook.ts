@@ -6,8 +6,10 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { LintContext, LintUse, RoleUse } from '../model/role.ts';
 import { makePlaybook } from '../run/make.ts';
 import type { RunOptions } from '../run/options.ts';
-import { hostsOf, type PlannedPlay, plan } from '../run/plan.ts';
+import { draftPlan, hostsOf, type PlannedPlay } from '../run/plan.ts';
+import { taskVars } from '../run/play-vars.ts';
 import { inputError, messageOf } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 
 /** A subset of the options of a run. */
 export type LintOptions = Pick<RunOptions, 'inventory' | 'extraVars' | 'limit' | 'playbookName'>;
@@ -15,7 +17,7 @@ export type LintOptions = Pick<RunOptions, 'inventory' | 'extraVars' | 'limit' |
 /**
  * Checks a playbook's design with the linters of its roles. Contacts no host and writes nothing.
  * Always checks the whole playbook; a limit only filters the findings by their hosts.
- * @throws PlayError `input` for everything that a run would refuse
+ * @throws PlayError `input` with all mistakes in groups and variables
  */
 export async function lintPlaybook(
   given: Playbook | ParametricPlaybook,
@@ -24,7 +26,12 @@ export async function lintPlaybook(
   const { playbook, options } = await makePlaybook(given, { ...givenOptions, write: false });
   const extra = options.extraVars ?? noExtraVars;
   const inventory = withExtraVars(options.inventory, extra.vars);
-  const plays = plan(playbook, inventory, extra, { designOnly: true });
+  const mistakes = new Mistakes();
+  const selection = { designOnly: true };
+  const { plays } = draftPlan(playbook, { inventory, extra, selection, warn: () => {}, mistakes });
+  for (const { play, hosts } of plays)
+    for (const host of hosts) mistakes.attempt(() => taskVars(play, host, extra));
+  mistakes.refuse();
   const at = (host: string, variable: string): Spot => ({
     hosts: [host],
     variable,

@@ -1,5 +1,6 @@
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/nearest.ts';
 import type { Gate } from './gate.ts';
 import type { HostView } from './host-view.ts';
@@ -63,15 +64,19 @@ export function defineOperation<const S extends VarsSchema>(
           `its parameters are: ${Object.keys(schema.properties).join(', ') || 'none'}`,
       });
     }
-    const { values: checked, problem } = checkValues(schema, values);
-    if (problem !== undefined) {
-      throw inputError(
-        problem.missing
-          ? `operation ${name} needs the parameter ${problem.name}`
-          : `parameter ${problem.path} of operation ${name} ${problem.rule}`,
-        { where: callerPlace(use), why: problem.why, next: problem.next },
+    const { values: checked, problems } = checkValues(schema, values);
+    const mistakes = new Mistakes();
+    for (const problem of problems) {
+      mistakes.add(
+        inputError(
+          problem.missing
+            ? `operation ${name} needs the parameter ${problem.name}`
+            : `parameter ${problem.path} of operation ${name} ${problem.rule}`,
+          { where: callerPlace(use), why: problem.why, next: problem.next },
+        ),
       );
     }
+    mistakes.refuse();
     // The schema check guarantees this type.
     const params = checked as VarsOf<S>;
     return partOf(name, definition.steps(params), {

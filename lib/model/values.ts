@@ -24,7 +24,8 @@ export interface ValueProblem {
 /** Values with defaults and wrapped secrets. If there is a problem, the unchanged input. */
 export interface CheckedValues {
   readonly values: CheckedVars;
-  readonly problem?: ValueProblem;
+  /** At most one for each value. */
+  readonly problems: readonly ValueProblem[];
 }
 
 type Property = VarsSchema['properties'][string];
@@ -36,26 +37,28 @@ const validators = new Map<string, ValidateFunction>();
 
 /** Checks values against their schema. An undefined value counts as not set. Names that are not in the schema are ignored. */
 export function checkValues(schema: VarsSchema, given: Readonly<Record<string, unknown>>): CheckedValues {
-  const missing = schema.required?.find(
-    (name) => given[name] === undefined && defaultOf(schema.properties[name]) === undefined,
-  );
-  if (missing !== undefined) {
-    const why = schema.properties[missing]?.description ?? '';
-    return {
-      values: given,
-      problem: { name: missing, missing: true, path: missing, rule: 'is required', why },
-    };
-  }
+  const problems = missingValues(schema, given).map((name): ValueProblem => {
+    const why = schema.properties[name]?.description ?? '';
+    return { name, missing: true, path: name, rule: 'is required', why };
+  });
   const values: Record<string, unknown> = {};
   for (const [name, property] of Object.entries(schema.properties)) {
     const isSet = given[name] !== undefined;
     const value = plain(isSet ? given[name] : defaultOf(property), property);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
-    if (error !== undefined) return { values: given, problem: problemOf(name, property, error, given[name]) };
-    values[name] = withSecrets(value, property);
+    if (error === undefined) values[name] = withSecrets(value, property);
+    else problems.push(problemOf(name, property, error, given[name]));
   }
-  return { values: values as CheckedVars };
+  return { values: problems.length > 0 ? given : values, problems };
+}
+
+/** The names of the required values that are not set and have no default. */
+export function missingValues(
+  { required = [], properties }: VarsSchema,
+  given: Readonly<Record<string, unknown>>,
+): readonly string[] {
+  return required.filter((name) => given[name] === undefined && defaultOf(properties[name]) === undefined);
 }
 
 function defaultOf(schema: Schema | undefined): unknown {

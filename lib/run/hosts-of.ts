@@ -15,7 +15,7 @@ export const CONTROLLER: InventoryHost = {
 };
 
 /** The hosts that a pattern matches, or the reason why there are none. */
-interface MatchedHosts {
+export interface MatchedHosts {
   readonly hosts: readonly InventoryHost[];
   readonly none?: string;
   /** The inventory leaves these groups empty on purpose. */

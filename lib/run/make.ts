@@ -1,8 +1,9 @@
-import { extraVarPlace, noExtraVars } from '../inventory/extra-vars.ts';
+import { type ExtraVars, extraVarPlace, noExtraVars } from '../inventory/extra-vars.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import { checkValues } from '../model/values.ts';
+import { checkValues, type ValueProblem } from '../model/values.ts';
 import { asPlayError, inputError, PlayError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import type { RunOptions } from './options.ts';
 import { extraVar } from './vars.ts';
 
@@ -43,15 +44,21 @@ function paramsOf(
   const given = Object.entries(params.properties).map(
     ([param, schema]) => [param, extraVar(extraVars, param, schema)] as const,
   );
-  const { values, problem } = checkValues(params, Object.fromEntries(given));
-  if (problem === undefined) return values;
+  const { values, problems } = checkValues(params, Object.fromEntries(given));
+  const mistakes = new Mistakes();
+  for (const problem of problems) mistakes.add(paramError(name, extraVars, problem));
+  mistakes.refuse();
+  return values;
+}
+
+function paramError(name: string, extraVars: ExtraVars, problem: ValueProblem): PlayError {
   if (problem.missing) {
-    throw inputError(`playbook ${name} needs the variable ${problem.name}`, {
+    return inputError(`playbook ${name} needs the variable ${problem.name}`, {
       why: problem.why,
       next: `set it with -e ${problem.name}=…`,
     });
   }
-  throw inputError(`variable ${problem.path} of playbook ${name} ${problem.rule}`, {
+  return inputError(`variable ${problem.path} of playbook ${name} ${problem.rule}`, {
     where: extraVarPlace(extraVars, problem.name),
     why: problem.why,
     next: problem.next,

@@ -6,10 +6,12 @@ import type { CheckedVars, HostView, RoleHost } from '../model/host-view.ts';
 import type { Play, Playbook } from '../model/play.ts';
 import type { RoleUse, ValidateContext } from '../model/role.ts';
 import { asPlayError, inputError, PlayError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/nearest.ts';
 import { HostViews } from './host-views.ts';
-import { CONTROLLER, lockHosts, playHosts } from './hosts-of.ts';
+import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
+import { patternErrors } from './pattern-errors.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars.ts';
 import { refuseMalformed } from './well-formed.ts';
 import { workOf } from './work.ts';
@@ -57,16 +59,36 @@ export function plan(
   selection: Selection,
   warn: Warn = () => {},
 ): readonly PlannedPlay[] {
+  const mistakes = new Mistakes();
+  const { plays } = draftPlan(playbook, { inventory, extra, selection, warn, mistakes });
+  mistakes.refuse();
+  return plays;
+}
+
+/** A plan that may run only if no mistake was found. Otherwise it lacks the plays and roles that have one. */
+export interface PlanDraft {
+  readonly plays: readonly PlannedPlay[];
+  /** The hosts of the playbook's lock. */
+  readonly locked: readonly InventoryHost[];
+}
+
+/** Like {@link plan}, but collects the mistakes, so that more checks can follow. @throws PlayError `input` for a malformed playbook */
+export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
+  const { inventory, extra, selection, warn, mistakes } = planning;
   refuseMalformed(playbook);
   for (const text of inventory.warnings ?? []) warn(text);
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
-  refuseUnknownRoles(selection.roles ?? [], uses);
+  for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra);
-  const plays = playbook.plays.map((play, index) =>
-    planPlay(play, index, { inventory, extra, selection, views, warn }),
-  );
-  if (playbook.lock) lockHosts(playbook.lock, inventory, warn);
-  refuseUnknownVars(uses, [...inventory.hosts.values()], extra);
+  const matching = patternErrors(playbook, planning);
+  const plays = playbook.plays.flatMap((play, index) => {
+    const name = play.name || `play ${index + 1}`;
+    const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
+    return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning))) ?? [];
+  });
+  const { lock } = playbook;
+  const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
+  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra));
   for (const text of renamedVars(uses, [...inventory.hosts.values()], extra)) warn(text);
   for (const text of new Set([...inventory.hosts.values()].flatMap(({ vars }) => numberWarnings(vars))))
     warn(text);
@@ -76,11 +98,12 @@ export function plan(
       group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
     };
-    for (const { use, vars } of play.roles) validateTogether(use, play, vars, context);
+    for (const { use, vars } of play.roles)
+      mistakes.attempt(() => validateTogether(use, play, vars, context));
   }
   const left = plays.filter(({ hosts }) => hosts.length > 0);
-  if (left.length === 0) throw nothingToDo(plays, selection);
-  return left;
+  if (left.length === 0 && mistakes.error === undefined) mistakes.add(nothingToDo(plays, selection));
+  return { plays: left, locked };
 }
 
 function nothingToDo(plays: readonly PlannedPlay[], { limit }: Selection): PlayError {
@@ -105,17 +128,17 @@ interface Planning {
   readonly inventory: Inventory;
   readonly extra: ExtraVars;
   readonly selection: Selection;
-  readonly views: HostViews;
+  readonly mistakes: Mistakes;
   readonly warn: Warn;
 }
 
 function planPlay(
   play: Play,
-  index: number,
-  { inventory, extra, selection, views, warn }: Planning,
+  name: string,
+  { hosts: matched, none, isIntended }: MatchedHosts,
+  views: HostViews,
+  { inventory, extra, selection, warn, mistakes }: Planning,
 ): PlannedPlay {
-  const name = play.name || `play ${index + 1}`;
-  const { hosts: matched, none, isIntended } = playHosts(name, play.hosts, inventory, warn);
   const all = inOrder(matched, play);
   if (none !== undefined && !isIntended) warn(`play "${name}" has no hosts: ${none}`);
   if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
@@ -127,11 +150,13 @@ function planPlay(
   views.add(play.roles ?? [], allHosts);
   const wanted = selection.roles ?? [];
   const uses = (play.roles ?? []).filter((use) => wanted.length === 0 || wanted.includes(use.name));
-  const roles = uses.map((use) => {
-    const own = hosts.filter((host) => use.appliesTo?.(views.of(host)) ?? true);
-    return { use, vars: new Map(own.map((host) => [host.name, roleVars(use, host, extra)])) };
+  const roles = uses.flatMap((use) => {
+    const own = mistakes.attempt(() => hosts.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
+    const vars = new Map<string, CheckedVars>();
+    for (const host of own ?? []) mistakes.attempt(() => vars.set(host.name, roleVars(use, host, extra)));
+    return vars.size === own?.length ? [{ use, vars }] : [];
   });
-  const idle = wanted.length > 0 && roles.length === 0;
+  const idle = wanted.length > 0 && uses.length === 0;
   return {
     name,
     play,
@@ -191,12 +216,10 @@ export function hostsOf(
   });
 }
 
-function refuseUnknownRoles(wanted: readonly string[], uses: readonly RoleUse[]): void {
+function refuseUnknownRole(role: string, uses: readonly RoleUse[]): void {
   const known = new Set(uses.map(({ name }) => name));
-  for (const role of wanted) {
-    if (known.has(role)) continue;
-    throw inputError(`no play has a role named "${role}"`, {
-      next: didYouMean(role, known) ?? `the playbook's roles are: ${[...known].join(', ') || 'none'}`,
-    });
-  }
+  if (known.has(role)) return;
+  throw inputError(`no play has a role named "${role}"`, {
+    next: didYouMean(role, known) ?? `the playbook's roles are: ${[...known].join(', ') || 'none'}`,
+  });
 }

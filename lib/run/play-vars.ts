@@ -3,6 +3,7 @@ import type { Inventory, InventoryHost, Vars } from '../inventory/inventory.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../model/play.ts';
 import { inputError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/nearest.ts';
 import { allVars } from './plan.ts';
 import { formerNames, roleVars } from './vars.ts';
@@ -43,13 +44,17 @@ export function refuseUnknownExtraVars(
     ]),
   );
   const hosts = [...inventory.hosts.values()];
+  const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {
     if (declared.has(name) || /^(ansible|lab)_/.test(name)) continue;
     if (hosts.some((host) => Object.hasOwn(host.vars, name))) continue;
-    throw inputError(`unknown variable ${name}`, {
-      where: extraVarPlace(extra, name),
-      why: 'no play, role or host has a variable with this name',
-      next: didYouMean(name, declared) ?? `the playbook's variables are: ${[...declared].join(', ')}`,
-    });
+    mistakes.add(
+      inputError(`unknown variable ${name}`, {
+        where: extraVarPlace(extra, name),
+        why: 'no play, role or host has a variable with this name',
+        next: didYouMean(name, declared) ?? `the playbook's variables are: ${[...declared].join(', ')}`,
+      }),
+    );
   }
+  mistakes.refuse();
 }

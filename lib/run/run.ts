@@ -1,35 +1,30 @@
 import PQueue from 'p-queue';
-import { builtinConnections } from '../connection/builtin.ts';
-import { Connections } from '../connection/registry.ts';
 import { makeAuthor } from '../host/apply-record.ts';
 import { noExtraVars, withExtraVars } from '../inventory/extra-vars.ts';
-import type { InventoryHost } from '../inventory/inventory.ts';
 import type { HostRecap, RunEvent, TaskRef } from '../model/events.ts';
 import { EXIT, exitCodeOf } from '../model/exit-code.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { asPlayError, type PlayError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { type Redactor, whileLearning } from '../util/redact.ts';
 import { Secret } from '../util/secret.ts';
-import { becomeUser, sudoPassword } from './become.ts';
+import { sudoPassword } from './become.ts';
+import { checkInput } from './check-input.ts';
 import { eventError, redacting } from './emit.ts';
 import { Handoffs } from './handoffs.ts';
-import { lockHosts } from './hosts-of.ts';
 import { loadUsedSecrets } from './load-secrets.ts';
 import { withLock } from './lock.ts';
 import { makePlaybook } from './make.ts';
 import { Omissions } from './omissions.ts';
 import type { RunOptions } from './options.ts';
-import { type PlannedPlay, plan } from './plan.ts';
+import type { PlannedPlay } from './plan.ts';
 import { refuseUnknownExtraVars } from './play-vars.ts';
 import { type Connect, Pool } from './pool.ts';
 import { runPlays } from './run-plays.ts';
-import { refuseStaticConflicts } from './static-conflicts.ts';
 import { stopOf } from './stop.ts';
 import { TagBook } from './tag-book.ts';
 import { Tally } from './tally.ts';
 import { Turns } from './turns.ts';
-import { refuseUnknownTags } from './unknown-tags.ts';
-import { refuseUsedTemplates } from './used-templates.ts';
 import { Warnings } from './warnings.ts';
 
 /** The result of a run, with the same numbers that the command line prints. */
@@ -69,38 +64,15 @@ async function runHiding(
   const started = performance.now();
   const { playbook, options: given } = await makePlaybook(requested, givenOptions);
   const extra = given.extraVars ?? noExtraVars;
-  refuseUnknownExtraVars(requested, playbook, given.inventory, extra);
+  const mistakes = new Mistakes();
+  mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
   const stopping = new AbortController();
   const signal = AbortSignal.any([stopping.signal, ...(given.signal ? [given.signal] : [])]);
   const options = { ...given, signal, inventory: withExtraVars(given.inventory, extra.vars) };
   const warnings = new Warnings();
   await loadUsedSecrets(playbook, options.inventory, options);
-  const plays = plan(playbook, options.inventory, extra, options, (text) => warnings.add(text));
-  refuseUsedTemplates(plays, extra);
-  refuseStaticConflicts(plays, options);
-  await refuseUnknownTags(playbook, plays, options, extra);
-  const connections = new Connections(
-    [...builtinConnections, ...(playbook.connections ?? []), ...(options.connections ?? [])],
-    {
-      user: options.user,
-      privateKeyFile: options.privateKeyFile,
-      password: options.password,
-      hostKeyChecking: options.acceptNew ? 'accept-new' : undefined,
-    },
-  );
-  const lock = playbook.lock && {
-    name: playbook.lock.name,
-    hosts: lockHosts(playbook.lock, options.inventory, () => {}),
-  };
-  const locked = lock?.hosts ?? [];
-  const contacted = new Set([...plays.flatMap(({ hosts }) => hosts), ...locked]);
-  for (const host of contacted) {
-    for (const text of connections.route(host).warnings ?? []) warnings.add(text, host.name);
-  }
-  const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
-    becomeUser(host, play, options.become, connections, options);
-  for (const { hosts, play } of plays) for (const host of hosts) checkBecome(host, play.become);
-  for (const host of locked) checkBecome(host, true);
+  const { plays, locked, connections, contacted } = await checkInput(playbook, options, mistakes, warnings);
+  const lock = playbook.lock && { name: playbook.lock.name, hosts: locked };
   const { ask } = options;
   if (ask && !options.connect)
     await Promise.all([...contacted].map((host) => connections.route(host).unlock?.(ask)));

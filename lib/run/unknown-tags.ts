@@ -1,6 +1,7 @@
 import type { ExtraVars } from '../inventory/extra-vars.ts';
 import type { Play, Playbook } from '../model/play.ts';
 import { inputError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { layOutOffline } from './offline-layout.ts';
 import type { RunOptions } from './options.ts';
 import type { PlannedPlay } from './plan.ts';
@@ -31,8 +32,10 @@ export async function refuseUnknownTags(
       for (const task of layout.tasks.flat()) stage.selected(task);
     }
   }
-  const [first] = tags.unknownTags;
-  if (first) throw inputError(first.what, { where: { file: first.option }, next: first.next });
+  const mistakes = new Mistakes();
+  for (const { what, option, next } of tags.unknownTags)
+    mistakes.add(inputError(what, { where: { file: option }, next }));
+  mistakes.refuse();
 }
 
 /** Adds the tags of plays and roles, and those of tasks that don't depend on the host. */

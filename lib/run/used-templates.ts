@@ -3,6 +3,7 @@ import type { Vars } from '../inventory/inventory.ts';
 import { hasTemplates, isTemplateRefusal } from '../inventory/templates.ts';
 import { deferredSecrets, isSecretRefusal } from '../util/deferred-secret.ts';
 import { PlayError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { allVars, type PlannedPlay } from './plan.ts';
 import { taskVars } from './play-vars.ts';
 
@@ -13,16 +14,20 @@ import { taskVars } from './play-vars.ts';
  * @throws PlayError `input` with the place of the template or the secret
  */
 export function refuseUsedTemplates(plays: readonly PlannedPlay[], extra: ExtraVars): void {
+  const mistakes = new Mistakes();
   for (const { play, hosts, views } of plays) {
     for (const host of hosts) {
-      const vars = taskVars(play, host, extra) as Vars;
+      const vars = mistakes.attempt(() => taskVars(play, host, extra) as Vars);
+      if (vars === undefined) continue;
       const all = allVars(host, extra);
       if (!hasTemplates(all) && deferredSecrets(Object.values(vars)).size === 0) continue;
       for (const tasks of [play.tasks, play.undo]) {
-        if (typeof tasks === 'function') refuseRead(() => tasks({ ...views.of(host), vars }));
+        if (typeof tasks === 'function')
+          mistakes.attempt(() => refuseRead(() => tasks({ ...views.of(host), vars })));
       }
     }
   }
+  mistakes.refuse();
 }
 
 function refuseRead(layOut: () => unknown): void {

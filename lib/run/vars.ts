@@ -6,6 +6,7 @@ import type { RoleUse } from '../model/role.ts';
 import type { Schema, VarsSchema } from '../model/schema.ts';
 import { checkValues, type ValueProblem } from '../model/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../util/errors.ts';
+import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean, isTypo } from '../util/nearest.ts';
 
 /**
@@ -13,11 +14,19 @@ import { didYouMean, isTypo } from '../util/nearest.ts';
  * @throws PlayError `input` with the place of an invalid value
  */
 export function roleVars(role: RoleUse, host: InventoryHost, extra: ExtraVars): CheckedVars {
-  const given = Object.entries(role.schema.properties).map(
-    ([name, schema]) => [name, givenValue(name, schema, role, host, extra)] as const,
-  );
-  const { values, problem } = checkValues(role.schema, Object.fromEntries(given));
-  if (problem !== undefined) throw variableError(role, host, extra, problem);
+  const mistakes = new Mistakes();
+  const given: Record<string, unknown> = {};
+  for (const [name, schema] of Object.entries(role.schema.properties)) {
+    mistakes.attempt(() => {
+      given[name] = givenValue(name, schema, role, host, extra);
+    });
+  }
+  const { values = {}, problems = [] } = mistakes.attempt(() => checkValues(role.schema, given)) ?? {};
+  // A variable whose template has failed is not missing.
+  const isUnread = (name: string) => name in role.schema.properties && !(name in given);
+  for (const problem of problems)
+    if (!isUnread(problem.name)) mistakes.add(variableError(role, host, extra, problem));
+  mistakes.refuse();
   return values;
 }
 
@@ -45,11 +54,15 @@ export function refuseUnknownVars(
   const former = new Set(
     roles.flatMap(({ schema }) => Object.values(schema.properties).flatMap(formerNames)),
   );
+  const mistakes = new Mistakes();
   // Most hosts have the same variables.
   const checked = new Set<string>();
   const check = (name: string, place: () => Place) => {
     if (checked.has(name)) return;
     checked.add(name);
+    mistakes.attempt(() => refuseUnknown(name, place));
+  };
+  const refuseUnknown = (name: string, place: () => Place) => {
     const parameter = roles.flatMap((role) => parameterOf(role, name) ?? [])[0];
     if (parameter !== undefined) {
       throw inputError(`${name} is no longer a variable: it was replaced by ${parameter}`, {
@@ -75,13 +88,16 @@ export function refuseUnknownVars(
   for (const role of roles) {
     for (const name of Object.keys(role.given)) {
       if (!(name in role.schema.properties)) {
-        throw inputError(`unknown variable ${name} for role ${role.name}`, {
-          where: { file: 'the playbook' },
-          next: renamedTo(name, role.schema) ?? didYouMean(name, Object.keys(role.schema.properties)),
-        });
+        mistakes.add(
+          inputError(`unknown variable ${name} for role ${role.name}`, {
+            where: { file: 'the playbook' },
+            next: renamedTo(name, role.schema) ?? didYouMean(name, Object.keys(role.schema.properties)),
+          }),
+        );
       }
     }
   }
+  mistakes.refuse();
 }
 
 /** The parameter of this operation that replaced a variable, for messages. */

@@ -2,6 +2,11 @@ import { brandClass } from './brand.ts';
 import { CODE, excerpt } from './excerpt.ts';
 import { ownPlace } from './stack.ts';
 
+/** Errors beyond this number are only counted: people correct the first ones first. */
+export const MOST_ERRORS = 20;
+/** How many other hosts with the same mistake are named. */
+const MOST_HOSTS = 5;
+
 /** Where an error happened, as far as it is known. Lines and columns count from 1. */
 export interface Place {
   readonly host?: string | undefined;
@@ -30,6 +35,10 @@ export interface Trouble {
   /** What to type or to change next. */
   readonly next?: string | undefined;
   readonly cause?: unknown;
+  /** More hosts with the same mistake in their input. */
+  readonly otherHosts?: readonly string[] | undefined;
+  /** More mistakes in the input, which were found together with this one. */
+  readonly others?: readonly PlayError[] | undefined;
 }
 
 /**
@@ -43,6 +52,10 @@ export class PlayError extends Error {
   readonly where: Place;
   readonly why: string | undefined;
   readonly next: string | undefined;
+  /** More hosts with the same mistake in their input. */
+  readonly otherHosts: readonly string[] | undefined;
+  /** More mistakes in the input, which were found together with this one. */
+  readonly others: readonly PlayError[] | undefined;
 
   constructor(trouble: Trouble) {
     super(trouble.what, trouble.cause === undefined ? undefined : { cause: trouble.cause });
@@ -51,11 +64,14 @@ export class PlayError extends Error {
     this.where = trouble.where ?? {};
     this.why = trouble.why;
     this.next = trouble.next;
+    this.otherHosts = trouble.otherHosts;
+    this.others = trouble.others;
   }
 
   /** The same error, with the caller's place added; parts that the error has already win. */
   at(place: Place): PlayError {
-    return new PlayError({ ...this.toTrouble(), where: { ...place, ...known(this.where) } });
+    const others = this.others?.map((other) => other.at(place));
+    return new PlayError({ ...this.toTrouble(), where: { ...place, ...known(this.where) }, others });
   }
 
   /** Its parts, to make another error from. */
@@ -67,6 +83,8 @@ export class PlayError extends Error {
       why: this.why,
       next: this.next,
       cause: this.cause,
+      ...(this.otherHosts && { otherHosts: this.otherHosts }),
+      ...(this.others && { others: this.others }),
     };
   }
 }
@@ -86,6 +104,12 @@ export function asPlayError(thrown: unknown, kind: Kind, where: Place = {}): Pla
   if (thrown instanceof PlayError) return thrown.at(where);
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   return new PlayError({ kind, what: error.message, where: { ...ownPlace(error), ...where }, cause: error });
+}
+
+/** The error and its `others`, each by itself. */
+export function errorsIn(error: PlayError): readonly PlayError[] {
+  const { others } = error;
+  return others ? [new PlayError({ ...error.toTrouble(), others: undefined }), ...others] : [error];
 }
 
 /** The message of any thrown value. */
@@ -113,9 +137,16 @@ export function sourceLine({ kind, where }: PlayError): string | undefined {
 
 /**
  * The error as text for people: a line for what, then labelled lines for where, why and next. For a mistake in a file, the
- * line of the file is shown with a caret.
+ * line of the file is shown with a caret. Its `others` follow, and then their number.
  */
 export function formatError(error: PlayError): string {
+  const all = errorsIn(error);
+  if (all.length === 1) return formatOne(error);
+  const cut = all.length > MOST_ERRORS ? `; the first ${MOST_ERRORS} are shown` : '';
+  return [...all.slice(0, MOST_ERRORS).map(formatOne), `${all.length} errors${cut}`].join('\n\n');
+}
+
+function formatOne(error: PlayError): string {
   const { host, role, task } = error.where;
   const file = filePlace(error.where);
   const where = [
@@ -130,7 +161,13 @@ export function formatError(error: PlayError): string {
   if (source !== undefined) lines.push(source.replaceAll(/^/gm, '       '));
   if (error.why) lines.push(`  why: ${indent(error.why)}`);
   if (error.next) lines.push(`  next: ${indent(error.next)}`);
+  if (error.otherHosts) lines.push(`  also for: ${someOf(error.otherHosts)}`);
   return lines.join('\n');
+}
+
+function someOf(hosts: readonly string[]): string {
+  const hidden = hosts.length - MOST_HOSTS;
+  return `${hosts.slice(0, MOST_HOSTS).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
 }
 
 function indent(text: string): string {

@@ -153,7 +153,13 @@ ansible_group_priority = 10
       () => read('web1 x\n[web:x]\nweb2 y\n[db]\ndb1 z'),
       (error: PlayError) => {
         assert.match(error.what, /"x" is not a variable/);
-        assert.match(error.why ?? '', /2 more mistakes:\nhosts:2:1 the section.*\nhosts:5:5 "z"/);
+        assert.deepEqual(
+          error.others?.map(({ where }) => [where.line, where.column]),
+          [
+            [2, 1],
+            [5, 5],
+          ],
+        );
         return true;
       },
     );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { filePlace, PlayError } from '../../lib/util/errors.ts';
+import { filePlace, formatError, PlayError } from '../../lib/util/errors.ts';
 
 function errorOf(text: string): PlayError {
   try {
@@ -283,34 +283,35 @@ describe('mistakes in an inventory', function () {
     const error = errorOf('all:\n  hosts:\n    b[2:1]:\n    a:\n    a:\n  vras:\n  children: [x]');
     assert.match(error.what, /b\[2:1\]/);
     assert.equal(error.where.line, 3);
-    assert.deepEqual((error.why ?? '').split('\n'), [
-      '[2:1] begins after its end',
-      'there are 3 more mistakes:',
-      'f:5:5 the key "a" appears twice in one map (keep one of them)',
-      'f:6:3 unknown key "vras" in the group "all" (did you mean "vars"?)',
-      'f:7:3 "children" must be a map of group names, each with a group or nothing, but is a list (write each name as a key on its own line: "name:")',
-    ]);
+    assert.deepEqual(
+      error.others?.map(({ where, what, next }) => `${filePlace(where)} ${what} (${next})`),
+      [
+        'f:5:5 the key "a" appears twice in one map (keep one of them)',
+        'f:6:3 unknown key "vras" in the group "all" (did you mean "vars"?)',
+        'f:7:3 "children" must be a map of group names, each with a group or nothing, but is a list (write each name as a key on its own line: "name:")',
+      ],
+    );
   });
 
   it('are in the order of the columns within a line', () => {
     const error = errorOf('a: { vars: { b: .inf }, children: { a: } }');
     assert.match(error.what, /\.inf can't be represented/);
-    assert.match(error.why ?? '', /one more mistake:\nf:1:37 "a" can't be a child of "a" \(remove /);
+    assert.match(formatError(error), /\n\n"a" can't be a child of "a"\n {2}at: f:1:37/);
   });
 
   it('reports a merge of an unknown alias once', () => {
-    assert.equal(errorOf('all: { vars: { <<: *base } }').why, undefined);
+    assert.equal(errorOf('all: { vars: { <<: *base } }').others, undefined);
   });
 
-  it('are only counted after the tenth', () => {
-    const error = errorOf(`all:\n${Array.from({ length: 15 }, (_, i) => `  k${i}:`).join('\n')}`);
-    assert.match(error.why ?? '', /there are 14 more mistakes:/);
-    assert.match(error.why ?? '', /and 4 more$/);
+  it('are only counted after the twentieth', () => {
+    const error = errorOf(`all:\n${Array.from({ length: 25 }, (_, i) => `  k${i}:`).join('\n')}`);
+    assert.equal(formatError(error).match(/^unknown key/gm)?.length, 20);
+    assert.match(formatError(error), /25 errors; the first 20 are shown$/);
   });
 
   it('reports a mistake once, also under a range', () => {
     const error = errorOf('all: { hosts: { "a[1:9]": { 1: x } } }');
-    assert.equal(error.why, undefined);
+    assert.equal(error.others, undefined);
   });
 
   it('does not quote text that it could not parse, which may be secret', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { loadInventory } from '../../lib/inventory/load.ts';
+import { formatError, type PlayError } from '../../lib/util/errors.ts';
 import { Secret, secret } from '../../lib/util/secret.ts';
 import { Tree } from './tree.ts';
 
@@ -55,11 +56,6 @@ describe('an inventory in TypeScript', () => {
       { what: "web.vars.share is NaN, which an inventory can't contain" },
     ],
     [
-      'returns two mistakes',
-      () => ({ web: { vars: { a: Number.NaN, b: Number.NaN } } }),
-      { why: /there is one more mistake:\n.*hosts\.ts web\.vars\.b is NaN/ },
-    ],
-    [
       'throws a string',
       () => {
         throw 'no token';
@@ -87,6 +83,12 @@ describe('an inventory in TypeScript', () => {
   for (const [title, exported, error] of bad) {
     it(`that ${title} is refused`, () => assert.rejects(load(exported), { kind: 'input', ...error }));
   }
+
+  it('that returns two mistakes is refused with both', () =>
+    assert.rejects(
+      load(() => ({ web: { vars: { a: Number.NaN, b: Number.NaN } } })),
+      (error: PlayError) => /vars\.a is NaN.*vars\.b is NaN/s.test(formatError(error)),
+    ));
 
   it('that does not end is refused', () =>
     assert.rejects(

@@ -89,7 +89,9 @@ describe('secrets in an inventory', () => {
     const { values } = checkValues(schema, given);
     assert.deepEqual({ ...values, password: null }, { port: 80, hosts: ['a'], name: '1', password: null });
     assert.ok(values['password'] instanceof Secret);
-    const { problem } = checkValues(schema, { port: secret('eighty') });
+    const {
+      problems: [problem],
+    } = checkValues(schema, { port: secret('eighty') });
     assert.equal(problem?.rule, 'must be integer');
     assert.equal(problem.why, 'it is ***; x');
   });

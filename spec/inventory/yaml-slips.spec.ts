@@ -82,7 +82,7 @@ describe('slips in YAML', function () {
         refused += 1;
         const shown = `${formatError(error)}\nline ${made.line} of\n${made.text}`;
         assert.ok(error.next, shown);
-        assert.doesNotMatch(error.why ?? '', /more mistake/, shown);
+        assert.equal(error.others, undefined, shown);
         assert.ok(Math.abs((error.where.line ?? 0) - made.line) <= 1, shown);
       }
       assert.ok(refused > SEEDS / 2);

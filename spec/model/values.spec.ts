@@ -30,7 +30,9 @@ describe('checking values', () => {
   });
 
   it('uses the rules and the description of each variable', () => {
-    const { problem } = checkValues(schema, { low: 3, high: 7, other: 7 });
+    const {
+      problems: [problem],
+    } = checkValues(schema, { low: 3, high: 7, other: 7 });
     assert.deepEqual(
       [problem?.path, problem?.rule, problem?.why],
       ['other', 'must be <= 5', 'it is 7; other'],
@@ -38,7 +40,9 @@ describe('checking values', () => {
   });
 
   it('names the wrong part of a value', () => {
-    const { problem } = checkValues(schema, { ports: [{}, { port: '8' }] });
+    const {
+      problems: [problem],
+    } = checkValues(schema, { ports: [{}, { port: '8' }] });
     assert.deepEqual([problem?.path, problem?.next], ['ports.1.port', 'write the number without quotes']);
   });
 });

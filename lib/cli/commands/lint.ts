@@ -5,6 +5,7 @@ import { EXIT } from '../../model/exit-code.ts';
 import { type Finding, settled } from '../../model/finding.ts';
 import { painter } from '../../report/paint.ts';
 import { inputError } from '../../util/errors.ts';
+import { readAll } from '../../util/mistakes.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/redact.ts';
 import type { CommandContext } from '../commands.ts';
 import { failedCommand } from '../failed.ts';
@@ -90,7 +91,7 @@ async function ofPlaybook(
   if (given === undefined) {
     throw inputError('nothing to check', { next: 'ts-play lint site.ts -i inventory.yml' });
   }
-  const [playbook, { inventory, extra }] = await Promise.all([
+  const [playbook, { inventory, extra }] = await readAll([
     loadGiven(given, shipped),
     loadSources(flags, given, `ts-play lint ${given} -i inventory.yml`),
   ]);

@@ -1,8 +1,9 @@
-import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { type ExtraVars, parseExtraVars } from '../../inventory/extra-vars.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
+import { readAll } from '../../util/mistakes.ts';
 import { withSettings } from '../configuration.ts';
+import { playbookFolder } from '../find-playbook.ts';
 import { noInventory, openInventory } from '../open-inventory.ts';
 import { runProgram } from '../program.ts';
 import type { RunFlags } from '../run-command.ts';
@@ -37,10 +38,10 @@ export async function loadSources(
   playbook: string | undefined,
   usage: string,
 ): Promise<Sources> {
-  const start = playbook === undefined ? process.cwd() : dirname(playbook);
+  const start = playbook === undefined ? process.cwd() : playbookFolder(playbook);
   const { inventory: given, extraVars } = await withSettings(flags, start, ['inventory']);
   if (given === undefined) throw noInventory(usage);
-  const [inventory, extra] = await Promise.all([
+  const [inventory, extra] = await readAll([
     openInventory(given, playbook),
     parseExtraVars([...extraVars], process.cwd()),
   ]);
