@@ -9,13 +9,19 @@ export interface Mirror {
   readonly security: string | undefined;
 }
 
+const DEBIAN: Mirror = {
+  main: 'http://deb.debian.org/debian/',
+  security: 'http://deb.debian.org/debian-security/',
+};
+const VARIABLE = 'TS_PLAY_LAB_MIRROR';
+
 /** Debian releases whose mirror serves every other release as well. */
 const releases = /^(bullseye|bookworm|trixie|forky|sid)$/;
 
 /**
  * Reads `URI CODENAME COMPONENT ORIGIN` lines, as this machine's apt prints them. The origin is missing before the
  * first `apt-get update`. Then the address must contain "debian", because other vendors have `bookworm main` too.
- * @throws PlayError `input` when there is no Debian mirror among them
+ * Without a Debian mirror among them, as on Ubuntu, the result is Debian's own.
  */
 export function parseMirror(targets: string): Mirror {
   const rows = targets.split('\n').map((line) => line.trim().split(/\s+/));
@@ -27,16 +33,19 @@ export function parseMirror(targets: string): Mirror {
         (origin === undefined ? /debian/.test(address) : origin === 'Debian'),
     )?.[0];
   const main = uri((codename) => releases.test(codename));
-  if (main === undefined) {
-    throw inputError("this machine's apt has no Debian mirror, but the lab needs one to create hosts", {
-      next: 'add one to /etc/apt/sources.list, then run apt-get update',
-    });
-  }
+  if (main === undefined) return DEBIAN;
   return { main, security: uri((codename) => codename.endsWith('-security')) };
 }
 
-/** The mirror that this machine's apt uses. */
-export async function machineMirror(): Promise<Mirror> {
+/**
+ * The mirror for the lab's hosts: the given one, or else that of this machine's apt, whose sources are only read.
+ * @throws PlayError `input` if the given one is no URL
+ */
+export async function machineMirror(given = process.env[VARIABLE]): Promise<Mirror> {
+  if (given) {
+    if (/^(https?|file):\/\S+$/.test(given)) return { main: given, security: undefined };
+    throw inputError(`${VARIABLE} is not the URL of a Debian mirror`, { next: `${VARIABLE}=${DEBIAN.main}` });
+  }
   const format = '$(REPO_URI) $(CODENAME) $(COMPONENT) $(ORIGIN)';
   const { stdout } = await attempt(['apt-get', 'indextargets', '--format', format, 'Created-By: Packages']);
   return parseMirror(stdout);

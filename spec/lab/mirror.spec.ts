@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { aptSource, aptSources, parseMirror } from '../../lib/lab/mirror.ts';
+import { aptSource, aptSources, machineMirror, parseMirror } from '../../lib/lab/mirror.ts';
 
 describe('lab mirror', () => {
   it("is the machine's own", () => {
@@ -21,14 +21,23 @@ describe('lab mirror', () => {
     ].join('\n');
     assert.equal(parseMirror(targets).main, 'http://mirror.test/debian/');
     // Without an origin, before the first apt-get update, the address must contain "debian".
-    assert.throws(() => parseMirror('https://apt.vendor.test/ bookworm main'), /no Debian mirror/);
+    assert.equal(parseMirror('https://apt.vendor.test/ bookworm main').main, 'http://deb.debian.org/debian/');
     assert.equal(parseMirror('http://mirror.test/debian/ bookworm main').main, 'http://mirror.test/debian/');
   });
 
-  it("is required in the machine's apt", () => {
-    for (const targets of ['', 'http://archive.ubuntu.test/ubuntu/ noble main Ubuntu']) {
-      assert.throws(() => parseMirror(targets), /no Debian mirror/);
-    }
+  it("is Debian's own on Ubuntu", () => {
+    const targets = ['noble', 'noble-security'].map(
+      (name) => `http://archive.ubuntu.test/ubuntu/ ${name} main Ubuntu`,
+    );
+    assert.deepEqual(parseMirror(targets.join('\n')), {
+      main: 'http://deb.debian.org/debian/',
+      security: 'http://deb.debian.org/debian-security/',
+    });
+  });
+
+  it('can be given', async () => {
+    assert.equal((await machineMirror('http://mirror.test/debian')).main, 'http://mirror.test/debian');
+    await assert.rejects(machineMirror('mirror.test'), /TS_PLAY_LAB_MIRROR is not the URL/);
   });
 
   it('is written as apt sources that only Debian can sign', () => {
