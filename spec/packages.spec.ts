@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { packageRoot, version } from '../lib/util/package.ts';
+import { packageRoot } from '../lib/util/package.ts';
 
 interface Ended {
   readonly code: number;
@@ -150,16 +150,6 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd(
       assert.equal(code, 0, stdout);
     });
   }
-
-  it('creates a project that depends on the installed version', async () => {
-    const { code, stderr } = await command(
-      [process.execPath, 'node_modules/ts-play/lib/bin.mjs', 'init', 'fresh'],
-      project,
-    );
-    assert.equal(code, 0, stderr);
-    const manifest = await readFile(join(project, 'fresh/package.json'), 'utf8');
-    assert.match(manifest, new RegExp(`"ts-play": "\\^${version()}"`));
-  });
 
   it('has the descriptions of the shipped roles’ variables in their types', async () => {
     const types = 'node_modules/ts-play/dist/roles/ha-policy/index.d.ts';

@@ -7,6 +7,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   utimesSync,
@@ -105,6 +106,21 @@ describe('start', () => {
     assert.deepEqual(start('help'), fine('one help'));
     assert.ok(isOld(path));
     assert.deepEqual(readFileSync(path), before);
+  });
+
+  it('compiles again after a move, because compiled code keeps its old path', () => {
+    compiled();
+    renameSync(root, `${root}-moved`);
+    root = `${root}-moved`;
+    assert.deepEqual(start('run'), fine('one run'));
+    assert.ok(!isOld(kept() ?? ''));
+  });
+
+  it('explains an installation that was not built', () => {
+    rmSync(bundle('cli.cjs'));
+    const { status, stderr } = start('run');
+    assert.equal(status, 1);
+    assert.match(stderr, /installed without being built[\s\S]*next: /);
   });
 
   it('runs a changed program, even if its length is the same', () => {

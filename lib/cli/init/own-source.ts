@@ -1,26 +1,67 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { messageOf, PlayError } from '../../util/errors.ts';
 
-/**
- * What a project's package.json must name to get the ts-play that is running: a version of the registry, or else the clone,
- * archive or repository from which npm has installed it.
- * @param root the folder of the package
- * @param folder the folder of the project
- */
-export function ownSource(root: string, version: string, folder: string): string {
-  const local = (path: string) => `file:${relative(folder, path)}`;
-  const modules = dirname(root);
-  if (!root.includes('/node_modules/')) return local(root);
-  const source = installedFrom(join(modules, '.package-lock.json'));
-  if (source?.startsWith('file:')) return local(resolve(dirname(modules), source.slice('file:'.length)));
-  return source?.startsWith('git') ? source : `^${version}`;
+/** How a project gets ts-play. */
+export interface OwnSource {
+  /** For its package.json. */
+  readonly dependency: string;
+  /** The files that the dependency needs, by their path in the project. */
+  readonly files: Readonly<Record<string, Buffer>>;
 }
 
-/** npm's own record of an installation. Other package managers have none. */
-function installedFrom(lock: string): string | undefined {
+/**
+ * How a project gets the ts-play that is running: from the commit that npm has installed, or else from a tarball in the
+ * project. A version would name a registry, which does not have ts-play; a path outside the project would break when it moves.
+ * @param root the folder of the package
+ */
+export async function ownSource(root: string, version: string): Promise<OwnSource> {
+  const source = await installedFrom(join(dirname(root), '.package-lock.json'));
+  if (source?.startsWith('git')) return { dependency: source, files: {} };
+  const name = `ts-play-${version}.tgz`;
+  return { dependency: `file:vendor/${name}`, files: { [`vendor/${name}`]: await packed(root, name) } };
+}
+
+/** npm's record of a local installation. Global ones and those of other package managers have none. */
+async function installedFrom(lock: string): Promise<string | undefined> {
   if (!existsSync(lock)) return undefined;
-  const { packages } = JSON.parse(readFileSync(lock, 'utf8')) as {
+  const { packages } = JSON.parse(await readFile(lock, 'utf8')) as {
     readonly packages?: Readonly<Record<string, { readonly resolved?: string }>>;
   };
   return packages?.['node_modules/ts-play']?.resolved;
+}
+
+async function packed(root: string, name: string): Promise<Buffer> {
+  const run = promisify(execFile);
+  const work = await mkdtemp(join(tmpdir(), 'ts-play-pack-'));
+  try {
+    if (existsSync(join(root, 'tsconfig.json'))) {
+      // A clone: npm builds it and selects the files.
+      await run('npm', ['pack', '--ignore-scripts=false', '--loglevel=error', '--pack-destination', work], {
+        cwd: root,
+      });
+    } else {
+      // A copy has none of pnpm's hard links, which npm would not unpack.
+      const filter = (path: string) => path !== join(root, 'node_modules') && !path.includes('/cli.cjs.v');
+      await cp(root, join(work, 'package'), { recursive: true, filter });
+      await run('tar', ['-czf', name, 'package'], {
+        cwd: work,
+        env: { ...process.env, COPYFILE_DISABLE: '1' },
+      });
+    }
+    return await readFile(join(work, name));
+  } catch (thrown) {
+    throw new PlayError({
+      kind: 'failed',
+      what: 'could not pack ts-play for the project',
+      where: { file: root },
+      why: messageOf(thrown),
+    });
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
 }

@@ -18,7 +18,8 @@ const SCHEMAS = ['inventory.schema.json', 'vars.schema.json'] as const;
  */
 export async function writeProject(given: string, shipped: Shipped): Promise<readonly string[]> {
   const folder = resolve(given);
-  const files = projectFiles(nameFor(folder), await versions(folder));
+  const own = await ownSource(packageRoot, version());
+  const files = { ...projectFiles(nameFor(folder), await versions(own.dependency)), ...own.files };
   const paths = [...Object.keys(files), ...SCHEMAS];
   const existing = paths.filter((path) => existsSync(join(folder, path)));
   if (existing.length > 0) {
@@ -39,7 +40,7 @@ export async function writeProject(given: string, shipped: Shipped): Promise<rea
   return paths;
 }
 
-async function write(path: string, text: string): Promise<void> {
+async function write(path: string, text: string | Buffer): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   // Also refuses a file that was created in the meantime.
   await writeFile(path, text, { flag: 'wx' });
@@ -55,12 +56,12 @@ function nameFor(folder: string): string {
 }
 
 /** The same versions as those of ts-play itself, so that npm installs each package once. */
-async function versions(folder: string): Promise<Versions> {
+async function versions(tsPlay: string): Promise<Versions> {
   const { dependencies } = JSON.parse(await readFile(join(packageRoot, 'package.json'), 'utf8')) as {
     readonly dependencies: Readonly<Record<string, string>>;
   };
   return {
-    tsPlay: ownSource(packageRoot, version(), folder),
+    tsPlay,
     typescript: dependencies['typescript'] ?? '*',
     nodeTypes: dependencies['@types/node'] ?? '*',
     jiti: dependencies['jiti'] ?? '*',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ownSource } from '../../../lib/cli/init/own-source.ts';
@@ -7,27 +8,37 @@ import { ownSource } from '../../../lib/cli/init/own-source.ts';
 describe('the dependency of a new project on ts-play', () => {
   const home = mkdtempSync(join(tmpdir(), 'ts-play-source-'));
   const root = join(home, 'tools/node_modules/ts-play');
-  const site = join(home, 'site');
-  before(() => mkdirSync(root, { recursive: true }));
+  before(() => {
+    mkdirSync(join(root, 'node_modules/other'), { recursive: true });
+    for (const name of ['a.js', 'cli.cjs.v20.0.0-x64', 'node_modules/other/b.js'])
+      writeFileSync(join(root, name), 'x');
+    linkSync(join(root, 'a.js'), join(root, 'same.js'));
+  });
   after(() => rmSync(home, { recursive: true }));
 
-  function installedFrom(resolved: string): string {
+  function installedFrom(resolved: string) {
     const packages = { 'node_modules/ts-play': { version: '1.2.3', resolved } };
     writeFileSync(join(home, 'tools/node_modules/.package-lock.json'), JSON.stringify({ packages }));
-    return ownSource(root, '1.2.3', site);
+    return ownSource(root, '1.2.3');
   }
 
-  it('is the version in the registry', () => {
-    assert.equal(ownSource(root, '1.2.3', site), '^1.2.3');
-    assert.equal(installedFrom('https://registry.example/ts-play/-/ts-play-1.2.3.tgz'), '^1.2.3');
+  it('is a tarball in the project, without other packages, cached code or hard links', async () => {
+    for (const { dependency, files } of [
+      await ownSource(root, '1.2.3'),
+      await installedFrom('file:../gone.tgz'),
+    ]) {
+      assert.equal(dependency, 'file:vendor/ts-play-1.2.3.tgz');
+      const list = execFileSync('tar', ['-tvzf', '-'], {
+        input: files['vendor/ts-play-1.2.3.tgz'],
+        encoding: 'utf8',
+      });
+      const regular = [...list.matchAll(/^-.* (\S+)$/gm)].map(([, name]) => name);
+      assert.deepEqual(regular.sort(), ['package/a.js', 'package/same.js']);
+    }
   });
 
-  it('is the archive, repository or clone from which ts-play was installed', () => {
-    assert.equal(installedFrom('file:../ts-play-1.2.3.tgz'), 'file:../ts-play-1.2.3.tgz');
-    assert.equal(
-      installedFrom('git+ssh://git@example.com/ts-play.git#1f'),
-      'git+ssh://git@example.com/ts-play.git#1f',
-    );
-    assert.equal(ownSource(join(home, 'clone'), '1.2.3', site), 'file:../clone');
+  it('is the commit from which npm has installed ts-play', async () => {
+    const url = 'git+ssh://git@example.com/ts-play.git#1f';
+    assert.deepEqual(await installedFrom(url), { dependency: url, files: {} });
   });
 });
