@@ -1,7 +1,6 @@
-// `npm test`: sets up, lints, checks types, runs all specs, then the main job on real hosts. The last line has the
-// totals. `npm run life` runs the longer tests on real hosts. Each file is a part with its own name. `npm test -- all`
-// runs both, which takes an hour. Specs without hosts run in parallel, and each file shows its results when it has
-// ended. `npm run spec -- spec/tasks/file.spec.ts` runs only these files. CONTRIBUTING.md lists the parts.
+// `npm test`: sets up, lints, checks types, runs the core specs, then builds the cluster on real hosts. The last line has the
+// totals. `npm test -- all` runs everything, which takes almost an hour. Specs without hosts run in parallel, and each file
+// shows its results when it has ended. CONTRIBUTING.md lists the parts.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -15,6 +14,7 @@ import { getShells } from './get-shells.mjs';
 import { getSshd } from './get-sshd.mjs';
 import { getSudo } from './get-sudo.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
+import { isCore, partsOf } from './parts.mjs';
 import './source-maps.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -26,12 +26,23 @@ process.env.TS_PLAY_JOURNAL = 'false';
 
 const named = process.argv.slice(2).filter((word) => word.endsWith('.spec.ts'));
 const words = process.argv.slice(2).filter((word) => !word.endsWith('.spec.ts'));
-// `npm run spec -- FILE` passes the name of the part before the file.
-const only = named.length > 0 ? ['named'] : words;
+const nameOf = (file) => basename(file, '.spec.js');
+const only = chosenParts();
 const totals = { passed: 0, failed: 0, skipped: 0 };
 /** What failed, a line each. They are repeated at the end, because the output of a whole run is long. */
 const failures = [];
 const FAILED = 'FAILED: ';
+
+function chosenParts() {
+  try {
+    const parts = partsOf(words, [...specFiles('spec/e2e'), ...specFiles('spec/life')].map(nameOf));
+    // `npm run spec -- FILE` passes the name of the part before the file.
+    return named.length > 0 ? ['named'] : parts;
+  } catch (error) {
+    console.error(error.message);
+    process.exit(1);
+  }
+}
 
 /** A check that is a single command: it passes or fails as a whole. */
 function check(name, command, args) {
@@ -97,6 +108,7 @@ const LONGEST = [
   'proxy-health',
   'prove',
   'khepri',
+  'install',
 ];
 
 /**
@@ -173,20 +185,17 @@ function isQuick(file) {
 function noHosts() {
   if (process.platform !== 'linux') return 'they need Linux';
   if (process.getuid?.() !== 0) return 'they need root';
-  if (!existsSync('/usr/bin/apt-get')) return 'they need Debian';
+  if (!existsSync('/usr/bin/apt-get')) return 'they need Debian or Ubuntu';
   return undefined;
 }
 
 /** It runs only if it is named, because it needs micromamba and a quarter of an hour. */
 const isOnRequest = (file) => file.endsWith('/releases.spec.js');
 
-const all = only.includes('all');
-const life = specFiles('spec/life').filter(
-  (file) =>
-    ((all || only.includes('life')) && !isOnRequest(file)) ||
-    only.some((name) => file.endsWith(`/${name}.spec.js`)),
+const wants = (part) => only.includes(part);
+const [e2e, life] = ['e2e', 'life'].map((part) =>
+  specFiles(`spec/${part}`).filter((file) => (wants(part) && !isOnRequest(file)) || wants(nameOf(file))),
 );
-const wants = (part) => all || only.length === 0 || only.includes(part);
 const node = process.execPath;
 /** A check with a program of an installed package. */
 const tool = (name, path, ...args) => check(name, node, [join(root, 'node_modules', path), ...args]);
@@ -217,6 +226,12 @@ if (wants('lint')) {
 }
 if (wants('types')) {
   tool('types', 'typescript/bin/tsc', '-p', root, '--noEmit');
+  tool(
+    'types of scripts with @ts-check',
+    'typescript/bin/tsc',
+    '-p',
+    join(root, 'spec/tsconfig.scripts.json'),
+  );
   tool('types of code for browsers', 'typescript/bin/tsc', '-p', join(root, 'lib/report/html/client'));
 }
 if (wants('package')) checkPackage();
@@ -235,6 +250,10 @@ if (covered) {
   delete process.env.NODE_V8_COVERAGE;
   tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage');
 }
+if (wants('core')) {
+  getPrograms();
+  await specs('core specs', unitSpecs.filter(isCore), availableParallelism());
+}
 // The quick specs show differences between versions of Node.js. Specs that take minutes run only on the current one.
 if (only.includes('quick')) {
   getPrograms();
@@ -243,10 +262,9 @@ if (only.includes('quick')) {
 const lines = only.filter((word) => /^\d+$/.test(word));
 for (const line of only.includes('node') ? (lines.length > 0 ? lines : NODE_LINES) : [])
   check(`quick specs on Node.js ${line}`, nodeLine(root, line), [join(root, 'spec/run.mjs'), 'quick']);
-if (wants('e2e') || life.length > 0) {
+if (e2e.length + life.length > 0) {
   const reason = noHosts();
   if (reason === undefined) {
-    const e2e = wants('e2e') ? specFiles('spec/e2e') : [];
     if (life.length < 2) await specs('on real hosts', [...e2e, ...life], 1);
     else await onTwoLabs([...e2e, ...life]);
   } else {

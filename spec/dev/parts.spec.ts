@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { packageRoot } from '../../lib/util/package.ts';
+
+describe('npm test', () => {
+  it('refuses an unknown part before it runs any', () => {
+    for (const words of [['scael'], ['lint', '24']]) {
+      const { status, stdout, stderr } = spawnSync(process.execPath, ['spec/run.mjs', ...words], {
+        cwd: packageRoot,
+        encoding: 'utf8',
+      });
+      assert.deepEqual([status, stdout], [1, '']);
+      assert.match(stderr, new RegExp(`there is no part ${words.at(-1)}\\n.* scale,`));
+    }
+  });
+});

@@ -1,0 +1,34 @@
+// @ts-check
+// Which parts of the tests the words after `npm test --` select.
+
+/** What plain `npm test` runs. It must fit into ten minutes on a new machine with two cores. */
+const DEFAULT = ['lint', 'types', 'core', 'site'];
+const ALL = ['lint', 'types', 'package', 'api', 'coverage', 'e2e', 'life'];
+const OTHERS = ['all', 'specs', 'core', 'quick', 'node'];
+
+/**
+ * @param {readonly string[]} words
+ * @param {readonly string[]} onHosts the names of the specs on real hosts, each of which is a part
+ * @returns {readonly string[]}
+ * @throws Error for a word that is no part
+ */
+export function partsOf(words, onHosts) {
+  const known = new Set([...ALL, ...OTHERS, ...onHosts]);
+  const isVersion = (/** @type {string} */ word) => words.includes('node') && /^\d+$/.test(word);
+  const unknown = words.filter((word) => !known.has(word) && !isVersion(word));
+  if (unknown.length > 0)
+    throw new Error(
+      `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}`,
+    );
+  return words.length === 0 ? DEFAULT : words.flatMap((word) => (word === 'all' ? ALL : [word]));
+}
+
+/**
+ * The specs of the engine, the task types and the roles, without those that compile.
+ * @param {string} file
+ */
+export function isCore(file) {
+  return /\/dist\/spec\/(util|template|inventory|model|journal|lint|run|tasks|roles(?!\/domain\/build))\//.test(
+    file,
+  );
+}
