@@ -1,12 +1,20 @@
+import { createHash } from 'node:crypto';
 import { type Script, sh } from '../util/sh.ts';
-import type { Reply } from './fact.ts';
+import { identifyChange } from './change-identity.ts';
+import { type Marker, Markers, readMarkers } from './handler-marker.ts';
 import type { Handler, Task } from './task.ts';
 
-/**
- * The directory on a host that has one empty file for each pending handler. Don't rename it: hosts may have files of earlier
- * runs there.
- */
-const MARKERS = '/var/lib/ts-play/owed';
+/** A handler as a task. Its state is its markers: without one there is nothing to do. */
+export interface HandlerTask extends Task {
+  /** The script that marks it as pending for a task of a running step. */
+  mark(notifier: Task, step: string): Script;
+  /** Whether a marker with its name is for it: it has the same script, or a corrected one that the same task notifies. */
+  owns(marker: Marker): boolean;
+}
+
+export function isHandlerTask(task: Task): task is HandlerTask {
+  return task.type === 'handler' && 'owns' in task;
+}
 
 /** The handlers that the tasks notify, each once, in the order in which they are first notified. */
 export function handlersOf(tasks: readonly Task[]): readonly Handler[] {
@@ -22,70 +30,80 @@ export function notified(task: Task): readonly Handler[] {
   return 'name' in notify ? [notify] : notify;
 }
 
-/** The script that marks handlers as pending. It must run before the change that notifies them. */
-export function markPending(role: string, handlers: readonly Handler[]): Script | undefined {
-  if (handlers.length === 0) return undefined;
-  return sh`mkdir -p ${MARKERS}
-touch -- ${handlers.map((handler) => markerPath(role, handler))}`;
+/** The tasks, with a number in the name of each handler whose name an earlier one with another script has. */
+export function withDistinctHandlers(tasks: readonly Task[]): readonly Task[] {
+  const scripts = new Map<string, string[]>();
+  const distinct = (handler: Handler): Handler => {
+    const known = scripts.get(handler.name) ?? [];
+    scripts.set(handler.name, known);
+    const code = handler.script.reveal();
+    const number = known.indexOf(code) + 1 || known.push(code);
+    return number === 1 ? handler : { ...handler, name: `${handler.name} (${number})` };
+  };
+  return tasks.map((task) => {
+    const given = notified(task);
+    const notify = given.map(distinct);
+    return notify.every((each, i) => each === given[i])
+      ? task
+      : { ...task, options: { ...task.options, notify } };
+  });
 }
 
-/** A handler as a task. Its state is the marker file: without one there is nothing to do. */
-export function handlerTask(role: string, handler: Handler): Task {
-  const marker = markerPath(role, handler);
-  const { timeLimit, oneAtATime } = handler;
+/**
+ * @param tasks those of its step
+ * @param play the name of the play, for a play's own tasks. A role's tasks are the same in every play.
+ */
+export function handlerTask(
+  role: string,
+  handler: Handler,
+  tasks: readonly Task[] = [],
+  play = '',
+): HandlerTask {
+  const { name, timeLimit, oneAtATime } = handler;
+  const markers = new Markers(role, name);
+  const script = hash(role, name, identifyChange({ script: handler.script, user: undefined }));
+  const identify = ({ claims, title, probe }: Task) =>
+    hash(role, name, play, Object.keys(claims)[0] ?? `${title}\n${probe.script}`);
+  const owns = (marker: Marker) =>
+    marker.script === script ||
+    tasks.some(
+      (task) =>
+        notified(task).some((each) => each.name === name) && marker.notifiers.includes(identify(task)),
+    );
   return {
     type: 'handler',
-    title: handler.name,
+    title: name,
     always: false,
     options: {
       ...(timeLimit === undefined ? {} : { timeLimit }),
       ...(oneAtATime === undefined ? {} : { oneAtATime }),
     },
     // Check mode runs a pending handler once, also if several plays would.
-    claims: { ...handler.claims, [`handler ${marker}`]: 'run' },
-    probe: { script: sh`if [ -e ${marker} ]; then echo pending; fi` },
-    assess: ({ stdout }) => ({
-      state: stdout,
-      changes: stdout === 'pending' ? [{ what: 'pending', to: 'run' }] : [],
-      apply: () => ({
-        // The subshell makes sure that the marker is removed even if the handler calls `exit 0`.
-        script: sh`(
+    claims: { ...handler.claims, [`handler ${script}`]: 'run' },
+    probe: { script: markers.probe },
+    owns,
+    mark: (notifier, step) => markers.write({ script, step }, identify(notifier)),
+    assess({ stdout }) {
+      const paths = readMarkers(stdout)
+        .filter(owns)
+        .map(({ path }) => path);
+      if (/^pending$/m.test(stdout)) paths.push(markers.unversioned);
+      return {
+        state: paths.length > 0 ? 'pending' : '',
+        changes: paths.length > 0 ? [{ what: 'pending', to: 'run' }] : [],
+        apply: () => ({
+          // The subshell makes sure that the markers are removed even if the handler calls `exit 0`.
+          script: sh`(
 :
 ${handler.script}
 )
-rm -f -- ${marker}`,
-      }),
-    }),
+rm -f -- ${paths}`,
+        }),
+      };
+    },
   };
 }
 
-/** Lists the pending handlers of all roles on a host. */
-export const listPending = sh`ls -A -- ${MARKERS} 2>/dev/null || :`;
-
-/** Parses the output of {@link listPending}: one `restart web (role site)` for each handler. */
-export function parsePending({ stdout }: Reply): readonly string[] {
-  return stdout.split('\n').flatMap((file) => {
-    const [, role, handler] = /^(.+?)--(.+)$/.exec(file) ?? [];
-    return role === undefined || handler === undefined
-      ? []
-      : [`${decodedName(handler)} (role ${decodedName(role)})`];
-  });
-}
-
-function markerPath(role: string, handler: Handler): string {
-  return `${MARKERS}/${fileName(role)}--${fileName(handler.name)}`;
-}
-
-/** Different names always give different file names. Otherwise one handler would remove the marker of another. */
-function fileName(name: string): string {
-  const hex = (char: string) =>
-    [...Buffer.from(char)].map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join('');
-  return name.replaceAll(/[^A-Za-z0-9._-]/gu, hex);
-}
-
-/** The reverse of {@link fileName}. */
-function decodedName(file: string): string {
-  return file.replaceAll(/(?:%[0-9a-f]{2})+/g, (hex) =>
-    Buffer.from(hex.replaceAll('%', ''), 'hex').toString(),
-  );
+function hash(...parts: readonly string[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }

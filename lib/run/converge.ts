@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../connection/abort.ts';
 import type { Answer } from '../host/look.ts';
-import { handlersOf, handlerTask, markPending, notified } from '../model/handler.ts';
+import { handlersOf, handlerTask, withDistinctHandlers } from '../model/handler.ts';
 import type { Assessment, Change, Task, Wait } from '../model/task.ts';
 import { asPlayError } from '../util/errors.ts';
 import { Answers, type TaskHosts } from './answers.ts';
@@ -16,6 +16,7 @@ import { Prediction } from './prediction.ts';
 import type { Progress } from './progress.ts';
 import { Results } from './results.ts';
 import type { Shell } from './shells.ts';
+import { StepMarkers } from './step-markers.ts';
 import type { Turns } from './turns.ts';
 import { waitUntilNothingDiffers } from './wait.ts';
 
@@ -41,8 +42,9 @@ export interface ConvergeOptions extends TaskHosts {
 }
 
 /** The tasks, followed by the handlers that they notify: the input of {@link converge}. */
-export function withHandlers(role: string, tasks: readonly Task[]): readonly Task[] {
-  return [...tasks, ...handlersOf(tasks).map((handler) => handlerTask(role, handler))];
+export function withHandlers(role: string, given: readonly Task[], play?: string): readonly Task[] {
+  const tasks = withDistinctHandlers(given);
+  return [...tasks, ...handlersOf(tasks).map((handler) => handlerTask(role, handler, tasks, play))];
 }
 
 /**
@@ -63,10 +65,12 @@ class Convergence {
   readonly #prediction: Prediction;
   readonly #results: Results;
   readonly #beforeWait: BeforeWait;
+  readonly #markers: StepMarkers;
 
   constructor(tasks: readonly Task[], options: ConvergeOptions) {
     const { selected, progress } = options;
     this.#options = options;
+    this.#markers = new StepMarkers(tasks, options.turns.steps, (text) => progress.warn(text));
     this.#prediction = new Prediction(options.pendingChanges);
     this.#results = new Results(tasks.length, progress);
     this.#blocks = new Blocks(tasks, {
@@ -92,6 +96,7 @@ class Convergence {
       if (!isOk) this.#results.skipRest();
       return isOk;
     } finally {
+      this.#markers.end();
       this.#results.reportHeld();
     }
   }
@@ -205,7 +210,7 @@ class Convergence {
   }
 
   async #apply(index: number, task: Task, assessment: Assessment): Promise<readonly Change[] | undefined> {
-    const { host, role, progress, turns } = this.#options;
+    const { host, progress, turns } = this.#options;
     progress.applying(index);
     this.#beforeWait.notifiedBy(task);
     const apply = assessment.apply();
@@ -215,7 +220,7 @@ class Convergence {
         apply,
         as: task.options.as,
         timeLimit: task.options.timeLimit,
-        before: markPending(role, notified(task)),
+        before: this.#markers.before(task),
         onLine: (stream, line) => progress.line(index, stream, line),
       }),
     );
@@ -265,7 +270,8 @@ class Convergence {
   #read(answer: Answer, task: Task): Assessment {
     if (answer === undefined || typeof answer === 'string')
       throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
-    return task.assess(answer, this.#prediction.pending(task), this.#prediction.stateFor(task));
+    const reply = this.#markers.visible(task, answer);
+    return task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
   }
 
   #shellOf({ options }: Task): Shell {

@@ -64,6 +64,7 @@ export function stagesOf(
     typeof tasks === 'function' ? tasks({ ...host, vars: varsOf(host.name) as Vars }) : tasks;
   const own = stageOf({
     role: 'tasks',
+    play: playName,
     drift,
     views,
     title: `tasks of play "${playName}"`,
@@ -92,6 +93,8 @@ export function joined(
 }
 
 interface Source extends Omit<Stage, 'step' | 'layOut'> {
+  /** For a play's own tasks: its name. */
+  readonly play?: string;
   /** The name for errors. */
   readonly title: string;
   readonly views: PlannedPlay['views'];
@@ -100,7 +103,7 @@ interface Source extends Omit<Stage, 'step' | 'layOut'> {
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, step, views, drift, ...rest }: Source): Stage {
+function stageOf({ title, play, step, views, drift, ...rest }: Source): Stage {
   return {
     ...rest,
     step: async (context) => (context.hosts.length === 0 ? () => [] : asLayout(await step(context), title)),
@@ -110,6 +113,7 @@ function stageOf({ title, step, views, drift, ...rest }: Source): Stage {
       return withHandlers(
         rest.role,
         tasks.filter((task) => (!task.options.once || host.name === first) && !(drift && task.always)),
+        play,
       );
     },
   };

@@ -1,6 +1,7 @@
 import PQueue from 'p-queue';
 import type { Upload } from '../model/task.ts';
 import { failed } from './failures.ts';
+import { StepOrder } from './step-markers.ts';
 
 /** A handler on one host. */
 export interface HandlerOn {
@@ -10,6 +11,8 @@ export interface HandlerOn {
 
 /** One queue for each key: makes sure that only one host at a time does the same thing. */
 export class Turns {
+  /** Which steps run at the same time. */
+  readonly steps = new StepOrder();
   readonly #queues = new Map<string, PQueue>();
   /** The handler that failed in a turn, by key. */
   readonly #failed = new Map<string, HandlerOn>();

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../connection/abort.ts';
-import { listPending, parsePending } from '../model/handler.ts';
+import { listPending, parsePending } from '../model/handler-marker.ts';
 import type { Change, Wait } from '../model/task.ts';
 import { failed } from './failures.ts';
 import { describeChange } from './outcome.ts';

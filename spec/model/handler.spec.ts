@@ -1,20 +1,17 @@
 import assert from 'node:assert/strict';
-import {
-  handlersOf,
-  handlerTask,
-  listPending,
-  markPending,
-  notified,
-  parsePending,
-} from '../../lib/model/handler.ts';
+import { handlersOf, handlerTask, notified, withDistinctHandlers } from '../../lib/model/handler.ts';
+import { listPending, parsePending } from '../../lib/model/handler-marker.ts';
 import type { Handler, Task } from '../../lib/model/task.ts';
+import { StepMarkers, StepOrder } from '../../lib/run/step-markers.ts';
 import { secret } from '../../lib/util/secret.ts';
-import { sh } from '../../lib/util/sh.ts';
+import { lines, sh } from '../../lib/util/sh.ts';
 import { thing } from '../run/things.ts';
 import { converge, inEveryShell, look, whats } from '../support/sandbox.ts';
 
 const named = (name: string, script = sh`:`): Handler => ({ name, script });
 const notifying = (...notify: Handler[]): Task => thing({ name: 't', value: 'v' }, { notify });
+const markPending = (role: string, handlers: readonly Handler[]) =>
+  lines(...handlers.map((each) => handlerTask(role, each).mark(notifying(each), 'step')));
 
 describe('handlers', () => {
   it('are listed once, in the order in which they are first notified', () => {
@@ -27,10 +24,79 @@ describe('handlers', () => {
     assert.deepEqual(notified(thing({ name: 't', value: 'v' }, { notify: named('x') })).length, 1);
   });
 
-  it('need no marker if no task notifies them', () => {
-    assert.equal(markPending('r', []), undefined);
+  it('of one name with different scripts all count', () => {
+    const tasks = [sh`a`, sh`b`, sh`a`].map((script) => notifying(named('x', script)));
+    assert.deepEqual(
+      handlersOf(withDistinctHandlers(tasks)).map(({ name, script }) => `${name}: ${script}`),
+      ['x: a', 'x (2): b'],
+    );
   });
 
+  inEveryShell('and their markers', (box) => {
+    beforeEach(() => box().rebase('/var/lib/ts-play'));
+    const stepOf = (play: string, name: string, script: string) => {
+      const notify = named('restart', sh`: ${script}`);
+      const task = thing({ name, value: 'v' }, { notify });
+      return [task, handlerTask('tasks', notify, [task], play)] as const;
+    };
+    const isPending = async (handler: Task) => (await look(box(), handler)).changes.length > 0;
+    const [task, handler] = stepOf('shop', 'conf', 'shop');
+    const mark = async () =>
+      assert.equal((await box().run(handler.mark(task, 'step'), { setE: true })).code, 0);
+
+    it('count for the same script or a corrected one, but not for others of that name', async () => {
+      await mark();
+      assert.equal(await isPending(stepOf('renamed', 'moved', 'shop')[1]), true);
+      assert.equal(await isPending(stepOf('shop', 'conf', 'corrected')[1]), true);
+      assert.equal(await isPending(stepOf('blog', 'conf', 'blog')[1]), false);
+      const other = stepOf('shop', 'other', 'blog');
+      assert.equal(await isPending(other[1]), false);
+      const warnings: string[] = [];
+      new StepMarkers(other, new StepOrder(), (text) => warnings.push(text)).visible(
+        other[1],
+        await box().run(other[1].probe.script),
+      );
+      assert.match(warnings.join(), /another handler named "restart" is pending.* rm \//);
+    });
+
+    it('of earlier releases count', async () => {
+      await box().run(sh`mkdir -p /var/lib/ts-play/owed; touch /var/lib/ts-play/owed/tasks--restart`);
+      assert.deepEqual(whats((await converge(box(), handler)).changes), ['pending']);
+    });
+
+    it('of a running step are left to it, and count for steps after its end', async () => {
+      const order = new StepOrder();
+      const begin = () => new StepMarkers([task, handler], order, assert.fail);
+      const [own, beside] = [begin(), begin()];
+      await box().run(lines(own.before(task)));
+      const reply = await box().run(handler.probe.script);
+      own.end();
+      assert.deepEqual(
+        [own, beside, begin()].map((step) => handler.assess(step.visible(handler, reply), []).changes.length),
+        [1, 0, 1],
+      );
+    });
+
+    for (const [place, blocked] of [
+      ['.local/state/ts-play', ['var/lib']],
+      ['var/tmp', ['var/lib', '.local']],
+    ] as const) {
+      it(`are private in ${place} without ${blocked.join(' and ')}, and never behind a link`, async () => {
+        await box().run(
+          sh`mkdir -p var/tmp canary; touch ${blocked}; cd var/tmp; ln -s ../../canary ts-play-owed-0`,
+        );
+        await mark();
+        const { stdout } = await box().run(
+          sh`ls canary; stat -c %a $(find ${place} -type d -name '*owed-*')`,
+        );
+        assert.equal(stdout, '700');
+        assert.deepEqual(whats((await converge(box(), handler)).changes), ['pending']);
+      });
+    }
+  });
+});
+
+describe('handlers of a role', () => {
   inEveryShell('pending on a host', (box) => {
     beforeEach(() => box().rebase('/var/lib/ts-play'));
     const ran = () => sh`echo ran >>${box().path('ran')}`;

@@ -213,7 +213,10 @@ describe('handlers before a task that waits', () => {
     const { summary } = await convergeOn(host, [conf('81'), listens('81'), more('broken')]);
     assert.equal(summary.at(-1), 'restart web failed');
     assert.equal(summary.length, 4);
-    assert.deepEqual([...host.pending], [MARKER]);
+    assert.deepEqual(
+      [...host.pending].map((name) => name.split('@')[0]),
+      [MARKER],
+    );
   });
 
   describe('pending from an earlier run, if a task after the wait notifies them too,', () => {

@@ -332,7 +332,7 @@ describe('converge', () => {
       await convergeOn(host, tasks);
       const ids = host.batches[1]?.parts.map(({ id }) => id) ?? [];
       assert.deepEqual(ids.slice(0, 2), ['before', 'apply']);
-      assert.match(host.batches[1]?.parts[0]?.code ?? '', /touch -- \S*\/r--restart%20web/);
+      assert.match(host.batches[1]?.parts[0]?.code ?? '', />>\S*\/r--restart%20web/);
     });
 
     it('prevent the change if their marker can’t be written', async () => {

@@ -75,18 +75,27 @@ export class ThingHost extends ScriptedHost {
     this.done = [];
   }
 
+  #onMarkers(line: string): readonly string[] {
+    const [verb] = line.split(' ');
+    const names = [...line.matchAll(/\/([^/ *]+--[^/ *]+)/g)].map(([, name = '']) => name);
+    const [first] = names;
+    if (verb === 'ls') return [...this.pending];
+    if (first === undefined) return [];
+    if (verb === 'echo') this.pending.add(first);
+    if (verb === 'rm') for (const name of names) this.pending.delete(name);
+    if (verb === 'for')
+      return [...this.pending].filter((name) => name.startsWith(first)).map((name) => `/owed/${name} `);
+    return verb === 'if' && this.pending.has(first) ? ['pending'] : [];
+  }
+
   #answer(code: string): ScriptAnswer {
     const output: string[] = [];
     for (const line of code.split('\n')) {
-      const [verb, name = '', value = ''] = line.split(' ');
+      const [verb, name = '', value = ''] = line.trim().split(' ');
       if (verb === 'get') output.push(this.values.get(name) ?? 'old');
       else if (verb === 'put') this.values.set(name, value);
       else if (verb === 'do') this.done.push(name);
-      else if (verb === 'ls') output.push(...this.pending);
-      else if (verb === 'touch') this.pending.add(line.split('/').at(-1) ?? '');
-      else if (verb === 'rm') this.pending.delete(line.split('/').at(-1) ?? '');
-      else if (verb === 'if' && this.pending.has(/\/([^/ ]+) \]/.exec(line)?.[1] ?? ''))
-        output.push('pending');
+      else output.push(...this.#onMarkers(line.trim()));
     }
     return output.map((text) => `${text}\n`).join('');
   }

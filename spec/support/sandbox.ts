@@ -178,7 +178,12 @@ ${real} "$@" || exit $?
   }
 
   #rebase(code: string): string {
-    return this.#rebased.reduce((all, prefix) => all.replaceAll(prefix, `${this.root}${prefix}`), code);
+    // A path that a script has printed is in the sandbox already.
+    return this.#rebased.reduce(
+      (all, prefix) =>
+        all.replaceAll(`${this.root}${prefix}`, prefix).replaceAll(prefix, `${this.root}${prefix}`),
+      code,
+    );
   }
 
   #link(name: string, target: string | undefined): boolean {
