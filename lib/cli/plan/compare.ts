@@ -79,7 +79,11 @@ function resultOf({ status, changes }: TaskEvent): string {
 }
 
 function isSameTask(one: Omit<TaskRef, 'id'>, other: Omit<TaskRef, 'id'>): boolean {
-  return one.play === other.play && one.role === other.role && one.task === other.task;
+  return (
+    one.play === other.play &&
+    one.role === other.role &&
+    withoutSecrets(one.task) === withoutSecrets(other.task)
+  );
 }
 
 function isSameResult(one: TaskEvent, other: TaskEvent): boolean {

@@ -1,0 +1,51 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
+import { type CommandOutput, Workplace } from '../cli/command.ts';
+
+/** What the releases offered and wrote, in one folder for each commit. */
+export const FIXTURES = join(packageRoot, 'spec/compat/fixtures');
+
+/** The files of the host when the plan was made. */
+export const HOST_FILES = {
+  'host/motd': 'welcome\n',
+  'host/binary': '\0one',
+  'host/same': 'same\n',
+  'host/old': 'old\n',
+  'host/flag': 'white\n',
+  'host/conf': 'port=80\na=1\nb=1\nc=1\nd=1\ne=1\nf=1\ng=1\n',
+};
+
+const ENTER = `mount --bind . /srv; cd /srv; mount --bind var /var/lib; hostname web; umask 022
+export TS_PLAY_CACHE=/srv/cache TS_PLAY_STATE=/srv/state; exec "$@"`;
+
+/** A project and its host. Plans hash paths and owners, so its commands see it as /srv, and themselves as root. */
+export class Site extends Workplace {
+  /** Restores the project and the host. */
+  reset(): void {
+    for (const name of ['host', 'var', 'state']) {
+      rmSync(this.path(name), { recursive: true, force: true });
+      mkdirSync(this.path(name), { mode: 0o755 });
+    }
+    cpSync(join(FIXTURES, '53eb2831/project'), this.folder, { recursive: true });
+    this.write(HOST_FILES);
+    for (const name of Object.keys(HOST_FILES)) chmodSync(this.path(name), 0o644);
+  }
+
+  read(name: string): string {
+    return readFileSync(this.path(name), 'utf8');
+  }
+
+  /** Runs a command line of the package in `root`. */
+  inside(line: string, root = packageRoot): CommandOutput {
+    const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
+    const program = [process.execPath, join(root, 'lib/bin.mjs'), ...line.split(' ')];
+    const { status, stdout, stderr } = spawnSync(
+      'unshare',
+      [...user, '--mount', '--uts', 'sh', '-euc', ENTER, 'sh', ...program],
+      { ...this.commandLine().options, encoding: 'utf8' },
+    );
+    return { code: status, stdout, stderr };
+  }
+}
