@@ -8,6 +8,7 @@ export type {
   OsFacts,
 } from './adhoc/fact-types.ts';
 export { hostFacts } from './adhoc/host-facts.ts';
+export { inventoryPlay } from './adhoc/inventory-play.ts';
 export type { CommandOptions, Connection, Exit } from './connection/connection.ts';
 export {
   type AskSecret,
@@ -34,7 +35,7 @@ export type { ExtraVars } from './inventory/extra-vars.ts';
 export type { Inventory, InventoryHost, Value, VarDefinition, Vars } from './inventory/inventory.ts';
 export { type LoadOptions, loadInventory, parseInventory } from './inventory/load.ts';
 export type { LoadModule } from './inventory/module.ts';
-export { type InventoryEdit, moveHost } from './inventory/move-host.ts';
+export { type HostMove, type InventoryEdit, moveHost } from './inventory/move-host.ts';
 export { selectHosts, type Warn } from './inventory/patterns.ts';
 export { readableVars } from './inventory/templates.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
@@ -112,6 +113,7 @@ export { type FileOrigin, fileOrigins } from './tasks/support/origins.ts';
 export { DeferredSecret, type SecretSource } from './util/deferred-secret.ts';
 export { type ChangedText, unifiedDiff } from './util/diff.ts';
 export { formatError, type Kind, messageOf, type Place, PlayError, type Trouble } from './util/errors.ts';
+export { validateAll } from './util/mistakes.ts';
 export { didYouMean, nearest } from './util/nearest.ts';
 export { Secret, secret } from './util/secret.ts';
 export { type Interpolated, lines, type Script, sh } from './util/sh.ts';

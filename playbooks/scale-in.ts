@@ -13,7 +13,7 @@ import { keepalivedBuild } from 'ts-play/roles/keepalived-build';
 import { rabbitPartitions } from 'ts-play/roles/rabbit-config';
 
 /**
- * Removes a host, alive or dead: `ts-play playbooks/scale-in.ts -i INVENTORY --node HOST`. Refuses, with reasons, if it
+ * Removes a host, alive or dead: `ts-play scale-in.ts -i INVENTORY --node HOST`. Refuses, with reasons, if it
  * could lose data. An interrupted run can be repeated: it continues from the state of the hosts. The inventory file is
  * changed last.
  */
@@ -34,10 +34,14 @@ export default defineParametricPlaybook({
     const isBroker = isIn('brokers') || !isProxy;
     refuseLast(inventory, node);
     refuseReferenced(inventory, node);
-    const outOfProxies = isProxy && isBroker ? moveHost(inventory, node, { from: 'proxies' }) : undefined;
+    // A user who edited the inventory first would hide that the host is a proxy.
+    const orByHand = true;
+    const outOfProxies =
+      isProxy && isBroker ? moveHost(inventory, node, { from: 'proxies', orByHand }) : undefined;
     const edit = moveHost(outOfProxies ?? inventory, node, {
       from: isBroker ? 'brokers' : 'proxies',
       to: 'spares',
+      orByHand,
     });
     const table = queueTable();
     // Each play depends on the previous ones, most of all the change of the inventory file.

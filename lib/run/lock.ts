@@ -4,6 +4,7 @@ import { defineUnderway } from '../host/apply-record.ts';
 import type { Held } from '../host/commands.ts';
 import type { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
+import { isInProcessPlay } from '../model/in-process.ts';
 import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
 import { lines, sh } from '../util/sh.ts';
@@ -42,7 +43,9 @@ export async function withLock(
   try {
     const { forks = FORKS, wait, follow } = running.options;
     // A script can continue after its run has ended, on any host of the run's plays.
-    const others = plays.flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
+    const others = plays
+      .filter(({ play }) => !isInProcessPlay(play))
+      .flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
     const otherHosts = new Map(
       others
         .filter(({ host }) => !lock.hosts.some(({ name }) => name === host.name))

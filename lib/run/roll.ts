@@ -1,5 +1,6 @@
 import type { InventoryHost } from '../inventory/inventory.ts';
 import type { GateMoment } from '../model/gate.ts';
+import { isInProcessPlay } from '../model/in-process.ts';
 import { undoName } from '../model/play.ts';
 import { Omissions } from './omissions.ts';
 import type { PlannedPlay } from './plan.ts';
@@ -49,7 +50,7 @@ export class Roll {
         allFailed.push(...failed);
         await this.#undo(next);
         // A host that was never reached has not failed.
-        hasFailed ||= failed.some((host) => pool.roundTrips(host) > 0);
+        hasFailed ||= isInProcessPlay(play) || failed.some((host) => pool.roundTrips(host) > 0);
         if (maxFailed !== undefined && allFailed.length > maxFailed) {
           const why = `${allFailed.join(', ')} failed, but maxFailed is ${play.maxFailed}`;
           this.#stop(why, turn + 1, playRun.unfinished);

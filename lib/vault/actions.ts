@@ -1,7 +1,7 @@
 import { inputError } from '../util/errors.ts';
+import { readBytes, STREAM, writeBytes } from '../util/file-bytes.ts';
 import { editText } from './editor.ts';
 import { isVaultText } from './envelope.ts';
-import { readBytes, STREAM, writeBytes } from './files.ts';
 import { type Identity, type Opened, seal, type Vault } from './vault.ts';
 
 /** The columns by which `ansible-vault` indents an encrypted value. */

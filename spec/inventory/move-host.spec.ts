@@ -157,7 +157,7 @@ all:
     try {
       await assert.rejects(
         move(seal(Buffer.from(site), identity, undefined), 'a', { from: 'brokers', to: 'spares' }),
-        { what: /encrypted as a whole/, where: { file: file() } },
+        { what: /encrypted as a whole/, next: /^move a from the group brokers to the group spares/ },
       );
     } finally {
       await useVaultPasswords({});
@@ -169,9 +169,9 @@ all:
       'all:\n  children:\n    spares:\n      hosts:\n        s[1:3]:\n    brokers:\n      hosts:\n        a:\n';
     await assert.rejects(
       move(text, 's2', { from: 'spares', to: 'brokers' }),
-      /s2 is in neither group spares nor/,
+      /no file has a line of its own for it in the group spares/,
     );
-    await assert.rejects(move(text, 'a', { from: 'brokers', to: 'nowhere' }), /no group "nowhere"/);
+    await assert.rejects(move(text, 'a', { from: 'brokers', to: 'nowhere' }), /the hosts of nowhere/);
   });
 
   it('continues from an edit, with one patch for both', async () => {
@@ -217,12 +217,24 @@ all:
       assert.deepEqual([...inventory.hosts.keys()], ['a']);
     });
 
-    it('refuses a host that is in a file of another kind', async () => {
-      const sources = [write('1.yml', groups), write('2', '[spares]\nt\n')];
-      await assert.rejects(
-        async () => moveHost(await loadInventory(sources), 't', { from: 'spares', to: 'brokers' }),
-        { what: /only inventories in YAML can be edited/, where: { file: sources[1], line: 2, column: 1 } },
+    it('moves a line in INI, and leaves all others as they are', async () => {
+      const before =
+        '[spares] # new\r\nt:2222 x=1 # rack 2\r\ntt\r\n[brokers]\r\nb\r\n\r\n; all\r\n[brokers:vars]\r\nv=1\r\n';
+      const inventory = await loadInventory([write('1.yml', groups), write('2', before)]);
+      const line = 't:2222 x=1 # rack 2\r\n';
+      const edit = moveHost(inventory, 't', { from: 'spares', to: 'brokers' });
+      assert.equal(edit.text, before.replace(line, '').replace('b\r\n', `b\r\n${line}`));
+      assert.deepEqual({ ...edit.inventory.hosts.get('t')?.vars }, { v: 1, x: 1, ansible_port: 2222 });
+      assert.equal(
+        moveHost(inventory, 't', { from: 'spares', to: 'old' }).text,
+        `${before.replace(line, '')}\r\n[old]\r\n${line}`,
       );
+      assert.throws(() => moveHost(inventory, 't', { from: 'spares' }), {
+        next: /^remove t from the group spares/,
+      });
+    });
+
+    it('refuses a list of hosts', async () => {
       await assert.rejects(
         async () => moveHost(await loadInventory('a,b'), 'a', { from: 'all' }),
         /the inventory is a list of hosts, not a file/,

@@ -25,7 +25,10 @@ describe('checking values', () => {
   } as const satisfies VarsSchema;
 
   it('fills in defaults, also within a default, and leaves the schema unchanged', () => {
-    assert.deepEqual(checkValues(schema, {}), { values: { low: 1, other: 2, ports: [{ port: 80 }] } });
+    assert.deepEqual(checkValues(schema, {}), {
+      values: { low: 1, other: 2, ports: [{ port: 80 }] },
+      problems: [],
+    });
     assert.deepEqual(schema.properties.ports.default, [{}]);
   });
 

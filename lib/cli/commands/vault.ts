@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { askSecret } from '../../util/ask-secret.ts';
 import { inputError } from '../../util/errors.ts';
+import { readBytes, STREAM, writeBytes } from '../../util/file-bytes.ts';
 import {
   decrypted,
   editFile,
@@ -12,7 +13,6 @@ import {
   writeFiles,
 } from '../../vault/actions.ts';
 import { editText } from '../../vault/editor.ts';
-import { readBytes, STREAM, writeBytes } from '../../vault/files.ts';
 import {
   KNOWN_PASSWORD,
   NEW_PASSWORD,

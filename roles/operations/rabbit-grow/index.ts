@@ -19,7 +19,7 @@ import {
 import { params } from './params.ts';
 import { rebalanced } from './tasks.ts';
 
-export { inventoryPlay } from '../support/inventory-play.ts';
+export { inventoryPlay } from '../../../lib/index.ts';
 export { readyToGrow } from './gates.ts';
 
 /** Gives a new member of the cluster its share of the queues. */

@@ -30,7 +30,7 @@ import { params } from './params.ts';
 import { reasonsAgainst } from './reasons.ts';
 import { stay } from './stay.ts';
 
-export { inventoryPlay } from '../support/inventory-play.ts';
+export { inventoryPlay } from '../../../lib/index.ts';
 export { mayLeave } from './gates.ts';
 export { queueTable } from './queue-table.ts';
 

@@ -13,7 +13,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { inputError } from '../util/errors.ts';
+import { inputError } from './errors.ts';
 
 /** The name for standard input and output. */
 export const STREAM = '-';

@@ -1,0 +1,57 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { InventoryEdit } from '../inventory/move-host.ts';
+import type { InProcessPlay, InProcessTask } from '../model/in-process.ts';
+import { playSteps } from '../model/operation.ts';
+import type { Play } from '../model/play.ts';
+import type { RoleUse } from '../model/role.ts';
+import { file } from '../tasks/file.ts';
+import { PlayError } from '../util/errors.ts';
+import { writeBytes } from '../util/file-bytes.ts';
+
+/**
+ * A play that writes an edited inventory file on the controller, without a shell. With `write: false` it only shows the patch.
+ * If the edit changes nothing, neither does the play. It warns about the changes that the user must make.
+ */
+export function inventoryPlay(edit: InventoryEdit, { write }: { readonly write: boolean }): Play {
+  const play: InProcessPlay = {
+    name: 'inventory',
+    hosts: 'localhost',
+    inProcess: true,
+    ...(write && edit.byHand === undefined ? {} : { roles: [unwritten(edit, write)] }),
+    ...(write ? { tasks: [written(edit)] } : {}),
+  };
+  return play;
+}
+
+function unwritten({ file: path, patch, byHand }: InventoryEdit, write: boolean): RoleUse {
+  return playSteps('inventory-patch', [
+    ({ report, warn, check }) => {
+      if (!write && patch !== '')
+        report({ title: `not written to ${path}`, text: patch, data: { path, patch } });
+      if (byHand !== undefined) {
+        const when = check ? 'after the real run' : 'now, or the next run will undo this one';
+        warn(`ts-play can't make this change to ${path}; make it ${when}: ${byHand.join(', and ')}`);
+      }
+      return () => [];
+    },
+  ]);
+}
+
+function written({ file: given, text: after }: InventoryEdit): InProcessTask {
+  const path = resolve(given);
+  const read = () => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+  const before = read();
+  const diff = () => {
+    const now = read();
+    if (before === after || now === after) return [];
+    if (now === before) return [{ what: 'content', text: { before, after, path } }];
+    throw new PlayError({
+      kind: 'failed',
+      what: `${given} was changed during the run, so it is not overwritten`,
+      next: 'run the same command again',
+    });
+  };
+  const apply = () => writeBytes(path, Buffer.from(after));
+  return { ...file({ path, content: after }), inProcess: { diff, apply } };
+}

@@ -1,0 +1,111 @@
+import { type Document, isMap, isScalar, type Pair, parseDocument, YAMLMap } from 'yaml';
+
+/** The text with the host in the other group; undefined if the host has no entry of its own in `from`, or `to` has no `hosts`. */
+export function movedInYaml(
+  text: string,
+  host: string,
+  from: string,
+  to: string | undefined,
+): string | undefined {
+  const doc = parseDocument(text, { version: '1.2', merge: true, uniqueKeys: false });
+  const source = hostsOf(doc.contents, from);
+  const target = to === undefined ? undefined : hostsOf(doc.contents, to);
+  const pair = source && pairOf(source, host);
+  if (pair === undefined || (to !== undefined && target === undefined)) return undefined;
+  return moved(text, { doc, pair, source, target: target && pairOf(target, host) ? undefined : target });
+}
+
+interface Move {
+  readonly doc: Document;
+  readonly pair: Pair;
+  readonly source: YAMLMap | undefined;
+  readonly target: YAMLMap | undefined;
+}
+
+/** Moves only the host's lines, so that all others stay as they are; when a flow map is involved, rewrites the file. */
+function moved(text: string, { doc, pair, source, target }: Move): string {
+  const last = target?.items.at(-1);
+  const isBlock = !source?.flow && (target === undefined || (!target.flow && last !== undefined));
+  if (isBlock) {
+    const own = linesOf(text, pair);
+    const block = text.slice(own.start, own.end);
+    const without = (t: string, offset = 0) => t.slice(0, own.start + offset) + t.slice(own.end + offset);
+    if (last === undefined) return without(text);
+    const { end } = linesOf(text, last);
+    const added = indented(block, columnOf(text, last) - columnOf(text, pair));
+    const put = `${text.slice(0, end)}${text[end - 1] === '\n' ? '' : '\n'}${added}${text.slice(end)}`;
+    return without(put, end <= own.start ? put.length - text.length : 0);
+  }
+  source?.items.splice(source.items.indexOf(pair), 1);
+  target?.items.push(pair);
+  if (target) target.flow = false;
+  return doc.toString({ lineWidth: 0, flowCollectionPadding: false });
+}
+
+/** The offsets of an entry's lines, from the comment directly above it to the end of its last line. */
+function linesOf(text: string, pair: Pair): { readonly start: number; readonly end: number } {
+  const column = columnOf(text, pair);
+  let start = offsetOf(pair) - column;
+  for (;;) {
+    const above = text.lastIndexOf('\n', start - 2) + 1;
+    if (start === 0 || !/^ *#/.test(text.slice(above, start)) || text.slice(above).search(/#/) !== column)
+      break;
+    start = above;
+  }
+  let end = text.indexOf('\n', offsetOf(pair)) + 1 || text.length;
+  for (let at = end; at < text.length; ) {
+    const next = text.indexOf('\n', at) + 1 || text.length;
+    const line = text.slice(at, next);
+    if (line.trim() !== '' && line.search(/\S/) <= column) break;
+    at = next;
+    if (line.trim() !== '') end = next;
+  }
+  return { start, end };
+}
+
+function offsetOf({ key }: Pair): number {
+  return isScalar(key) ? (key.range?.[0] ?? 0) : 0;
+}
+
+function columnOf(text: string, pair: Pair): number {
+  return offsetOf(pair) - (text.lastIndexOf('\n', offsetOf(pair) - 1) + 1);
+}
+
+function indented(block: string, by: number): string {
+  const shifted = block
+    .split('\n')
+    .map((line) => (line === '' ? line : by >= 0 ? ' '.repeat(by) + line : line.slice(-by)))
+    .join('\n');
+  return shifted.endsWith('\n') ? shifted : `${shifted}\n`;
+}
+
+/** The map under `hosts` of a group, at any depth below `children`. */
+function hostsOf(node: unknown, group: string): YAMLMap | undefined {
+  if (!isMap(node)) return undefined;
+  for (const item of node.items) {
+    const key = keyOf(item);
+    if (key === 'hosts' || key === 'vars') continue;
+    if (key === group && isMap(item.value)) {
+      const hosts = item.value.get('hosts');
+      if (isMap(hosts)) return hosts;
+      const empty = item.value.items.find((each) => keyOf(each) === 'hosts');
+      // `hosts:` with nothing under it: what is left after the last host was moved away.
+      if (empty && (hosts === null || hosts === undefined)) {
+        const made = new YAMLMap();
+        item.value.set('hosts', made);
+        return made;
+      }
+    }
+    const within = hostsOf(item.value, group);
+    if (within) return within;
+  }
+  return undefined;
+}
+
+function pairOf(hosts: YAMLMap, name: string): Pair | undefined {
+  return hosts.items.find((item) => keyOf(item) === name);
+}
+
+function keyOf({ key }: Pair): string | undefined {
+  return isScalar(key) ? String(key.value) : undefined;
+}
