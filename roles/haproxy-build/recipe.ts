@@ -4,9 +4,7 @@ import type { ProgramOrigin } from '../domain/build/provide.ts';
 import type { Recipe } from '../domain/build/recipe.ts';
 import { requireSource } from '../domain/build/source.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
-
-/** The variables that name the source. */
-export const HAPROXY_SOURCE = { source: 'haproxy_source', sha256: 'haproxy_sha256' };
+import { HAPROXY } from './upstream.ts';
 
 /** The library that each flag links against. */
 const LIBRARIES: Readonly<Record<string, Library>> = {
@@ -34,7 +32,7 @@ export function haproxyRecipe(vars: HaproxyVars): Recipe {
     name: 'haproxy',
     version,
     root: vars.haproxy_root,
-    ...requireSource(vars.haproxy_source, vars.haproxy_sha256, HAPROXY_SOURCE),
+    ...requireSource(HAPROXY, version, vars.haproxy_source, vars.haproxy_sha256),
     flags,
     needs(platform) {
       const { build, runtime } = needs(platform, libraries);

@@ -1,4 +1,4 @@
-import { PlayError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
+import { PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { serverName } from '../domain/haproxy/names.ts';
@@ -7,23 +7,24 @@ import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 import { certificateOf } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
 import { validatePorts } from './ports.ts';
-import { HAPROXY_SOURCE, haproxyOrigin } from './recipe.ts';
+import { haproxyRecipe } from './recipe.ts';
 
 type Context = Pick<ValidateContext, 'group' | 'designOnly'>;
 
 /** Checks the variables before any host is contacted. */
 export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context: Context): void {
-  for (const host of hosts) {
-    const { vars } = host;
-    validateInstall(vars, context);
-    validateBackends(host, context);
-    validateProxyProtocol(vars, context);
-    validateCheck(vars);
-    certificateOf(vars, context);
-    validatePorts(host, context);
-    // Refuses the values that can't be written.
-    haproxyConfig(vars, context.group(vars.haproxy_backend_group));
-  }
+  validateAll(
+    hosts.flatMap((host) => [
+      () => validateInstall(host.vars, context),
+      () => validateBackends(host, context),
+      () => validateProxyProtocol(host.vars, context),
+      () => validateCheck(host.vars),
+      () => certificateOf(host.vars, context),
+      () => validatePorts(host, context),
+      // Refuses the values that can't be written.
+      () => haproxyConfig(host.vars, context.group(host.vars.haproxy_backend_group)),
+    ]),
+  );
 }
 
 function validateInstall(vars: HaproxyVars, context: Context): void {
@@ -33,8 +34,7 @@ function validateInstall(vars: HaproxyVars, context: Context): void {
   }
   // The flags of a package or of an installed build are unknown.
   if (vars.haproxy_install === 'package' || installed !== undefined) return;
-  validateSource(vars.haproxy_source, vars.haproxy_sha256, HAPROXY_SOURCE, context);
-  haproxyOrigin(vars);
+  validateSource(haproxyRecipe(vars), context);
   // Since 3.0 HAProxy notifies systemd without its library.
   const major = Number.parseInt(version, 10);
   if (major < 3 && !flags.includes('USE_SYSTEMD=1')) {

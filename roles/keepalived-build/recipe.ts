@@ -4,9 +4,7 @@ import type { ProgramOrigin } from '../domain/build/provide.ts';
 import type { Recipe } from '../domain/build/recipe.ts';
 import { requireSource } from '../domain/build/source.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
-
-/** The variables that name the source. */
-export const KEEPALIVED_SOURCE = { source: 'keepalived_source', sha256: 'keepalived_sha256' };
+import { KEEPALIVED } from './upstream.ts';
 
 /** Where Keepalived comes from. */
 export function keepalivedOrigin(vars: KeepalivedVars): ProgramOrigin {
@@ -23,7 +21,7 @@ export function keepalivedRecipe(vars: KeepalivedVars): Recipe {
     name: 'keepalived',
     version,
     root: vars.keepalived_root,
-    ...requireSource(vars.keepalived_source, vars.keepalived_sha256, KEEPALIVED_SOURCE),
+    ...requireSource(KEEPALIVED, version, vars.keepalived_source, vars.keepalived_sha256),
     flags,
     needs: (platform) => needs(platform, ['openssl', 'libnl']),
     // The build excludes the files for /etc and lib (a sample configuration, an init script or unit): only the folder is

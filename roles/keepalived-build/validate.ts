@@ -1,30 +1,36 @@
-import { PlayError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
+import { PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
 import { isVip } from '../domain/keepalived/addresses.ts';
 import { allVips, instancesOf } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { globalDefs } from './config.ts';
 import { priorities } from './priority.ts';
-import { KEEPALIVED_SOURCE } from './recipe.ts';
+import { keepalivedRecipe } from './recipe.ts';
 
 type Hosts = readonly RoleHost<KeepalivedVars>[];
 type Context = Pick<ValidateContext, 'playHosts' | 'designOnly'>;
 
 /** Checks the variables before any host is contacted. */
 export function validateKeepalived(hosts: Hosts, context: Context): void {
-  for (const { name, vars } of hosts) {
-    validateInstall(vars, context);
-    validateInstances(vars, context);
-    validateVips(vars, context);
-    globalDefs(vars, vars.keepalived_router_id ?? name);
-    if (vars.keepalived_state === 'MASTER' && !vars.keepalived_preempt) {
-      throw inputError(
-        `keepalived_state of ${name} is MASTER without keepalived_preempt: a MASTER takes the addresses back whenever it starts`,
-      );
-    }
+  validateAll([
+    ...hosts.flatMap(({ name, vars }) => [
+      () => validateInstall(vars, context),
+      () => validateInstances(vars, context),
+      () => validateVips(vars, context),
+      () => globalDefs(vars, vars.keepalived_router_id ?? name),
+      () => validateState(name, vars),
+    ]),
+    () => validateAgreement(hosts),
+    () => validateOrder(context),
+  ]);
+}
+
+function validateState(name: string, vars: KeepalivedVars): void {
+  if (vars.keepalived_state === 'MASTER' && !vars.keepalived_preempt) {
+    throw inputError(
+      `keepalived_state of ${name} is MASTER without keepalived_preempt: a MASTER takes the addresses back whenever it starts`,
+    );
   }
-  validateAgreement(hosts);
-  validateOrder(context);
 }
 
 function validateInstall(vars: KeepalivedVars, context: Context): void {
@@ -34,7 +40,7 @@ function validateInstall(vars: KeepalivedVars, context: Context): void {
   }
   // A package or an installed build needs no source.
   if (how === 'package' || installed !== undefined) return;
-  validateSource(vars.keepalived_source, vars.keepalived_sha256, KEEPALIVED_SOURCE, context);
+  validateSource(keepalivedRecipe(vars), context);
 }
 
 function validateInstances(vars: KeepalivedVars, { playHosts }: Context): void {

@@ -15,7 +15,7 @@ import { type Builder, chooseBuilder, type Place } from './builder.ts';
 import { type Artifact, cachePath, keep } from './cache.ts';
 import { install } from './install.ts';
 import { cachedBuild, type HostPlan, missingBuilds, survey } from './plan.ts';
-import { platformLabel } from './platform.ts';
+import { isRedHat, platformLabel } from './platform.ts';
 import { artifactPath, currentOf, folderName, type Recipe } from './recipe.ts';
 import { artifactFact } from './survey.ts';
 
@@ -117,8 +117,13 @@ function buildTasks(plan: HostPlan, builder: Builder | undefined): readonly Task
   const { build: tools, runtime } = recipe.needs(platform);
   // The build packages would install the runtime packages anyway, as dependencies. The next step skips them on this
   // host.
-  const names = [...new Set([...tools, ...runtime])];
+  const names = [...new Set([...tools, ...runtime, ...downloadTools(plan)])];
   return [packages({ names }, { title: `packages to build ${recipe.name}`, tags: ['build'] }), make];
+}
+
+/** A minimal Debian can't download by HTTPS. Red Hat's systems always have curl. */
+function downloadTools({ recipe, platform }: HostPlan): readonly string[] {
+  return 'isUpstream' in recipe.source && !isRedHat(platform.id) ? ['curl', 'ca-certificates'] : [];
 }
 
 /**

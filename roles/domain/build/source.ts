@@ -4,44 +4,56 @@ import { resolve } from 'node:path';
 import { messageOf, PlayError, type ValidateContext } from '../../../lib/index.ts';
 
 /** Where a source archive comes from: a file on the controller, or a URL that the building host downloads. */
-export type Source = { readonly path: string } | { readonly url: string };
+export type Source = { readonly path: string } | { readonly url: string; readonly isUpstream?: true };
 
 /** Parses the value of a source variable. */
 export function sourceOf(text: string): Source {
   return /^[a-z]+:\/\//i.test(text) ? { url: text } : { path: resolve(text) };
 }
 
-/** The names of the variables, for errors. */
-export interface SourceNames {
-  readonly source: string;
+/** Where the makers of a program publish its source. */
+export interface Upstream {
+  /** Also the prefix of its variables. */
+  readonly name: string;
+  url(version: string): string;
+  /** The sha256 of archives, by version. */
+  readonly sums: Readonly<Record<string, string>>;
+  /** How the user gets the sha256 of another version. */
+  findSum(version: string): string;
+}
+
+/** An archive, and the sha256 that it must have. */
+interface PinnedSource {
+  readonly source: Source;
   readonly sha256: string;
 }
 
 /**
- * The source of a build.
- * @throws PlayError `input` when one of its variables is missing
+ * The source of a build. What the variables don't set follows from the version.
+ * @throws PlayError `input` when the sha256 is unknown
  */
 export function requireSource(
+  { name, url, sums, findSum }: Upstream,
+  version: string,
   text: string | undefined,
-  sha256: string | undefined,
-  names: SourceNames,
-): { readonly source: Source; readonly sha256: string } {
-  if (text !== undefined && sha256 !== undefined) return { source: sourceOf(text), sha256 };
-  const name = text === undefined ? names.source : names.sha256;
-  throw mistake(`${name} is missing: a build from source needs it`);
+  sha256 = sums[version],
+): PinnedSource {
+  if (sha256 !== undefined)
+    return { source: text === undefined ? { url: url(version), isUpstream: true } : sourceOf(text), sha256 };
+  throw new PlayError({
+    kind: 'input',
+    what: `${name}_sha256 is missing: a build of version ${version} from source needs it`,
+    why: `it is built in only for the versions ${Object.keys(sums).join(', ')}`,
+    next: `set ${name}_sha256: ${findSum(version)}\nor use the distribution's package: ${name}_install: package`,
+  });
 }
 
-/**
- * Checks a source without contacting a host: it must be set, and a local file must exist and have this sha256.
- * @param names the variables to name in an error
- */
+/** Checks a source without contacting a host: a local file must exist and have the sha256. */
 export function validateSource(
-  text: string | undefined,
-  expected: string | undefined,
-  names: SourceNames,
+  { name, source, sha256 }: PinnedSource & Pick<Upstream, 'name'>,
   { designOnly = false }: Pick<ValidateContext, 'designOnly'> = {},
 ): void {
-  const { source, sha256 } = requireSource(text, expected, names);
+  const names = { source: `${name}_source`, sha256: `${name}_sha256` };
   if ('url' in source) {
     const url = URL.canParse(source.url) ? new URL(source.url) : undefined;
     if (!url || !/^https?:$/.test(url.protocol)) {

@@ -22,12 +22,14 @@ export const keepalivedVars = {
     keepalived_source: {
       type: 'string',
       minLength: 1,
-      description: 'The source archive: a path on the controller, or an http(s) URL. Required to build',
+      description:
+        'The source archive: a path on the controller, or an http(s) URL. Default: the upstream URL of keepalived_version',
     },
     keepalived_sha256: {
       type: 'string',
       pattern: '^[0-9a-f]{64}$',
-      description: 'The sha256 of the source archive: 64 hexadecimal digits in lower case. Required to build',
+      description:
+        'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.2.7, 2.3.3 and 2.3.4',
     },
     keepalived_configure_flags: {
       type: 'array',

@@ -62,10 +62,13 @@ describe('the variables of haproxy-build', () => {
     assert.throws(() => validateHaproxy([proxy(web)], context), /have the same name in HAProxy, mq_1/);
   });
 
-  it('must name a source only if HAProxy is built', () => {
-    const none = { haproxy_source: undefined, haproxy_sha256: undefined };
-    assert.throws(() => validate(none), /haproxy_source is missing/);
-    assert.throws(() => validate({ haproxy_sha256: undefined }), /haproxy_sha256 is missing/);
+  it('must have the sha256 of an unknown version only if HAProxy is built', () => {
+    const none = { haproxy_source: undefined, haproxy_sha256: undefined, haproxy_version: '2.8.1' };
+    assert.throws(() => validate(none), {
+      what: /haproxy_sha256 is missing/,
+      next: /\/2\.8\/src\/haproxy-2\.8\.1\.tar\.gz\.sha256\n.*haproxy_install: package/,
+    });
+    validate({ ...none, haproxy_version: '2.6.12' });
     validate({ ...none, haproxy_install: 'package', haproxy_flags: [] });
     validate({ ...none, haproxy_use_installed: '2.6.12' });
     assert.throws(

@@ -115,9 +115,13 @@ describe('further groups of addresses', () => {
 });
 
 describe('the source of Keepalived', () => {
-  it('is required only if Keepalived is built', () => {
-    const none = { keepalived_source: undefined, keepalived_sha256: undefined };
-    assert.throws(() => validate(none), /keepalived_source is missing/);
+  it('needs a sha256 only if an unknown version is built', () => {
+    const none = { keepalived_source: undefined, keepalived_sha256: undefined, keepalived_version: '2.2.4' };
+    assert.throws(() => validate(none), {
+      what: /keepalived_sha256 is missing/,
+      next: /download\.html.*\n.*keepalived_install: package/,
+    });
+    validate({ ...none, keepalived_version: '2.2.7' });
     validate({ ...none, keepalived_install: 'package' });
     validate({ ...none, keepalived_use_installed: '2.2.7' });
     assert.throws(

@@ -18,12 +18,14 @@ export const installVars = {
   haproxy_source: {
     type: 'string',
     minLength: 1,
-    description: 'The source archive: a path on the controller, or an http(s) URL. Required to build',
+    description:
+      'The source archive: a path on the controller, or an http(s) URL. Default: the upstream URL of haproxy_version',
   },
   haproxy_sha256: {
     type: 'string',
     pattern: '^[0-9a-f]{64}$',
-    description: 'The sha256 of the source archive: 64 hexadecimal digits in lower case. Required to build',
+    description:
+      'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.6.12 and 3.0.11',
   },
   haproxy_flags: {
     type: 'array',
