@@ -1,6 +1,6 @@
-import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import PQueue from 'p-queue';
+import { PlayError } from '../util/errors.ts';
+import { orAborted } from './abort.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 import type { LoggedIn } from './ssh/attempt.ts';
 import { ChannelRefused, exec } from './ssh/exec.ts';
@@ -10,7 +10,7 @@ import type { SshTarget } from './ssh/target.ts';
 
 export type { SshTarget } from './ssh/target.ts';
 
-/** How many channels one connection uses at once: less than sshd's default MaxSessions, 10. */
+/** How many channels one login uses at once: less than sshd's default MaxSessions, 10. */
 const MAX_CHANNELS = 8;
 /** How often to try again when the host refuses a channel although none is open. */
 const REFUSED_RETRIES = 5;
@@ -23,56 +23,85 @@ export async function connectSsh(
   target: SshTarget,
   { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<Connection> {
-  return clientConnection(await logIn(target, signal), target.host);
+  return new SshConnection(target, await logIn(target, signal));
 }
 
-function clientConnection(loggedIn: LoggedIn, host: string): Connection {
-  const { client } = loggedIn;
-  const lost = new AbortController();
-  const channels = new PQueue({ concurrency: MAX_CHANNELS });
-  let open = 0;
+/** One login, with how many channels it has and may have. */
+interface Login extends LoggedIn {
+  open: number;
+  most: number;
+}
 
-  const markLost = (cause?: Error) => {
-    if (!lost.signal.aborted) lost.abort(lostError(host, cause));
-    client.destroy();
-  };
-  client.on('error', markLost);
-  client.once('close', () => markLost());
+/**
+ * Logs in again when all channels are in use. A command can't wait for a free one, because shells and locks keep theirs until
+ * the run ends. The loss of one login is the loss of all.
+ */
+class SshConnection implements Connection {
+  readonly #target: SshTarget;
+  readonly #lost = new AbortController();
+  readonly #logins: Login[] = [];
+  #loggingIn: Promise<void> | undefined;
 
-  async function runNow(command: string, options: CommandOptions): Promise<Exit> {
-    lost.signal.throwIfAborted();
-    open += 1;
-    try {
-      return await exec({ client, host, lost: lost.signal }, command, options);
-    } finally {
-      open -= 1;
+  constructor(target: SshTarget, first: LoggedIn) {
+    this.#target = target;
+    this.#add(first);
+  }
+
+  async run(command: string, options: CommandOptions = {}): Promise<Exit> {
+    const { host } = this.#target;
+    const lost = this.#lost.signal;
+    for (let refusals = 1; ; ) {
+      lost.throwIfAborted();
+      options.signal?.throwIfAborted();
+      const login = this.#logins.find(({ open, most }) => open < most);
+      if (login === undefined) {
+        this.#loggingIn ??= this.#logInAgain();
+        await orAborted(this.#loggingIn, options.signal, lost);
+        continue;
+      }
+      login.open += 1;
+      try {
+        return await exec({ client: login.client, host, lost }, command, options);
+      } catch (error) {
+        if (!(error instanceof ChannelRefused)) throw error;
+        // The host's MaxSessions is lower than usual.
+        if (login.open > 1) login.most = Math.min(login.most, login.open - 1);
+        else if (refusals > REFUSED_RETRIES) throw startError(host, error);
+        // The host may not have finished closing an earlier channel.
+        else await sleep(50 * refusals++);
+      } finally {
+        login.open -= 1;
+      }
     }
   }
 
-  return {
-    async run(command, options = {}) {
-      lost.signal.throwIfAborted();
-      options.signal?.throwIfAborted();
-      const queueing = options.signal ? { signal: options.signal } : {};
-      // One signal serves a whole run: many listeners are not a leak.
-      if (options.signal) setMaxListeners(0, options.signal);
-      for (let refusals = 1; ; ) {
-        try {
-          return await channels.add(() => runNow(command, options), queueing);
-        } catch (error) {
-          if (!(error instanceof ChannelRefused)) throw error;
-          // The host's MaxSessions is lower than usual: use only as many channels as it allows. This loop ends,
-          // because fewer are open at each further refusal.
-          if (open > 0) channels.concurrency = Math.min(channels.concurrency, open);
-          // The host may not have finished closing an earlier channel.
-          else if (refusals > REFUSED_RETRIES) throw startError(host, error);
-          else await sleep(50 * refusals++);
-        }
-      }
-    },
-    async close() {
-      if (!lost.signal.aborted) lost.abort(closedError(host));
-      closeClient(loggedIn);
-    },
-  };
+  async close(): Promise<void> {
+    this.#lost.abort(closedError(this.#target.host));
+    for (const login of this.#logins) closeClient(login);
+  }
+
+  async #logInAgain(): Promise<void> {
+    try {
+      const loggedIn = await logIn(this.#target, this.#lost.signal);
+      this.#add(loggedIn);
+      if (this.#lost.signal.aborted) closeClient(loggedIn);
+    } catch (error) {
+      if (!(error instanceof PlayError)) throw error;
+      const reason =
+        'a further login was needed, because the host allows no more sessions in one (MaxSessions)';
+      throw new PlayError({ ...error.toTrouble(), why: [error.why, reason].filter(Boolean).join('\n') });
+    } finally {
+      this.#loggingIn = undefined;
+    }
+  }
+
+  #add(loggedIn: LoggedIn): void {
+    const markLost = (cause?: Error) => {
+      if (!this.#lost.signal.aborted) this.#lost.abort(lostError(this.#target.host, cause));
+      for (const { client } of this.#logins) client.destroy();
+    };
+    loggedIn.client.on('error', markLost);
+    loggedIn.client.once('close', () => markLost());
+    this.#logins.push({ ...loggedIn, open: 0, most: MAX_CHANNELS });
+  }
 }

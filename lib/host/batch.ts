@@ -2,7 +2,10 @@ import type { Secret } from '../util/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { claimBatch, endBatch, relayed, sweepLogs } from './apply-log.ts';
 import { type ApplyRecord, defineUnderway, markShell, recordedShell } from './apply-record.ts';
+import { callAs, defineAs } from './as-user.ts';
 import { defineBoot } from './boot.ts';
+import { checkNeeds } from './needs.ts';
+import { END_AS_USER, limited } from './time-limit.ts';
 import { sweepScript } from './uploads.ts';
 
 /** One script of a batch, and the user to run it as, if that differs from the batch's user. */
@@ -27,14 +30,20 @@ const REFUSED_CODE = 75;
 export function batchScript(
   mark: string,
   parts: readonly Part[],
-  { record, isFirst, isNew, password, log }: BatchScriptOptions = {},
+  { record, isFirst, isNew, needs, password, log }: BatchScriptOptions = {},
 ): Script {
   return lines(
     log !== undefined && claimBatch(log, mark),
     prelude(mark),
+    parts.some(({ as }) => as !== undefined) && defineAs(mark),
     isNew ? lines(defineBoot(), sh`boot; group; unset first`) : sh`boot=; group`,
     record && lines(sh`owner=$1`, markShell()),
     record && isFirst && guard(record),
+    needs &&
+      checkNeeds(
+        parts.map(({ script }) => script),
+        needs === 'all',
+      ),
     ...parts.map((part) => partScript(part, password)),
   );
 }
@@ -46,13 +55,17 @@ export interface BatchScriptOptions {
   readonly isFirst?: boolean;
   /** For the first batch of a shell: it reports the host's boot. */
   readonly isNew?: boolean;
+  /** Which needs are checked: those of all batches, or only those of its own scripts. */
+  readonly needs?: 'all' | 'own' | undefined;
   /** What sudo may ask for when a script runs as another user than the batch. */
   readonly password?: Secret | undefined;
   /** The log of its shell, for a batch that must not run twice. */
   readonly log?: string | undefined;
 }
 
-export interface LineOptions {
+export interface LineOptions extends Pick<BatchScriptOptions, 'needs' | 'password'> {
+  /** The other users that its scripts run as. */
+  readonly users?: readonly string[];
   readonly limitSeconds: number;
   readonly record?: ApplyRecord | undefined;
   /** The log of its shell. */
@@ -68,7 +81,7 @@ export interface LineOptions {
 export function batchLine(
   mark: string,
   batch: Script,
-  { limitSeconds, record, log, isFirst }: LineOptions,
+  { limitSeconds, record, log, isFirst, needs, users = [], password }: LineOptions,
 ): Script {
   const shell = record ? recordedShell(record, mark, log) : sh`/bin/sh -c 'eval "$(cat)"'`;
   const end =
@@ -76,7 +89,16 @@ export function batchLine(
       ? sh``
       : sh`${endBatch(log, mark)}
 `;
-  const line = sh`printf '%s' ${batch.quoted()} | timeout -k 10 ${limitSeconds} ${shell}
+  // Only root may signal the processes of others.
+  const endOthers =
+    users.length > 0 &&
+    lines(
+      prelude(mark),
+      defineAs(mark),
+      ...users.map((user) => sh`[ "$(id -u)" = 0 ] || ${callAs(user, END_AS_USER, password)} &`),
+    );
+  const ifMissing = needs !== 'own' && lines(prelude(mark), checkNeeds([], true));
+  const line = sh`printf '%s' ${batch.quoted()} | ${limited(limitSeconds, shell, endOthers, ifMissing)}
 printf '\n%s over %s\n' ${mark} "$?"; printf '\n%s over\n' ${mark} >&2
 ${end}`;
   return isFirst && log !== undefined ? relayed(line, log) : line;
@@ -98,36 +120,16 @@ fi`,
 
 function partScript({ id, script, as, apply }: Part, password: Secret | undefined): Script {
   const code = apply ? lines(sh`set -eu`, script) : script;
-  const run =
-    as === undefined
-      ? sh`here ${code.quoted()}`
-      : sh`as ${as} ${code.quoted()}${password === undefined ? sh`` : sh` ${password}`}`;
+  const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;
 }
 
-/**
- * Defines the functions of a batch. `as USER CODE [PASSWORD]` checks the password first, because sudo would read the code
- * as further passwords if it were wrong. If sudo does not ask for it, the other shell ignores its line. Old versions of
- * sudo-rs have no option for the question, which then appears on stderr.
- */
+/** Sets the environment of a batch, and defines its functions. */
 function prelude(mark: string): Script {
   return sh`unset CDPATH ENV; export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 umask 022; cd /
 mark() { printf '\n%s %s\n' ${mark} "$*"; printf '\n%s %s\n' ${mark} "$*" >&2; }
 here() { code=$1; set --; eval "$code"; }
-as() {
-  if [ "$(id -un)" = "$1" ]; then here "$2"; return; fi
-  home=$(getent passwd "$1" | cut -d: -f6)
-  if [ "$(id -u)" = 0 ] && command -v runuser >/dev/null; then
-    printf '%s' "$2" | HOME=$home runuser -u "$1" -- /bin/sh -c 'eval "$(cat)"'
-  elif [ $# = 3 ]; then
-    case $(sudo -V 2>/dev/null) in Sudo*) silent=1 ;; *) silent= ;; esac
-    printf '%s\n' "$3" | sudo -S -k \${silent:+-p ''} -u "$1" -- true || return
-    printf '%s\n' "$3" ${mark} "$2" | sudo -S -H \${silent:+-p ''} -u "$1" -- /bin/sh -c 'while read -r line && [ "$line" != "$1" ]; do :; done; unset line; set --; eval "$(cat)"' sh ${mark}
-  else
-    printf '%s' "$2" | sudo -n -H -u "$1" -- /bin/sh -c 'eval "$(cat)"'
-  fi
-}
 frame() { id=$1; shift; mark begin "$id"; ( "$@" ) </dev/null; code=$?; mark end "$id" "$code"; }
 group() { { read -r stat </proc/$$/stat && stat=\${stat##*) } && set -- $stat; } 2>/dev/null && mark group "$3" "$boot" || mark group "$PPID" "$boot"; }`;
 }

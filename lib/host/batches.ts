@@ -14,10 +14,13 @@ import type { BecomeUser } from './become-user.ts';
 import { endGroup } from './end-group.ts';
 import { follow } from './follow.ts';
 import { FrameReader, type OnLine } from './frame.ts';
+import { unsupported } from './needs.ts';
 import { type BatchResult, HostShell, interrupted, resultOf, type Sent, type ShellOptions } from './shell.ts';
 
 /** How long a shell may take to end by itself, in seconds. */
 const END_SECONDS = 2;
+/** For how many seconds beyond its time limit the result of a batch is awaited after a lost connection. */
+const FOLLOW_SECONDS = 300;
 /** How often the connection may be lost during one batch. */
 const MAX_LOSSES = 100;
 
@@ -126,10 +129,13 @@ export class HostBatches {
     const { frames, ending } = result;
     this.#boot = frames.boot ?? this.#boot ?? '';
     for (const part of parts) onScript?.(part, frames.reply(part.id));
+    if (frames.lacks) throw this.failed(...unsupported(frames.lacks));
     // When a script killed the batch, the error belongs to that script. The others have answered or will run again.
     if (ending === 'died' && frames.running === undefined) {
       const next =
-        frames.exit === 127 ? 'install coreutils on the host: it needs the program timeout' : undefined;
+        frames.exit === 127
+          ? 'add the folder of the program timeout, of coreutils, to the PATH of the login'
+          : undefined;
       throw this.failed("the host can't run the batch", frames.outside || 'it printed no message', next);
     }
     return result;
@@ -171,13 +177,14 @@ export class HostBatches {
    * @returns false if it has not begun, and never will
    * @throws PlayError if its end can't be known
    */
-  async #endOf(sent: Sent, renew: Renew, { signal }: ShellOptions): Promise<boolean> {
+  async #endOf(sent: Sent, renew: Renew, { signal, limitSeconds }: ShellOptions): Promise<boolean> {
     const { connection, become } = this.#options;
     const trace = { ...sent, boot: sent.frames.boot ?? this.#boot };
     await runScript(connection, become, endConnection(trace.log)).catch(() => {});
+    const late = AbortSignal.timeout(Math.ceil(limitSeconds + FOLLOW_SECONDS) * 1000);
     for (;;) {
       try {
-        const state = await follow(connection, become, trace, signal);
+        const state = await follow(connection, become, trace, AbortSignal.any([late, signal ?? late]));
         if (state === 'restarted')
           throw this.failed('the host restarted during the change', 'the change may be incomplete');
         if (state === 'gone')
@@ -191,6 +198,7 @@ export class HostBatches {
           if (trace.frames.group !== undefined) await endGroup(connection, become, trace.frames.group);
           throw interrupted(signal);
         }
+        if (late.aborted) throw this.failed('the host stopped answering', 'the change may be incomplete');
         if (!isLoss(thrown)) throw thrown;
         await renew(thrown);
       }

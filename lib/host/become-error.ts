@@ -65,12 +65,6 @@ export function wantsPassword(text: string): boolean {
   return /password[^\n:]*: *$/i.test(text);
 }
 
-/** Whether the program has refused the password, and waits for another answer that it will not get. */
-export function isStuck(text: string): boolean {
-  const questions = text.match(/password[^\n:]*:/gi) ?? [];
-  return questions.length > 1 || /try again|change your password|^doas: .*\n/im.test(text);
-}
-
 /**
  * The error when no shell was started.
  * @param text what the program printed

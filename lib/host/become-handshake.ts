@@ -2,102 +2,98 @@ import { PassThrough } from 'node:stream';
 import { onAbort } from '../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { PlayError } from '../util/errors.ts';
-import { becomeError, isStuck, wantsPassword } from './become-error.ts';
+import { becomeError, wantsPassword } from './become-error.ts';
 import type { BecomeUser } from './become-user.ts';
+import { type Framing, runFramed } from './channel.ts';
 
 /** How long sudo, su or doas may take until the shell runs. PAM delays the answer to a wrong password by some seconds. */
-const LIMIT_MS = 15_000;
+const LIMIT_MS = 30_000;
+/** After how many silent milliseconds an unknown prompt counts as a question, such as `First Factor: ` of a PAM module. */
+const PROMPT_MS = 1000;
 /** The most characters of messages that are kept. */
 const MAX_TEXT = 10_000;
 
-/** Starts a program that may ask for a password, and gives it the password once. */
+/** Starts a program that may ask for a password, and gives it the password once, when it asks. */
 export class Handshake {
   readonly #connection: Connection;
   readonly #become: BecomeUser;
   readonly #mark: string;
   readonly #stop = new AbortController();
   readonly #input = new PassThrough();
-  /** Everything that was printed before the mark, on both streams. */
+  /** Everything that the program has printed, on both streams. */
   #text = '';
+  /** Its unfinished last line, unless that was answered. */
+  #prompt = '';
+  #silence: NodeJS.Timeout | undefined;
   #isAnswered = false;
   #isReady = false;
 
-  /** @param mark the line that the other user's shell prints first, and then expects on its stdin */
+  /** @param mark the line that the other user's shell expects on its stdin */
   constructor(connection: Connection, become: BecomeUser, mark: string) {
     this.#connection = connection;
     this.#become = become;
     this.#mark = mark;
   }
 
-  async run(command: string, { stdin = [], onOpen, ...options }: CommandOptions): Promise<Exit> {
-    const { method = 'sudo', password } = this.#become;
+  async run(framing: Framing, { stdin = [], onOpen, ...options }: CommandOptions): Promise<Exit> {
     const release = onAbort([options.signal], (reason) => this.#stop.abort(reason));
     let timer: NodeJS.Timeout | undefined;
     const started = () => {
       timer = setTimeout(() => this.#refuse(true), LIMIT_MS);
-      // doas discards what was typed before it asks.
-      if (password !== undefined && method !== 'doas') this.#answer();
     };
+    // The program has a frame of its own, so that nothing that the login prints is taken for its question.
+    const run: Connection['run'] = (program, given = {}) =>
+      runFramed(
+        this.#connection,
+        { line: (prefix) => `exec ${prefix}${program}`, hasEnd: false, onBegin: started },
+        given,
+      );
     const ready = () => {
-      if (this.#isReady) return;
       this.#isReady = true;
-      clearTimeout(timer);
       this.#input.end(`${this.#mark}\n`);
       onOpen?.();
     };
     try {
-      const exit = await this.#connection.run(command, {
-        stdin: [this.#input, ...stdin],
-        onOpen: started,
-        onStdout: this.#afterMark(options.onStdout, ready),
-        onStderr: this.#afterMark(options.onStderr, () => {}),
-        signal: this.#stop.signal,
-      });
-      if (!this.#isReady) throw becomeError(this.#become, this.#text, exit.code);
-      return exit;
+      return await runFramed(
+        { run },
+        {
+          ...framing,
+          onBegin: ready,
+          onNoise: (text) => this.#read(text),
+          refusal: (noise, code) => becomeError(this.#become, noise, code),
+        },
+        { ...options, stdin: [this.#input, ...stdin], signal: this.#stop.signal },
+      );
     } finally {
       clearTimeout(timer);
+      clearTimeout(this.#silence);
       release();
       this.#input.destroy();
     }
   }
 
-  /** A receiver for one stream. It keeps the messages before the mark, and passes on what comes after it. */
-  #afterMark(listener: CommandOptions['onStdout'], found: () => void): (chunk: Buffer) => void {
-    let before: Buffer | undefined = Buffer.alloc(0);
-    return (chunk) => {
-      if (before === undefined) return listener?.(chunk);
-      before = Buffer.concat([before, chunk]);
-      const at = before.indexOf(`${this.#mark}\n`);
-      if (at < 0) {
-        this.#text = (this.#text + chunk.toString()).slice(-MAX_TEXT);
-        this.#check();
-        return;
-      }
-      const rest = before.subarray(at + this.#mark.length + 1);
-      before = undefined;
-      found();
-      if (rest.length > 0) listener?.(rest);
-    };
+  #read(text: string): void {
+    clearTimeout(this.#silence);
+    this.#text = (this.#text + text).slice(-MAX_TEXT);
+    this.#prompt = ((this.#prompt + text).split('\n').at(-1) ?? '').slice(-MAX_TEXT);
+    // When doas has refused, its terminal still waits for a line.
+    if (/(?:^|: )doas: .*\n/m.test(this.#text)) this.#refuse(false);
+    else if (wantsPassword(this.#prompt)) this.#answer();
+    else if (/[:?>] *$/.test(this.#prompt)) this.#silence = setTimeout(() => this.#answer(), PROMPT_MS);
   }
 
-  /** Answers the first question for a password, and stops the program when it would wait for another answer. */
-  #check(): void {
-    if (this.#isReady) return;
-    const { method, password } = this.#become;
-    if (isStuck(this.#text)) this.#refuse(false);
-    else if (!this.#isAnswered && wantsPassword(this.#text)) {
-      if (password === undefined) this.#refuse(false);
-      else if (method === 'doas') this.#answer();
-    }
-  }
-
+  /** Answers the first question, and stops the program when it would wait for another answer. */
   #answer(): void {
+    if (this.#isReady) return;
+    const { password } = this.#become;
+    if (this.#isAnswered || password === undefined) this.#refuse(false);
+    else this.#input.write(`${password.reveal()}\n`);
     this.#isAnswered = true;
-    this.#input.write(`${this.#become.password?.reveal() ?? ''}\n`);
+    this.#prompt = '';
   }
 
   #refuse(isLate: boolean): void {
+    if (this.#isReady) return;
     const error = becomeError(this.#become, this.#text, null);
     const what = `${this.#become.method ?? 'sudo'} started no shell within ${LIMIT_MS / 1000} s`;
     this.#stop.abort(isLate ? new PlayError({ ...error.toTrouble(), what }) : error);

@@ -2,15 +2,17 @@ import { randomBytes } from 'node:crypto';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { loginWord } from '../util/login-word.ts';
 import { quote, type Script } from '../util/sh.ts';
+import { becomeError } from './become-error.ts';
 import { Handshake } from './become-handshake.ts';
 import type { BecomeUser } from './become-user.ts';
+import { runFramed } from './channel.ts';
 
 /** Time limit of a short script, in milliseconds. */
 const SHORT_MS = 5000;
 
 /**
  * Runs `/bin/sh`, also with arguments, on a host as another user. A password is sent only to the stdin of the program
- * that asks for it. `onOpen` is called when the shell runs as that user.
+ * that asks for it. The receivers get only the shell's own output. `onOpen` is called when its stdin can be sent.
  * @throws PlayError `failed` when the host refuses: a wrong password, a missing program or a missing permission
  */
 export function runAs(
@@ -20,12 +22,17 @@ export function runAs(
   options: CommandOptions,
 ): Promise<Exit> {
   // The shell that stays open replaces the login shell.
-  const exec = shell.startsWith('/bin/sh -c ') ? '' : 'exec ';
-  if (become === undefined) return connection.run(`${exec}${shell}`, options);
-  const prefix = withoutPassword(become);
-  if (prefix !== undefined) return connection.run(`${exec}${prefix}${shell}`, options);
-  const mark = randomBytes(9).toString('hex');
-  return new Handshake(connection, become, mark).run(withPassword(become, waiting(mark, shell)), options);
+  const hasEnd = shell.startsWith('/bin/sh -c ');
+  const switching = become === undefined ? '' : withoutPassword(become);
+  if (become !== undefined && switching === undefined) {
+    const mark = randomBytes(9).toString('hex');
+    const line = (prefix: string) => withPassword(become, `exec ${prefix}${waiting(mark)}${shell}`);
+    return new Handshake(connection, become, mark).run({ line, hasEnd }, options);
+  }
+  const line = (prefix: string) => `${hasEnd ? '' : 'exec '}${switching}${prefix}${shell}`;
+  const refusal = (noise: string, code: number | null) =>
+    become && /sudo|doas|password|runas/i.test(noise) ? becomeError(become, noise, code) : undefined;
+  return runFramed(connection, { line, hasEnd, refusal }, options);
 }
 
 /** The command that runs a script, for {@link runAs}. */
@@ -58,12 +65,9 @@ function withoutPassword({
   return `${quote(program)} ${method === 'sudo' ? '-n -H' : '-n'} -u ${quote(user)} -- `;
 }
 
-/**
- * Code for the other user's shell: prints the mark on both streams, then ignores its stdin up to the mark. So a password
- * that nobody asked for is never run as a command.
- */
-function waiting(mark: string, shell: string): string {
-  return `echo ${mark}; echo ${mark} >&2; while IFS= read -r line; do [ "$line" = ${mark} ] && exec ${shell}; done; exit 1`;
+/** The words before a command that ignore stdin up to the mark. So a password that nobody has read is never run as a command. */
+function waiting(mark: string): string {
+  return `/bin/sh -c 'while IFS= read -r line; do [ "$line" = "$0" ] && exec "$@"; done; exit 1' ${mark} `;
 }
 
 /** The command line that may ask for a password. Its messages are in English, because they are parsed. */
@@ -71,11 +75,11 @@ function withPassword({ user, method = 'sudo', program = method }: BecomeUser, c
   const [name, path] = [quote(user), quote(program)];
   switch (method) {
     case 'sudo':
-      return `exec env LC_ALL=C ${path} -S -H -u ${name} -- /bin/sh -c ${loginWord(code)}`;
+      return `env LC_ALL=C SUDO_PROMPT='[sudo] password: ' ${path} -S -H -u ${name} -- /bin/sh -c ${loginWord(code)}`;
     case 'su':
-      return `exec env LC_ALL=C ${path} -s /bin/sh -c ${loginWord(code)} ${name}`;
+      return `env LC_ALL=C ${path} -s /bin/sh -c ${loginWord(code)} ${name}`;
     case 'doas':
-      return `exec env LC_ALL=C SHELL=/bin/sh /bin/sh -c ${loginWord(onTerminal(path, `-u ${name}`, code))}`;
+      return `env LC_ALL=C SHELL=/bin/sh /bin/sh -c ${loginWord(onTerminal(path, `-u ${name}`, code))}`;
   }
 }
 

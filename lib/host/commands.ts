@@ -2,15 +2,23 @@ import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { PassThrough, type Readable } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import { finished } from 'node:stream/promises';
-import type { Connection } from '../connection/connection.ts';
+import { onAbort } from '../connection/abort.ts';
+import type { CommandOptions, Connection } from '../connection/connection.ts';
+import { isLoss } from '../connection/renewable.ts';
 import type { Upload } from '../model/task.ts';
+import { PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
 import { runAs, scriptCommand } from './become.ts';
 import type { BecomeUser } from './become-user.ts';
 import { interrupted } from './shell.ts';
 import { receiveScript } from './uploads.ts';
+
+/** For how many seconds a command may make no progress. */
+const IDLE_SECONDS = 120;
+/** The fewest bytes that a host hashes in a second: it is silent meanwhile. */
+const HASHED_PER_SECOND = 5_000_000;
 
 /** How a command ended that read or wrote a file. */
 interface FileResult {
@@ -21,7 +29,7 @@ interface FileResult {
 
 /** A script that holds something on a host. */
 export interface Held {
-  /** The first line that it has printed. */
+  /** The first line of its stdout; its stderr if it has ended without one. */
   readonly line: string;
   /** Resolves when it has ended, with the error if its connection was lost. */
   readonly ended: Promise<unknown>;
@@ -49,23 +57,30 @@ export class HostCommands {
 
   /**
    * Runs a script that prints one line and then holds something until its stdin ends, also when the connection is lost.
+   * @throws PlayError `failed` if the script does not begin, or stays silent
    */
   async hold(script: Script): Promise<Held> {
     const stdin = new PassThrough();
     let output = '';
+    let errors = '';
     let ended: Promise<unknown> = Promise.resolve();
-    await new Promise<void>((resolve) => {
-      const collect = (chunk: Buffer) => {
+    const hasLine = () => output.includes('\n');
+    const error = await new Promise<unknown>((resolve) => {
+      const onStdout = (chunk: Buffer) => {
         output += chunk.toString();
-        if (output.includes('\n')) resolve();
+        if (hasLine()) resolve(undefined);
       };
-      ended = this.#run(script, [stdin], collect, collect).then(
+      const onStderr = (chunk: Buffer) => {
+        errors += chunk.toString();
+      };
+      ended = this.#run(script, { stdin: [stdin], onStdout, onStderr }, hasLine).then(
         () => undefined,
-        (error: unknown) => error,
+        (thrown: unknown) => thrown,
       );
-      void ended.then(() => resolve());
+      void ended.then(resolve);
     });
-    return { line: output.split('\n')[0] ?? '', ended, release: () => void stdin.end() };
+    if (error !== undefined && !isLoss(error)) throw error;
+    return { line: output.split('\n')[0] || errors.trim(), ended, release: () => void stdin.end() };
   }
 
   /** Copies a file from the host to `to` on the controller, atomically: `to` exists only if the command succeeded. */
@@ -78,19 +93,22 @@ export class HostCommands {
     // `finished` below reports a full disk; without this listener the error would end the process.
     file.on('error', () => {});
     try {
-      const code = await this.#run(
-        sh`exec cat -- ${path}`,
-        [],
-        (chunk) => {
-          hash.update(chunk);
-          file.write(chunk);
-        },
-        (chunk) => errors.push(chunk),
+      let size = 0;
+      const onStdout = (chunk: Buffer) => {
+        size += chunk.length;
+        hash.update(chunk);
+        file.write(chunk);
+      };
+      const exit = await this.#run(
+        sendScript(path),
+        { onStdout, onStderr: (chunk) => errors.push(chunk) },
+        grows(() => size),
       );
       file.end();
       await finished(file);
-      if (code === 0) await rename(part, to);
-      return { code, stderr: Buffer.concat(errors).toString(), sha256: hash.digest('hex') };
+      const result = sentResult(exit, Buffer.concat(errors).toString(), size);
+      if (result.code === 0) await rename(part, to);
+      return { ...result, sha256: hash.digest('hex') };
     } finally {
       file.destroy();
       await rm(part, { force: true });
@@ -100,34 +118,70 @@ export class HostCommands {
   /** Copies a file of the controller into a folder for uploads on the host, and verifies its checksum there. */
   async upload(upload: Upload, folder: string): Promise<FileResult> {
     const errors: Buffer[] = [];
+    const file = createReadStream(upload.from);
+    const isSending = grows(() => file.bytesRead);
+    let silent = 0;
+    const isHashing = () => {
+      silent += IDLE_SECONDS;
+      return silent < file.bytesRead / HASHED_PER_SECOND;
+    };
     const code = await this.#run(
       receiveScript(upload, folder),
-      [createReadStream(upload.from)],
-      () => {},
-      (chunk) => errors.push(chunk),
+      { stdin: [file], onStderr: (chunk) => errors.push(chunk) },
+      () => isSending() || isHashing(),
     );
     return { code, stderr: Buffer.concat(errors).toString() };
   }
 
-  async #run(
-    script: Script,
-    stdin: readonly Readable[],
-    onStdout: (chunk: Buffer) => void,
-    onStderr: (chunk: Buffer) => void,
-  ): Promise<number | null> {
+  /** @param isWell asked every {@link IDLE_SECONDS}; if not, the command is given up */
+  async #run(script: Script, streams: CommandOptions, isWell: () => boolean): Promise<number | null> {
     this.#count += 1;
     const signal = this.#signal;
-    const command = scriptCommand(script);
+    const stop = new AbortController();
+    const release = onAbort([signal], (reason) => stop.abort(reason));
+    const watch = setInterval(() => isWell() || stop.abort(stalled()), IDLE_SECONDS * 1000).unref();
     try {
-      const { code } = await runAs(this.#connection, this.#become, command, {
-        stdin,
-        onStdout,
-        onStderr,
-        ...(signal ? { signal } : {}),
-      });
-      return code;
+      const options = { ...streams, signal: stop.signal };
+      return (await runAs(this.#connection, this.#become, scriptCommand(script), options)).code;
     } catch (error) {
       throw signal?.aborted ? interrupted(signal) : error;
+    } finally {
+      clearInterval(watch);
+      release();
     }
   }
+}
+
+/** A function that tells whether a count has grown since its last call. */
+function grows(count: () => number): () => boolean {
+  let last = 0;
+  return () => {
+    const before = last;
+    last = count();
+    return last > before;
+  };
+}
+
+function stalled(): PlayError {
+  return new PlayError({
+    kind: 'failed',
+    what: `the host has transferred nothing for ${IDLE_SECONDS} s`,
+    next: 'check whether the file is a pipe or a device, or whether its file system hangs',
+  });
+}
+
+/** Prints a file. `dd` counts its bytes: a process that the login has left running can print between them. */
+function sendScript(path: string): Script {
+  return sh`exec 3>&1; code=$({ { cat -- ${path}; echo $? >&4; } | LC_ALL=C dd bs=65536 >&3; } 4>&1) && exit "$code"`;
+}
+
+/** The result of {@link sendScript}, without the report of `dd`. */
+function sentResult(code: number | null, stderr: string, received: number): FileResult {
+  const sent = Number(/records out\n(\d+) byte/.exec(stderr)?.[1] ?? received);
+  if (code !== 0 || sent === received)
+    return { code, stderr: stderr.replace(/^\d+\+\d+ records in.*/ms, '') };
+  return {
+    code: 1,
+    stderr: `it has ${sent} bytes, but ${received} arrived: redirect the output of what the login starts in the background`,
+  };
 }

@@ -18,6 +18,7 @@ export class FrameReader {
   #exit: number | undefined;
   #group: number | undefined;
   #boot: string | undefined;
+  #lacks: readonly string[] | undefined;
   #kept = 0;
 
   /**
@@ -70,6 +71,11 @@ export class FrameReader {
     return this.#boot;
   }
 
+  /** What the host lacks, if it has refused the batch for that reason. */
+  get lacks(): readonly string[] | undefined {
+    return this.#lacks;
+  }
+
   /** The script that has begun but not ended. */
   get running(): FrameId | undefined {
     return this.#running;
@@ -100,6 +106,7 @@ export class FrameReader {
     reader.texts.set(reader.id, held);
     held.push(line);
     if (held.length > 2 * KEPT_LINES && this.#endOnly.has(reader.id)) held.splice(0, KEPT_LINES);
+    if (reader.isSwitching) return;
     if (line === '') {
       reader.blank += 1;
       return;
@@ -123,7 +130,14 @@ export class FrameReader {
       reader.id = id;
       reader.texts.set(id, []);
       if (stream === 'stdout') this.#running = id;
-    } else if (verb === 'end') {
+    } else if (verb === 'switch') reader.isSwitching = true;
+    else if (verb === 'inside') {
+      reader.isSwitching = false;
+      reader.texts.set(reader.id, []);
+    } else if (verb === 'outside') reader.id = '';
+    else if (verb === 'lacks') this.#lacks = id.split(',');
+    else if (verb === 'end') {
+      reader.isSwitching = false;
       reader.id = '';
       if (stream === 'stdout') {
         this.#codes.set(id, Number(code));
@@ -153,9 +167,19 @@ interface StreamReader {
   id: FrameId;
   /** The number of empty lines since the last other line. */
   blank: number;
+  /** While sudo or the like starts another user's shell. What it prints is the reply only if it fails. */
+  isSwitching: boolean;
   over: boolean;
 }
 
 function newStream(): StreamReader {
-  return { decoder: new StringDecoder('utf8'), texts: new Map(), rest: '', id: '', blank: 0, over: false };
+  return {
+    decoder: new StringDecoder('utf8'),
+    texts: new Map(),
+    rest: '',
+    id: '',
+    blank: 0,
+    isSwitching: false,
+    over: false,
+  };
 }

@@ -9,8 +9,8 @@ import { type Logged, newLog } from './apply-log.ts';
 import { type ApplyRecord, type Author, leaseShell } from './apply-record.ts';
 import { batchLine, batchScript, type Part } from './batch.ts';
 import { runAs } from './become.ts';
-import { becomeError, expiredLogin } from './become-error.ts';
 import type { BecomeUser } from './become-user.ts';
+import { shellEnded } from './channel.ts';
 import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
 
@@ -45,9 +45,9 @@ export interface Sent extends Omit<Logged, 'boot'> {
 /** How a batch ended. @param limitSeconds its time limit. @param started when it was sent, in the time of `performance.now()` */
 export function resultOf(frames: FrameReader, limitSeconds: number, started: number): BatchResult {
   if (frames.exit === 0) return { frames, ending: 'done' };
-  // `timeout` exits with 124, or with 137 after SIGKILL; but another process may also have sent that SIGKILL.
-  const late =
-    frames.exit === 124 || (frames.exit === 137 && performance.now() - started >= limitSeconds * 1000);
+  // GNU's `timeout` exits with 124. Otherwise the code is that of the signal, which another process may also have sent.
+  const isSignalled = frames.exit === 137 || frames.exit === 143;
+  const late = frames.exit === 124 || (isSignalled && performance.now() - started >= limitSeconds * 1000);
   return { frames, ending: late ? 'late' : 'died' };
 }
 
@@ -67,13 +67,15 @@ export class HostShell {
   readonly #become: BecomeUser | undefined;
   readonly #stdin = new PassThrough();
   readonly #closed = new AbortController();
-  #end: { readonly error?: PlayError; readonly code?: number | null } | undefined;
+  #end: { readonly error?: PlayError } | undefined;
   #frames: FrameReader | undefined;
   #outside = '';
   readonly #log = newLog();
   /** Whether a batch has changed something. Since then the host keeps the shell's output, and the run has a lease. */
   #hasChanged = false;
   #isNew = true;
+  /** Whether the host is known to have what all batches need. */
+  #isSupported = false;
   #received = { stdout: 0, stderr: 0 };
   #trace: Sent | undefined;
   #over: Promise<void> | undefined;
@@ -108,8 +110,8 @@ export class HostShell {
         signal: this.#closed.signal,
       })
         .then(
-          ({ code }) => {
-            this.#end = { code };
+          () => {
+            this.#end = {};
           },
           (error: unknown) => {
             this.#end = error instanceof PlayError ? { error } : {};
@@ -167,8 +169,11 @@ export class HostShell {
       this.#trace = record && { log: this.#log, mark, frames, received, sent: started };
       const isNew = this.#isNew;
       this.#isNew = false;
-      const batch = batchScript(mark, parts, { record, isFirst, isNew, password, log });
-      const line = batchLine(mark, batch, { limitSeconds, record, log, isFirst });
+      // An ad hoc command runs anyway: it may install what is missing.
+      const needs = parts[0]?.id === 'exec' ? undefined : this.#isSupported ? 'own' : 'all';
+      const users = [...new Set(parts.flatMap(({ as }) => as ?? []))];
+      const batch = batchScript(mark, parts, { record, isFirst, isNew, needs, password, log });
+      const line = batchLine(mark, batch, { limitSeconds, record, log, isFirst, needs, users, password });
       this.#stdin.write(line.reveal());
       // The `timeout` on the host ends first; this deadline is for a host that doesn't answer any more.
       const deadline = started + (limitSeconds + 30) * 1000;
@@ -177,7 +182,7 @@ export class HostShell {
           await this.#interrupt(frames);
           throw interrupted(signal);
         }
-        if (this.#end) throw this.#endedEarly(frames);
+        if (this.#end) throw this.#end.error ?? shellEnded(frames.outside || this.#outside);
         if (performance.now() > deadline || frames.kept > MAX_OUTPUT) {
           await this.#interrupt(frames);
           throw new PlayError({
@@ -190,6 +195,7 @@ export class HostShell {
         }
         await this.#nextEvent(deadline - performance.now());
       }
+      this.#isSupported ||= needs !== undefined && parts.some(({ id }) => frames.reply(id));
       return resultOf(frames, limitSeconds, started);
     } finally {
       signal?.removeEventListener('abort', interrupt);
@@ -232,20 +238,5 @@ export class HostShell {
       await wait(() => frames.over, GRACE_SECONDS);
     }
     this.close();
-  }
-
-  #endedEarly(frames: FrameReader): PlayError {
-    if (this.#end?.error) return this.#end.error;
-    const why = frames.outside || this.#outside;
-    if (this.#become !== undefined && /sudo|doas|password|runas/i.test(why))
-      return becomeError(this.#become, why, this.#end?.code ?? null);
-    return (
-      expiredLogin(why) ??
-      new PlayError({
-        kind: 'failed',
-        what: 'the shell on the host ended unexpectedly',
-        why: why || 'it printed no message',
-      })
-    );
   }
 }

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
+import { unmarked } from '../host/channel-marks.ts';
 import { PlayError } from '../util/errors.ts';
 import { readBatch, type SentBatch, type SentPart } from './sent-batch.ts';
 
@@ -66,8 +67,10 @@ export class ScriptedHost implements Connection {
   }
 
   async run(command: string, options: CommandOptions = {}): Promise<Exit> {
-    this.commands.push(command.replace(DESCRIPTION, ''));
+    const { command: plain, marks } = unmarked(command);
+    this.commands.push(plain.replace(DESCRIPTION, ''));
     options.onOpen?.();
+    if (marks !== '') for (const print of [options.onStdout, options.onStderr]) print?.(Buffer.from(marks));
     const [stdin] = options.stdin ?? [];
     if (!(stdin instanceof Readable)) return { code: 0, signal: undefined };
     return new Promise<Exit>((resolve, reject) => {

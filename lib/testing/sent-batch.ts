@@ -45,7 +45,7 @@ export function readBatch(line: string): SentBatch {
   if (head === undefined) throw new Error(`not a batch: ${line.slice(0, 80)}`);
   const { word: batch, end } = wordAt(line, head.length);
   const rest = line.slice(end);
-  const limit = Number(/^ \| timeout -k 10 ([\d.]+) /.exec(rest)?.[1]);
+  const limit = Number(/^ \| (?:\{ set -- )?timeout -k 10 ([\d.]+) /.exec(rest)?.[1]);
   const mark = /over %s\\n' (\S+) "\$\?"/.exec(rest)?.[1];
   if (mark === undefined || Number.isNaN(limit)) throw new Error(`not a batch: ${rest}`);
   const parts = [...batch.matchAll(/^frame (\S+) (?:here|as (\S+)) /gm)].map(

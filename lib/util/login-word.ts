@@ -7,5 +7,5 @@ import { quote } from './sh.ts';
 export function loginWord(code: string): string {
   if (!/['\\!\n]/.test(code)) return quote(code);
   const base64 = Buffer.from(code).toString('base64');
-  return `'eval "$(printf %s ${base64} | base64 -d)"'`;
+  return `'eval "$(printf %s ${base64} | base64 -d || echo exit 127)"'`;
 }

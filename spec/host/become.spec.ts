@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { becomeError, isStuck, wantsPassword } from '../../lib/host/become-error.ts';
+import { becomeError, wantsPassword } from '../../lib/host/become-error.ts';
 import type { BecomeUser } from '../../lib/host/become-user.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { uploadedPath } from '../../lib/model/task.ts';
@@ -172,7 +172,7 @@ describe('messages of other versions', () => {
     });
   }
 
-  it('tell a first question from a second one', () => {
+  it('tell a question from a message', () => {
     const questions = [
       '[sudo] password for ann: ',
       '[sudo: authenticate] Password: ',
@@ -180,8 +180,7 @@ describe('messages of other versions', () => {
     ];
     for (const question of questions) {
       assert.equal(wantsPassword(question), true);
-      assert.equal(isStuck(question), false);
-      assert.equal(isStuck(`${question}Wrong, you fool!\n${question}`), true);
+      assert.equal(wantsPassword(`${question}\n`), false);
     }
   });
 });

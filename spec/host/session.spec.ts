@@ -194,7 +194,7 @@ describe('HostSession', () => {
     await session.download('/x', join(tmpdir(), `ts-play-session-${process.pid}`));
     const become = "sudo -n -H -u 'app user' -- ";
     assert.equal(connection.commands[0], `exec ${become}/bin/sh`);
-    assert.equal(connection.commands[1], `${become}/bin/sh -c 'exec cat -- /x'`);
+    assert.match(connection.commands[1] ?? '', new RegExp(`^${become}/bin/sh -c '.*cat -- /x;`));
     rmSync(join(tmpdir(), `ts-play-session-${process.pid}`));
     await session.close();
   });

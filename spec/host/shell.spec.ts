@@ -73,7 +73,7 @@ describe('HostShell', () => {
 
   it('returns died when a script kills the batch with any signal, and stays usable', async () => {
     for (const signal of ['TERM', 'KILL']) {
-      const script = sh`kill -${signal} $$; sleep 5`;
+      const script = sh`kill -${signal} $$; sleep 1`;
       const { frames, ending } = await run([probe('a', sh`echo a`), probe('b', script), probe('c', sh`:`)]);
       assert.deepEqual([ending, frames.running, frames.reply('a')?.stdout], ['died', 'b', 'a']);
     }

@@ -1,12 +1,15 @@
 import { execFile } from 'node:child_process';
+import { constants } from 'node:fs';
 import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Secret } from '../../util/secret.ts';
 import type { OpensshTarget } from './target.ts';
 
-/** How often ssh may ask: for each method, and for each further login. */
+/** How often ssh may ask: for each method, and for each attempt. */
 const ANSWERS = 50;
+/** The same for a further login. */
+const FURTHER_ANSWERS = 4;
 
 /** Prints the answer to a question of ssh, which is its only argument. It never accepts an unknown host key. */
 const SCRIPT = `#!/bin/sh
@@ -24,6 +27,8 @@ IFS= read -r line <"\${0%/*}/$from" && printf '%s\\n' "$line"
 export interface Askpass {
   /** The environment with which ssh gets them. */
   readonly env: Readonly<Record<string, string>>;
+  /** Adds answers for one more login: on a host with a low MaxSessions, each command logs in. */
+  refill(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -38,9 +43,10 @@ export async function makeAskpass(
   if (password === undefined && passphrase === undefined) return undefined;
   const program = join(folder, 'askpass');
   await writeFile(program, SCRIPT, { mode: 0o700 });
-  const pipes: FileHandle[] = [];
-  if (password !== undefined) pipes.push(await filledPipe(join(folder, 'password'), password));
-  if (passphrase !== undefined) pipes.push(await filledPipe(join(folder, 'passphrase'), passphrase));
+  const pipes: (readonly [FileHandle, Secret])[] = [];
+  if (password !== undefined) pipes.push([await filledPipe(join(folder, 'password'), password), password]);
+  if (passphrase !== undefined)
+    pipes.push([await filledPipe(join(folder, 'passphrase'), passphrase), passphrase]);
   return {
     // Before version 8.4, ssh runs the program only if there is a display.
     env: {
@@ -48,8 +54,14 @@ export async function makeAskpass(
       SSH_ASKPASS_REQUIRE: 'force',
       DISPLAY: process.env['DISPLAY'] ?? ':0',
     },
+    async refill() {
+      // A full pipe refuses them, and has enough.
+      await Promise.allSettled(
+        pipes.map(([pipe, line]) => pipe.write(`${line.reveal()}\n`.repeat(FURTHER_ANSWERS))),
+      );
+    },
     async close() {
-      await Promise.all(pipes.map((pipe) => pipe.close()));
+      await Promise.all(pipes.map(([pipe]) => pipe.close()));
     },
   };
 }
@@ -58,7 +70,7 @@ export async function makeAskpass(
 async function filledPipe(path: string, line: Secret): Promise<FileHandle> {
   await promisify(execFile)('mkfifo', ['-m', '600', path]);
   // Opened for reading, too: otherwise this would wait for a reader.
-  const pipe = await open(path, 'r+');
+  const pipe = await open(path, constants.O_RDWR | constants.O_NONBLOCK);
   await pipe.write(`${line.reveal()}\n`.repeat(ANSWERS));
   return pipe;
 }

@@ -7,7 +7,7 @@ import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
 import { orAborted } from '../abort.ts';
-import type { Connection } from '../connection.ts';
+import type { Connection, Exit } from '../connection.ts';
 import { exitOf, shellLine } from '../remote-shell.ts';
 import { connectSpawned } from '../spawned.ts';
 import { lostError } from '../ssh/loss.ts';
@@ -16,8 +16,10 @@ import { type Askpass, makeAskpass } from './askpass.ts';
 import { isDropped, opensshError } from './errors.ts';
 import type { OpensshTarget } from './target.ts';
 
-/** How many commands run at once: less than sshd's default MaxSessions, 10, of which the login uses one. */
+/** How many commands start at once: less than sshd's default MaxSessions, 10, of which the login uses one. */
 const MAX_COMMANDS = 8;
+/** After how many milliseconds a command lets the next one start: shells and locks stay until the run ends. */
+const TURN_MS = 1000;
 /** The exit code of ssh for its own errors. */
 const OWN_ERROR = 255;
 /** Milliseconds in which the login ends after its connection was lost. */
@@ -50,7 +52,7 @@ export async function connectOpenssh(
       within: 15_000,
       signal,
     });
-    return sharing(target, folder, env, login, cleanUp);
+    return sharing(target, folder, askpass, login, cleanUp);
   } catch (error) {
     await cleanUp();
     throw error instanceof LoginFailure ? opensshError(target, error.output) : error;
@@ -147,10 +149,11 @@ function baseOptions({ options }: OpensshTarget, folder: string, env: Askpass['e
 function sharing(
   target: OpensshTarget,
   folder: string,
-  env: Askpass['env'] | undefined,
+  askpass: Askpass | undefined,
   { lost, close }: Login,
   cleanUp: () => Promise<void>,
 ): Connection {
+  const env = askpass?.env;
   // A host that allows fewer sessions makes ssh log in again, about which it would print messages.
   const options = ['-o', 'ControlMaster=no', '-o', 'LogLevel=FATAL', ...baseOptions(target, folder, env)];
   const commands = connectSpawned({
@@ -168,17 +171,19 @@ function sharing(
       signal?.throwIfAborted();
       // One signal serves a whole run: many listeners are not a leak.
       if (signal) setMaxListeners(0, signal);
-      return queue.add(
-        async () => {
-          const exit = await commands.run(command, given);
-          if (exit.code !== OWN_ERROR) return exitOf(exit);
-          // ssh may have ended before the login that it used.
-          await Promise.race([sleep(LOSS_MS), aborted(lost)]);
-          if (closing === undefined) lost.throwIfAborted();
-          return exit;
-        },
-        signal ? { signal } : {},
-      );
+      const exit = await new Promise<Exit>((resolve, reject) => {
+        const start = async () => {
+          await askpass?.refill();
+          const ended = commands.run(command, given).then(resolve, reject);
+          await Promise.race([ended, sleep(TURN_MS, undefined, { ref: false })]);
+        };
+        queue.add(start, signal ? { signal } : {}).catch(reject);
+      });
+      if (exit.code !== OWN_ERROR) return exitOf(exit);
+      // ssh may have ended before the login that it used.
+      await Promise.race([sleep(LOSS_MS), aborted(lost)]);
+      if (closing === undefined) lost.throwIfAborted();
+      return exit;
     },
     close() {
       // Commands end at once when the login does.
