@@ -4,6 +4,7 @@ import { provide } from '../domain/build/provide.ts';
 import { allVips } from '../domain/keepalived/instances.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { awaitVips } from '../domain/keepalived/vip.ts';
+import { checkClientPath } from './client-path.ts';
 import { lintKeepalived } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { UNIT } from './paths.ts';
@@ -42,7 +43,9 @@ export const keepalivedBuild = defineRole({
     },
     async (context) => {
       const [first] = context.hosts;
-      if (!context.check && first) await awaitVips(context, allVips(first.vars));
+      if (context.check || first === undefined) return () => [];
+      await awaitVips(context, allVips(first.vars));
+      await checkClientPath(context);
       return () => [];
     },
   ],

@@ -3,13 +3,22 @@ import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { askChecklist } from '../domain/rabbitmq/facts/checklist.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
-import { askBroker, isRunning, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import {
+  askBroker,
+  askDisk,
+  isRunning,
+  type Live,
+  type Snapshot,
+} from '../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../domain/rabbitmq/gates/cluster.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
+import { askAdmission } from './admission.ts';
+import { askUnready } from './boot.ts';
+import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
 import { type Status, statusOf } from './status.ts';
@@ -23,13 +32,28 @@ export const rabbitStatus = defineRole({
   vars,
   steps: [
     async (context) => {
-      const proxies = context.group(context.hosts[0]?.vars.rabbit_status_proxies ?? 'proxies');
-      const [health, snapshots, fronts, checklists] = await Promise.all([
-        healthOf(context),
-        context.query(context.playHosts, askBroker),
+      const { playHosts, query } = context;
+      const own = context.hosts[0]?.vars;
+      const proxies = context.group(own?.rabbit_status_proxies ?? 'proxies');
+      const clients =
+        own?.rabbit_status_clients === undefined
+          ? [...playHosts, ...proxies]
+          : context.group(own.rabbit_status_clients);
+      const unready = await query(playHosts, askUnready);
+      const ready = playHosts.filter(({ name }) => !unready.get(name));
+      const [health, answers, disks, fronts, checklists, admissions, paths] = await Promise.all([
+        healthOf({ query, playHosts: ready }),
+        query(ready, askBroker),
+        query(
+          playHosts.filter((host) => !ready.includes(host)),
+          askDisk,
+        ),
         askStatsPages(context, proxies),
-        context.query(context.playHosts, askChecklist),
+        query(ready, askChecklist),
+        query(ready, askAdmission),
+        pathsOf(context, proxies, clients),
       ]);
+      const snapshots = new Map([...answers, ...disks]);
       const certificate = [...health.values()].find((view) => view.certificate !== null)?.certificate ?? null;
       const asked = performance.now();
       const hosts = await context.query(context.playHosts, askBrokerHost(certificate));
@@ -59,7 +83,12 @@ export const rabbitStatus = defineRole({
           }),
         ),
         vips: virtualAddresses(proxies),
-        wantsLimits: context.hosts[0]?.vars.rabbit_status_queue_limits ?? false,
+        addresses: new Map([...connections].map(([host, { addresses }]) => [host, addresses])),
+        unready,
+        admissions,
+        paths,
+        accepted: own?.rabbit_status_accept ?? [],
+        wantsLimits: own?.rabbit_status_queue_limits ?? false,
       });
       context.report({ title: 'STATUS', text: renderStatus(status), data: status });
       const [first] = context.hosts;

@@ -13,6 +13,7 @@ export function renderStatus(status: Status): string {
     erlang === null ? '-' : `OTP ${erlang}`,
     certificateEnds === null ? '' : `certificate until ${certificateEnds}`,
   ]);
+  const nothing = status.wrong.length === 0 ? 'nothing' : 'nothing more';
   return [
     `cluster ${status.cluster ?? '(no broker answers)'}${status.store === null ? '' : `, metadata in ${status.store}`}`,
     ...aligned(rows),
@@ -21,6 +22,9 @@ export function renderStatus(status: Status): string {
     ...proxies.map(({ host, servers }) => `proxy    ${host}: ${serversLine(servers)}`),
     ...proxies.flatMap(({ host, page }) => (page === null ? [] : [`stats    ${host}: ${page}`])),
     ...vips.map(({ address, holders }) => `address  ${address} on ${holders.join(' and ') || 'no host'}`),
+    ...status.losses.map(
+      ({ host, costs }) => `loss of  ${host}: costs ${costs.map(({ what }) => what).join(', ') || nothing}`,
+    ),
     '',
     ...(status.wrong.length === 0 ? ['no problems found'] : status.wrong.map((text) => `PROBLEM  ${text}`)),
     ...status.remarks.map((text) => `note     ${text}`),

@@ -1,40 +1,16 @@
-import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
-import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
+import { few } from '../domain/few.ts';
 import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
-import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
 import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.ts';
 import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
+import { refusals } from './admission.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
-import type { BrokerHost } from './questions.ts';
-
-/** All facts, by host. Hosts that did not answer are missing. */
-export interface Seen {
-  readonly brokers: readonly string[];
-  readonly proxies: readonly string[];
-  readonly health: ReadonlyMap<string, Health>;
-  readonly hosts: ReadonlyMap<string, BrokerHost>;
-  /** How long reading `hosts` took, in milliseconds. */
-  readonly took: number;
-  /** Why nodes can't connect to each other, one sentence each. */
-  readonly connections: readonly string[];
-  /** Hosts whose stopped node the cluster has forgotten. */
-  readonly forgotten: readonly string[];
-  readonly checklists: ReadonlyMap<string, Checklist | undefined>;
-  readonly fronts: ReadonlyMap<string, ProxyHost>;
-  /** The stats page of each proxy: its URL and user. */
-  readonly pages: ReadonlyMap<string, string>;
-  readonly policies: readonly Policy[];
-  /** The cluster-wide metadata as each running member has it. */
-  readonly live: readonly Live[];
-  /** Whether queues without a maximum length are a finding. */
-  readonly wantsLimits: boolean;
-  /** Virtual addresses, without the prefix length. */
-  readonly vips: readonly string[];
-}
+import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
+import type { Seen } from './seen.ts';
 
 /** The status of the cluster as plain data. */
 export interface Status {
@@ -44,7 +20,7 @@ export interface Status {
     readonly host: string;
     readonly node: string | null;
     readonly type: 'disc' | 'ram' | null;
-    readonly state: 'running' | 'in maintenance' | 'stopped' | 'forgotten' | 'silent';
+    readonly state: 'running' | 'in maintenance' | 'starting' | 'frozen' | 'stopped' | 'forgotten' | 'silent';
     readonly rabbitmq: string | null;
     readonly erlang: string | null;
     readonly certificateEnds: string | null;
@@ -65,22 +41,28 @@ export interface Status {
   readonly policies: readonly Policy[];
   readonly vips: readonly { readonly address: string; readonly holders: readonly string[] }[];
   readonly disabledFlags: readonly string[];
+  readonly losses: readonly Loss[];
   /** Problems, one sentence each. */
   readonly wrong: readonly string[];
   /** Findings that may be intended. */
   readonly remarks: readonly string[];
 }
 
+/** How many queues get a line of their own. */
+const MAX_QUEUES = 10;
+
 /** Combines the facts of all hosts. */
 export function statusOf(seen: Seen): Status {
-  const views = [...seen.health.values()];
+  // A node whose application is stopped knows nothing about the others.
+  const views = [...seen.health.values()].sort((a, b) => Number(b.running) - Number(a.running));
   const [view] = views;
   const queues = view?.queues ?? [];
+  const losses = lossesOf(seen);
   const vips = seen.vips.map((address) => ({
     address,
-    holders: [...seen.fronts]
-      .filter(([, { addresses }]) => addresses.includes(address))
-      .map(([host]) => host),
+    holders: losses
+      .map(({ host }) => host)
+      .filter((host) => (seen.fronts.get(host)?.addresses ?? seen.addresses.get(host))?.includes(address)),
   }));
   const nodes = seen.brokers.map((host) => nodeOf(host, seen));
   const nodeCount = view?.members.length ?? 0;
@@ -102,28 +84,27 @@ export function statusOf(seen: Seen): Status {
     policies: seen.policies,
     vips,
     disabledFlags,
+    losses,
     wrong: [
       ...clusterProblems(views),
       ...disconnected(views),
       ...seen.connections,
       ...[...divergence(seen.live)].map(([node, what]) => `${node} differs from the other members: ${what}`),
-      ...nodes.filter(({ state }) => state === 'silent').map(({ host }) => `${host} does not answer`),
-      ...nodes
-        .filter(({ state }) => state === 'stopped')
-        .map(({ host }) => `the broker of ${host} is stopped`),
-      ...nodes
-        .filter(({ state }) => state === 'forgotten')
-        .map(
-          ({ host }) =>
-            `the cluster has forgotten the node of ${host}, which can't start until it joins again`,
-        ),
+      ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
+      ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
+      ...refusals(seen.admissions),
       ...unknownMembers(seen, views),
       ...cookies(seen.hosts),
-      ...degraded,
+      ...degraded.slice(0, MAX_QUEUES),
+      ...(degraded.length > MAX_QUEUES
+        ? [`${degraded.length - MAX_QUEUES} more queues have missing replicas`]
+        : []),
       ...fronts(seen),
       ...vips
         .filter(({ holders }) => holders.length !== 1)
         .map(({ address, holders }) => `${address} is on ${holders.join(' and ') || 'no host'}`),
+      ...seen.paths.faults,
+      ...lossProblems(losses, seen.accepted),
     ],
     remarks: [
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
@@ -138,11 +119,11 @@ export function statusOf(seen: Seen): Status {
   };
 }
 
-function nodeOf(host: string, { health, hosts, forgotten }: Seen): Status['nodes'][number] {
+function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Status['nodes'][number] {
   const own = health.get(host);
   const hostFacts = hosts.get(host);
   const draining = [...health.values()].some(({ draining: away }) => own && away.includes(own.node));
-  const down = forgotten.includes(host) ? 'forgotten' : 'stopped';
+  const down = forgotten.includes(host) ? 'forgotten' : (unready.get(host)?.state ?? 'stopped');
   return {
     host,
     node: own?.node ?? null,
@@ -152,6 +133,14 @@ function nodeOf(host: string, { health, hosts, forgotten }: Seen): Status['nodes
     erlang: own?.erlang ?? null,
     certificateEnds: hostFacts?.certificateEnds ?? null,
   };
+}
+
+function nodeProblem({ host, state }: Status['nodes'][number], { unready }: Seen): string | undefined {
+  if (state === 'running') return undefined;
+  if (state === 'silent') return `${host} does not answer`;
+  if (state === 'forgotten')
+    return `the cluster has forgotten the node of ${host}, which can't start until it joins again`;
+  return `the broker of ${host} ${unready.get(host)?.text ?? `is ${state}`}`;
 }
 
 function isDegraded({ type, members, online, leader, exclusive }: QueueHealth): boolean {
@@ -176,7 +165,9 @@ function disconnected(views: readonly Health[]): readonly string[] {
 }
 
 /** Running members of the cluster that are not in the inventory. */
-function unknownMembers({ health }: Seen, views: readonly Health[]): readonly string[] {
+function unknownMembers({ health, brokers }: Seen, views: readonly Health[]): readonly string[] {
+  // Such a member may be on a host that did not answer.
+  if (health.size < brokers.length) return [];
   const known = new Set([...health.values()].map(({ node }) => node));
   const [view] = views;
   const unknown = view?.members.filter((node) => !known.has(node) && view.up.includes(node)) ?? [];
@@ -189,7 +180,7 @@ function fronts({ proxies, fronts: answers }: Seen): readonly string[] {
     if (answer === undefined) return [`the proxy ${host} does not answer`];
     if (answer.servers === undefined) return [`HAProxy of ${host} does not answer`];
     return Object.entries(answer.servers)
-      .filter(([, state]) => !/^(UP|no check)/.test(state))
+      .filter(([, state]) => !isUp(state))
       .map(([server, state]) => `${host} has ${server} ${state}`);
   });
 }
@@ -230,10 +221,4 @@ function matches(pattern: string, name: string): boolean {
   } catch {
     return false;
   }
-}
-
-function few(names: readonly string[]): string {
-  return names.length <= 5
-    ? names.join(', ')
-    : `${names.slice(0, 5).join(', ')} and ${names.length - 5} more`;
 }

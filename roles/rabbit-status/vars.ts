@@ -4,17 +4,30 @@ import { formerly } from '../domain/formerly.ts';
 export const vars = {
   type: 'object',
   additionalProperties: false,
-  properties: formerly('status_', 'rabbit_status_', {
-    rabbit_status_proxies: {
+  properties: {
+    ...formerly('status_', 'rabbit_status_', {
+      rabbit_status_proxies: {
+        type: 'string',
+        default: 'proxies',
+        description: 'The group of the proxies, asked for their backends and virtual addresses.',
+      },
+      rabbit_status_queue_limits: {
+        type: 'boolean',
+        default: false,
+        description:
+          'Also list the queues that can grow until the disk is full: those without a maximum length or size.',
+      },
+    }),
+    rabbit_status_clients: {
       type: 'string',
-      default: 'proxies',
-      description: 'The group of the proxies, asked for their backends and virtual addresses.',
+      description: 'The group whose hosts try to connect as clients do. Default: all brokers and proxies.',
     },
-    rabbit_status_queue_limits: {
-      type: 'boolean',
-      default: false,
+    rabbit_status_accept: {
+      type: 'array',
+      items: { type: 'string', enum: ['cluster', 'queues', 'address'] },
+      default: [],
       description:
-        'Also list the queues that can grow until the disk is full: those without a maximum length or size.',
+        'What the loss of one host may cost without being a problem: `cluster`, `queues`, `address`.',
     },
-  }),
+  },
 } as const satisfies VarsSchema;

@@ -19,6 +19,7 @@ import {
 } from './support/cluster.ts';
 import { lab, on, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
 import { ProcessWatch } from './support/process-watch.ts';
+import { itNamesSabotages } from './support/sabotages.ts';
 
 describe('site.ts on real hosts', function () {
   this.timeout('25m');
@@ -241,6 +242,8 @@ describe('site.ts on real hosts', function () {
       BROKERS.map(() => 'pause_minority'),
     );
   });
+
+  itNamesSabotages();
 
   it('runs a single role', async () => {
     const only = await site(['--role', 'haproxy-build']);

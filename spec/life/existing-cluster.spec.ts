@@ -51,9 +51,11 @@ async function backendsToBe(): Promise<readonly string[]> {
     return [...config.matchAll(/ server (\w+) /g)].map(([, name]) => name).join();
   });
 }
+/** No policy replicates the queues of this cluster. */
+const UNREPLICATED = ['-e', '{"rabbit_status_accept": ["queues"]}'];
 /** This lab has no virtual address. */
 const status = () =>
-  play(join(packageRoot, 'playbooks', 'status.ts'), ['-e', 'rabbit_status_proxies=nobody']);
+  play(join(packageRoot, 'playbooks', 'status.ts'), ['-e', 'rabbit_status_proxies=nobody', ...UNREPLICATED]);
 
 const gateReasons = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
@@ -237,7 +239,9 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
       assert.equal(played.code, 0, troubles(played));
       assert.deepEqual([...tasksWith('changed', played), ...tasksWith('unknown', played)], []);
     }
-    const seen = await play(join(packageRoot, 'playbooks', 'status.ts'), connection, { inventory });
+    const seen = await play(join(packageRoot, 'playbooks', 'status.ts'), [...connection, ...UNREPLICATED], {
+      inventory,
+    });
     assert.equal(seen.code, 0, troubles(seen));
     assert.match(JSON.stringify(seen.events), /mq\/one UP, mq\/two UP, mq\/three UP/);
     assert.match(JSON.stringify(seen.events), /192\.0\.2\.222 on hadoop001/);

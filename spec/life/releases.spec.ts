@@ -121,6 +121,8 @@ describe('one inventory through four release series of RabbitMQ', function () {
     await on(FIRST, 'rabbitmqctl -q enable_feature_flag khepri_db');
     assert.deepEqual(await ramNodes(), []);
     assert.deepEqual(await succeeds('site', '4.2.5'), []);
+    assert.match(troubles(await run('status', '4.2.5')), /the only copy of 1 queue \(e2e\.client\)/);
+    await on(FIRST, 'rabbitmqctl -q delete_queue e2e.client');
     await succeeds('status', '4.2.5');
   });
 });

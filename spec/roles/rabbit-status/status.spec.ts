@@ -4,7 +4,8 @@ import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/h
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
 import { renderStatus } from '../../../roles/rabbit-status/render.ts';
-import { type Seen, statusOf } from '../../../roles/rabbit-status/status.ts';
+import type { Seen } from '../../../roles/rabbit-status/seen.ts';
+import { statusOf } from '../../../roles/rabbit-status/status.ts';
 import type { vars } from '../../../roles/rabbit-status/vars.ts';
 import { answer, context, known, live, running, user } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
@@ -65,6 +66,12 @@ const seen = (over: Partial<Seen> = {}): Seen => ({
   forgotten: [],
   vips: ['192.0.2.200'],
   wantsLimits: false,
+  addresses: new Map(),
+  unready: new Map(),
+  admissions: new Map(),
+  paths: { faults: [], ready: new Map() },
+  // Two brokers and one proxy don't survive every loss.
+  accepted: ['cluster', 'queues', 'address'],
   ...over,
 });
 
@@ -85,6 +92,8 @@ policy   ha of /: queues matching .*: {"ha-mode":"all"}
 proxy    a: a UP, b UP 1/3
 stats    a: http://192.0.2.11:8100/stats, user admin
 address  192.0.2.200 on a
+loss of  a: costs the quorum of 1 queue (q), the address 192.0.2.200 (no standby is ready)
+loss of  b: costs the quorum of 1 queue (q)
 
 no problems found`,
     );
@@ -104,6 +113,32 @@ no problems found`,
     );
     const away = statusOf(seen({ health: new Map([['a', health('a', { draining: ['rabbit@a'] })]]) }));
     assert.equal(away.nodes[0]?.state, 'in maintenance');
+  });
+
+  it('has a problem for what the loss of a host would cost, unless it is accepted', () => {
+    const costs = (view: Partial<Health>, over: Partial<Seen> = {}) =>
+      wrong({
+        health: new Map(['a', 'b'].map((host) => [host, health(host, { queues: [], ...view })])),
+        accepted: ['address'],
+        ...over,
+      }).map((text) => text.replace(/^the loss of (.*);.*/, '$1'));
+    const single = queue({ type: 'classic', members: [b], online: [b] });
+    assert.deepEqual(costs({ queues: [queue({ type: 'classic' }), { ...single, durable: false }] }), []);
+    assert.deepEqual(costs({ queues: [single] }), ['b would cost the only copy of 1 queue (q)']);
+    assert.deepEqual(costs({ ram: [b] }), ['a would cost the last disc node']);
+    assert.equal(
+      costs({ store: 'khepri' })[1],
+      'b would cost the quorum of the cluster (1 of 2 nodes would be left)',
+    );
+    const standby = (state: string): Partial<Seen> => ({
+      accepted: [],
+      fronts: new Map([...seen().fronts, ['b', { servers: { a: 'UP', b: state }, addresses: [] }]]),
+      paths: { faults: [], ready: new Map([['b', ['192.0.2.200']]]) },
+    });
+    assert.deepEqual(costs({}, standby('UP')), []);
+    assert.deepEqual(costs({}, standby('DOWN')), [
+      'a would cost the address 192.0.2.200 (no standby is ready)',
+    ]);
   });
 
   it('can be shown if no broker answers', () => {
@@ -160,7 +195,11 @@ no problems found`,
       const reports: Report[] = [];
       const hosts = ['a', 'b'].map((name) => ({
         ...known(name, name),
-        vars: { rabbit_status_proxies: 'proxies', rabbit_status_queue_limits: false },
+        vars: {
+          rabbit_status_proxies: 'proxies',
+          rabbit_status_queue_limits: false,
+          rabbit_status_accept: ['queues' as const],
+        },
       }));
       const { context: asking } = context(hosts, nodes, {
         group: () => [],

@@ -2,6 +2,7 @@ import {
   defineFact,
   type Fact,
   type HostView,
+  type Script,
   Secret,
   type StepContext,
   secret,
@@ -9,37 +10,33 @@ import {
 } from '../../../../lib/index.ts';
 import { bracketed } from '../names.ts';
 import { haproxySettings, managesHaproxy } from '../settings.ts';
-import { askFunction } from '../socket.ts';
+import { socketCommand } from '../socket.ts';
 
 /** The state of a proxy: its servers with their status, such as `UP`, and the host's IPv4 addresses. */
 export interface ProxyHost {
-  /** Undefined when the stats page did not answer. */
+  /** Undefined when HAProxy did not answer. */
   readonly servers: Readonly<Record<string, string>> | undefined;
   readonly addresses: readonly string[];
 }
 
 /** The stats page of a proxy. The login is `user:password`. */
 export interface StatsPage {
+  /** An address at which the proxy itself reaches the page. */
+  readonly address: string;
   readonly port: number;
   readonly uri: string;
   readonly login: Secret;
 }
 
 /** Reads the CSV of the stats page with bash, because not every host has curl. The password is sent only to stdin. */
-export function askStatsPage({ port, uri, login }: StatsPage): Fact<ProxyHost> {
+function readPage({ address, port, uri, login }: StatsPage): Script {
   const basic = secret(Buffer.from(login.reveal()).toString('base64'));
   const request = new Secret(
     `GET ${uri};csv HTTP/1.0\r\nHost: localhost\r\nAuthorization: Basic ${basic.reveal()}\r\n\r\n`,
   );
-  return defineFact({
-    name: 'state of the proxy',
-    fresh: true,
-    script: sh`${addresses}
-printf '%s' ${request} | timeout 10 bash -c 'exec 3<>/dev/tcp/127.0.0.1/$0 || exit 1
+  return sh`printf '%s' ${request} | timeout 10 bash -c 'exec 3<>"/dev/tcp/$0/$1" || exit 1
 cat >&3
-cat <&3' ${port} 2>/dev/null | sed 's/^/csv=/'`,
-    parse: ({ stdout }) => parseState(stdout),
-  });
+cat <&3' ${address} ${port} 2>/dev/null`;
 }
 
 const addresses = sh`ip -o -4 addr show | sed -n 's/^.* inet \([0-9.]*\).*/address=\1/p'`;
@@ -67,23 +64,22 @@ function parseState(stdout: string, isWanted?: (address: string) => boolean): Pr
 }
 
 /**
- * The state of a HAProxy that ts-play does not configure: its AMQP servers, as `backend/server`, from its runtime socket.
- * Without a socket, all servers of its stats page.
+ * The state of a HAProxy, from its runtime socket, or else from its stats page. Of one that ts-play does not configure only the
+ * AMQP servers count, as `backend/server`.
  */
-function askOthers(page: StatsPage, port: number): Fact<ProxyHost> {
-  const fallback = askStatsPage(page);
-  return {
-    ...fallback,
-    script: sh`${askFunction}
-csv=$(ask show stat 2>/dev/null) || csv=
-case $csv in
-  *pxname*)
-    ${addresses}
-    printf '%s\n' "$csv" | sed 's/^/csv=/' ;;
-  *) ${fallback.script} ;;
-esac`,
-    parse: ({ stdout }) => parseState(stdout, (address) => address === '' || isAmqp(address, port)),
-  };
+function askProxy(proxy: HostView): Fact<ProxyHost> {
+  const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
+  const isWanted = (address: string) => address === '' || isAmqp(address, port);
+  return defineFact({
+    name: 'state of the proxy',
+    fresh: true,
+    // A HAProxy that hangs (124) would not serve its page either.
+    script: sh`${addresses}
+csv=$(timeout 5 sh -c ${socketCommand(sh`show stat`).toString()} 2>/dev/null)
+case $?$csv in 124* | *pxname*) ;; *) csv=$( ${readPage(statsPageOf(proxy))} ) ;; esac
+printf '%s\n' "$csv" | sed 's/^/csv=/'`,
+    parse: ({ stdout }) => parseState(stdout, managesHaproxy(proxy) ? undefined : isWanted),
+  });
 }
 
 function isAmqp(address: string, port: number): boolean {
@@ -94,7 +90,9 @@ function isAmqp(address: string, port: number): boolean {
 export function statsPageOf(host: HostView): StatsPage {
   const user = host.setting(haproxySettings, 'haproxy_stats_user');
   const password = host.setting(haproxySettings, 'haproxy_stats_password');
+  const bind = host.setting(haproxySettings, 'haproxy_stats_bind');
   return {
+    address: ['*', '0.0.0.0'].includes(bind) ? '127.0.0.1' : bind,
     port: host.setting(haproxySettings, 'haproxy_stats_port'),
     uri: host.setting(haproxySettings, 'haproxy_stats_uri'),
     login: secret(password === undefined ? `${user}:` : `${user}:${password.reveal()}`),
@@ -110,17 +108,13 @@ export function statsPageUrl(host: HostView): string | undefined {
   return `http://${bracketed(address)}:${port}${uri}, user ${host.setting(haproxySettings, 'haproxy_stats_user')}`;
 }
 
-/** Queries the stats page of each proxy. Proxies that don't answer are missing from the result. */
+/** Queries the state of each proxy. Proxies that don't answer are missing from the result. */
 export async function askStatsPages(
   { query }: Pick<StepContext<unknown>, 'query'>,
   proxies: readonly HostView[],
 ): Promise<ReadonlyMap<string, ProxyHost>> {
   const answers = await Promise.all(
-    proxies.map(async (proxy) => {
-      const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
-      const page = statsPageOf(proxy);
-      return [...(await query([proxy], managesHaproxy(proxy) ? askStatsPage(page) : askOthers(page, port)))];
-    }),
+    proxies.map(async (proxy) => [...(await query([proxy], askProxy(proxy)))]),
   );
   return new Map(answers.flat());
 }

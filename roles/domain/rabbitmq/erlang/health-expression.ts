@@ -1,3 +1,5 @@
+import { BOOTED } from './booted.ts';
+
 /**
  * Erlang that reads the health of a cluster as one of its nodes sees it, as `J`. It queries no queue's process, so a
  * queue that hangs can't block it: leaders, mirrors and their synchronisation are in tables. The broker lists queues
@@ -7,6 +9,7 @@
  */
 export const HEALTH_EXPRESSION = `
 T = fun(F, D) -> try F() catch _:_ -> D end end,
+${BOOTED}
 B = fun(null) -> null; (none) -> null; (A) when is_atom(A) -> atom_to_binary(A, utf8); (L) when is_list(L) -> unicode:characters_to_binary(L); (X) -> X end,
 Bs = fun(L) -> [B(X) || X <- L] end,
 W = fun(F, D) -> case T(fun() -> rabbit:is_running() end, false) of true -> T(F, D); _ -> D end end,
@@ -41,22 +44,22 @@ Q = fun(X) ->
   end,
   #{name => Name, vhost => V, type => B(Kind), leader => B(Lead), members => Bs(Members), online => Bs(Online), durable => T(fun() -> amqqueue:is_durable(X) end, true), exclusive => T(fun() -> amqqueue:get_exclusive_owner(X) =/= none end, false), policy => T(fun() -> B(rabbit_policy:name(X)) end, null), target => Target(Kind, X), limited => Set(X, <<"max-length">>) ++ Set(X, <<"max-length-bytes">>) ++ Arg(X, <<"x-max-length">>) ++ Arg(X, <<"x-max-length-bytes">>) =/= []}
 end,
-Down = T(fun() -> lists:append([rabbit_amqqueue:list_down(V) || V <- rabbit_vhost:list_names()]) end, []),
+Down = Booted(fun() -> lists:append([rabbit_amqqueue:list_down(V) || V <- rabbit_vhost:list_names()]) end, []),
 Alarm = fun({{resource_limit, What, N}, _}) -> #{what => B(What), node => B(N)}; (What) when is_atom(What) -> #{what => B(What), node => null}; (_) -> #{what => <<"other">>, node => null} end,
 J = #{
 node => B(node()),
 version => T(fun() -> B(rabbit_misc:version()) end, null),
 erlang => T(fun() -> B(erlang:system_info(otp_release)) end, null),
-running => T(fun() -> rabbit:is_running() end, false),
-clusterName => T(fun() -> B(rabbit_nodes:cluster_name()) end, null),
+running => Booted(fun() -> rabbit:is_running() end, false),
+clusterName => Booted(fun() -> B(rabbit_nodes:cluster_name()) end, null),
 members => T(fun() -> Bs(rabbit_nodes:list_members()) end, T(fun() -> Bs(rabbit_mnesia:cluster_nodes(all)) end, [])),
 up => Bs(Up),
 ram => T(fun() -> Bs(rabbit_mnesia:cluster_nodes(ram)) end, []),
 store => W(fun() -> case rabbit_khepri:is_enabled() of true -> <<"khepri">>; _ -> <<"mnesia">> end end, <<"mnesia">>),
-partitions => T(fun() -> Bs(rabbit_node_monitor:partitions()) end, []),
-alarms => T(fun() -> [Alarm(A) || A <- rabbit_alarm:get_alarms()] end, []),
+partitions => Booted(fun() -> Bs(rabbit_node_monitor:partitions()) end, []),
+alarms => Booted(fun() -> [Alarm(A) || A <- rabbit_alarm:get_alarms()] end, []),
 draining => W(fun() -> Bs([N || N <- Up, rabbit_maintenance:is_being_drained_consistent_read(N)]) end, []),
 flags => W(fun() -> [#{name => B(F), enabled => rabbit_feature_flags:is_enabled(F)} || F <- maps:keys(rabbit_feature_flags:list(all))] end, []),
 certificate => T(fun() -> {ok, O} = application:get_env(rabbit, ssl_options), B(proplists:get_value(certfile, O, null)) end, null),
-queues => T(fun() -> [Q(X) || X <- maps:values(maps:from_list([{amqqueue:get_name(X), X} || X <- Down ++ rabbit_amqqueue:list()]))] end, null)
+queues => Booted(fun() -> [Q(X) || X <- maps:values(maps:from_list([{amqqueue:get_name(X), X} || X <- Down ++ rabbit_amqqueue:list()]))] end, null)
 },`;

@@ -190,3 +190,14 @@ export const askBroker = defineFact({
   script: snapshotScript,
   parse: parseSnapshot,
 });
+
+/** Only the membership on a broker's disk, for a node that must not be asked or waited for. */
+export const askDisk = defineFact({
+  name: "members on the broker's disk",
+  script: sh`${setNode}
+${defineLone}
+echo "node=$node"
+if [ -d "$d" ]; then echo present=yes; fi
+echo "members=$(disk_members)"`,
+  parse: parseSnapshot,
+});

@@ -1,0 +1,34 @@
+import { defineFact, sh } from '../../lib/index.ts';
+import { fieldsOf } from '../domain/fields.ts';
+import { BROKER_SERVICE, evaluate } from '../domain/rabbitmq/scripts/commands.ts';
+
+/** A broker that must not be asked: a question would wait, or block its boot. */
+export interface Unready {
+  readonly state: 'starting' | 'frozen';
+  /** The same for a sentence, as in `is starting since …`. */
+  readonly text: string;
+}
+
+/** Reads only systemd's state, the state of the process, and one value that a node has in memory. */
+export const askUnready = defineFact<Unready | undefined>({
+  name: 'whether the broker is starting',
+  fresh: true,
+  script: sh`show=$(systemctl show -p ActiveState,MainPID,NRestarts,InactiveExitTimestamp ${BROKER_SERVICE} 2>/dev/null)
+printf '%s\n' "$show"
+pid=\${show##*MainPID=} pid=\${pid%%[!0-9]*}
+if grep -qs '^State:.T' "/proc/$pid/status"; then echo "frozen=$pid"
+else case $show in
+  *ActiveState=activating*) ;;
+  *) echo "booting=$( ${evaluate('rabbit:is_booting().')} )" ;;
+esac fi`,
+  parse({ stdout }) {
+    const fields = fieldsOf(stdout);
+    const pid = fields.get('frozen');
+    if (pid) return { state: 'frozen', text: `is frozen: kill -CONT ${pid} continues it` };
+    if (fields.get('booting')?.includes('true')) return { state: 'starting', text: 'is starting' };
+    if (fields.get('ActiveState') !== 'activating') return undefined;
+    const restarts = Number(fields.get('NRestarts'));
+    const again = restarts > 0 ? ` (attempt ${restarts + 1}: see journalctl -u ${BROKER_SERVICE})` : '';
+    return { state: 'starting', text: `is starting since ${fields.get('InactiveExitTimestamp')}${again}` };
+  },
+});

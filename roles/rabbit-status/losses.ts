@@ -1,0 +1,94 @@
+import { few } from '../domain/few.ts';
+import { type Health, type QueueHealth, queueTitle } from '../domain/rabbitmq/facts/health.ts';
+import type { Risk, Seen } from './seen.ts';
+
+/** What clients would lose with a host. */
+export interface Loss {
+  readonly host: string;
+  /** Empty if they could continue. */
+  readonly costs: readonly Cost[];
+}
+
+interface Cost {
+  readonly risk: Risk;
+  readonly what: string;
+}
+
+/** What the loss of each host would cost, in addition to what is down already. */
+export function lossesOf(seen: Seen): readonly Loss[] {
+  return [...new Set([...seen.brokers, ...seen.proxies])].map((host) => {
+    const view = seen.health.get(host);
+    const handling = seen.checklists.get(host)?.partitionHandling;
+    const broker = view?.running
+      ? [...clusterCost(view, handling === 'pause_minority'), ...queueCost(view)]
+      : [];
+    return { host, costs: [...broker, ...addressCost(host, seen)] };
+  });
+}
+
+function clusterCost({ node, members, up, ram, store, draining }: Health, pauses: boolean): readonly Cost[] {
+  const left = up.filter((other) => other !== node);
+  const cost = (what: string): readonly Cost[] => [{ risk: 'cluster', what }];
+  if (left.every((other) => draining.includes(other))) return cost('the last broker that accepts clients');
+  if ((pauses || store === 'khepri') && left.length <= members.length / 2)
+    return cost(`the quorum of the cluster (${left.length} of ${members.length} nodes would be left)`);
+  return left.every((other) => ram.includes(other)) ? cost('the last disc node') : [];
+}
+
+function queueCost({ node, queues }: Health): readonly Cost[] {
+  // Clients declare the other queues again on another node.
+  const held = (queues ?? []).filter(
+    ({ durable, exclusive, online }) => durable && !exclusive && online.includes(node),
+  );
+  const cost = (what: string, lost: readonly QueueHealth[]): readonly Cost[] => {
+    const count = `${lost.length} ${lost.length === 1 ? 'queue' : 'queues'}`;
+    return lost.length === 0
+      ? []
+      : [{ risk: 'queues', what: `${what} of ${count} (${few(lost.map(queueTitle).sort())})` }];
+  };
+  const losesQuorum = ({ type, online, members }: QueueHealth) =>
+    type !== 'classic' && online.length > 1 && online.length - 1 <= members.length / 2;
+  return [
+    ...cost(
+      'the only copy',
+      held.filter(({ online }) => online.length === 1),
+    ),
+    ...cost('the quorum', held.filter(losesQuorum)),
+  ];
+}
+
+function addressCost(host: string, { fronts, paths, vips, proxies }: Seen): readonly Cost[] {
+  const standbys = [...paths.ready].filter(
+    ([other]) =>
+      other !== host &&
+      Object.entries(fronts.get(other)?.servers ?? {}).some(
+        ([server, state]) => server !== host && isUp(state),
+      ),
+  );
+  if (vips.length === 0)
+    return proxies.includes(host) && standbys.length === 0
+      ? [{ risk: 'address', what: 'the last proxy' }]
+      : [];
+  return vips
+    .filter(
+      (vip) => fronts.get(host)?.addresses.includes(vip) && !standbys.some(([, own]) => own.includes(vip)),
+    )
+    .map((vip) => ({ risk: 'address', what: `the address ${vip} (no standby is ready)` }));
+}
+
+/** Whether HAProxy sends clients to a server in this state. */
+export function isUp(state: string): boolean {
+  return /^(UP|no check)/.test(state);
+}
+
+/** The costs as problems, without those that the inventory accepts. */
+export function lossProblems(losses: readonly Loss[], accepted: readonly Risk[]): readonly string[] {
+  return losses.flatMap(({ host, costs }) =>
+    costs
+      .filter(({ risk }) => !accepted.includes(risk))
+      .map(
+        ({ risk, what }) =>
+          `the loss of ${host} would cost ${what}; if that is intended, add ${risk} to rabbit_status_accept`,
+      ),
+  );
+}

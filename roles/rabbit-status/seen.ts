@@ -1,0 +1,43 @@
+import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
+import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
+import type { Health } from '../domain/rabbitmq/facts/health.ts';
+import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Admission } from './admission.ts';
+import type { Unready } from './boot.ts';
+import type { Paths } from './paths.ts';
+import type { BrokerHost } from './questions.ts';
+
+/** What the loss of a host can cost. */
+export type Risk = 'cluster' | 'queues' | 'address';
+
+/** All facts, by host. Hosts that did not answer are missing. */
+export interface Seen {
+  readonly brokers: readonly string[];
+  readonly proxies: readonly string[];
+  readonly health: ReadonlyMap<string, Health>;
+  readonly hosts: ReadonlyMap<string, BrokerHost>;
+  /** How long reading `hosts` took, in milliseconds. */
+  readonly took: number;
+  /** Why nodes can't connect to each other, one sentence each. */
+  readonly connections: readonly string[];
+  /** Hosts whose stopped node the cluster has forgotten. */
+  readonly forgotten: readonly string[];
+  readonly checklists: ReadonlyMap<string, Checklist | undefined>;
+  readonly fronts: ReadonlyMap<string, ProxyHost>;
+  /** The stats page of each proxy: its URL and user. */
+  readonly pages: ReadonlyMap<string, string>;
+  readonly policies: readonly Policy[];
+  /** The cluster-wide metadata as each running member has it. */
+  readonly live: readonly Live[];
+  /** Whether queues without a maximum length are a finding. */
+  readonly wantsLimits: boolean;
+  /** Virtual addresses, without the prefix length. */
+  readonly vips: readonly string[];
+  /** The addresses of each broker's host. */
+  readonly addresses: ReadonlyMap<string, readonly string[]>;
+  readonly unready: ReadonlyMap<string, Unready | undefined>;
+  readonly admissions: ReadonlyMap<string, Admission | undefined>;
+  readonly paths: Paths;
+  /** Risks that are no problem. */
+  readonly accepted: readonly Risk[];
+}
