@@ -1,7 +1,7 @@
 import type { Fact } from './fact.ts';
 import type { HandoffContext } from './handoff.ts';
 import type { HostView, RoleHost } from './host-view.ts';
-import type { Pending, Task } from './task.ts';
+import type { Change, Pending, Task } from './task.ts';
 
 /** What a step can see and do before it returns tasks. */
 export interface StepContext<V> extends HandoffContext {
@@ -10,6 +10,11 @@ export interface StepContext<V> extends HandoffContext {
   /** All hosts that the play's pattern matches, in the inventory's order, also those that a limit, a batch or a failure excludes. */
   readonly playHosts: readonly HostView[];
   readonly check: boolean;
+  /**
+   * Only while the plan of an earlier ts-play is applied: its changes, by the title of their task. A step can then postpone an
+   * optional change that the plan lacks, for which the plan would be refused.
+   */
+  readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** The earlier tasks that check mode did not apply on a host. In a run there are none. */
   pending(host: string): readonly Pending[];
   /** All hosts of a group, also those outside the play. Empty for an unknown group. */

@@ -8,6 +8,9 @@ type ScriptEvent = Extract<RunEvent, { type: 'script' }>;
 
 /** Longer values are cut in a one-line description; the diff shows them in full. */
 const MAX_VALUE = 60;
+/** A task with more changes shows only some examples. */
+const MAX_CHANGES = 30;
+const EXAMPLES = 3;
 
 export const STATUS_STYLE: Readonly<Record<Status, Style>> = {
   ok: 'green',
@@ -27,7 +30,9 @@ export function statusWord(status: Status, check: boolean): string {
 
 /** `mode 0644 → 0600, content`. */
 export function describeChanges(changes: readonly Change[]): string {
-  return changes.map(describeChange).join(', ');
+  if (changes.length <= MAX_CHANGES) return changes.map(describeChange).join(', ');
+  const first = changes.slice(0, EXAMPLES).map(describeChange).join(', ');
+  return `${first} and ${changes.length - EXAMPLES} more changes (--output json has all)`;
 }
 
 function describeChange({ what, from, to }: Change): string {

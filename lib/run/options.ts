@@ -39,6 +39,8 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly basis?: boolean;
   /** @internal Replaces the hashes of `basis`, for the plan of an earlier version. */
   readonly basisOf?: ((change: PredictedChange) => Basis) | undefined;
+  /** The changes of the plan that is applied, by the title of their task, if an earlier ts-play made it. */
+  readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** Why a host must not be changed. It then fails at the start of each play. */
   readonly refuse?: (host: string) => PlayError | undefined;
   /** Called before a task changes a host. If the result is false, the task is skipped. If it throws, the task fails. */

@@ -239,6 +239,7 @@ export class PlayRun {
     const { options } = this.#running;
     return {
       check: options.check ?? false,
+      earlierPlan: options.earlierPlan,
       cacheDir: options.cacheDir ?? defaultCacheDir(),
       hosts: () =>
         this.#hosts.left

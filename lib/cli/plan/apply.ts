@@ -15,7 +15,10 @@ const NEXT = 'make a new plan';
  */
 export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Migration): typeof run {
   const planned = plan.events.map(({ event }) => event);
-  return async (playbook, options) => {
+  const tasks = [...predictedBy(planned).values()].flat();
+  const earlierPlan = migration && new Map(tasks.map(({ task, changes }) => [task, changes]));
+  return async (playbook, given) => {
+    const options = { ...given, earlierPlan };
     const now: RunEvent[] = [];
     const check = {
       check: true,
