@@ -75,7 +75,9 @@ function groups(probes: ReadonlyMap<string, Probe>): readonly (readonly [string,
   for (const [key, probe] of probes) {
     const { as = '', joint } = probe;
     const group = joint ? `joint ${joint.probe.name} ${as}` : key;
-    found.set(group, [...(found.get(group) ?? []), [key, probe]]);
+    const members = found.get(group) ?? [];
+    found.set(group, members);
+    members.push([key, probe]);
   }
   return [...found.values()];
 }

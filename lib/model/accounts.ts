@@ -1,11 +1,19 @@
+import { pendingSummary } from './pending-summary.ts';
 import type { Pending } from './task.ts';
+
+const aboutAccounts = pendingSummary<Pending[]>(
+  () => [],
+  (tasks, task) => {
+    if (Object.keys(task.claims).some((claim) => /^(?:user|group) /.test(claim))) tasks.push(task);
+  },
+);
 
 /**
  * Whether an account will exist after the earlier tasks that are not applied yet; undefined if they don't change that.
  * @param account `user NAME` or `group NAME`
  */
 export function willHaveAccount(pending: readonly Pending[], account: string): boolean | undefined {
-  for (const { claims } of pending.toReversed()) {
+  for (const { claims } of aboutAccounts(pending).toReversed()) {
     const { [account]: own, [account.replace(/^group /, 'user ')]: user } = claims;
     if (own !== undefined) return !own.startsWith('absent');
     // Without a given group, a user has one of the same name. It is created and removed together with the user.

@@ -1,5 +1,6 @@
 import { willHaveAccount } from '../model/accounts.ts';
 import { defineFact } from '../model/fact.ts';
+import { pendingSummary } from '../model/pending-summary.ts';
 import type { Assessment, Pending, Task } from '../model/task.ts';
 import { announce } from '../util/secret.ts';
 import { sh } from '../util/sh.ts';
@@ -7,6 +8,14 @@ import type { Shell } from './shells.ts';
 
 /** Tasks with other claims, or without any, can create accounts too: installing a package often does. */
 const NO_ACCOUNTS = /^(?:file|line|link|group|user|service|sysctl|handler) /;
+
+const accountsOf = pendingSummary(
+  () => ({ areKnown: true }),
+  (accounts, { claims }) => {
+    const names = Object.keys(claims);
+    accounts.areKnown &&= names.length > 0 && names.every((name) => NO_ACCOUNTS.test(name));
+  },
+);
 
 /**
  * For check mode: finds out whether a change could be made, as far as this is possible without making it.
@@ -21,8 +30,7 @@ export async function foresee(
 ): Promise<void> {
   if (assessment.changes.length === 0 || task.wait) return;
   hideSecrets(assessment);
-  const claims = pending.map((each) => Object.keys(each.claims));
-  if (claims.some((all) => all.length === 0 || !all.every((name) => NO_ACCOUNTS.test(name)))) return;
+  if (!accountsOf(pending).areKnown) return;
   const needed = (task.accounts ?? []).filter((account) => !willHaveAccount(pending, account));
   if (needed.length === 0) return;
   const answers = await shell.ask(needed.map(accountFact));

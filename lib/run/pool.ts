@@ -14,7 +14,7 @@ import type { Emit } from './emit.ts';
 import type { RunOptions } from './options.ts';
 
 /**
- * The most shells of a host for branches of `parallel`; further branches share them. A connection has 8 channels. The common
+ * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
  * shells, the lock and uploads need the others.
  */
 const BRANCH_SHELLS = 4;
@@ -36,7 +36,7 @@ export class Pool {
   readonly #options: PoolOptions;
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
-  readonly #opened: HostSession[] = [];
+  readonly #opened = new Map<string, readonly HostSession[]>();
   /** The hosts that have a session, or are getting one, and what their sessions share. */
   readonly #used = new Map<string, Followed>();
   /** The branches that have needed a shell, by host. */
@@ -82,19 +82,17 @@ export class Pool {
 
   /** The number of round trips to a host so far. */
   roundTrips(host: string): number {
-    return this.#opened
-      .filter(({ name }) => name === host)
-      .reduce((sum, { roundTrips }) => sum + roundTrips, 0);
+    return (this.#opened.get(host) ?? []).reduce((sum, { roundTrips }) => sum + roundTrips, 0);
   }
 
   /** Counter of changes on a host in all its shells; it increases when a change begins and when it ends. */
   changes(host: string): number {
-    return this.#opened.filter(({ name }) => name === host).reduce((sum, { changes }) => sum + changes, 0);
+    return (this.#opened.get(host) ?? []).reduce((sum, { changes }) => sum + changes, 0);
   }
 
   async close(): Promise<void> {
     // A session removes its files from the host before its connection is closed.
-    await Promise.allSettled(this.#opened.map((session) => session.end()));
+    await Promise.allSettled([...this.#opened.values()].flat().map((session) => session.end()));
     await Promise.allSettled(
       [...this.#connections.values()].map((connection) => connection.then((c) => c.close())),
     );
@@ -128,7 +126,7 @@ export class Pool {
       patience: run.follow ? 'follow' : run.wait ? 'wait' : 'refuse',
       onWait: (text) => emit({ type: 'warning', host: host.name, text }),
     });
-    this.#opened.push(session);
+    this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
     await session.open();
     const durationMs = Math.round(performance.now() - started);
     if (first) emit({ type: 'connected', host: host.name, durationMs });

@@ -13,6 +13,7 @@ export type Shell = Pick<HostSession, 'ask' | 'apply' | 'outdate' | 'download' |
 export class Shells {
   readonly #planned: PlannedPlay;
   readonly #running: Running;
+  #hosts: ReadonlyMap<string, InventoryHost> | undefined;
 
   constructor(planned: PlannedPlay, running: Running) {
     this.#planned = planned;
@@ -64,8 +65,8 @@ export class Shells {
   }
 
   #host(name: string): InventoryHost {
-    const own = this.#planned.hosts.find((host) => host.name === name);
-    const host = own ?? this.#running.options.inventory.hosts.get(name);
+    this.#hosts ??= new Map(this.#planned.hosts.map((host) => [host.name, host]));
+    const host = this.#hosts.get(name) ?? this.#running.options.inventory.hosts.get(name);
     if (host === undefined) throw inputError(`the inventory has no host ${name}`);
     return host;
   }

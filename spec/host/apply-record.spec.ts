@@ -186,17 +186,13 @@ while [ ! -s ${file('daemon')} ]; do sleep 0.1; done`;
     /** busybox has a `timeout` of its own, which creates no process group and exits with 143. */
     const timeoutOfBusybox = shell.busybox !== undefined;
 
-    it('stays visible while its script runs, also after its timeout process was killed', async function () {
-      if (timeoutOfBusybox) return this.skip();
-      const { frames } = apply(sh`: >${file('begun')}; sleep 20`, one);
+    it('is ended when its timeout process was killed', async () => {
+      const { frames } = apply(sh`sleep 60 & echo $! >${file('pid')}; : >${file('begun')}; wait`, one);
       await begun();
       process.kill(await groupOf(frames), 'SIGKILL');
       await waitFor(() => frames.over);
-      const found = await underway();
-      assert.deepEqual(
-        found.map(({ group }) => group),
-        [frames.group],
-      );
+      assert.ok(await ends(Number(readFileSync(file('pid'), 'utf8')), 3000));
+      assert.deepEqual(await underway(), []);
     });
 
     it('is refused, and changes nothing, while an apply of another run is running', async () => {

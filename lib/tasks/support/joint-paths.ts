@@ -1,7 +1,10 @@
 import type { Joint, JointProbe, Reply } from '../../model/fact.ts';
-import { sh } from '../../util/sh.ts';
+import { lines, sh } from '../../util/sh.ts';
 import { DIFF_LIMIT } from './content.ts';
 import { STAT_FORMAT } from './entry.ts';
+
+/** How many paths are read at once: a shell's work grows with the square of its arguments, and a program takes only so many. */
+const AT_ONCE = 200;
 
 /** The entry at a path, as `entryProbe` reads it for one path. */
 export function jointEntry(path: string): Joint {
@@ -29,7 +32,8 @@ const ABSENT: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Reads many paths with one `stat` and one `sha256sum`. Their output follows the order of the paths. If a path appears
+ * Reads many paths with one `stat` and one `sha256sum` for each portion.
+ * Their output follows the order of the paths. If a path appears
  * or disappears in between, the counts differ and the output is discarded.
  */
 function jointPaths(name: string, sums: boolean): JointProbe {
@@ -74,17 +78,27 @@ texts() {
   done
 }
 look() { there "$@"; ${sums ? sh`sums= && sums "$@" && texts "$@"` : sh`:`}; }
-look ${items.flatMap(([path = '', shown = '']) => [path, shown])}`,
-    split: (reply, items) => split(reply, items.length, sums),
+${lines(...portions(items).map((some) => sh`echo @; look ${some.flatMap(([path = '', shown = '']) => [path, shown])}`))}`,
+    split: ({ stdout }, items) => {
+      const outputs = stdout.replace(/^@\n/, '').split('\n@\n');
+      const replies = portions(items).flatMap((some, i) => split(outputs[i] ?? '', some.length, sums) ?? []);
+      return replies.length === items.length ? replies : undefined;
+    },
   };
 }
 
-function split({ stdout }: Reply, count: number, sums: boolean): readonly Reply[] | undefined {
+function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+  return Array.from({ length: Math.ceil(items.length / AT_ONCE) }, (_, i) =>
+    items.slice(i * AT_ONCE, (i + 1) * AT_ONCE),
+  );
+}
+
+function split(stdout: string, count: number, sums: boolean): readonly Reply[] | undefined {
   const [facts = '', ...texts] = stdout.split(/\ntext (?=\d+(?:\n|$))/);
   const textOf = new Map(texts.map((text) => [Number.parseInt(text, 10), text.split('\n').slice(1)]));
-  const [kinds = '', ...lines] = facts.split('\n');
-  const stats = lines.filter((line) => /^\d+:[0-9a-f]+:/.test(line));
-  const digests = lines.flatMap((line) => /^\\?([0-9a-f]{64}) /.exec(line)?.[1] ?? []);
+  const [kinds = '', ...rest] = facts.split('\n');
+  const stats = rest.filter((line) => /^\d+:[0-9a-f]+:/.test(line));
+  const digests = rest.flatMap((line) => /^\\?([0-9a-f]{64}) /.exec(line)?.[1] ?? []);
   const there = [...kinds].filter((kind) => !ABSENT.has(kind)).length;
   const readable = sums ? kinds.split('f').length - 1 : 0;
   if (kinds.length !== count || stats.length !== there || digests.length !== readable) return undefined;

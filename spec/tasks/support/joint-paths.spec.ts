@@ -199,6 +199,19 @@ inEveryShell('directories read together', (box) => {
     );
   });
 
+  it('keep their order across several portions', async () => {
+    const differing = [0, 199, 200, 401];
+    const tasks = Array.from({ length: 402 }, (_, i) =>
+      file({
+        path: holdingPath(box(), `f${i}`, `old ${i}`),
+        content: differing.includes(i) ? 'new' : `old ${i}`,
+      }),
+    );
+    const replies = await askJointly(box(), tasks);
+    const found = JSON.stringify(tasks.map((task, i) => verdict(task, replies?.[i])));
+    assert.deepEqual(found.match(/(?<="before":"old )\d+/g)?.map(Number), differing);
+  });
+
   it('need one stat for 200 directories', async function () {
     if (!box().canReplaceTools) this.skip();
     const tasks = Array.from({ length: 200 }, (_, i) => {
