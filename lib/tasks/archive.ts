@@ -9,24 +9,15 @@ import {
   uploadedPath,
 } from '../model/task.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import {
-  type Attributes,
-  accountsOf,
-  attributeChanges,
-  setAttributes,
-  validateAttributes,
-} from './support/attributes.ts';
+import { accountsOf, attributeChanges, setAttributes, validateAttributes } from './support/attributes.ts';
 import { localFile } from './support/checksum.ts';
 import { absoluteSource, download, type FileSource, validateSource } from './support/download.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
-import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
+import { listMounts, refuseMounts } from './support/mounts.ts';
 import { besideName, hostPath } from './support/paths.ts';
 import { isParent } from './support/pending.ts';
-import { relabel } from './support/replace.ts';
-
-/** A file in the unpacked directory that identifies its archive. */
-const STAMP = '.ts-play-archive';
+import { ownTree, replaceTree, STAMP } from './support/replace-tree.ts';
 
 /** A tar archive (plain, gz, bz2 or xz, if the host's tar supports it), unpacked into a directory of its own. */
 export interface ArchiveWant {
@@ -75,6 +66,7 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   stamp=; full=empty
   if [ -f "$p"/${STAMP} ]; then IFS= read -r stamp <"$p"/${STAMP}; fi
   for f in "$p"/* "$p"/.[!.]* "$p"/..?*; do
+    case \${f##*/} in ${besideName(hostPath(want.to))}*) continue ;; lost+found) [ -n "$(ls -A -- "$f" 2>/dev/null)" ] || continue ;; esac
     if [ -e "$f" ] || [ -L "$f" ]; then full=full; break; fi
   done
   printf '%s\n%s\n' "$full" "$stamp"
@@ -122,7 +114,10 @@ function diff(
   if (exists(entry) && entry.kind !== 'directory')
     throw new Error(`${want.to} exists and is not a directory`);
   if (exists(entry) && stamp === stampOf(want)) return attributeChanges(entry, want);
-  refuseMounts(hostPath(want.to), mounts);
+  refuseMounts(
+    hostPath(want.to),
+    mounts?.filter((point) => point !== '.'),
+  );
   if (full && stamp === undefined && !want.force) {
     throw new Error(
       `${want.to} contains files that no archive task unpacked: set force: true to replace them`,
@@ -131,35 +126,18 @@ function diff(
   return [{ what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to }];
 }
 
-function apply(want: ArchiveWant, changes: readonly Change[]): Script | Apply {
+function apply(want: ArchiveWant, changes: readonly Change[], { mounts = [] }: ArchiveState): Script | Apply {
   const { source, owner, group, mode } = want;
   const path = hostPath(want.to);
   if (!changes.some(({ what }) => what === 'archive')) {
     const whole = sh`"$path"`;
     return lines(sh`path=${path}`, ownTree(whole, { owner, group }), setAttributes(whole, { mode }));
   }
-  const beside = besideName(path);
   const local =
     'path' in source ? { from: localFile(source.path).path, sha256: want.sha256.toLowerCase() } : undefined;
-  const script = lines(
-    // Unpack next to the target, so that a rename puts it in place. First remove what an interrupted run left.
-    sh`(
-umask 022
-path=${path}
-mkdir -p -- ${posix.dirname(path)}
-if [ -L "$path" ]; then path=$(readlink -f -- "$path"); fi
-dir=\${path%/*}/
-old=$dir${`${beside}old`}
-if [ -e "$old" ] && [ ! -e "$path" ]; then mv -T -- "$old" "$path"; fi
-${requireNoMounts(sh`"$old"`)}
-rm -rf -- "$old" "$dir"${beside}??????
-new= file=
-trap 'code=$?; rm -rf -- \${new:+"$new"} \${file:+"$file"}; exit "$code"' EXIT
-trap 'exit 143' HUP INT TERM
-new=$(mktemp -d "$dir"${`${beside}XXXXXX`})`,
+  const fill = lines(
     'url' in source
       ? lines(
-          sh`file=$(mktemp "$dir"${`${beside}XXXXXX`})`,
           download(source.url, want.sha256.toLowerCase(), sh`"$file"`, 'give the archive as a path'),
           sh`archive=$file`,
         )
@@ -180,32 +158,9 @@ if [ -z "$(ls -A -- "$new")" ]; then
   printf '%s: %s was not changed\n' ${want.strip ? `strip: ${want.strip} leaves nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
 fi
 printf '%s\n' ${stampOf(want)} >"$new"/${STAMP}`,
-    ownTree(sh`"$new"`, { owner, group }),
-    sh`chmod ${mode ?? '0755'} "$new"
-sync -f "$new" 2>/dev/null || :
-${requireNoMounts(sh`"$path"`)}
-if [ -e "$path" ]; then
-  mv -T -- "$path" "$old"
-  mv -T -- "$new" "$path" || { mv -T -- "$old" "$path"; exit 1; }
-  rm -rf -- "$old"
-else mv -T -- "$new" "$path"; fi
-new=`,
-    relabelTree(),
-    sh`)`,
   );
+  const script = replaceTree({ path, fill, attributes: want, isMountPoint: mounts.includes('.') });
   return local ? { script, uploads: [local] } : script;
-}
-
-function ownTree(
-  target: Script,
-  { owner = '', group }: Pick<Attributes, 'owner' | 'group'>,
-): Script | undefined {
-  const ownership = [owner, group === undefined ? '' : `:${group}`].join('');
-  return ownership === '' ? undefined : sh`chown -R -h ${ownership} ${target}`;
-}
-
-function relabelTree(): Script {
-  return relabel(sh`-R "$path"`);
 }
 
 function stampOf({ sha256, strip }: ArchiveWant): string {

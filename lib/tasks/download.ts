@@ -4,7 +4,8 @@ import { type Apply, defineTask, type TaskType, uploadedPath } from '../model/ta
 import { lines, sh } from '../util/sh.ts';
 import { localFile } from './support/checksum.ts';
 import { absoluteSource, type FileSource, download as fetch, validateSource } from './support/download.ts';
-import { besideName, hostPath } from './support/paths.ts';
+import { hostPath } from './support/paths.ts';
+import { replaceFile } from './support/replace.ts';
 
 /** A file with a known checksum. A new file gets mode 0644. */
 export interface DownloadWant {
@@ -55,16 +56,15 @@ function apply({ source, sha256: given, to }: DownloadWant): Apply {
   const sha256 = given.toLowerCase();
   return {
     script: lines(
-      sh`(
-mkdir -p -- ${posix.dirname(path)}
-new=$(mktemp ${`${posix.join(posix.dirname(path), besideName(path))}XXXXXX`})
-trap 'rm -f -- "$new"' EXIT`,
-      'path' in source
-        ? sh`cat <${uploadedPath({ sha256 })} >"$new"`
-        : fetch(source.url, sha256, sh`"$new"`, 'give the file as a path'),
-      sh`chmod 0644 "$new"
-mv -f -- "$new" ${path}
-)`,
+      sh`mkdir -p -- ${posix.dirname(path)}`,
+      replaceFile({
+        path,
+        attributes: {},
+        content:
+          'path' in source
+            ? sh`cat <${uploadedPath({ sha256 })} >"$candidate"`
+            : fetch(source.url, sha256, sh`"$candidate"`, 'give the file as a path'),
+      }),
     ),
     uploads: 'path' in source ? [{ from: localFile(source.path).path, sha256 }] : [],
   };

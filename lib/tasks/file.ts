@@ -43,8 +43,7 @@ interface FileOptions extends Attributes {
 
 /**
  * A file with exactly this content. A new file gets mode 0644 (0600 if secret) and belongs to the user who applies. An
- * existing file keeps its owner and mode unless given; a secret one loses the permissions of others. Hard links and
- * ACLs are not kept.
+ * existing file keeps its owner and mode unless given; a secret one loses the permissions of others.
  */
 export type FileWant = FileOptions &
   (
@@ -200,11 +199,8 @@ function apply(want: FileWant, changes: readonly Change[], { entry }: FileState)
   if (!changes.some(({ what }) => what === 'file' || what === 'content')) {
     return setAttributes(sh`${path}`, wanted) ?? sh`:`;
   }
-  const kept = exists(entry)
-    ? { owner: String(entry.uid), group: String(entry.gid), mode: octal(entry.mode), ...wanted }
-    : wanted;
   const { validate: check, backup } = want;
-  const script = replaceFile({ path, content, attributes: kept, validate: check, backup });
+  const script = replaceFile({ path, content, attributes: wanted, validate: check, backup });
   return content.upload ? { script, uploads: [content.upload] } : { script };
 }
 

@@ -7,13 +7,13 @@ import {
   accountsOf,
   attributeChanges,
   attributeClaims,
-  octal,
   setAttributes,
   validateAttributes,
   withAttributes,
 } from './support/attributes.ts';
+import { bytesOf, escapeBytes, textOf } from './support/bytes.ts';
 import { sha256Of } from './support/checksum.ts';
-import { DIFF_LIMIT, textContent, utf8 } from './support/content.ts';
+import { DIFF_LIMIT, textContent } from './support/content.ts';
 import { type Edit, withLine, withoutLine } from './support/edit.ts';
 import { type Entry, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
@@ -111,9 +111,9 @@ function parse({ stdout }: Reply, path: string): LineState {
   if (entry.kind !== 'file') throw new Error(`${path} is not a regular file`);
   if (entry.size > EDIT_LIMIT) throw new Error(`${path} is too large to edit (${entry.size} bytes)`);
   if (base64.at(-1) === 'unreadable') throw new Error(`can't read ${path} on the host`);
-  const text = utf8(Buffer.from(base64.join(''), 'base64'));
-  if (text === undefined || text.includes('\0'))
-    throw new Error(`${path} is not UTF-8 text, so its lines can't be edited`);
+  const text = textOf(Buffer.from(base64.join(''), 'base64'));
+  if (text.includes('\0'))
+    throw new Error(`${path} has NUL bytes, as binary and UTF-16 files do, so its lines can't be edited`);
   return { entry, text };
 }
 
@@ -154,16 +154,13 @@ function apply(want: LineWant, changes: readonly Change[], { entry, text }: Line
   if (!changes.some(({ what }) => what === 'file' || what === 'line')) {
     return setAttributes(sh`${path}`, want) ?? sh`:`;
   }
-  const now = exists(entry)
-    ? { owner: String(entry.uid), group: String(entry.gid), mode: octal(entry.mode) }
-    : { owner: undefined, group: undefined, mode: hidden(want) ? '0600' : '0644' };
   return replaceFile({
     path,
     content: textContent(edited(text, want), hidden(want)),
-    attributes: { owner: owner ?? now.owner, group: group ?? now.group, mode: mode ?? now.mode },
+    attributes: { owner, group, mode },
     validate: check,
     backup,
-    expect: exists(entry) ? sha256Of(text) : 'absent',
+    expect: exists(entry) ? sha256Of(bytesOf(text)) : 'absent',
   });
 }
 
@@ -197,5 +194,5 @@ function hidden({ line: wanted, secret }: LineWant): boolean {
 
 function texts(before: string, after: string, want: LineWant): Pick<Change, 'text'> {
   if (hidden(want) || Math.max(before.length, after.length) > DIFF_LIMIT) return {};
-  return { text: { before, after, path: want.path } };
+  return { text: { before: escapeBytes(before), after: escapeBytes(after), path: want.path } };
 }

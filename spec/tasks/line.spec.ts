@@ -77,15 +77,15 @@ describe('line', () => {
 
   it("refuses files that it can't edit safely", () => {
     const task = line({ path: '/f', line: 'x' });
-    const latin = {
+    const binary = {
       code: 0,
-      stdout: `1:81a4:0:0:root:root\n${Buffer.from([0xe9]).toString('base64')}`,
+      stdout: `1:81a4:0:0:root:root\n${Buffer.from([0]).toString('base64')}`,
       stderr: '',
     };
-    assert.throws(() => task.assess(latin, []), /not UTF-8/);
-    assert.throws(() => task.assess({ ...latin, stdout: '9999999:81a4:0:0:root:root' }, []), /too large/);
+    assert.throws(() => task.assess(binary, []), /has NUL bytes/);
+    assert.throws(() => task.assess({ ...binary, stdout: '9999999:81a4:0:0:root:root' }, []), /too large/);
     assert.throws(
-      () => task.assess({ ...latin, stdout: '4096:41ed:0:0:root:root' }, []),
+      () => task.assess({ ...binary, stdout: '4096:41ed:0:0:root:root' }, []),
       /not a regular file/,
     );
   });

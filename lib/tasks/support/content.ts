@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../model/task.ts';
 import { reveal, Secret } from '../../util/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { bytesOf, escapeBytes } from './bytes.ts';
 import { type LocalFile, localFile, sha256Of } from './checksum.ts';
 
 /** Larger local files (in bytes) are sent over their own channel. */
@@ -27,13 +28,14 @@ export interface Content {
 /** Content given as a string. Throws if it is too large for a script. */
 export function textContent(given: string | Secret, isSecret = false): Content {
   const text = reveal(given);
-  const size = Buffer.byteLength(text);
+  const bytes = bytesOf(text);
+  const size = bytes.length;
   if (size > CONTENT_LIMIT)
     throw new Error(`content of ${size} bytes is too large: put it in a file and set source`);
   const hidden = isSecret || given instanceof Secret;
   const inline = hidden && !(given instanceof Secret) ? new Secret(text) : given;
   const shown = hidden || size > DIFF_LIMIT || text.includes('\0') ? undefined : text;
-  return { sha256: sha256Of(text), size, secret: hidden, text: shown, inline };
+  return { sha256: sha256Of(bytes), size, secret: hidden, text: shown, inline };
 }
 
 /** The content of a file on the controller. A short text is sent as part of the script, anything else separately. */
@@ -70,7 +72,10 @@ function copy({ inline = '', upload }: Content, target: Script): Script {
   if (upload) return sh`cat <${uploadedPath(upload)} >${target}`;
   // Unlike the printf of dash, cat says why it can't write: no space is left, for example.
   const text = reveal(inline);
-  if (!text.includes('\0')) return sh`printf %s ${inline} | cat >${target}`;
-  const escaped = text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0000');
+  if (!text.includes('\0') && escapeBytes(text) === text) return sh`printf %s ${inline} | cat >${target}`;
+  const escaped = escapeBytes(
+    text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0000'),
+    (byte) => `\\0${byte.toString(8)}`,
+  );
   return sh`printf %b ${inline instanceof Secret ? new Secret(escaped) : escaped} | cat >${target}`;
 }

@@ -20,8 +20,20 @@ export function refuseMounts(path: string, [first]: readonly string[] = []): voi
   if (first !== undefined) throw new Error(`${path}${first.slice(1)} ${ADVICE}`);
 }
 
+/**
+ * Runs `find` in a directory, a quoted shell word. It leaves out the mount points below it, and follows no link.
+ * @param expression with an action
+ */
+export function findWithinMount(path: Script, expression: Script): Script {
+  return sh`${listMounts(path)} | sed '/^\.$/d; s/[][*?\\]/\\&/g' | (
+set --
+while IFS= read -r point; do set -- "$@" -path "$point" -prune -o; done
+cd ${path} && find . "$@" ${expression}
+)`;
+}
+
 /** Ends the script if something is mounted at or below a path, a quoted shell word. */
-export function requireNoMounts(path: Script): Script {
-  return sh`mounted=$(${listMounts(path)} | head -n 1)
+export function requireNoMounts(path: Script, where: 'at or below' | 'below' = 'at or below'): Script {
+  return sh`mounted=$(${listMounts(path)} | sed ${where === 'below' ? '/^\\.$/d;q' : 'q'})
 if [ -n "$mounted" ]; then printf '%s%s %s\n' ${path} "\${mounted#.}" ${ADVICE} >&2; exit 1; fi`;
 }

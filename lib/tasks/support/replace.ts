@@ -1,7 +1,8 @@
 import { Secret } from '../../util/secret.ts';
-import { lines, type Script, sh } from '../../util/sh.ts';
+import { lines, Script, sh } from '../../util/sh.ts';
 import { type Attributes, setAttributes } from './attributes.ts';
 import { type Content, writeContent } from './content.ts';
+import { listMounts } from './mounts.ts';
 import { besideName } from './paths.ts';
 import { isAsWritten, remember } from './written.ts';
 
@@ -13,8 +14,9 @@ export type Backup = boolean | 'foreign';
 
 export interface Replacement {
   readonly path: string;
-  readonly content: Content;
-  /** The attributes of the new file; for an existing file, the caller passes the current ones. */
+  /** The content, or a script that writes it to `"$candidate"`. */
+  readonly content: Content | Script;
+  /** Only those that the task names. An existing file keeps the others; a new one has mode 0644, or 0600 if it is secret. */
   readonly attributes: Attributes;
   readonly validate?: Validate | undefined;
   /** Keep a copy of the old file next to it, as `PATH.YYYYmmdd-HHMMSS~`. */
@@ -24,54 +26,101 @@ export interface Replacement {
 }
 
 /**
- * Replaces a whole file in one step. The new content is written to a temporary file with mode 0600, checked, given its
- * owner, mode and SELinux label, synced and renamed. Readers see either the old or the new file. A symbolic link stays,
- * and its target is replaced.
+ * Replaces a whole file; every task type does it this way. The new content is written to a private temporary file, checked,
+ * given its attributes, synced and renamed, so readers see either the old or the new file. A symbolic link stays, and its
+ * target is replaced. A mount point and a file with several hard links are overwritten instead.
  */
 export function replaceFile({ path, content, attributes, validate, backup, expect }: Replacement): Script {
   const beside = besideName(path);
   const candidate = sh`"$candidate"`;
+  const known = content instanceof Script ? undefined : content;
+  const { owner, group, mode } = attributes;
   return lines(
     // In a subshell, which has its own trap. First removes what an interrupted run left.
     sh`(
 umask 077
 path=${path}
-candidate= stage=
+candidate= stage= private= links=1
 if [ -L "$path" ]; then
   path=$(readlink -f -- "$path") || { printf '%s is a dangling symbolic link\n' ${path} >&2; exit 1; }
 fi
 dir=\${path%/*}/
 if [ ! -d "$dir" ]; then printf "the directory %s doesn't exist\n" "$dir" >&2; exit 1; fi
 if [ -d "$path" ]; then printf '%s is a directory\n' "$path" >&2; exit 1; fi`,
-    expect !== undefined && guard(expect, content.secret),
-    sh`rm -f -- "$dir"${beside}??????
+    expect !== undefined && guard(expect, known?.secret ?? false),
+    sh`is_mounted() { [ -n "$(${listMounts(sh`"$path"`)})" ]; }
+if [ ! -w "$dir" ] && is_mounted; then dir=/tmp/ links=mounted
+else rm -rf -- "$dir"${beside}?????? "$dir"${beside}??????n; fi
 trap 'code=$?; if [ "$code" != 0 ] && [ -n "$stage" ]; then printf "%s\n" "$stage" >&2; fi
-[ -z "$candidate" ] || rm -f -- "$candidate"; exit "$code"' EXIT
+[ -z "$candidate$private" ] || rm -rf -- \${candidate:+"$candidate"} \${private:+"$private"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM
-candidate=$(mktemp "$dir"${`${beside}XXXXXX`})
-${writeContent(content, candidate)}`,
-    setAttributes(candidate, attributes),
-    sh`new=1
-if [ -e "$path" ]; then new=; fi
-if [ -z "$new" ] && command -v selinuxenabled >/dev/null && selinuxenabled; then
-  chcon --reference="$path" -- "$candidate" || :
-fi`,
+if [ -e "$path" ]; then
+  private=$(mktemp -d "$dir"${`${beside}XXXXXX`})
+  candidate=$private/new
+else candidate=$(mktemp "$dir"${`${beside}XXXXXX`}); fi`,
+    content instanceof Script ? content : writeContent(content, candidate),
+    sh`if [ -n "$private" ]; then`,
+    inherit(attributes),
+    sh`else`,
+    setAttributes(candidate, { owner, group, mode: mode ?? (known?.secret ? '0600' : '0644') }),
+    sh`fi`,
+    // Next to the file, so that the check finds what the content includes by a relative path.
     validate &&
-      sh`stage="the new content of $path failed its check: the file was not changed"
+      sh`if [ -n "$private" ]; then mv -fT -- "$candidate" "$private"n; candidate=$private'n'; fi
+stage="the new content of $path failed its check: the file was not changed"
 (
 ${validate(candidate)}
 ) </dev/null
 stage=`,
     backup && keepOld(backup, path, sh`"$path"`),
     sh`sync "$candidate" 2>/dev/null || :
-mv -f -- "$candidate" "$path"
-candidate=
+${defineOverwrite(beside, attributes)}
+if [ "$links" != 1 ] && (: >>"$path") 2>/dev/null; then overwrite
+elif error=$(mv -f -- "$candidate" "$path" 2>&1); then candidate=
+elif is_mounted; then overwrite
+else printf '%s\n' "$error" >&2; exit 1; fi
 sync "$dir" 2>/dev/null || :
-if [ -n "$new" ]; then
+if [ -z "$private" ]; then
 ${relabel(sh`"$path"`)}
 fi`,
-    backup === 'foreign' && remember(path, content.secret ? new Secret(content.sha256) : content.sha256),
+    backup === 'foreign' && known && remember(path, known.secret ? new Secret(known.sha256) : known.sha256),
     sh`)`,
+  );
+}
+
+/**
+ * Gives the candidate all that the old file has and the task does not name. For a moment it has the old permissions, which
+ * is why it is in a private directory. Only `cp` can copy an ACL and extended attributes on every host with coreutils.
+ */
+function inherit({ owner, group, mode }: Attributes): Script {
+  return sh`kept=$(stat -c '%u %g %a %h' -- "$path")
+set -- $kept
+[ "$links" != 1 ] || links=$4
+chown ${owner ?? sh`"$1"`}:${group ?? sh`"$2"`} "$candidate"
+cp --attributes-only --preserve=mode,xattr -- "$path" "$candidate" 2>/dev/null ||
+  cp --attributes-only --preserve=mode -- "$path" "$candidate" 2>/dev/null || :
+chmod ${mode ?? sh`"$3"`} "$candidate"
+if command -v selinuxenabled >/dev/null && selinuxenabled; then
+  chcon --reference="$path" -- "$candidate" || :
+fi`;
+}
+
+/** Defines `overwrite`. That is not one step, so a copy of the old content exists until the new one is complete. */
+function defineOverwrite(beside: string, attributes: Attributes): Script {
+  return lines(
+    sh`overwrite() {
+: >>"$path"
+saved=$(mktemp "$dir"${`${beside}old.XXXXXX`})
+cat <"$path" >"$saved" || { rm -f -- "$saved"; exit 1; }
+sync "$saved" 2>/dev/null || :
+trap '' HUP INT TERM
+stage="the old content of $path is in $saved"`,
+    setAttributes(sh`"$path"`, attributes),
+    sh`cat <"$candidate" >"$path" || { cat <"$saved" >"$path"; exit 1; }
+sync "$path" 2>/dev/null || :
+stage=
+rm -f -- "$saved"
+}`,
   );
 }
 
@@ -80,7 +129,10 @@ fi`,
  * @param file the file itself, if `path` is a symbolic link
  */
 export function keepOld(backup: Backup, path: string, file = sh`${path}`): Script {
-  const copy = sh`cp -p -- ${file} ${file}.$(date +%Y%m%d-%H%M%S)~`;
+  // A second change within one second must not overwrite the copy of the original.
+  const copy = sh`copy=${file}.$(date +%Y%m%d-%H%M%S)~
+while [ -e "$copy" ]; do copy=$copy~; done
+cp -p -- ${file} "$copy"`;
   if (backup !== 'foreign') return sh`if [ -f ${file} ]; then ${copy}; fi`;
   return sh`if [ -f ${file} ] && ! { ${isAsWritten(path)}; }; then ${copy}; fi`;
 }
