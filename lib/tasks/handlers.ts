@@ -5,12 +5,7 @@ import { restartOf, shortName, unitFunctions } from './support/unit.ts';
 
 /** Restarts a service after changes, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
 export function restart(name: string): Handler {
-  const restarted = handler(
-    'restart',
-    name,
-    sh`systemctl --no-ask-password restart -- "$unit" </dev/null || { show_status; exit 1; }
-settle active`,
-  );
+  const restarted = handler('restart', name, sh`launch restart`);
   return { ...restarted, claims: { [restartOf(name)]: 'run' } };
 }
 
@@ -22,10 +17,10 @@ export function reload(name: string): Handler {
   return handler(
     'reload',
     name,
-    sh`systemctl --no-ask-password try-reload-or-restart -- "$unit" </dev/null || { show_status; exit 1; }
-case $(state) in
-  ActiveState=inactive | ActiveState=failed) ;;
-  *) settle active ;;
+    sh`case $(state) in
+  ActiveState=inactive | ActiveState=failed)
+    systemctl --no-ask-password try-reload-or-restart -- "$unit" </dev/null || { show_status; exit 1; } ;;
+  *) launch try-reload-or-restart ;;
 esac`,
   );
 }

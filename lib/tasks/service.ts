@@ -89,6 +89,8 @@ function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): r
   const isMasked = now.load === 'masked' || now.file.startsWith('masked');
   if (masked !== undefined && masked !== isMasked) {
     changes.push({ what: 'masked', from: String(isMasked), to: String(masked) });
+  } else if (masked && now.file === 'masked-runtime') {
+    changes.push({ what: 'masked', from: 'until the next boot', to: 'true' });
   }
   return [
     ...changes,
@@ -117,22 +119,23 @@ function hasOwnFile({ path }: UnitState, name: string, pending: readonly Pending
 
 /** @param installable whether the unit will have an `[Install]` section; undefined if no earlier task changes its file */
 function enabledChanges(
-  { file: now }: UnitState,
+  { file: now, enablement }: UnitState,
   { name, enabled }: ServiceWant,
   missing: boolean,
   installable: boolean | undefined,
 ): Change[] {
-  const file = fileState(now, installable);
+  const file = fileState(enablement ?? now, installable);
   if (enabled === undefined || (missing && !enabled)) return [];
   if (!enabled && file === 'generated') {
     throw new Error(
-      `${unitName(name)} is generated, for example from an init script, so systemd can't disable it`,
+      `${unitName(name)} is generated, for example from /etc/fstab, so systemd can't disable it`,
     );
   }
   // A unit without an [Install] section can be neither enabled nor disabled: other units start it.
   const fixed = ['static', 'indirect', 'generated', 'transient', 'alias'].includes(file);
   const isEnabled = file === 'enabled';
-  const isDisabled = !['enabled', 'enabled-runtime', 'linked', 'linked-runtime'].includes(file);
+  // A linked unit does not start at boot, and `systemctl disable` would remove it.
+  const isDisabled = !['enabled', 'enabled-runtime', 'partly enabled'].includes(file);
   if (fixed || (enabled ? isEnabled : isDisabled)) return [];
   return [{ what: 'enabled', from: file || 'absent', to: enabled ? 'enabled' : 'disabled' }];
 }
@@ -162,7 +165,7 @@ function stateChanges({ active, sub, type, remains }: UnitState, { name, state }
   }
 }
 
-function apply({ name, enabled, masked }: ServiceWant, changes: readonly Change[], now: UnitState): Script {
+function apply({ name, enabled, masked }: ServiceWant, changes: readonly Change[]): Script {
   const change = (what: string) => changes.some((each) => each.what === what);
   const goal = changes.find(({ what }) => what === 'running')?.to;
   const verb = change('restarted')
@@ -172,22 +175,24 @@ function apply({ name, enabled, masked }: ServiceWant, changes: readonly Change[
       : goal === 'started'
         ? 'start'
         : undefined;
-  const run = (verbs: string) => sh`systemctl --no-ask-password ${verbs} -- "$unit" </dev/null`;
+  const run = (...verbs: readonly string[]) => sh`systemctl --no-ask-password ${verbs} -- "$unit" </dev/null`;
+  const unmasks = change('masked') && !masked;
+  // A mask hides whether the unit is enabled.
+  const enables = change('enabled') || (unmasks && enabled === false);
   return lines(
     sh`(
-${unitFunctions(name)}`,
+${unitFunctions(name)}
+is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileState=$1" ]; }`,
     change('unit file') && sh`systemctl daemon-reload </dev/null`,
-    change('masked') && !masked && run('unmask'),
-    change('enabled') && run(enabled ? 'enable' : 'disable'),
-    // After too many failures systemd does not start a unit again until they are reset.
-    verb && now.active === 'failed' && sh`${run('reset-failed')} || :`,
-    verb && sh`${run(verb)} || { show_status; exit 1; }`,
-    // A simple service is active at once, even if it is about to fail.
-    verb && ['simple', 'exec', 'idle'].includes(now.type) && sh`sleep 0.3 2>/dev/null || sleep 1`,
-    verb && (now.type !== 'oneshot' || now.remains) && sh`settle active`,
+    unmasks && lines(run('unmask'), sh`if is masked-runtime; then ${run('unmask', '--runtime')}; fi`),
+    // systemctl refuses to enable an alias, and disabling removes it.
+    enables && sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
+    enables && run(enabled ? 'enable' : 'disable'),
+    enables && !enabled && sh`if is enabled-runtime; then ${run('disable', '--runtime')}; fi`,
+    verb && sh`launch ${verb}`,
     goal === 'stopped' && sh`${run('stop')} || { show_status; exit 1; }`,
     goal === 'stopped' && sh`settle inactive`,
-    change('masked') && masked && run('mask'),
+    change('masked') && masked && lines(sh`unit=${unitName(name)}`, run('mask')),
     sh`)`,
   );
 }

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { defineEnablement, enablementOf } from './enablement.ts';
 import {
   defineDropIns,
   defineOverridden,
@@ -31,6 +32,8 @@ export interface UnitState {
   readonly unread: boolean;
   /** Whether a new or changed unit file has an `[Install]` section; undefined if systemd has read the file. */
   readonly installable: boolean | undefined;
+  /** `enabled`, `disabled` or `partly enabled`, for an init script and for a unit that enables others with `Also=`. */
+  readonly enablement?: string;
 }
 
 const PROPERTIES =
@@ -40,7 +43,7 @@ const PROPERTIES =
 export function unitFact(name: string): Fact<UnitState> {
   return defineFact({
     name: `service ${shortName(name)}`,
-    script: lines(showUnits([name]), showFiles(name)),
+    script: lines(showUnits([name]), showFiles(name, 0)),
     joint: { probe: jointUnits, item: [name] },
     parse: (reply) => parse(reply, name),
   });
@@ -50,6 +53,7 @@ export function unitFact(name: string): Fact<UnitState> {
 function showUnits(names: readonly string[]): Script {
   return sh`s=$(systemctl show -p ${PROPERTIES} -- ${names.map(unitName)})
 printf '%s\n' "$s"
+${defineEnablement}
 ${defineInstallable()}
 ${defineOverridden()}
 ${defineDropIns()}
@@ -57,10 +61,11 @@ found() { printf 'DropIn=%s\n' "$1"; }`;
 }
 
 /** Prints what the unit's files say. It starts a program only if systemd has not read one of them. */
-function showFiles(name: string): Script {
+function showFiles(name: string, place: number): Script {
   return sh`o=no
 if ${isOverridden(name, sh`"$s"`)}; then o=yes; echo Overridden=yes; fi
 case $o$s in yes* | *LoadState=not-found* | *NeedDaemonReload=yes*) installable ${unitFiles(name)} ;; esac
+enablement ${place} ${unitName(name)}
 dropins found ${dropInFolders(name)}`;
 }
 
@@ -82,7 +87,7 @@ const jointUnits: JointProbe = {
   script: (items) =>
     lines(
       showUnits(items.flat()),
-      ...items.flat().flatMap((name, i) => [sh`echo ${`files ${i}`}`, showFiles(name)]),
+      ...items.flat().flatMap((name, i) => [sh`echo ${`files ${i}`}`, showFiles(name, i)]),
     ),
   split({ code, stdout, stderr }, items) {
     const [shown = '', ...files] = stdout.split(/\n?files \d+(?:\n|$)/);
@@ -95,7 +100,7 @@ const jointUnits: JointProbe = {
       );
       const own = (files[i] ?? '')
         .split('\n')
-        .filter((line) => line.startsWith('DropIn=') || (line !== '' && !isRead));
+        .filter((line) => /^(?:DropIn|InitScript|Also)=/.test(line) || (line !== '' && !isRead));
       return { code, stdout: [block, ...own].join('\n'), stderr };
     });
   },
@@ -120,6 +125,10 @@ function parse({ stdout, stderr }: Reply, name: string): UnitState {
   // Generated and transient units can have a higher priority than any file.
   const hasOtherFile = values.has('Overridden') && unitFiles(name).includes(path);
   const install = values.get('Install');
+  const enablement =
+    install === undefined || values.get('UnitFileState') === 'indirect'
+      ? enablementOf(stdout, values.get('UnitFileState') ?? '')
+      : undefined;
   return {
     load,
     active: values.get('ActiveState') ?? '',
@@ -131,7 +140,8 @@ function parse({ stdout, stderr }: Reply, name: string): UnitState {
     needsReload:
       (values.get('NeedDaemonReload') === 'yes' && !isMasked) ||
       (load === 'loaded' && (hasOtherFile || dropIns.some((name) => !loaded.has(name)))),
-    unread: load === 'not-found' && install !== undefined,
+    unread: load === 'not-found' && (install ?? enablement) !== undefined,
     installable: install === undefined ? undefined : install === 'yes',
+    ...(enablement && { enablement }),
   };
 }

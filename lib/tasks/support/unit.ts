@@ -112,8 +112,11 @@ function readFiles(name: string, path: string): readonly string[] {
   return all.slice(0, all.indexOf(path) < 0 ? undefined : all.indexOf(path) + 1);
 }
 
-/** Shell functions: `show_status` prints the unit's state and last log lines; `settle STATE` waits for a state;
- * `reload_if_changed` makes systemd read changed unit files. */
+/**
+ * Shell functions: `show_status` prints the unit's state and last log lines; `settle STATE` waits for a state;
+ * `reload_if_changed` makes systemd read changed unit files; `launch VERB` starts, restarts or reloads the unit, and fails
+ * unless it keeps running. A simple service is active at once, even if it is about to fail, and `Restart=` hides a failure.
+ */
 export function unitFunctions(name: string): Script {
   return sh`unit=${unitName(name)}
 show_status() { systemctl status --no-pager --full --lines=15 -- "$unit" >&2 </dev/null || :; }
@@ -139,6 +142,28 @@ settle() {
     sleep 0.2 2>/dev/null || sleep 1
   done
   printf '%s is not %s\n' "$unit" "$1" >&2
+  show_status
+  return 1
+}
+restarts() { systemctl show -p NRestarts -- "$unit" </dev/null; }
+launch() {
+  # After too many failures systemd does not start a unit again until they are reset.
+  if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi
+  systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }
+  kind=$(systemctl show -p Type,ConditionResult,ActiveState -- "$unit" </dev/null)
+  case $kind in *ConditionResult=no*) case $kind in *=inactive*) show_status; return 0 ;; esac ;; esac
+  case $kind in
+    *Type=oneshot*) return 0 ;;
+    *Type=simple* | *Type=exec* | *Type=idle* | *Type=forking*) ;;
+    *) settle active; return ;;
+  esac
+  for _ in 1 2 3; do
+    count=$(restarts)
+    sleep 0.3 2>/dev/null || sleep 1
+    settle active
+    if [ "$(restarts)" = "$count" ]; then return 0; fi
+  done
+  printf '%s fails and is restarted again and again\n' "$unit" >&2
   show_status
   return 1
 }`;
