@@ -2,11 +2,12 @@ import { defineFact } from '../model/fact.ts';
 import type { Change, Handler, Pending, Task, TaskOptions } from '../model/task.ts';
 import { type Apply, defineTask, type TaskType } from '../model/task.ts';
 import { sh } from '../util/sh.ts';
+import { newerKernel } from './support/kernels.ts';
 
 /** When a host restarts, and how long that may take. */
 export interface RebootWant {
   /**
-   * `needed` (default): only if the host runs an older kernel than the newest installed one, or if `/run/reboot-required`
+   * `needed` (default): only if the host runs an older kernel than the newest one of its flavour, or if `/run/reboot-required`
    * exists. Packages of Debian and Ubuntu create it, and so does the handler {@link requireReboot}. `always`: in every run.
    */
   readonly when?: 'needed' | 'always';
@@ -27,13 +28,22 @@ const REQUIRED = 'handler that requires a reboot';
 const rebootFact = defineFact<RebootState>({
   name: 'reboot required',
   script: sh`if [ -e /run/reboot-required ]; then echo ${MARKED}; fi
-running=$(uname -r); newest=
+echo "running $(uname -r)"
 for image in /boot/vmlinuz-*; do
-  [ -e "$image" ] && [ -d "/lib/modules/\${image#*vmlinuz-}" ] && printf '%s\n' "\${image#*vmlinuz-}"
-done | sort -V | tail -n 1 | { read -r newest; [ -z "$newest" ] || [ ! -e "/boot/vmlinuz-$running" ] || [ "$newest" = "$running" ] ||
-  echo "kernel $running is running, $newest is installed"; }
-true`,
-  parse: ({ stdout }) => ({ reasons: stdout.split('\n').filter(Boolean) }),
+  if [ -e "$image" ] && [ -d "/lib/modules/\${image#*vmlinuz-}" ]; then echo "installed \${image#*vmlinuz-}"; fi
+done`,
+  parse({ stdout }) {
+    const running = /^running (.*)$/m.exec(stdout)?.[1] ?? '';
+    const installed = [...stdout.matchAll(/^installed (.*)$/gm)].map(([, name = '']) => name);
+    // A container, or a host that boots a kernel from elsewhere, would get the same one again.
+    const newer = installed.includes(running) ? newerKernel(running, installed) : undefined;
+    return {
+      reasons: [
+        ...(stdout.includes(MARKED) ? [MARKED] : []),
+        ...(newer ? [`kernel ${running} is running, ${newer} is installed`] : []),
+      ],
+    };
+  },
 });
 
 function restart({ within = DEFAULT_SECONDS }: RebootWant): Apply {

@@ -4,6 +4,16 @@ import { lines, type Script, sh } from '../util/sh.ts';
 import { textContent } from './support/content.ts';
 import { validateName } from './support/names.ts';
 import { replaceFile } from './support/replace.ts';
+import {
+  type Assignment,
+  assignmentPattern,
+  assignmentsProbe,
+  isLater,
+  isSetTo,
+  MAIN_FILE,
+  parseAssignments,
+  plain,
+} from './support/sysctl-values.ts';
 
 /** A kernel setting, persisted in its own file in /etc/sysctl.d. */
 export interface SysctlWant {
@@ -20,6 +30,8 @@ export interface SysctlState {
   readonly running?: string | undefined;
   /** The value in the file; undefined if there is no file. */
   readonly persisted?: string | undefined;
+  /** The lines that a boot applies after that file, in order. */
+  readonly later?: readonly Assignment[];
 }
 
 export const sysctlType: TaskType<SysctlWant, SysctlState> = {
@@ -36,8 +48,8 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
       name: `kernel setting ${name}`,
       script: sh`printf 'running: '
 cat ${running(name)} 2>/dev/null || echo absent
-printf 'persisted: '
-cat ${persisted(name)} 2>/dev/null || echo absent`,
+echo 'persisted:'
+${assignmentsProbe(name)}`,
       parse: (reply) => parse(reply, name),
     }),
   diff,
@@ -53,15 +65,14 @@ function claims({ name, value, persist = true }: SysctlWant): Claims {
 }
 
 function parse({ stdout }: Reply, name: string): SysctlState {
-  const [, now = '', kept = ''] = /^running: ([\s\S]*?)\npersisted: ([\s\S]*)$/.exec(stdout) ?? [];
+  const [, now = '', kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
   if (now === '' && kept === '') throw new Error(`unexpected output for ${name}: '${stdout}'`);
-  const assigned = kept
-    .split('\n')
-    .map((row) => /^\s*([^#;=\s][^=]*?)\s*=(.*)$/.exec(row))
-    .findLast((found) => found && dotted(found[1] ?? '') === dotted(name));
+  const all = parseAssignments(kept);
+  const later = all.filter(({ path }) => isLater(path, persisted(name)));
   return {
     running: now === 'absent' ? undefined : plain(now),
-    persisted: assigned ? plain(assigned[2] ?? '') : undefined,
+    persisted: all.findLast(({ path }) => path.endsWith(persisted(name)))?.value,
+    ...(later.length > 0 && { later }),
   };
 }
 
@@ -69,22 +80,39 @@ function diff(state: SysctlState, { name, value, persist = true }: SysctlWant): 
   if (state.running === undefined) throw new Error(`the kernel has no setting ${name}`);
   const to = plain(value);
   const changes: Change[] = [];
-  if (state.running !== to) changes.push({ what: 'running value', from: state.running, to });
+  if (!isSetTo(name, state.running, to)) changes.push({ what: 'running value', from: state.running, to });
   if (persist && state.persisted !== to)
     changes.push({ what: 'persisted value', from: state.persisted ?? 'absent', to });
+  for (const rival of persist ? rivals(state, to) : []) {
+    if (rival.path !== MAIN_FILE && isLater(rival.path, persisted(name, 'zz')))
+      throw new Error(`${rival.path} sets ${name} to ${rival.value} at boot: remove that line`);
+    changes.push({ what: 'value at boot', from: `${rival.value} (${rival.path})`, to });
+  }
   return changes;
 }
 
-function apply({ name, value }: SysctlWant, changes: readonly Change[]): Script {
+/** The lines that would win with another value. Not every host reads the main file at boot, so the folders count, too. */
+function rivals({ later = [] }: SysctlState, value: string): readonly Assignment[] {
+  return [
+    later.findLast(({ path }) => path !== MAIN_FILE),
+    later.findLast(({ path }) => path === MAIN_FILE),
+  ].flatMap((last) => (last && last.value !== value ? [last] : []));
+}
+
+function apply({ name, value }: SysctlWant, changes: readonly Change[], state: SysctlState): Script {
   const has = (what: string) => changes.some((change) => change.what === what);
+  const write = (path: string) =>
+    replaceFile({ path, content: textContent(`${name} = ${value}\n`), attributes: {} });
+  // No file can win against the main one.
+  const commented = sh`sed -E ${`\\,${assignmentPattern(name)},s/^/# /`} <${MAIN_FILE} >"$candidate"`;
   return lines(
     has('running value') && sh`printf '%s\n' ${String(value)} >${running(name)}`,
-    has('persisted value') &&
-      replaceFile({
-        path: persisted(name),
-        content: textContent(`${name} = ${value}\n`),
-        attributes: { mode: '0644' },
-      }),
+    has('persisted value') && write(persisted(name)),
+    ...(has('value at boot') ? rivals(state, plain(value)) : []).map(({ path }) =>
+      path === MAIN_FILE
+        ? replaceFile({ path, content: commented, attributes: {} })
+        : write(persisted(name, 'zz')),
+    ),
   );
 }
 
@@ -92,8 +120,8 @@ function running(name: string): string {
   return `/proc/sys/${slashed(name)}`;
 }
 
-function persisted(name: string): string {
-  return `/etc/sysctl.d/60-ts-play-${name.replaceAll('/', '.').replaceAll('*', '_')}.conf`;
+function persisted(name: string, order: '60' | 'zz' = '60'): string {
+  return `/etc/sysctl.d/${order}-ts-play-${name.replaceAll('/', '.').replaceAll('*', '_')}.conf`;
 }
 
 /** Like sysctl, takes the first separator in a name as the real one, and exchanges the two. */
@@ -104,8 +132,4 @@ function slashed(name: string): string {
 
 function dotted(name: string): string {
   return slashed(name).replace(/[./]/g, (c) => (c === '.' ? '/' : '.'));
-}
-
-function plain(value: string | number): string {
-  return String(value).trim().replace(/\s+/g, ' ');
 }

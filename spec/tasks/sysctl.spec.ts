@@ -9,16 +9,27 @@ describe('sysctl', () => {
   const range = sysctl({ name: 'net.ipv4.ip_local_port_range', value: '1024  65000' });
 
   it('compares both values and ignores white space', () => {
-    const kept = 'net.ipv4.ip_local_port_range=1024 65000';
+    const own = '\n/etc/sysctl.d/60-ts-play-net.ipv4.ip_local_port_range.conf:';
+    const kept = `${own}net.ipv4.ip_local_port_range=1024 65000`;
     assert.deepEqual(range.assess(reply(`running: 1024\t65000\npersisted: ${kept}`), []).changes, []);
     assert.deepEqual(range.assess(reply('running: 1\t2\npersisted: absent'), []).changes, [
       { what: 'running value', from: '1 2', to: '1024 65000' },
       { what: 'persisted value', from: 'absent', to: '1024 65000' },
     ]);
-    const late = '# x = 1\nnet/ipv4/ip_local_port_range = 1024 65000\nnet.ipv4.ip_local_port_range = 7';
+    const late = `${kept}${own}net/ipv4/ip_local_port_range = 7`;
     assert.deepEqual(range.assess(reply(`running: 1024 65000\npersisted: ${late}`), []).changes, [
       { what: 'persisted value', from: '7', to: '1024 65000' },
     ]);
+  });
+
+  it('accepts a value that the kernel prints in another form', () => {
+    const differs = (name: string, value: string, printed: string) =>
+      sysctl({ name, value, persist: false }).assess(reply(`running: ${printed}\npersisted:`), []).changes
+        .length > 0;
+    assert.ok(!differs('net.ipv4.ip_local_reserved_ports', '9,35673,35672', '9,35672-35673'));
+    assert.ok(differs('net.ipv4.ip_local_reserved_ports', '35672,35674', '35672-35674'));
+    assert.ok(!differs('kernel.printk', '0x10 010', '16\t8\t1\t7'));
+    assert.ok(differs('kernel.core_pattern', '|/bin/core', '|/bin/core %p'));
   });
 
   it('does not write the file without persist', () => {
@@ -59,7 +70,7 @@ describe('sysctl', () => {
 
 inEveryShell('sysctl', (box) => {
   it('sets and persists a value', async () => {
-    box().rebase('/proc/sys', '/etc/sysctl.d');
+    box().rebase('/proc/sys', '/etc/sysctl', '/usr/lib/sysctl.d');
     mkdirSync(box().path('proc/sys/vm'), { recursive: true });
     mkdirSync(box().path('etc/sysctl.d'), { recursive: true });
     writeFileSync(box().path('proc/sys/vm/swappiness'), '60\n');
@@ -75,7 +86,7 @@ inEveryShell('sysctl', (box) => {
   });
 
   it('writes hostile values unchanged', async () => {
-    box().rebase('/proc/sys', '/etc/sysctl.d');
+    box().rebase('/proc/sys', '/etc/sysctl', '/usr/lib/sysctl.d');
     mkdirSync(box().path('proc/sys/kernel'), { recursive: true });
     mkdirSync(box().path('etc/sysctl.d'), { recursive: true });
     for (const value of ['|/bin/core %p %e', `$(x) \`y\` "z" it's \\n`, '-n']) {

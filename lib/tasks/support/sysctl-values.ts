@@ -1,0 +1,80 @@
+import { posix } from 'node:path';
+import { type Script, sh } from '../../util/sh.ts';
+
+/** `sysctl --system` reads it after all other files. */
+export const MAIN_FILE = '/etc/sysctl.conf';
+/** A file hides those with its name in later folders. */
+const FOLDERS = [
+  '/etc/sysctl.d',
+  '/run/sysctl.d',
+  '/usr/local/lib/sysctl.d',
+  '/usr/lib/sysctl.d',
+  '/lib/sysctl.d',
+];
+
+/** A line of a file that sets a value at boot. */
+export interface Assignment {
+  readonly path: string;
+  readonly value: string;
+}
+
+/** An extended regular expression for the lines that set `name`. */
+export function assignmentPattern(name: string): string {
+  return `^[[:space:]]*-?${name.replace(/[./]/g, '[./]').replaceAll('*', '[*]')}[[:space:]]*=`;
+}
+
+/** Prints the lines that set `name` at boot, each after its path. */
+export function assignmentsProbe(name: string): Script {
+  return sh`seen=/; set --
+for d in ${FOLDERS}; do for f in "$d"/*.conf; do
+  case $seen in */"\${f##*/}"/*) continue ;; esac
+  seen=$seen\${f##*/}/
+  [ "$f" -ef ${MAIN_FILE} ] || set -- "$@" "$f"
+done; done
+grep -asHE ${assignmentPattern(name)} "$@" ${MAIN_FILE} || :`;
+}
+
+/** The rows of {@link assignmentsProbe}, in the order in which a boot applies them. */
+export function parseAssignments(rows: string): readonly Assignment[] {
+  return [...rows.matchAll(/^(\/.*?\.conf):[^=\n]*=(.*)$/gm)]
+    .map(([, path = '', value = '']) => ({ path, value: plain(value) }))
+    .toSorted((a, b) => Number(isLater(a.path, b.path)) - Number(isLater(b.path, a.path)));
+}
+
+/** Whether a boot reads one file after the other. */
+export function isLater(path: string, other: string): boolean {
+  return other !== MAIN_FILE && (path === MAIN_FILE || posix.basename(path) > posix.basename(other));
+}
+
+/** Without differences in white space. */
+export function plain(value: string | number): string {
+  return String(value).trim().replace(/\s+/g, ' ');
+}
+
+/**
+ * Whether writing `wanted` would leave what the kernel prints. It joins ports to ranges, prints hexadecimal and octal
+ * numbers as decimal ones, and keeps the rest of a list of numbers.
+ */
+export function isSetTo(name: string, printed: string, wanted: string): boolean {
+  if (printed === wanted) return true;
+  if (name.endsWith('ip_local_reserved_ports')) return portsOf(printed) === portsOf(wanted);
+  const numbers = printed.split(' ');
+  return (
+    numbers.every((each) => /^-?\d+$/.test(each)) &&
+    wanted.split(' ').every((word, i) => decimal(word) === numbers[i])
+  );
+}
+
+function decimal(word: string): string {
+  if (/^0x[\da-f]+$/i.test(word)) return String(BigInt(word));
+  return /^0[0-7]+$/.test(word) ? String(BigInt(`0o${word}`)) : word;
+}
+
+function portsOf(list: string): string {
+  if (!/^\d{1,5}(?:[,-]\d{1,5})*$/.test(list)) return list;
+  const ports = list.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  });
+  return [...new Set(ports)].toSorted().join();
+}
