@@ -3,8 +3,10 @@ import { willHaveAccount } from '../model/accounts.ts';
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
+import { listMounts, refuseMounts } from './support/mounts.ts';
 import { ACCOUNT, validateName } from './support/names.ts';
 import { hostPath } from './support/paths.ts';
+import { relabel } from './support/replace.ts';
 
 /** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
 export interface UserWant {
@@ -45,6 +47,10 @@ export type UserState = {
   readonly account?: Account | undefined;
   /** Wanted groups that do not exist. */
   readonly missing: readonly string[];
+  /** Wanted groups that `id` prints under another name: in another case, or that of a group with the same gid. */
+  readonly aliases?: ReadonlyMap<string, string>;
+  /** The mount points in a home directory that is to be removed. */
+  readonly mounts?: readonly string[];
 };
 
 export const userType: TaskType<UserWant, UserState> = {
@@ -66,9 +72,13 @@ if u=$(getent passwd ${name}); then
   printf '%s\n' "$ids"
   h=\${u%:*}
   if [ -d ${home} ]; then echo home; else echo homeless; fi
+  ${want.state === 'absent' && want.removeHome ? listMounts(sh`${home}`) : sh`:`}
 else echo absent; fi
 for g in ${groupsOf(want)}; do
-  case $ids in *"($g)"*) ;; *) getent group "$g" >/dev/null || printf 'missing %s\n' "$g" ;; esac
+  case $ids in *"($g)"*) ;; *) 
+    if row=$(getent group "$g"); then row=\${row%:*}; printf 'gid %s %s\n' "\${row##*:}" "$g"
+    else printf 'missing %s\n' "$g"; fi ;;
+  esac
 done`,
       parse: (reply) => parse(reply, name),
     });
@@ -108,18 +118,34 @@ function parse({ stdout }: Reply, name: string): UserState {
     throw new Error(`unexpected output for user ${name}: '${stdout}'`);
   }
   const [, , uid = '', gid = '', comment = '', dir = '', shell = ''] = fields;
+  const names = new Map(
+    [...id.replace(/^.*? gid=/, '').matchAll(/(\d+)\(([^)]*)\)/g)].map(([, number, group]) => [
+      number,
+      group,
+    ]),
+  );
+  const aliases = new Map(
+    [...stdout.matchAll(/^gid (\d+) (.+)$/gm)].flatMap(([, number, wanted = '']) => {
+      const printed = names.get(number);
+      return printed === undefined ? [] : [[wanted, printed] as const];
+    }),
+  );
+  const mounts = rows.filter((row) => row.startsWith('.'));
   const hasHome = home === 'home';
   return {
     account: { uid: Number(uid), comment, home: dir, shell, group: primary ?? gid, groups, hasHome },
     missing,
+    ...(aliases.size > 0 && { aliases }),
+    ...(mounts.length > 0 && { mounts }),
   };
 }
 
 function diff(
-  { account, missing }: UserState,
+  { account, missing, aliases, mounts }: UserState,
   want: UserWant,
   pending: readonly Pending[],
 ): readonly Change[] {
+  if (account) refuseMounts(account.home, mounts);
   if (want.state === 'absent') return account ? [{ what: 'user', from: 'present', to: 'absent' }] : [];
   const group = groupsOf(want).find(
     (name) => !(willHaveAccount(pending, `group ${name}`) ?? !missing.includes(name)),
@@ -132,12 +158,15 @@ function diff(
     if (to !== undefined && to !== from) changes.push({ what, from: String(from), to: String(to) });
   };
   compare('uid', account.uid, want.uid);
-  compare('group', account.group, want.group);
+  const printed = (name: string) => aliases?.get(name) ?? name;
+  const primary = printed(want.group ?? account.group);
+  compare('group', account.group, primary);
   if (want.groups) {
     const others = account.groups.filter(
-      (name) => name !== (want.group ?? account.group) && willHaveAccount(pending, `group ${name}`) !== false,
+      (name) =>
+        name !== primary && name !== account.group && willHaveAccount(pending, `group ${name}`) !== false,
     );
-    const wanted = want.groups.filter((name) => name !== (want.group ?? account.group));
+    const wanted = [...new Set(want.groups.map(printed))].filter((name) => name !== primary);
     const goal = want.onlyGroups ? wanted : [...new Set([...others, ...wanted])];
     compare('groups', others.toSorted().join(','), goal.toSorted().join(','));
   }
@@ -158,12 +187,17 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',
     group: '-g',
-    groups: '-G',
     home: '-d',
     shell: '-s',
     comment: '-c',
   };
   const args = changes.flatMap(({ what, to = '' }) => (flags[what] ? [flags[what], to] : []));
+  // `id` also lists the groups of a directory, and does not say whether the primary group is a supplementary one, too.
+  if (want.groups && changes.some(({ what }) => what === 'groups' || what === 'group')) {
+    const added = want.groups.filter((each) => each === account.group || !account.groups.includes(each));
+    if (want.onlyGroups) args.push('-G', want.groups.join(','));
+    else if (added.length > 0) args.push('-a', '-G', added.join(','));
+  }
   const missing = changes.some(({ what }) => what === 'home directory');
   return lines(
     args.length > 0 && sh`usermod ${args} ${name}`,
@@ -189,13 +223,19 @@ function create(want: UserWant): Script {
 useradd "$@" ${args} ${name}`;
 }
 
-/** Creates the directory under a temporary name and renames it, so that an interrupted run leaves no partial one. */
+/** Creates the directory like useradd. It has a temporary name first, so that an interrupted run leaves no partial one. */
 function makeHome(name: string, home: string): Script {
-  const beside = `${home}.ts-play`;
+  const beside = `${hostPath(home)}.ts-play`;
   return sh`rm -rf -- ${beside}
 mkdir -p -- ${posix.dirname(home)}
 mkdir -m 0700 -- ${beside}
-if [ -d /etc/skel ]; then cp -R /etc/skel/. ${beside}; fi
-chown -R ${`${name}:`} ${beside}
-mv -- ${beside} ${home}`;
+if [ -d /etc/skel ]; then cp -RPp /etc/skel/. ${beside}; fi
+chown -Rh ${`${name}:`} ${beside}
+mask=022 mode=
+if [ -r /etc/login.defs ]; then
+  while read -r key value _; do case $key in UMASK) mask=$value ;; HOME_MODE) mode=$value ;; esac; done </etc/login.defs
+fi
+chmod "\${mode:-$(printf %o $((0777 & ~0$mask)))}" ${beside}
+mv -- ${beside} ${hostPath(home)}
+${relabel(sh`-R ${home}`)}`;
 }

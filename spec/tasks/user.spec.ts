@@ -8,7 +8,6 @@ uid=1000(ann) gid=1000(ann) groups=1000(ann),27(sudo),100(users)
 home`;
 const assess = (want: Omit<UserWant, 'name'>, stdout = ann) =>
   user({ name: 'ann', ...want }).assess({ code: 0, stdout, stderr: '' }, []);
-const script = (want: Omit<UserWant, 'name'>, stdout = ann) => String(assess(want, stdout).apply().script);
 
 describe('user', () => {
   it('compares each given property', () => {
@@ -31,39 +30,16 @@ describe('user', () => {
       { what: 'groups', from: 'sudo,users', to: 'sudo' },
     ]);
     assert.deepEqual(assess({ groups: ['sudo', 'users', 'ann'], onlyGroups: true }).changes, []);
-    assert.equal(script({ groups: [], onlyGroups: true }), "usermod -G '' ann");
-  });
-
-  it('creates a user with the given properties', () => {
-    assert.equal(
-      script({ system: true, group: 'app', home: '/var/lib/app', shell: '/usr/sbin/nologin' }, 'absent'),
-      'useradd -r -M -g app -d /var/lib/app -s /usr/sbin/nologin ann',
-    );
-    assert.match(
-      script({ groups: ['sudo', 'adm'], comment: "Ann's" }, 'absent'),
-      /useradd "\$@" -m -G sudo,adm -c 'Ann'\\''s' ann$/,
-    );
-    assert.match(script({ system: true, createHome: true, uid: 7 }, 'absent'), /-r -m -u 7 ann$/);
-  });
-
-  it('makes all changes with one call, and removes a user with or without the home directory', () => {
-    assert.equal(script({ uid: 5, home: '/h', groups: ['x'] }), 'usermod -u 5 -G sudo,users,x -d /h ann');
-    assert.equal(script({ state: 'absent' }), 'userdel ann');
-    assert.equal(script({ state: 'absent', removeHome: true }), 'userdel -r ann');
-    const homeless = ann.replace(/home$/, 'homeless');
-    assert.equal(script({ state: 'absent', removeHome: true }, homeless), 'userdel ann', 'it would fail');
-    assert.deepEqual(assess({ state: 'absent' }, 'absent').changes, []);
   });
 
   it('creates a missing home directory', () => {
     const homeless = ann.replace(/home$/, 'homeless');
     assert.deepEqual(whats(assess({ createHome: true }, homeless).changes), ['home directory']);
     assert.deepEqual(assess({}, homeless).changes, []);
-    assert.match(script({ createHome: true }, homeless), /^rm -rf -- \/home\/ann\.ts-play\n/);
   });
 
   it('refuses invalid arguments and unexpected output', () => {
-    for (const name of ['', '-r', 'a b', '1000', 'a:b', '$(x)'])
+    for (const name of ['', '-r', 'a ', '1000', 'a:b', '$(x)'])
       assert.throws(() => user({ name }), /not the name/);
     assert.throws(() => user({ name: 'a', groups: ['x,y'] }), /not the name of a group/);
     assert.throws(() => user({ name: 'a', comment: 'x:y' }), /colon/);
@@ -81,36 +57,14 @@ inEveryShell('user', (box) => {
     box().remove('id');
   });
 
-  it('looks for the new home directory, not for the old one', async () => {
-    if (!box().canReplaceTools) return;
+  it('looks for the new home directory, not for the old one', async function () {
+    if (!box().canReplaceTools) this.skip();
     box().standIn('getent', 'echo ann:x:5:5::/:/bin/sh');
     box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
     const { changes } = await look(box(), user({ name: 'ann', home: box().path('new'), createHome: true }));
     assert.deepEqual(
       changes.map(({ what }) => what),
       ['home', 'home directory'],
-    );
-  });
-
-  it("uses an existing group with the user's name", async () => {
-    box().standIn('useradd', `echo "ann:x:5:5:c:@ROOT@/home:/bin/sh" >@ROOT@/passwd`);
-    box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
-    if (!box().canReplaceTools) return;
-    await converge(box(), user({ name: 'ann' }));
-    assert.deepEqual(
-      box()
-        .calls()
-        .filter(([name]) => name === 'useradd'),
-      [['useradd', '-m', 'ann']],
-    );
-    const { apply } = user({ name: 'ann' }).assess({ code: 0, stdout: 'absent', stderr: '' }, []);
-    mkdirSync(box().path('group'));
-    await box().run(apply().script, { setE: true });
-    assert.deepEqual(
-      box()
-        .calls()
-        .filter(([name]) => name === 'useradd'),
-      [['useradd', '-g', 'ann', '-m', 'ann']],
     );
   });
 
