@@ -26,3 +26,4 @@ export {
 export { routeTo } from './route.ts';
 export { recorded, type ScriptAnswer, ScriptedHost } from './scripted-host.ts';
 export type { SentBatch, SentPart } from './sent-batch.ts';
+export { type TaskCase, type TaskContractOptions, taskContract } from './task-contract.ts';

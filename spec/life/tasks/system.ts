@@ -1,0 +1,131 @@
+import { group, reboot, sh, sysctl, user } from '../../../lib/index.ts';
+import type { TaskCase } from '../../../lib/testing/index.ts';
+import { ROOT } from './world.ts';
+
+/** Network settings belong to the lab's host alone. */
+const name = 'net.ipv4.tcp_fin_timeout';
+
+export const resetSystem = sh`sed -i '/^zz/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid
+rm -f /etc/sysctl.d/*zz* /etc/sysctl.d/*ts-play*; : >/etc/sysctl.conf; sysctl -qw ${name}=60`;
+
+const home = `${ROOT}/home`;
+const groups = sh`for g in zzold zznew zzmore; do groupadd $g; done`;
+const account = sh`${groups}; useradd -M -d ${home} -g zzold zzu`;
+const FILES = ['passwd', 'shadow', 'group', 'gshadow', 'subuid', 'subgid'].map(
+  (each) => `content /etc/${each}*`,
+);
+
+export const system: readonly TaskCase[] = [
+  ...['/etc/sysctl.conf', '/etc/sysctl.d/99-zz.conf'].map(
+    (path): TaskCase => ({
+      title: `sysctl wins against ${path}`,
+      given: sh`echo '-net/ipv4/tcp_fin_timeout=50' >${path}`,
+      tasks: sysctl({ name, value: 20 }),
+      shows: [
+        sh`/lib/systemd/systemd-sysctl --prefix=${name}; sysctl -n ${name}; sysctl -q --system -r ${name} >&2; sysctl -n ${name}`,
+        '20\n20',
+      ],
+      reports: new RegExp(path),
+      changes: ['content /etc/sysctl.d/*-ts-play-*', 'content /etc/sysctl.conf'],
+    }),
+  ),
+  {
+    title: "sysctl names a file that it can't win against",
+    given: sh`echo ${name}=50 >/etc/sysctl.d/zzz.conf`,
+    tasks: sysctl({ name, value: 20 }),
+    refused: /zzz\.conf sets/,
+  },
+  {
+    title: 'sysctl accepts the form in which the kernel prints a value',
+    tasks: [
+      sysctl({ name, value: '0x14' }),
+      sysctl({ name: 'net.ipv4.ip_local_reserved_ports', value: '35673,35672' }),
+    ],
+    shows: [sh`sysctl -n ${name} net.ipv4.ip_local_reserved_ports`, '20\n35672-35673'],
+    changes: ['content /etc/sysctl.d/60-ts-play-*'],
+  },
+  { title: 'reboot does nothing without a reason', tasks: reboot(), reports: /^$/ },
+  ...Object.entries({ creates: groups, changes: account }).map(
+    ([verb, given]): TaskCase => ({
+      title: `user ${verb} an account with all properties`,
+      given,
+      tasks: user({
+        name: 'zzu',
+        uid: 4711,
+        group: 'zznew',
+        groups: ['zzmore'],
+        home: `${home}2`,
+        createHome: true,
+        shell: '/bin/false',
+        comment: "Z's",
+      }),
+      shows: [
+        sh`getent passwd zzu | cut -d: -f3,5-; id -Gn zzu; stat -c %a:%U ${home}2 ${home}2/.profile`,
+        `4711:Z's:${home}2:/bin/false\nzznew zzmore\n755:zzu\n644:zzu`,
+      ],
+      changes: [...FILES, 'user zzu', 'group zzmore', `content ${home}2*`],
+    }),
+  ),
+  {
+    title: 'user creates a system account without a home, in the group of its name',
+    given: sh`groupadd zzu`,
+    tasks: user({ name: 'zzu', system: true, home }),
+    shows: [sh`[ "$(id -u zzu)" -lt 1000 ]; id -Gn zzu`, 'zzu'],
+    changes: [...FILES, 'user zzu'],
+  },
+  ...[false, true].map(
+    (onlyGroups): TaskCase => ({
+      title: `user ${onlyGroups ? 'leaves' : 'stays in'} an old primary group that is a supplementary one, too`,
+      given: sh`${account}; usermod -G zzold zzu`,
+      tasks: user({ name: 'zzu', group: 'zznew', groups: ['zzmore'], onlyGroups }),
+      shows: [sh`id -Gn zzu`, onlyGroups ? 'zznew zzmore' : 'zznew zzold zzmore'],
+      changes: [...FILES, 'user zzu', 'group zzmore', 'group zzold'],
+    }),
+  ),
+  {
+    title: 'user joins a group that shares its gid',
+    given: sh`${account}; groupadd -g 4711 zza; groupadd -o -g 4711 zzb`,
+    tasks: user({ name: 'zzu', groups: ['zzb'] }),
+    shows: [sh`getent group zzb`, 'zzb:x:4711:zzu'],
+    changes: [...FILES, 'group zzb'],
+  },
+  {
+    title: 'user and group accept the names of a directory',
+    given: sh`echo 'zz users:x:4711:' >>/etc/group; useradd -M -g 4711 zz@example.test; groupadd zzmore`,
+    tasks: [
+      group({ name: 'zz users' }),
+      user({ name: 'zz@example.test', group: 'zz users', groups: ['zzmore'] }),
+    ],
+    shows: [sh`id -Gn zz@example.test`, 'zz users zzmore'],
+    changes: [...FILES, 'group zzmore'],
+  },
+  ...[false, true].map(
+    (removeHome): TaskCase => ({
+      title: `user is removed ${removeHome ? 'with' : 'without'} its home`,
+      given: sh`${account}; install -d -o zzu ${home}`,
+      tasks: user({ name: 'zzu', state: 'absent', removeHome }),
+      shows: [sh`getent passwd zzu || ls ${ROOT}`, removeHome ? '' : 'home'],
+      changes: [...FILES, 'user zzu', `content ${home}`],
+    }),
+  ),
+  {
+    title: 'user is removed although its home is missing',
+    given: account,
+    tasks: user({ name: 'zzu', state: 'absent', removeHome: true }),
+    shows: [sh`getent passwd zzu || :`, ''],
+    changes: [...FILES, 'user zzu'],
+  },
+  {
+    title: 'user deletes no volume in a home',
+    given: sh`${account}; install -d -o zzu ${home} ${home}/share; mount -t tmpfs none ${home}/share; touch ${home}/share/f`,
+    tasks: user({ name: 'zzu', state: 'absent', removeHome: true }),
+    refused: /share is a mount point/,
+  },
+  {
+    title: 'group keeps its members with a new gid',
+    given: sh`${account}; usermod -G zzmore zzu`,
+    tasks: group({ name: 'zzmore', gid: 4711 }),
+    shows: [sh`getent group zzmore`, 'zzmore:x:4711:zzu'],
+    changes: [...FILES, 'group zzmore'],
+  },
+];

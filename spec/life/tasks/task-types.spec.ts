@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { connectSpawned } from '../../../lib/connection/spawned.ts';
+import { action, sh } from '../../../lib/index.ts';
+import { hostCommand } from '../../../lib/lab/inside.ts';
+import { taskContract } from '../../../lib/testing/index.ts';
+import { freshLab } from '../../e2e/support/cluster.ts';
+import { LAB, lab, on } from '../../e2e/support/lab.ts';
+import { files } from './files.ts';
+import { resetServices, services } from './services.ts';
+import { resetSystem, system } from './system.ts';
+import { RESET, ROOT, withAcl } from './world.ts';
+
+const HOST = 'hadoop001';
+
+async function open() {
+  const argv = await hostCommand(LAB, HOST, ['/bin/sh', '-c']);
+  return connectSpawned({ name: HOST, argv: (command) => ['nsenter', ...argv, command], cwd: '/' });
+}
+
+describe('task types on a host with a history', function () {
+  this.timeout('5m');
+  before(async () => {
+    await freshLab([HOST]);
+    await on(HOST, 'systemctl disable --now rabbitmq-server epmd.socket epmd');
+  });
+  after(() => lab('down'));
+
+  for (const [cases, reset] of [
+    [files, sh`:`],
+    [system, resetSystem],
+    [services, resetServices],
+  ] as const) {
+    const options = { open, watch: [ROOT, '/etc'], reset: sh`${reset}; ${RESET}` };
+    for (const { title, check } of taskContract(cases, options)) it(title, check);
+  }
+
+  it('fail the contract if they change an ACL, an owner or a group', async () => {
+    const tasks = action({ title: 'more', run: sh`${withAcl(ROOT)}; chown games ${ROOT}; groupadd zzextra` });
+    const [only] = taskContract([{ title: '', tasks }], { open, watch: [ROOT], reset: RESET });
+    await assert.rejects(async () => only?.check(), {
+      actual: [`owner ${ROOT}`, `mode ${ROOT}`, `xattrs ${ROOT}`, 'group zzextra'],
+    });
+  });
+});
