@@ -65,8 +65,8 @@ function claims({ name, value, persist = true }: SysctlWant): Claims {
 }
 
 function parse({ stdout }: Reply, name: string): SysctlState {
-  const [, now = '', kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
-  if (now === '' && kept === '') throw new Error(`unexpected output for ${name}: '${stdout}'`);
+  const [, now, kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
+  if (now === undefined) throw new Error(`unexpected output for ${name}: '${stdout}'`);
   const all = parseAssignments(kept);
   const later = all.filter(({ path }) => isLater(path, persisted(name)));
   return {

@@ -28,7 +28,7 @@ describe('group', () => {
   });
 
   it('refuses names that a program could interpret differently', () => {
-    for (const name of ['', '-r', 'a b', '1000', 'a:b', '$(x)', 'a\nb']) {
+    for (const name of ['', '-r', 'a,b', '1000', 'a:b', '$(x)', 'a\nb']) {
       assert.throws(() => group({ name }), /not the name of a group/);
     }
   });

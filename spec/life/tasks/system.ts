@@ -22,7 +22,7 @@ export const system: readonly TaskCase[] = [
       given: sh`echo '-net/ipv4/tcp_fin_timeout=50' >${path}`,
       tasks: sysctl({ name, value: 20 }),
       shows: [
-        sh`/lib/systemd/systemd-sysctl --prefix=${name}; sysctl -n ${name}; sysctl -q --system -r ${name} >&2; sysctl -n ${name}`,
+        sh`/lib/systemd/systemd-sysctl --prefix=${name}; sysctl -n ${name}; sysctl -qp /etc/sysctl.conf; sysctl -n ${name}`,
         '20\n20',
       ],
       reports: new RegExp(path),

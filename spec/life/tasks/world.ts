@@ -3,7 +3,7 @@ import { sh } from '../../../lib/index.ts';
 /** Cases keep their files here. The names of all else that they create begin with `zz`. */
 export const ROOT = '/srv/c';
 
-export const RESET = sh`for point in $(grep -o ' /srv/c/[^ ]* r[ow]' /proc/self/mountinfo | cut -d' ' -f2 | sort -r); do umount "$point"; done
+export const RESET = sh`for point in $(grep -o ' /srv/c/[^ ]* r[ow]' /proc/self/mountinfo | cut -d' ' -f2 | sort -ru); do umount "$point"; done
 rm -rf ${ROOT}; mkdir ${ROOT}`;
 
 /** Gives a path an extended attribute, and an ACL by which the user `daemon` may write and the group may not. */
