@@ -19,6 +19,8 @@ export interface OwnFiles {
   files(host: HostView): { readonly written: readonly string[]; readonly adopted: readonly string[] };
   /** Texts that identify a file as ours, in one of its first three lines. Default: `ts-play`. */
   readonly marks?: readonly string[];
+  /** Recognises a file of ours that has neither a mark nor a record, by its text and by the role's other files on its host. */
+  readonly isOurs?: (path: string, origins: ReadonlyMap<string, FileOrigin>) => boolean;
   /** How to keep parts of a foreign file, if the role has a way. */
   readonly keep?: (path: string) => string | undefined;
   /** A file for people, without its secrets. Default: {@link withoutPasswords}. */
@@ -51,7 +53,7 @@ export function onlyOwnFiles(own: OwnFiles): Gate {
 
 /** The foreign files of all hosts. Hosts with the same file are listed together. */
 async function foreignFiles(
-  { files, marks }: OwnFiles,
+  { files, marks, isOurs }: OwnFiles,
   { next, query }: GateContext,
 ): Promise<readonly Foreign[]> {
   const found = new Map<string, Foreign>();
@@ -65,7 +67,7 @@ async function foreignFiles(
   );
   for (const { host, origins } of answers) {
     for (const [path, { origin, text }] of origins) {
-      if (origin !== 'foreign') continue;
+      if (origin !== 'foreign' || isOurs?.(path, origins)) continue;
       const key = JSON.stringify([path, text]);
       found.set(key, { path, text, hosts: [...(found.get(key)?.hosts ?? []), host] });
     }

@@ -10,6 +10,9 @@ import { priorities } from './priority.ts';
 import { siteOf } from './site.ts';
 import { keepalivedUnit } from './unit.ts';
 
+/** auth.conf has no comment, and the first release kept no record of it. */
+const OUR_AUTH = /^authentication \{\n {4}auth_type PASS\n {4}auth_pass .+\n\}\n$/;
+
 /** Refuses to replace the Keepalived of others. */
 export const ownFiles = onlyOwnFiles({
   variable: 'keepalived_adopt',
@@ -17,6 +20,10 @@ export const ownFiles = onlyOwnFiles({
     written: managesKeepalived(host) ? [CONFIG, AUTH, CHECK, UNIT, ADMIN_UNIT] : [],
     adopted: host.setting(keepalivedSettings, 'keepalived_adopt'),
   }),
+  isOurs: (path, origins) =>
+    path === AUTH &&
+    OUR_AUTH.test(origins.get(AUTH)?.text ?? '') &&
+    origins.get(CONFIG)?.origin !== 'foreign',
   keep: (path) =>
     path === CONFIG
       ? 'to keep its virtual addresses, copy their sections to keepalived_extra_config'

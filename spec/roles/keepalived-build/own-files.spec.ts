@@ -1,19 +1,38 @@
 import assert from 'node:assert/strict';
 import type { FileOrigin, GateContext } from '../../../lib/index.ts';
 import { ownFiles } from '../../../roles/keepalived-build/own-files.ts';
-import { AUTH } from '../../../roles/keepalived-build/paths.ts';
+import { AUTH, CONFIG } from '../../../roles/keepalived-build/paths.ts';
 import { holder, proxies } from './hosts.ts';
 
 /** The reasons for a host with this auth.conf, which ts-play does not remember. */
-async function reasons(text: string) {
+async function reasons(text: string, config: FileOrigin['origin'] = 'ours') {
   const host = holder(proxies[0]);
   const next = [{ ...host, setting: (_: unknown, name: keyof typeof host.vars) => host.vars[name] }];
   const origin: FileOrigin = { origin: 'foreign', text };
-  const query = async () => new Map([[host.name, new Map([[AUTH, origin]])]]);
+  const origins = new Map<string, FileOrigin>([
+    [AUTH, origin],
+    [CONFIG, { origin: config }],
+  ]);
+  const query = async (_: unknown, { name }: { name: string }) =>
+    new Map(name === 'origin of files' ? [[host.name, origins]] : []);
   return ownFiles.check({ next, query, playHosts: next } as unknown as GateContext);
 }
 
 describe('the auth.conf of Keepalived', () => {
+  const released = (password: string) =>
+    `authentication {\n    auth_type PASS\n    auth_pass ${password}\n}\n`;
+
+  it('is ours as the first release wrote it, also if the password is about to change', async () => {
+    for (const password of ['s3cretpw', 'former']) assert.deepEqual(await reasons(released(password)), []);
+  });
+
+  it('is refused in that form next to the keepalived.conf of somebody else', async () => {
+    assert.match(
+      (await reasons(released('theirs'), 'foreign')).join(),
+      /auth\.conf on hadoop001 was not written/,
+    );
+  });
+
   it('is refused if somebody else wrote it, without its passwords', async () => {
     const [reason = '', ...others] = await reasons(
       'authentication {\n  auth_type AH\n  auth_pass theirs\n}\n',
