@@ -11,6 +11,10 @@ export const shipped: Shipped = {
     const { shippedModules } = await import('./index.ts');
     return shippedModules;
   },
+  async deprecatedModules() {
+    const { deprecatedModules } = await import('./deprecated/modules.ts');
+    return deprecatedModules;
+  },
   fileLinters: [
     {
       option: 'keepalived',

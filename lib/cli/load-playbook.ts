@@ -17,9 +17,10 @@ export interface LoadedPlaybook {
 export async function loadPlaybook(
   path: string,
   cacheDir: string,
-  shipped: Pick<Shipped, 'modules'>,
+  shipped: Pick<Shipped, 'modules' | 'deprecatedModules'>,
 ): Promise<LoadedPlaybook> {
-  const { exported, files } = await importCode(path, 'playbook', cacheDir, await shipped.modules());
+  const modules = { ...(await shipped.modules()), ...(await shipped.deprecatedModules?.()) };
+  const { exported, files } = await importCode(path, 'playbook', cacheDir, modules);
   if (!isPlaybook(exported)) {
     throw inputError('the playbook has no plays', {
       where: { file: path },

@@ -33,6 +33,8 @@ export interface Demo {
 export interface Shipped {
   /** The modules that a playbook can import, by specifier: `ts-play/roles/NAME`. Called when a playbook is loaded. */
   modules(): Promise<Readonly<Record<string, object>>>;
+  /** Further modules that a playbook can import. Schemas and completion don't offer their variables. */
+  deprecatedModules?(): Promise<Readonly<Record<string, object>>>;
   readonly fileLinters: readonly FileLinter[];
   readonly demo?: Demo;
 }

@@ -91,6 +91,8 @@ export interface Playbook {
    * as it is, and everything else to stderr. With `--output json` all events stay on stdout.
    */
   readonly printsReports?: boolean;
+  /** @internal The variables that the playbook has taken as parameters, by their former names. */
+  readonly formerParams?: readonly { readonly variable: string; readonly param: string }[];
   /** Custom connection types, in addition to ssh, local and lab. A host selects one with `ansible_connection`. */
   readonly connections?: readonly ConnectionType[];
 }

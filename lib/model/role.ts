@@ -96,7 +96,7 @@ export function defineRole<const S extends VarsSchema>(definition: RoleDefinitio
       prefix,
       otherPrefixes,
       schema,
-      given: given as Readonly<Record<string, unknown>>,
+      given: withCurrentNames(given as CheckedVars, schema),
       tags: options.tags ?? [],
       ...(definition.appliesTo ? { appliesTo: definition.appliesTo } : {}),
       // The engine checks every host's variables against the schema first, so they have this type.
@@ -107,4 +107,14 @@ export function defineRole<const S extends VarsSchema>(definition: RoleDefinitio
     });
   };
   return Object.assign(use, { definition });
+}
+
+/** Adds the current name of each variable that is given by a former one. */
+function withCurrentNames(given: CheckedVars, { properties }: VarsSchema): CheckedVars {
+  if (Object.keys(given).every((name) => name in properties)) return given;
+  const renamed = Object.entries(properties).flatMap(([name, { formerly = [] }]) => {
+    const written = [name, ...formerly].find((each) => given[each] !== undefined);
+    return written === undefined ? [] : [[name, given[written]]];
+  });
+  return { ...given, ...Object.fromEntries(renamed) };
 }

@@ -1,7 +1,7 @@
 import type { Secret } from '../util/secret.ts';
 
 interface Described {
-  /** Former names. They still work in the inventory and with `-e`, with a warning. */
+  /** Former names. They still work in the inventory, in the playbook and with `-e`, with a warning. */
   readonly formerly?: readonly string[];
   /** One sentence for the README's table and the editor. */
   readonly description: string;
@@ -93,11 +93,19 @@ export type SettingOf<S extends VarsSchema, K extends keyof S['properties']> = S
   ? TypeOf<S['properties'][K]>
   : TypeOf<S['properties'][K]> | undefined;
 
+type FormerOf<P> = P extends { readonly formerly: readonly (infer N extends string)[] }
+  ? string extends N
+    ? never
+    : N
+  : never;
+
 type GivenOf<T> = T extends Secret ? Secret | string : T;
 
 /** The variables that a playbook can set: any of them. The others come from the inventory. */
 export type GivenVars<S extends VarsSchema> = {
-  readonly [K in keyof S['properties']]?: GivenOf<TypeOf<S['properties'][K]>> | undefined;
+  readonly [K in keyof S['properties'] as K | FormerOf<S['properties'][K]>]?:
+    | GivenOf<TypeOf<S['properties'][K]>>
+    | undefined;
 };
 
 /** The parameters for an operation: all required ones, and any of the others. */

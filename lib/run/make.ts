@@ -4,6 +4,7 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { checkValues, type ValueProblem } from '../model/values.ts';
 import { asPlayError, inputError, PlayError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
+import { type FormerParam, formerParams } from './former-params.ts';
 import type { RunOptions } from './options.ts';
 import { extraVar } from './vars.ts';
 
@@ -16,7 +17,8 @@ export async function makePlaybook(
   options: RunOptions,
 ): Promise<{ readonly playbook: Playbook; readonly options: RunOptions }> {
   if (!('make' in playbook)) return { playbook, options };
-  const params = paramsOf(playbook, options);
+  const former = formerParams(playbook.params, options.inventory, options.extraVars ?? noExtraVars);
+  const params = paramsOf(playbook, options, former);
   try {
     const made = await playbook.make({
       params,
@@ -24,7 +26,7 @@ export async function makePlaybook(
       write: options.write ?? true,
     });
     return {
-      playbook: { name: playbook.name, ...made },
+      playbook: { name: playbook.name, ...made, ...(former.length > 0 && { formerParams: former }) },
       options: { ...options, inventory: made.inventory ?? options.inventory },
     };
   } catch (thrown) {
@@ -40,10 +42,12 @@ export async function makePlaybook(
 function paramsOf(
   { name, params }: ParametricPlaybook,
   { extraVars = noExtraVars }: RunOptions,
+  former: readonly FormerParam[],
 ): CheckedVars {
-  const given = Object.entries(params.properties).map(
-    ([param, schema]) => [param, extraVar(extraVars, param, schema)] as const,
-  );
+  const given = Object.entries(params.properties).map(([param, schema]) => {
+    const value = extraVar(extraVars, param, schema);
+    return [param, value === undefined ? former.find((each) => each.param === param)?.value : value] as const;
+  });
   const { values, problems } = checkValues(params, Object.fromEntries(given));
   const mistakes = new Mistakes();
   for (const problem of problems) mistakes.add(paramError(name, extraVars, problem));

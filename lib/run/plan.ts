@@ -86,9 +86,12 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
     const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
     return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning))) ?? [];
   });
-  const { lock } = playbook;
+  const { lock, formerParams = [] } = playbook;
   const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
-  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra));
+  const taken = formerParams.map(({ variable }) => variable);
+  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra, taken));
+  for (const { variable, param } of formerParams)
+    warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`);
   for (const text of renamedVars(uses, [...inventory.hosts.values()], extra)) warn(text);
   for (const text of new Set([...inventory.hosts.values()].flatMap(({ vars }) => numberWarnings(vars))))
     warn(text);

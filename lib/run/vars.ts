@@ -43,12 +43,14 @@ export function roleVar(role: RoleUse, host: InventoryHost, extra: ExtraVars, na
 
 /**
  * Refuses unknown variables that have the prefix of a role, and variables that were replaced by a parameter of an operation.
+ * @param taken those that the playbook has taken as parameters
  * @throws PlayError `input`
  */
 export function refuseUnknownVars(
   roles: readonly RoleUse[],
   hosts: readonly InventoryHost[],
   extra: ExtraVars,
+  taken: readonly string[] = [],
 ): void {
   const known = new Set(roles.flatMap(({ schema }) => Object.keys(schema.properties)));
   const former = new Set(
@@ -56,7 +58,7 @@ export function refuseUnknownVars(
   );
   const mistakes = new Mistakes();
   // Most hosts have the same variables.
-  const checked = new Set<string>();
+  const checked = new Set(taken);
   const check = (name: string, place: () => Place) => {
     if (checked.has(name)) return;
     checked.add(name);
@@ -87,11 +89,11 @@ export function refuseUnknownVars(
   }
   for (const role of roles) {
     for (const name of Object.keys(role.given)) {
-      if (!(name in role.schema.properties)) {
+      if (!(name in role.schema.properties) && !isFormer(name, role.schema)) {
         mistakes.add(
           inputError(`unknown variable ${name} for role ${role.name}`, {
             where: { file: 'the playbook' },
-            next: renamedTo(name, role.schema) ?? didYouMean(name, Object.keys(role.schema.properties)),
+            next: didYouMean(name, Object.keys(role.schema.properties)),
           }),
         );
       }
@@ -119,9 +121,8 @@ function isMisspelt(name: string, { schema }: RoleUse): boolean {
     .some((former) => isTypo(name, former));
 }
 
-function renamedTo(former: string, { properties }: VarsSchema): string | undefined {
-  const [name] = Object.entries(properties).find(([, schema]) => formerNames(schema).includes(former)) ?? [];
-  return name === undefined ? undefined : `it is now called ${name}`;
+function isFormer(name: string, { properties }: VarsSchema): boolean {
+  return Object.values(properties).flatMap(formerNames).includes(name);
 }
 
 export function formerNames({ formerly = [] }: { readonly formerly?: readonly string[] }): readonly string[] {
@@ -140,6 +141,7 @@ export function renamedVars(
       formerNames(schema).flatMap((former) => {
         const places = [
           ...(Object.hasOwn(extra.vars, former) ? [extraVarPlace(extra, former)] : []),
+          ...(roles.some(({ given }) => given[former] !== undefined) ? [{ file: 'the playbook' }] : []),
           ...hosts.flatMap((host) => (Object.hasOwn(host.vars, former) ? [host.place(former)] : [])),
         ];
         const written = [...new Set(places.map((place) => filePlace(place)))].filter(Boolean).join(', ');
@@ -185,7 +187,11 @@ function givenValue(
 }
 
 /** A value from INI has no type of its own: `true` is a string there, and the version `3.10` is a number. */
-function withSchema(value: Value | undefined, text: string | undefined, schema: Schema): Value | undefined {
+export function withSchema(
+  value: Value | undefined,
+  text: string | undefined,
+  schema: Schema,
+): Value | undefined {
   if (text === undefined) return value;
   if (typeof value === 'string') return fromText(value, schema);
   return schema.type === 'string' && typeof value !== 'object' ? text : value;

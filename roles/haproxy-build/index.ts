@@ -14,6 +14,7 @@ import { haproxyOrigin } from './recipe.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
 import { validateHaproxy } from './validate.ts';
 
+export { sessionsQuestion } from '../deprecated/sessions.ts';
 export type { AdminState } from '../domain/haproxy/facts/servers.ts';
 export { serverState, sessionsFact } from '../domain/haproxy/tasks/server-state.ts';
 

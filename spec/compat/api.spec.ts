@@ -19,6 +19,15 @@ describe('the public API', function () {
     assert.deepEqual(removed(snapshot('53eb2831'), now), []);
   });
 
+  it('has all of the release 4ea9c33, except where 53eb2831 contradicts it', () => {
+    assert.deepEqual(removed(snapshot('4ea9c33'), now), [
+      // Only the engine made such a value. Code for 53eb2831 may list all kinds.
+      'type ts-play RoleUse: kind=playbook',
+      // `Task.probe` was a script. It now has the script and the joint.
+      'type ts-play Task: joint?',
+    ]);
+  });
+
   it('may grow, but not lose a name or a member, or require an optional one', () => {
     const before = surfaceText({ a: ['x', 'y?'], b: [] });
     assert.deepEqual(removed(before, { a: ['x?', 'y?', 'z'], b: [], c: [] }), []);

@@ -1,0 +1,44 @@
+import type { Inventory, NoVars, Step } from '../../lib/index.ts';
+import { putBackAll } from '../domain/rabbitmq/rolling/components.ts';
+import { proxyStates } from '../domain/rabbitmq/rolling/proxies.ts';
+import * as operation from '../operations/rabbit-restart/index.ts';
+import { asRole } from './as-role.ts';
+
+export type { Roll } from '../operations/rabbit-restart/index.ts';
+
+/** @deprecated Use `rabbitRestart` of `ts-play/operations/rabbit-restart`. */
+export const rabbitRestart = asRole('restart_', operation.rabbitRestart);
+
+/** @deprecated Use `rabbitRolled` of `ts-play/operations/rabbit-restart`. */
+export const rabbitRolled = asRole('restart_', operation.rabbitRolled);
+
+/** The cleanup of a roll, with the proxies of the variable `restart_proxy_group`. */
+const rabbitMend = asRole('restart_', {
+  params: operation.rabbitRestart.params,
+  definition: {
+    name: 'rabbit-mend',
+    description: 'Puts back into service what an interrupted run left out of it.',
+    steps: ({ proxy_group }: { readonly proxy_group: string }): readonly Step<NoVars>[] => [
+      async (context) => {
+        const seen = await proxyStates(context, proxy_group);
+        return (host) => putBackAll(host, [...seen.keys()]);
+      },
+    ],
+  },
+});
+
+/** @deprecated Use `rollOver` of `ts-play/operations/rabbit-restart`. */
+export function rollOver(
+  inventory: Pick<Inventory, 'groups'>,
+  roll: operation.Roll,
+): ReturnType<typeof operation.rollOver> {
+  const { lock, plays } = operation.rollOver(inventory, roll);
+  const mend = rabbitMend();
+  return {
+    lock,
+    plays: plays.map(({ roles = [], ...play }) => ({
+      ...play,
+      roles: roles.map((role) => (role.name === mend.name ? mend : role)),
+    })),
+  };
+}
