@@ -1,13 +1,12 @@
-import { accessSync, constants, statSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RecordedRun } from '../model/recorded-run.ts';
 import { inputError, messageOf, type PlayError } from '../util/errors.ts';
+import { writePrivate } from '../util/private-file.ts';
 
-/** A file that describes a whole run. */
+/** A file that describes a whole run. Only its owner can read it: it has output and files of hosts. */
 export interface RunDocument {
   readonly path: string;
-  /** Whether only the user may read a new file. */
-  readonly isPrivate?: boolean;
   text(run: RecordedRun): Promise<string>;
 }
 
@@ -22,13 +21,10 @@ export function junitAt(path: string): RunDocument {
 }
 
 /** @throws PlayError `input` if the file can't be written */
-export async function writeDocument(
-  { path, text, isPrivate = false }: RunDocument,
-  run: RecordedRun,
-): Promise<void> {
+export async function writeDocument({ path, text }: RunDocument, run: RecordedRun): Promise<void> {
   const content = await text(run);
   try {
-    writeFileSync(path, content, { mode: isPrivate ? 0o600 : 0o666 });
+    writePrivate(path, content);
   } catch (thrown) {
     throw unwritable(path, thrown);
   }

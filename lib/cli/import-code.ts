@@ -6,6 +6,7 @@ import * as library from '../index.ts';
 import { inputError, type Place, PlayError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { ownPlace } from '../util/stack.ts';
+import { codeCache, withPrivateCode } from './code-cache.ts';
 import { whileLoading } from './guard.ts';
 import { missingModule } from './missing-module.ts';
 import { reasonOf } from './uncaught.ts';
@@ -34,7 +35,9 @@ export async function importCode(
   modules: Readonly<Record<string, object>> = {},
 ): Promise<ImportedCode> {
   const jiti = loaderFor(path, cacheDir, modules);
-  const load = last.then(() => whileLoading(path, () => jiti.import<{ default?: unknown }>(path)));
+  const load = last.then(() =>
+    withPrivateCode(cacheDir, () => whileLoading(path, () => jiti.import<{ default?: unknown }>(path))),
+  );
   last = load.catch(() => {});
   const loaded = await load.catch((thrown: unknown) => {
     throw thrownBy(thrown, path, what, ['ts-play', ...Object.keys(modules)]);
@@ -48,7 +51,7 @@ export async function importCode(
 /** Loads modules for a file of the user. */
 export function loaderFor(path: string, cacheDir: string, modules: Readonly<Record<string, object>>) {
   return createJiti(pathToFileURL(path).href, {
-    fsCache: join(cacheDir, 'playbooks'),
+    fsCache: codeCache(cacheDir),
     interopDefault: false,
     // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
     virtualModules: { 'ts-play': library, ...modules },

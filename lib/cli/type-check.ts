@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { exportedTypes, packageRoot, version } from '../util/package.ts';
+import { privateFolder, writePrivate } from '../util/private-file.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { typeErrors } from './type-errors.ts';
 
@@ -30,15 +31,15 @@ export async function typeCheck(
   const folder = join(cacheDir, 'types');
   const good = join(folder, `${await digestOf(files)}.ok`);
   if (await isGood(good)) return;
-  await mkdir(folder, { recursive: true });
+  privateFolder(folder);
   // Several checks can run at the same time.
   checks += 1;
   const config = join(folder, `tsconfig-${process.pid}-${checks}.json`);
-  await writeFile(config, JSON.stringify(tsconfig(files)));
+  writePrivate(config, JSON.stringify(tsconfig(files)));
   const { errors, files: read } = await compile(config).finally(() => rm(config, { force: true }));
-  if (errors === '') return writeFile(good, JSON.stringify(await digestsOf(read)));
+  if (errors === '') return writePrivate(good, JSON.stringify(await digestsOf(read)));
   const list = join(folder, 'errors.txt');
-  await writeFile(list, `${errors}\n`);
+  writePrivate(list, `${errors}\n`);
   throw typeErrors(errors, list, misspelt);
 }
 

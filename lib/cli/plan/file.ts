@@ -17,7 +17,6 @@ export function planAt(path: string, playbook: LoadedPlaybook): RunDocument {
   const sources = sourcesOf(playbook);
   return {
     path,
-    isPrivate: true,
     text: async ({ start, events }) =>
       runAsJson({ start: { ...start, sources, basisVersion: BASIS_VERSION }, events }),
   };
