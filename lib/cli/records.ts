@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { defaultRunsFolder, retryFile } from '../journal/folder.ts';
+import { OutputCap } from '../journal/output-cap.ts';
 import { Progress } from '../journal/progress.ts';
 import { journalWriter } from '../journal/write.ts';
 import { EXIT } from '../model/exit-code.ts';
@@ -59,6 +60,11 @@ export function recordsOf(
   const writer = folder === undefined ? undefined : journalWriter(folder, start);
   const progress = new Progress();
   const events: RecordedEvent[] = [];
+  const cap = new OutputCap((recorded) => {
+    writer?.take(recorded);
+    // The reports have no room for scripts.
+    if (documents.length > 0 && recorded.event.type !== 'script') events.push(recorded);
+  });
   let isIncomplete = false;
   let exitCode: number = EXIT.ok;
 
@@ -89,14 +95,12 @@ export function recordsOf(
       return isIncomplete;
     },
     onEvent(event) {
-      const recorded = { at: Math.round(performance.now() - began), event };
-      writer?.take(recorded);
+      cap.take({ at: Math.round(performance.now() - began), event });
       progress.take(event);
-      // The reports have no room for scripts.
-      if (documents.length > 0 && event.type !== 'script') events.push(recorded);
       if (event.type === 'recap') exitCode = event.exitCode;
     },
     async end() {
+      cap.end();
       const text = await endJournal();
       if (text !== undefined) process.stderr.write(`${text}\n`);
       // Without events, nothing has begun.

@@ -1,4 +1,5 @@
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
+import { LIMITS } from '../util/limits.ts';
 import { Secret } from '../util/secret.ts';
 import type { Value } from './inventory.ts';
 import { isTemplate } from './templates.ts';
@@ -33,16 +34,24 @@ export function plainFile(data: Value, place: Place, hasTemplates: boolean): Yam
 }
 
 /** Converts what a program returned to data; collects what is not data, such as a function or a date. */
-export function toData(given: unknown, where: Place, mistakes: PlayError[], path = ''): Value {
+export function toData(given: unknown, where: Place, mistakes: PlayError[], path = '', depth = 0): Value {
+  if (depth > LIMITS.nesting) {
+    const what = `${path.slice(0, 60)}… contains itself, or is nested too deeply: more than ${LIMITS.nesting} levels`;
+    throw inputError(what, { where });
+  }
   if (given === null || typeof given === 'string' || typeof given === 'boolean') return given;
   if (typeof given === 'number' && Number.isFinite(given)) return given;
   if (given instanceof Secret) return given as unknown as Value;
-  if (Array.isArray(given)) return given.map((item, i) => toData(item, where, mistakes, `${path}[${i}]`));
+  if (Array.isArray(given))
+    return given.map((item, i) => toData(item, where, mistakes, `${path}[${i}]`, depth + 1));
   if (typeof given === 'object' && isPlain(given)) {
     return Object.fromEntries(
       Object.entries(given)
         .filter(([, value]) => value !== undefined)
-        .map(([key, value]) => [key, toData(value, where, mistakes, path === '' ? key : `${path}.${key}`)]),
+        .map(([key, value]) => [
+          key,
+          toData(value, where, mistakes, path === '' ? key : `${path}.${key}`, depth + 1),
+        ]),
     );
   }
   mistakes.push(

@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { refuseDeep } from '../util/limits.ts';
 import type { Value } from './inventory.ts';
 import { readPythonString } from './python-string.ts';
 
@@ -23,6 +24,7 @@ export function pythonLiteral(text: string): Value | undefined {
 class Literal {
   readonly #text: string;
   #at = 0;
+  #depth = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -47,6 +49,14 @@ class Literal {
   }
 
   #value(): Value | undefined {
+    refuseDeep(this.#depth, 'the value');
+    this.#depth += 1;
+    const value = this.#any();
+    this.#depth -= 1;
+    return value;
+  }
+
+  #any(): Value | undefined {
     this.#skip(BLANKS);
     const char = this.#text.charAt(this.#at);
     if (char === '(') return this.#parentheses();

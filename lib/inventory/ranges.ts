@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { inputError } from '../util/errors.ts';
 
 /** The most hosts that one name may expand to, so that a typo doesn't exhaust the memory. */
-const MAX_HOSTS = 100_000;
+export const MAX_HOSTS = 100_000;
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
 /** The hosts that a name in an inventory expands to, and the port after it. */

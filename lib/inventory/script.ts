@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { inputError, PlayError } from '../util/errors.ts';
+import { refuseDeepData } from '../util/limits.ts';
 import { hostVarsIn } from './script-groups.ts';
 
 /** How many lines of a failed script's output an error shows. */
@@ -55,6 +56,7 @@ async function answer(file: string, args: readonly string[], seconds: number): P
   try {
     // Only long numbers can be too large; the check of all values takes time.
     const data: unknown = /\d{16}/.test(stdout) ? JSON.parse(stdout, exact) : JSON.parse(stdout);
+    refuseDeepData(data, 'the output of the inventory script');
     return { data, stderr };
   } catch (error) {
     if (error instanceof PlayError) throw error.at({ file });

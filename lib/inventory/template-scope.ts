@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { reserve } from '../template/budget.ts';
 import { isUndefinedError } from '../template/errors.ts';
 import type { Scope } from '../template/scope.ts';
 import { LazyMap, Undefined } from '../template/values.ts';
@@ -107,7 +108,10 @@ function readLookup(path: string, { file = '' }: Place, playbookFolder = process
   ]);
   const found = candidates.find((each) => existsSync(each));
   try {
-    if (found !== undefined) return readFileSync(found, 'utf8');
+    if (found !== undefined) {
+      reserve(statSync(found).size);
+      return readFileSync(found, 'utf8');
+    }
   } catch (error) {
     throw inputError(`the file "${path}" of a lookup can't be read`, {
       why: messageOf(error),

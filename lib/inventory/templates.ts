@@ -1,8 +1,10 @@
+import { budgeted } from '../template/budget.ts';
 import { withPlace } from '../template/errors.ts';
 import type { Scope } from '../template/scope.ts';
 import { evaluateTemplate, isTemplate } from '../template/template.ts';
 import { simplified } from '../template/values.ts';
 import { inputError, type Place, PlayError } from '../util/errors.ts';
+import { refuseDeep } from '../util/limits.ts';
 import { Secret } from '../util/secret.ts';
 import type { Inventory, InventoryHost, Value, Vars } from './inventory.ts';
 import { numberWarning, specialNumber } from './special-numbers.ts';
@@ -160,9 +162,10 @@ function read(vars: Vars, name: string, raw: Value, where: Place): Evaluated {
   const scope = hosts.get(vars);
   try {
     refuseCycle(vars, name);
+    refuseDeep(open.length + 1, 'the chain of variables that use each other');
     open.push({ vars, name });
     try {
-      const inTemplates = evaluated(raw, where, scopeOf(vars, scope, readInTemplate));
+      const inTemplates = budgeted(() => evaluated(raw, where, scopeOf(vars, scope, readInTemplate)));
       const result = { value: simplified(inTemplates) as Value, inTemplates };
       values.set(name, result);
       return result;

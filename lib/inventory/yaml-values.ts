@@ -11,6 +11,7 @@ import {
   type YAMLSeq,
 } from 'yaml';
 import { inputError, type Place, PlayError } from '../util/errors.ts';
+import { LIMITS } from '../util/limits.ts';
 import { didYouMean } from '../util/nearest.ts';
 import { type Secret, secret } from '../util/secret.ts';
 import { isSecretTag } from '../vault/tags.ts';
@@ -21,7 +22,7 @@ import { isSpecialNumber, markNumber } from './special-numbers.ts';
 import { isTemplate, markTemplates } from './templates.ts';
 
 /** Nested aliases can expand a small file to gigabytes; no real inventory has this many values. */
-const MAX_VALUES = 1_000_000;
+export const MAX_VALUES = 1_000_000;
 
 /** Converts YAML nodes to plain values; collects mistakes instead of stopping at the first. */
 export class YamlValues {
@@ -102,6 +103,8 @@ export class YamlValues {
 
   #collection(node: YAMLMap | YAMLSeq): Value {
     if (this.#open.has(node)) return this.#mistake(node, 'a value contains itself through an alias');
+    if (this.#open.size >= LIMITS.nesting)
+      return this.#mistake(node, `the YAML is nested too deeply: more than ${LIMITS.nesting} levels`);
     this.#open.add(node);
     try {
       return isMap(node) ? this.#map(node) : this.#list(node);

@@ -1,5 +1,7 @@
 import type { RunEvent } from '../model/events.ts';
 import type { RecordedEvent, RecordedRun, RunStart } from '../model/recorded-run.ts';
+import { refuseDeepData } from '../util/limits.ts';
+import { flawOf } from './shape.ts';
 
 /** The version of the format. A reader refuses newer ones. */
 export const FORMAT = 1;
@@ -25,16 +27,13 @@ export function runAsJson({ start, events }: RecordedRun): string {
   return `[${[headLine(start), ...events.map(eventLine)].join(',\n')}]\n`;
 }
 
-/** The lines of a journal, also from {@link runAsJson}. @throws SyntaxError if such a document is not JSON */
-export function linesOf(text: string): readonly string[] {
-  if (text.startsWith('['))
-    return (JSON.parse(text) as readonly unknown[]).map((each) => JSON.stringify(each));
-  // A run that was killed may have written only a part of its last line.
-  return text.split('\n').slice(0, -1);
-}
-
-/** Reads a line that {@link eventLine} wrote. @throws SyntaxError if it is not JSON */
+/** Reads a line that {@link eventLine} wrote. @throws Error with the reason if it is no event */
 export function readEventLine(line: string): RecordedEvent {
-  const { at, ...event } = JSON.parse(line) as RunEvent & { readonly at: number };
+  const parsed: unknown = JSON.parse(line);
+  const flaw = flawOf(parsed);
+  if (flaw !== undefined) throw new Error(flaw);
+  refuseDeepData(parsed, 'it');
+  const { at, ...event } = parsed as RunEvent & { readonly at: number };
+  if (at === undefined) throw new Error('it begins another journal');
   return { at, event: event as RunEvent };
 }

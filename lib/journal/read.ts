@@ -1,8 +1,12 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import type { RecordedEvent, RecordedRun, RunStart } from '../model/recorded-run.ts';
-import { inputError } from '../util/errors.ts';
+import { inputError, messageOf } from '../util/errors.ts';
+import { LIMITS } from '../util/limits.ts';
 import { idsIn, runFile } from './folder.ts';
-import { FORMAT, type JournalHead, linesOf, readEventLine } from './format.ts';
+import { FORMAT, type JournalHead, readEventLine } from './format.ts';
+import { eachLine } from './lines.ts';
+import { OutputCap } from './output-cap.ts';
+import { flawOf } from './shape.ts';
 
 /**
  * Reads the journal of a run.
@@ -15,14 +19,21 @@ export async function readRun(
   folder: string,
 ): Promise<RecordedRun & { readonly file: string }> {
   const file = run === undefined || /^\d+$/.test(run) ? await knownFile(run, folder) : run;
-  const text = await readFile(file, 'utf8').catch((error: Error) => {
-    throw inputError(`can't read the journal ${file}`, { why: error.message });
+  const events: RecordedEvent[] = [];
+  // Earlier versions recorded all output.
+  const isHuge = await stat(file).then(
+    ({ size }) => size > LIMITS.wholeJournal,
+    () => false,
+  );
+  const cap = new OutputCap((event) => events.push(event));
+  let start: RunStart | undefined;
+  await eachLine(file, (line, number) => {
+    if (start === undefined) start = readStart(line, file);
+    else if (isHuge) cap.take(readEvent(line, file, number));
+    else events.push(readEvent(line, file, number));
   });
-  const all = parsed(() => linesOf(text));
-  if (all === undefined) throw inputError('the file is incomplete or not valid JSON', { where: { file } });
-  const [first = '', ...lines] = all;
-  const start = readStart(first, file);
-  return { file, start, events: lines.map((line, index) => readEvent(line, file, index + 2)) };
+  cap.end();
+  return { file, start: start ?? readStart('', file), events };
 }
 
 /** The numbers of all runs, oldest first; empty if there is no such folder. @throws PlayError `input` */
@@ -37,7 +48,7 @@ export async function runIds(folder: string): Promise<readonly number[]> {
 /** Reads the first line of a journal. @throws PlayError `input` */
 export function readStart(line: string, file: string): RunStart {
   const start = parsed(() => JSON.parse(line) as Partial<JournalHead> | null);
-  if (start?.type !== 'journal' || start.version === undefined) {
+  if (start?.type !== 'journal' || typeof start.version !== 'number') {
     throw inputError(`not the journal of a run: ${file}`, { next: 'ts-play runs lists the runs' });
   }
   if (start.version > FORMAT) {
@@ -46,13 +57,19 @@ export function readStart(line: string, file: string): RunStart {
       next: `use ts-play ${start.program ?? ''} or later`,
     });
   }
+  const why = flawOf(start);
+  if (why !== undefined)
+    throw inputError('the line is not the start of a run', { where: { file, line: 1 }, why });
   return start as JournalHead;
 }
 
 function readEvent(line: string, file: string, number: number): RecordedEvent {
-  const event = parsed(() => readEventLine(line));
-  if (event !== undefined) return event;
-  throw inputError('the line is not an event of a run', { where: { file, line: number } });
+  try {
+    return readEventLine(line);
+  } catch (thrown) {
+    const why = thrown instanceof SyntaxError ? 'it is not JSON' : messageOf(thrown);
+    throw inputError('the line is not an event of a run', { where: { file, line: number }, why });
+  }
 }
 
 async function knownFile(run: string | undefined, folder: string): Promise<string> {

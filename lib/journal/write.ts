@@ -1,13 +1,9 @@
 import { createWriteStream, mkdirSync, openSync, readdirSync, type WriteStream } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
 import type { RecordedEvent, RunStart } from '../model/recorded-run.ts';
+import { LIMITS } from '../util/limits.ts';
 import { idsIn, retryFile, runFile } from './folder.ts';
 import { eventLine, headLine } from './format.ts';
-
-/** How many journals are kept, with the one of this run. */
-const KEPT = 200;
-/** Older journals are removed when all of them together have more bytes. */
-const KEPT_BYTES = 1024 ** 3;
 
 /** Lines are written together when they have this many characters, or when the run waits for something. */
 const BLOCK = 64 * 1024;
@@ -84,7 +80,10 @@ function createFile(folder: string, id: number): { readonly id: number; readonly
   }
 }
 
-/** Removes the oldest journals. Another run may remove the same ones at the same time. */
+/**
+ * Removes the oldest journals. For their size, only those go that take more than their share, and never the last one, which
+ * `resume` may need. Another run may remove the same ones at the same time.
+ */
 async function prune(folder: string, ids: readonly number[]): Promise<void> {
   const newest = ids.toReversed();
   const sizes = await Promise.all(
@@ -95,10 +94,16 @@ async function prune(folder: string, ids: readonly number[]): Promise<void> {
       ),
     ),
   );
-  let bytes = 0;
+  const share = LIMITS.journalsSize / LIMITS.journals;
+  const small = sizes.slice(1, LIMITS.journals - 1).filter((size) => size <= share);
+  let bytes = small.reduce((sum, size) => sum + size, 0);
   const old = newest.filter((_, index) => {
-    bytes += sizes[index] ?? 0;
-    return index >= KEPT - 1 || bytes > KEPT_BYTES;
+    const size = sizes[index] ?? 0;
+    if (index >= LIMITS.journals - 1) return true;
+    if (index === 0 || size <= share) return false;
+    if (bytes + size > LIMITS.journalsSize) return true;
+    bytes += size;
+    return false;
   });
   const files = old.flatMap((id) => [runFile(folder, id), retryFile(folder, id)]);
   await Promise.all(files.map((file) => rm(file, { force: true })));

@@ -1,4 +1,6 @@
 import { inputError, type PlayError } from '../util/errors.ts';
+import { LIMITS } from '../util/limits.ts';
+import { reserve, spend } from './budget.ts';
 import { isFloat, isMap, kindOf, numberOf, plain, text, toFloat, valueAt } from './values.ts';
 
 /** The result of an arithmetic operator, with Python's rules. @throws PlayError `input` for types that don't fit */
@@ -26,8 +28,11 @@ function isNumber(value: unknown): boolean {
 /** Python's `"-" * 3` and `[0] * 3`; undefined if the values are no such pair. */
 function repeat(value: unknown, times: unknown): unknown {
   if (!isNumber(times) || (typeof value !== 'string' && !Array.isArray(value))) return undefined;
-  const count = Math.max(0, Number(times));
-  if (count * value.length > 1_000_000) throw inputError('the result of a template is too large');
+  const count = value.length === 0 ? 0 : Math.max(0, Number(times));
+  if (count * value.length > LIMITS.templateItems)
+    throw inputError(
+      `the result of a template is too large: "*" makes more than ${LIMITS.templateItems} items`,
+    );
   if (typeof value === 'string') return value.repeat(count);
   return Array.from({ length: count }, () => value).flat();
 }
@@ -68,6 +73,8 @@ export function format(pattern: string, values: readonly unknown[]): string {
       const value = name === undefined ? values[next++] : isMap(map) ? valueAt(map, name) : undefined;
       if (value === undefined) throw inputError(`no value for "${found}" in the format`);
       const result = convert(value, type, digits, found);
+      reserve(Number(width));
+      spend(Math.max(result.length, Number(width)));
       const signed =
         flags.includes('+') && 'dif'.includes(type) && !result.startsWith('-') ? `+${result}` : result;
       if (flags.includes('-')) return signed.padEnd(Number(width));

@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { counted } from './budget.ts';
 import { contains } from './compare.ts';
 import { sorted } from './list-filters.ts';
 import type { Operation, Special } from './operations.ts';
@@ -59,7 +60,7 @@ export const dataFilters: Readonly<Record<string, Operation>> = {
       return elementsOf(value).flatMap((item) => {
         const found = attribute(item, Array.isArray(path) ? path.map(text).join('.') : path);
         if (found instanceof Undefined && isTrue(isSkipped)) return [];
-        return itemsOf(found).map((each) => [item, each]);
+        return itemsOf(found).map((each) => counted([item, each]));
       });
     },
   ],

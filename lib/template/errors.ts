@@ -30,7 +30,8 @@ export function within<T>(source: string, code: () => T): T {
     return code();
   } catch (thrown) {
     if (!(thrown instanceof PlayError) || explained.has(thrown)) throw thrown;
-    const why = [`in ${source}`, ...(thrown.why === undefined ? [] : [thrown.why])].join('\n');
+    const shown = source.length > 1000 ? `${source.slice(0, 200)}…` : source;
+    const why = [`in ${shown}`, ...(thrown.why === undefined ? [] : [thrown.why])].join('\n');
     throw amended(thrown, { ...thrown.toTrouble(), why });
   }
 }

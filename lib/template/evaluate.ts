@@ -1,5 +1,6 @@
 import { inputError } from '../util/errors.ts';
 import { calculate } from './arithmetic.ts';
+import { counted, lettersOf } from './budget.ts';
 import { compares } from './compare.ts';
 import { dataFilters, mapFilters } from './data-filters.ts';
 import { undefinedError } from './errors.ts';
@@ -41,9 +42,9 @@ export const supported = {
 const operations: Operations = {
   filter(name, value, args) {
     const special = Object.hasOwn(specialFilters, name) ? specialFilters[name] : undefined;
-    if (special !== undefined) return special(value, args, operations);
+    if (special !== undefined) return counted(special(value, args, operations));
     const filter = Object.hasOwn(filters, name) ? filters[name] : undefined;
-    if (filter !== undefined) return run(filter, name, value, args);
+    if (filter !== undefined) return counted(run(filter, name, value, args));
     throw unsupported('template filter', name, supported.filters);
   },
   test(name, value, args) {
@@ -53,8 +54,16 @@ const operations: Operations = {
   },
 };
 
+/** The kinds that make a new value. Filters are counted where they are called. */
+const MAKERS = new Set<Node['kind']>(['list', 'map', 'slice', 'call', 'binary']);
+
 /** The value of an expression. @throws PlayError `input` without a place */
 export function evaluate(node: Node, scope: Scope): unknown {
+  const value = compute(node, scope);
+  return MAKERS.has(node.kind) ? counted(value) : value;
+}
+
+function compute(node: Node, scope: Scope): unknown {
   const value = (each: Node) => evaluate(each, scope);
   switch (node.kind) {
     case 'literal':
@@ -133,12 +142,13 @@ function argumentsOf({ positional, named }: Args, scope: Scope): Arguments {
 function slice(value: unknown, bounds: readonly unknown[]): unknown {
   if (typeof value !== 'string' && !Array.isArray(value))
     throw inputError('only a list or a string has slices');
-  const items: readonly unknown[] = [...value];
+  const items: readonly unknown[] = typeof value === 'string' ? lettersOf(value) : value;
   const [from, to, by] = bounds.map((bound) =>
     bound === undefined || bound === null ? undefined : numberOf(bound),
   );
   const step = by ?? 1;
   if (step === 0) throw inputError('the step of a slice is 0');
+  if (!Number.isInteger(step)) throw inputError('the step of a slice is not a whole number');
   const isForward = step > 0;
   const limit = (bound: number | undefined, otherwise: number) => {
     if (bound === undefined) return otherwise;

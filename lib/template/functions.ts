@@ -1,10 +1,10 @@
 import { inputError } from '../util/errors.ts';
+import { LIMITS } from '../util/limits.ts';
+import { counted, joinTexts } from './budget.ts';
 import type { Arguments } from './operations.ts';
 import type { Scope } from './scope.ts';
 import { unsupported } from './unsupported.ts';
 import { entriesOf, isTrue, itemsOf, kindOf, mapOf, numberOf, text, Undefined } from './values.ts';
-
-const MOST_ITEMS = 1_000_000;
 
 /** Calls `range`, `dict`, `lookup` or `query`. @throws PlayError `input` for other functions */
 export function callFunction(name: string, args: Arguments, scope: Scope): unknown {
@@ -31,8 +31,8 @@ function range(bounds: readonly number[]): readonly number[] {
   const [start = 0, end = 0, step = 1] = bounds.length === 1 ? [0, ...bounds] : bounds;
   if (step === 0) throw inputError('the step of "range" is 0');
   const length = Math.max(0, Math.ceil((end - start) / step));
-  if (length <= MOST_ITEMS) return Array.from({ length }, (_, i) => start + i * step);
-  throw inputError(`"range" has more than ${MOST_ITEMS} items`);
+  if (length <= LIMITS.templateItems) return Array.from({ length }, (_, i) => start + i * step);
+  throw inputError(`"range" has more than ${LIMITS.templateItems} items`);
 }
 
 /** The values that a lookup finds, one for each term. */
@@ -42,7 +42,7 @@ function lookup({ positional: [kind, ...terms], named }: Arguments, scope: Scope
   if (plugin === 'env') return words.map((word) => process.env[word] ?? named.get('default') ?? '');
   if (plugin === 'file') {
     return words.map((word) => {
-      const content = scope.file(word);
+      const content = counted(scope.file(word));
       const started = isTrue(named.get('lstrip') ?? false) ? content.trimStart() : content;
       return isTrue(named.get('rstrip') ?? true) ? started.trimEnd() : started;
     });
@@ -67,5 +67,5 @@ function lookup({ positional: [kind, ...terms], named }: Arguments, scope: Scope
 function joined(values: readonly unknown[], { named }: Arguments): unknown {
   if (isTrue(named.get('wantlist') ?? false)) return values;
   if (values.length === 1) return values[0];
-  return values.every((value) => kindOf(value) === 'a string') ? values.map(text).join(',') : values;
+  return values.every((value) => kindOf(value) === 'a string') ? joinTexts(values.map(text), ',') : values;
 }

@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { spend } from './budget.ts';
 import { entriesOf, isMap, plain, text, WholeFloat } from './values.ts';
 
 interface Layout {
@@ -14,6 +15,7 @@ export function toJson(value: unknown, layout: Layout = {}): string {
 }
 
 function written(given: unknown, layout: Layout, before: string): string {
+  spend(before.length);
   if (given instanceof WholeFloat) return String(given);
   const value = plain(given);
   if (typeof value === 'string') return quoted(value, layout.isAscii ?? true);

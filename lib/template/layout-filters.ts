@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { joinTexts, lettersOf, reserve } from './budget.ts';
 import type { Operation } from './operations.ts';
 import { isTrue, numberOf, text } from './values.ts';
 
@@ -32,14 +33,14 @@ export const layoutFilters: Readonly<Record<string, Operation>> = {
 };
 
 function indent(value: string, by: string, isFirst: boolean, isBlank: boolean): string {
-  return value
-    .split('\n')
-    .map((line, i) => ((i === 0 ? isFirst : isBlank || line !== '') ? by + line : line))
-    .join('\n');
+  const lines = value.split('\n');
+  reserve(lines.length * by.length);
+  return lines.map((line, i) => ((i === 0 ? isFirst : isBlank || line !== '') ? by + line : line)).join('\n');
 }
 
 function center(value: string, width: number): string {
-  const missing = Math.max(0, width - [...value].length);
+  reserve(width);
+  const missing = Math.max(0, width - lettersOf(value).length);
   // As in Python, the space that is left over is on the left if the width is odd.
   const left = Math.floor(missing / 2) + (missing & width & 1);
   return ' '.repeat(left) + value + ' '.repeat(missing - left);
@@ -50,7 +51,7 @@ function truncate(
   length: number,
   { isHard, end, leeway }: { readonly isHard: boolean; readonly end: string; readonly leeway: number },
 ): string {
-  const letters = [...value];
+  const letters = lettersOf(value);
   if (letters.length <= length + leeway) return value;
   if (length < end.length) throw inputError(`"truncate" needs a length of at least ${end.length}`);
   const kept = letters.slice(0, length - end.length).join('');
@@ -79,15 +80,19 @@ function comment(value: string, name: string, given: readonly unknown[]): string
   const edge = (given[0] === undefined ? style.decoration : decoration).trimEnd();
   const [prefix, postfix] = [option(3, edge), option(4, edge)];
   const newline = option(7, '\n');
+  reserve(value.split(newline).length * decoration.length);
   const lines = (decoration + value.replaceAll(newline, newline + decoration)).replaceAll(
     decoration + newline,
     decoration.trimEnd() + newline,
   );
-  return [
-    beginning && beginning + newline,
-    (prefix && (prefix === newline ? newline : prefix + newline)).repeat(Number(option(5, 1))),
-    lines,
-    (newline + postfix).repeat(Number(option(6, 1))),
-    end && newline + end,
-  ].join('');
+  return joinTexts(
+    [
+      beginning && beginning + newline,
+      (prefix && (prefix === newline ? newline : prefix + newline)).repeat(Number(option(5, 1))),
+      lines,
+      (newline + postfix).repeat(Number(option(6, 1))),
+      end && newline + end,
+    ],
+    '',
+  );
 }

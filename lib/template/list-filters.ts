@@ -1,5 +1,6 @@
 import { inputError } from '../util/errors.ts';
 import { calculate } from './arithmetic.ts';
+import { CONTAINER, ITEM, joinTexts, lettersOf, reserve } from './budget.ts';
 import { isEqual, order } from './compare.ts';
 import { undefinedError } from './errors.ts';
 import type { Operation } from './operations.ts';
@@ -17,14 +18,17 @@ export const listFilters: Readonly<Record<string, Operation>> = {
   join: [
     'd attribute',
     (value, separator = '', path) =>
-      itemsOf(value)
-        .map((item) => text(path === undefined ? item : attribute(item, path)))
-        .join(text(separator)),
+      joinTexts(
+        itemsOf(value).map((item) => text(path === undefined ? item : attribute(item, path))),
+        text(separator),
+      ),
   ],
   reverse: [
     '',
     (value) =>
-      typeof plain(value) === 'string' ? [...text(value)].reverse().join('') : [...itemsOf(value)].reverse(),
+      typeof plain(value) === 'string'
+        ? lettersOf(text(value)).reverse().join('')
+        : [...itemsOf(value)].reverse(),
   ],
   sort: [
     'reverse case_sensitive attribute',
@@ -55,13 +59,7 @@ export const listFilters: Readonly<Record<string, Operation>> = {
   groupby: ['attribute default', (value, path, otherwise) => groupBy(itemsOf(value), path, otherwise)],
   product: [
     'a b',
-    (value, ...others) =>
-      others
-        .filter((other) => other !== undefined)
-        .reduce<readonly (readonly unknown[])[]>(
-          (rows, other) => rows.flatMap((row) => itemsOf(other).map((item) => [...row, item])),
-          itemsOf(value).map((item) => [item]),
-        ),
+    (value, ...others) => product([value, ...others.filter((other) => other !== undefined)].map(itemsOf)),
   ],
   flatten: [
     'levels skip_nulls',
@@ -121,12 +119,23 @@ export const listFilters: Readonly<Record<string, Operation>> = {
   ],
 };
 
+function product(lists: readonly (readonly unknown[])[]): readonly unknown[] {
+  return lists.reduce<readonly (readonly unknown[])[]>(
+    (rows, list) => {
+      reserve(rows.length * list.length * CONTAINER);
+      return rows.flatMap((row) => list.map((item) => row.concat([item])));
+    },
+    [[]],
+  );
+}
+
 /** Lists of `size` items; with a filler, the last one is as long as the others. */
 function batches(items: readonly unknown[], size: number, filler: unknown): readonly unknown[] {
   if (size < 1) throw inputError('"batch" needs a number greater than 0');
   return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => {
     const batch = items.slice(i * size, (i + 1) * size);
     if (filler === undefined) return batch;
+    reserve(size * ITEM);
     return [...batch, ...Array.from({ length: size - batch.length }, () => filler)];
   });
 }

@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { counted, joinTexts } from './budget.ts';
 import { isEqual } from './compare.ts';
 import { type Arguments, type Operation, run } from './operations.ts';
 import { replaceText, split, strip } from './text-filters.ts';
@@ -24,7 +25,7 @@ const texts: Readonly<Record<string, Operation>> = {
         .replace(/\r?\n$/, '')
         .split(/\r?\n/),
   ],
-  join: ['list', (value, list) => itemsOf(list).map(text).join(text(value))],
+  join: ['list', (value, list) => joinTexts(itemsOf(list).map(text), text(value))],
   lower: ['', (value) => text(value).toLowerCase()],
   upper: ['', (value) => text(value).toUpperCase()],
   capitalize: ['', (value) => text(value).charAt(0).toUpperCase() + text(value).slice(1).toLowerCase()],
@@ -49,7 +50,7 @@ const texts: Readonly<Record<string, Operation>> = {
     (value, width) =>
       text(value).replace(
         /^([-+]?)(.*)$/s,
-        (_, sign: string, rest: string) => sign + rest.padStart(numberOf(width) - sign.length, '0'),
+        (_, sign: string, rest: string) => sign + counted(rest.padStart(numberOf(width) - sign.length, '0')),
       ),
   ],
 };

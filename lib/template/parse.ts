@@ -1,4 +1,5 @@
 import { inputError } from '../util/errors.ts';
+import { LIMITS, refuseDeep } from '../util/limits.ts';
 import { within } from './errors.ts';
 import { Expressions } from './expressions.ts';
 import type { Branch, Part } from './syntax.ts';
@@ -11,12 +12,18 @@ type Code = Exclude<Block, { kind: 'text' }>;
  * @throws PlayError `input` without a place
  */
 export function parseTemplate(template: string): readonly Part[] {
+  if (template.length > LIMITS.templateLength) {
+    throw inputError(`the template has more than ${LIMITS.templateLength} characters`, {
+      next: 'split it, or mark the value as literal text with !unsafe',
+    });
+  }
   return new Parser(splitBlocks(template)).whole();
 }
 
 class Parser {
   readonly #blocks: readonly Block[];
   #at = 0;
+  #depth = 0;
 
   constructor(blocks: readonly Block[]) {
     this.#blocks = blocks;
@@ -39,7 +46,10 @@ class Parser {
       if (block === undefined) return parts;
       if (block.kind === 'statement' && /^(?:end|el)/.test(keyword(block))) return parts;
       this.#at += 1;
+      refuseDeep(this.#depth, 'the template');
+      this.#depth += 1;
       parts.push(block.kind === 'text' ? block : within(block.source, () => this.#code(block)));
+      this.#depth -= 1;
     }
   }
 

@@ -1,10 +1,12 @@
 import { inputError } from '../util/errors.ts';
+import { CONTAINER, counted, spend } from './budget.ts';
 import { decodeEscapes } from './escapes.ts';
 import { compile, translateRegex } from './python-regex.ts';
 
 /** Python's `re.sub`. */
 export function replaceAll(value: string, pattern: string, replacement: string, flags: string): string {
   return value.replace(regexOf(pattern, `${flags}g`), (...found: unknown[]) => {
+    spend(replacement.length);
     const names =
       typeof found.at(-1) === 'object' ? (found.at(-1) as Record<string, string | undefined>) : {};
     return replacement.replace(
@@ -12,7 +14,7 @@ export function replaceAll(value: string, pattern: string, replacement: string, 
       (written, number?: string, name?: string) => {
         const group = number ?? name;
         if (group === undefined) return decodeEscapes(written);
-        return /^\d+$/.test(group) ? String(found[Number(group)] ?? '') : (names[group] ?? '');
+        return counted(/^\d+$/.test(group) ? String(found[Number(group)] ?? '') : (names[group] ?? ''));
       },
     );
   });
@@ -20,7 +22,8 @@ export function replaceAll(value: string, pattern: string, replacement: string, 
 
 /** Python's `re.findall`: the matches, their only group, or lists of their groups. */
 export function searchAll(value: string, pattern: string, flags: string): readonly unknown[] {
-  return [...value.matchAll(regexOf(pattern, `${flags}g`))].map(([all, ...groups]) => {
+  return Array.from(value.matchAll(regexOf(pattern, `${flags}g`)), ([all, ...groups]) => {
+    spend(CONTAINER * (1 + groups.length));
     const found = groups.map((group) => group ?? '');
     return found.length > 1 ? found : (found[0] ?? all);
   });

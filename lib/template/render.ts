@@ -1,3 +1,4 @@
+import { copied, ITEM, iterated, joinTexts, spend } from './budget.ts';
 import { within } from './errors.ts';
 import { evaluate } from './evaluate.ts';
 import { type Scope, withLocals } from './scope.ts';
@@ -9,15 +10,20 @@ export function render(parts: readonly Part[], scope: Scope): unknown {
   const locals = new Map<string, unknown>();
   const [first = '', ...others] = pieces(parts, withLocals(scope, locals), locals);
   if (others.length === 0) return first;
-  return [first, ...others].map((piece) => (piece === null ? '' : text(piece))).join('');
+  return joinTexts(
+    [first, ...others].map((piece) => (piece === null ? '' : text(piece))),
+    '',
+  );
 }
 
 /** @param locals receives the variables of `set` */
 function pieces(parts: readonly Part[], scope: Scope, locals: Map<string, unknown>): readonly unknown[] {
   return parts.flatMap((part): readonly unknown[] => {
+    // A piece is in several lists before it is joined.
+    spend(3 * ITEM);
     if (part.kind === 'text') return [part.text];
     if (part.kind === 'output') {
-      return [within(part.source, () => finished(evaluate(part.of, scope), false))];
+      return [within(part.source, () => finished(copied(evaluate(part.of, scope)), false))];
     }
     if (part.kind === 'for') return loopPieces(part, scope);
     if (part.kind === 'set') {
@@ -40,7 +46,7 @@ function loopPieces(loop: Extract<Part, { kind: 'for' }>, outer: Scope): readonl
     return locals;
   };
   const items = within(source, () =>
-    itemsOf(evaluate(list, outer)).filter(
+    iterated(itemsOf(evaluate(list, outer))).filter(
       (item) => filter === undefined || isTrue(evaluate(filter, withLocals(outer, localsOf(item)))),
     ),
   );

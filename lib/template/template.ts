@@ -1,19 +1,18 @@
 import { Secret } from '../util/secret.ts';
+import { budgeted } from './budget.ts';
 import { parseTemplate } from './parse.ts';
 import { render } from './render.ts';
 import type { Scope } from './scope.ts';
 import type { Part } from './syntax.ts';
 import { finished, watchSecrets } from './values.ts';
 
-/** What Jinja would evaluate: `{{ expression }}`, `{% statement %}` or `{# comment #}`. */
-const TEMPLATE = /\{\{|\{%|\{#[\s\S]*?#\}/;
-
 /** Parsed templates by their text: a group's variable has the same one on each host. */
 const parsed = new Map<string, readonly Part[]>();
 
-/** Whether a text contains a template. */
+/** Whether a text contains what Jinja would evaluate: `{{ expression }}`, `{% statement %}` or `{# comment #}`. */
 export function isTemplate(text: string): boolean {
-  return TEMPLATE.test(text);
+  const comment = text.indexOf('{#');
+  return /\{[{%]/.test(text) || (comment >= 0 && text.includes('#}', comment + 2));
 }
 
 /**
@@ -22,7 +21,7 @@ export function isTemplate(text: string): boolean {
  * @throws PlayError `input` with the expression, but without a place
  */
 export function evaluateTemplate(template: string, scope: Scope): unknown {
-  const { result, isSecret } = watchSecrets(() => resultOf(template, scope));
+  const { result, isSecret } = watchSecrets(() => budgeted(() => resultOf(template, scope)));
   return isSecret ? finished(result, true) : result;
 }
 
@@ -37,6 +36,6 @@ function resultOf(template: string, scope: Scope): unknown {
 }
 
 function missingBreaks(template: string, value: string): string {
-  const count = (text: string) => /\n*$/.exec(text)?.[0].length ?? 0;
+  const count = (text: string) => /(?<!\n)\n*$/.exec(text)?.[0].length ?? 0;
   return '\n'.repeat(Math.max(0, count(template) - count(value)));
 }

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { inputError } from '../util/errors.ts';
 import { expandHome } from '../util/home.ts';
 import { format } from './arithmetic.ts';
+import { lettersOf, reserve } from './budget.ts';
 import type { Operation } from './operations.ts';
 import { replaceAll, searchAll, searchFirst } from './regex.ts';
 import { isTrue, itemsOf, numberOf, text } from './values.ts';
@@ -77,9 +78,11 @@ function capitalize(word: string): string {
 
 /** Removes white space, or the given characters, at both ends or at one. */
 export function strip(value: string, chars: unknown, side: 'both' | 'start' | 'end' = 'both'): string {
-  const set = chars === undefined || chars === null ? undefined : [...text(chars)];
-  const letters = [...value];
-  const isRemoved = (letter: string) => (set === undefined ? /\s/.test(letter) : set.includes(letter));
+  if (chars === undefined || chars === null)
+    return side === 'both' ? value.trim() : side === 'start' ? value.trimStart() : value.trimEnd();
+  const set = new Set(text(chars));
+  const letters = lettersOf(value);
+  const isRemoved = (letter: string) => set.has(letter);
   const first = side === 'end' ? 0 : letters.findIndex((letter) => !isRemoved(letter));
   if (first < 0) return '';
   const last = side === 'start' ? letters.length - 1 : letters.findLastIndex((letter) => !isRemoved(letter));
@@ -88,6 +91,8 @@ export function strip(value: string, chars: unknown, side: 'both' | 'start' | 'e
 
 /** Replaces the first `count` occurrences; all if it is negative. */
 export function replaceText(value: string, old: string, by: string, count: number): string {
+  const found = old === '' ? lettersOf(value).length + 1 : value.split(old).length - 1;
+  reserve((count < 0 ? found : Math.min(found, count)) * by.length);
   if (count < 0) return value.replaceAll(old, () => by);
   if (old === '') {
     const letters = [...value];

@@ -1,4 +1,5 @@
 import { inputError, type PlayError } from '../util/errors.ts';
+import { refuseDeep } from '../util/limits.ts';
 import { decodeEscapes } from './escapes.ts';
 
 /** A word of an expression. `end` follows the last one. */
@@ -75,6 +76,7 @@ function words(template: string, start: number, isOutput: boolean) {
   const closing = isOutput ? /-\}\}\s*|\}\}/y : /-%\}\s*|\+%\}|%\}\n?/y;
   const tokens: Token[] = [];
   let braces = 0;
+  let depth = 0;
   for (let at = start; ; ) {
     at += /^\s*/.exec(template.slice(at))?.[0].length ?? 0;
     closing.lastIndex = at;
@@ -88,6 +90,9 @@ function words(template: string, start: number, isOutput: boolean) {
     const token = tokenOf(found, isOutput);
     if (token.kind === 'sign' && token.text === '{') braces += 1;
     if (token.kind === 'sign' && token.text === '}') braces -= 1;
+    if (token.kind === 'sign')
+      depth += Number('([{'.includes(token.text)) - Number(')]}'.includes(token.text));
+    refuseDeep(depth, 'the template');
     tokens.push(token);
     at += found[0].length;
   }

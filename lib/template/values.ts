@@ -1,5 +1,6 @@
 import { inputError, type PlayError } from '../util/errors.ts';
 import { Secret } from '../util/secret.ts';
+import { CONTAINER, copied, lettersOf, spend } from './budget.ts';
 import { withoutValues } from './errors.ts';
 
 /** The value of a name or a path that leads to nothing. Only `default` and a few others accept it. */
@@ -68,7 +69,11 @@ export function valueAt(map: MapValue, key: string): unknown {
 }
 
 export function entriesOf(map: MapValue): readonly (readonly [string, unknown])[] {
-  return keysOf(map).map((key) => [key, valueAt(map, key)]);
+  const keys = keysOf(map);
+  if (!(map instanceof LazyMap)) return keys.map((key) => [key, map[key]]);
+  // Its size is known only now.
+  spend(keys.length * CONTAINER);
+  return keys.map((key) => [key, copied(map.read(key))]);
 }
 
 /** Whether the text of a secret was used since the last {@link watchSecrets} began. */
@@ -93,7 +98,9 @@ export function plain(value: unknown): unknown {
   if (value instanceof WholeFloat) return value.value;
   if (!(value instanceof Secret)) return value;
   isTainted = true;
-  return value.reveal();
+  const revealed = value.reveal();
+  spend(revealed.length);
+  return revealed;
 }
 
 /** The result of a template with plain numbers, for code outside templates. */
@@ -180,7 +187,7 @@ export function kindOf(value: unknown): string {
 export function itemsOf(value: unknown): readonly unknown[] {
   const known = plain(value);
   if (Array.isArray(known)) return known;
-  if (typeof known === 'string') return [...known];
+  if (typeof known === 'string') return lettersOf(known);
   if (isMap(known)) return keysOf(known);
   throw inputError(`expected a list, not ${kindOf(known)}`);
 }

@@ -1,3 +1,5 @@
+import { counted } from './budget.ts';
+
 /** White space that ends a word in YAML. */
 const BLANK = /^[ \t\r\n\x85\u2028\u2029]?$/;
 const BREAK = /[\n\x85\u2028\u2029]/;
@@ -70,7 +72,7 @@ export class YamlLines {
   newLine(indent: number): void {
     const isUsed = this.#column > indent || (this.#column === indent && !this.#isSpaced);
     if (!this.#isIndented || isUsed) this.#break();
-    this.#put(' '.repeat(Math.max(0, indent - this.#column)));
+    this.#put(counted(' '.repeat(Math.max(0, indent - this.#column))));
     this.#isSpaced = true;
     this.#isIndented = true;
   }

@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readRun, runIds } from '../../lib/journal/read.ts';
@@ -65,6 +74,18 @@ describe('the journal of a run', () => {
     assert.ok(readdirSync(folder).includes('notes.txt'));
   });
 
+  it('removes a large journal after the next run, and none of the others for it', async () => {
+    const folder = join(top, 'large');
+    for (let run = 0; run < 3; run += 1) await written(folder);
+    truncateSync(join(folder, '2.ndjson'), 20 * 1024 ** 2);
+    truncateSync(join(folder, '3.ndjson'), 1100 * 1024 ** 2);
+    await written(folder);
+    assert.deepEqual(await runIds(folder), [1, 2, 3, 4]);
+    await assert.rejects(readRun('3', folder), { what: /the line is too long/ });
+    await written(folder);
+    assert.deepEqual(await runIds(folder), [1, 2, 4, 5]);
+  });
+
   it('gives the reason if it cannot be written, and no error during the run', async () => {
     const file = join(top, 'file');
     writeFileSync(file, '');
@@ -83,7 +104,10 @@ describe('the journal of a run', () => {
     });
     writeFileSync(join(folder, '8.ndjson'), '{"type":"run"}\n');
     await assert.rejects(readRun('8', folder), { what: /^not the journal of a run/ });
-    writeFileSync(join(folder, '9.ndjson'), `${JSON.stringify({ type: 'journal', version: 1 })}\nbroken\n`);
+    writeFileSync(
+      join(folder, '9.ndjson'),
+      `${JSON.stringify({ type: 'journal', version: 1, ...START })}\nbroken\n`,
+    );
     await assert.rejects(readRun('9', folder), { where: { file: join(folder, '9.ndjson'), line: 2 } });
   });
 });

@@ -1,11 +1,9 @@
 import type { EventError, RunEvent, TaskRef } from '../../model/events.ts';
+import { LIMITS } from '../../util/limits.ts';
 import { describeChanges } from '../describe.ts';
 import { clean, oneLine, outputLine } from '../text.ts';
 import type { Detail, PageData, PageError, PageStatus, ResultRow, Section } from './page-data.ts';
 import { Table } from './table.ts';
-
-/** Lines of output that are kept of each task: the last ones. */
-const MAX_LINES = 2000;
 
 type Place = Omit<TaskRef, 'id'>;
 
@@ -118,9 +116,10 @@ export class Results {
     const lines = this.#output.get(id);
     if (lines === undefined) return {};
     this.#output.delete(id);
-    const left = lines.length - MAX_LINES;
-    const note = left > 0 ? [`(${left} earlier lines are not in this page)`] : [];
-    return { output: [...note, ...lines.slice(-MAX_LINES)].join('\n') };
+    // Journals of earlier versions have all lines; newer ones have one line in place of the middle.
+    const left = lines.length - 2 * LIMITS.outputLines;
+    if (left > 1) lines.splice(LIMITS.outputLines, left, `(${left} lines are left out)`);
+    return { output: lines.join('\n') };
   }
 }
 

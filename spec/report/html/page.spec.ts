@@ -157,7 +157,7 @@ describe('the record of a run', () => {
     assert.equal(data.details[0]?.output, 'half');
   });
 
-  it('keeps the last 2,000 lines of a task, and says how many are missing', () => {
+  it('keeps the first and the last 1,000 lines of a task, and says how many are missing', () => {
     const lines = Array.from(
       { length: 2500 },
       (_, index): RunEvent => ({ type: 'output', ...ref, stream: 'stdout', line: `line ${index}` }),
@@ -166,7 +166,7 @@ describe('the record of a run', () => {
       recorded(...lines, { type: 'task', ...ref, status: 'ok', changes: [], durationMs: 1 }),
     );
     const output = data.details[0]?.output?.split('\n') ?? [];
-    assert.deepEqual(output.slice(0, 2), ['(500 earlier lines are not in this page)', 'line 500']);
+    assert.deepEqual(output.slice(999, 1002), ['line 999', '(500 lines are left out)', 'line 1500']);
     assert.equal(output.at(-1), 'line 2499');
   });
 
