@@ -3,7 +3,7 @@ import { PlayError } from '../util/errors.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 
 /** How long to try by default, in seconds. */
-const RENEW_SECONDS = 30;
+export const RENEW_SECONDS = 30;
 /** Milliseconds between two attempts: the first pause, and the longest one. */
 const PAUSES = { first: 250, longest: 4000 };
 
@@ -14,7 +14,7 @@ export function isLoss(thrown: unknown): thrown is PlayError {
 
 export interface RenewableOptions {
   /** Opens a further connection to the same host. */
-  readonly open: () => Promise<Connection>;
+  readonly open: (signal: AbortSignal) => Promise<Connection>;
   readonly signal?: AbortSignal | undefined;
   /** Called with the error of an unexpected loss, before the connection is opened again. */
   readonly onLoss?: (error: PlayError) => void;
@@ -29,6 +29,7 @@ export interface RenewableOptions {
 export class RenewableConnection implements Connection {
   readonly #options: RenewableOptions;
   readonly #all: Connection[];
+  readonly #closed = new AbortController();
   #current: Connection;
   #isLost = false;
   #renewing: Promise<void> | undefined;
@@ -71,25 +72,29 @@ export class RenewableConnection implements Connection {
   }
 
   async close(): Promise<void> {
+    this.#closed.abort(new PlayError({ kind: 'aborted', what: 'the connection is closed' }));
     await Promise.allSettled(this.#all.map((connection) => connection.close()));
   }
 
   async #reopen(lost: PlayError): Promise<void> {
-    const { open, signal } = this.#options;
+    const { open } = this.#options;
+    const closed = this.#closed.signal;
+    const signal = AbortSignal.any([closed, this.#options.signal ?? closed]);
     const started = performance.now();
     for (let pause = PAUSES.first; ; pause = Math.min(2 * pause, PAUSES.longest)) {
       try {
-        this.#current = await open();
+        this.#current = await open(signal);
+        if (closed.aborted) await this.#current.close();
         this.#all.push(this.#current);
         this.#isLost = false;
         return;
       } catch (thrown) {
-        signal?.throwIfAborted();
+        signal.throwIfAborted();
         if (!isLoss(thrown)) throw thrown;
         if (performance.now() + pause > this.#until)
           throw gaveUp(lost, thrown, Math.round((performance.now() - started) / 1000));
       }
-      await sleep(pause, undefined, signal ? { signal } : {});
+      await sleep(pause, undefined, { signal });
     }
   }
 }

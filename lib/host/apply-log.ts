@@ -1,13 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { type Script, sh } from '../util/sh.ts';
-import { defineChain, markShell } from './apply-record.ts';
+import { defineOwn, LOGS, sweep } from '../model/host-state.ts';
+import { lines, type Script, sh } from '../util/sh.ts';
+import { defineAlive, defineChain } from './apply-record.ts';
 import { defineBoot } from './boot.ts';
 
-/**
- * Prefix of the folders that keep what a host's shell prints, from its first change on. They are in memory: nothing is
- * written to a disk, and a restart of the host removes them. Without this file system, nothing is kept.
- */
-const LOGS = '/dev/shm/ts-play-log-';
 /**
  * For how many minutes the log of an ended shell is kept: its run may be connecting again, or a batch that was given up may
  * still arrive from a slow network.
@@ -35,20 +31,31 @@ export function isLog(path: string): boolean {
  * the shell, not to the batch, because a process that a script leaves running may keep its streams open forever.
  * The `tee` also writes the log. If the log exists before, its run has given up this shell: see {@link followScript}.
  *
- * From here on, the shell is the run's lease on the host. The log's file `shell` has its chain of processes: when it has
- * changed, the run has lost the host.
+ * The subshell that runs the commands is the run's lease on the host. The log's file `shell` has its chain of processes: when
+ * it has changed, the run has lost the host. If the commands end while the log has the file `held`, the connection was lost,
+ * and the lease stays for some seconds under another name.
  */
-export function relayed(code: Script, log: string): Script {
+export function relayed(code: Script, log: string, graceSeconds = 0): Script {
   const relay = (stream: Script) =>
     sh`{ trap '' PIPE XFSZ; ulimit -f ${MAX_BLOCKS} 2>/dev/null; exec tee ${stream} 2>/dev/null; }`;
   return sh`{ log=${log} out=/dev/null err=/dev/null
 ${defineChain()}
-${markShell()}
+${defineOwn}
 if mkdir -m 700 "$log" 2>/dev/null; then
-  out=$log/out err=$log/err; chain $$
-  : >"$out"; : >"$err"; echo "$chain" >"$log/shell"
+  out=$log/out err=$log/err; : >"$out"; : >"$err"
 elif [ -d "$log" ]; then exit; fi
-{ { { ${code}exec /bin/sh; } 2>&1 1>&3 3>&- | ${relay(sh`"$err"`)} 1>&2 3>&-; } 3>&1 | ${relay(sh`"$out"`)}; }; }
+hold() {
+  read -r lease rest </proc/self/stat && printf %s "ts-play-$lease" >/proc/self/comm
+  [ "$out" = /dev/null ] || { chain "$lease"; echo "$chain" >"$log/shell"; }
+} 2>/dev/null
+linger() {
+  left=${Math.ceil(graceSeconds * 2)}
+  while [ "$1" -le 128 ] && [ $left -gt 0 ] && own "$log" && [ -e "$log/held" ]; do
+    printf %s "ts-lost-$lease" >/proc/self/comm; sleep 0.5; left=$((left - 1))
+  done
+} 2>/dev/null
+{ { { hold
+${code}/bin/sh; linger $?; } 2>&1 1>&3 3>&- | ${relay(sh`"$err"`)} 1>&2 3>&-; } 3>&1 | ${relay(sh`"$out"`)}; }; exit; }
 `;
 }
 
@@ -57,12 +64,14 @@ elif [ -d "$log" ]; then exit; fi
  * same way before it sends it again. Only one of them can, so no batch runs twice.
  */
 export function claimBatch(log: string, mark: string): Script {
-  return sh`[ ! -d ${log} ] || (set -C; : >${`${log}/${mark}`}) 2>/dev/null || exit 0`;
+  return sh`${defineOwn}
+! own ${log} || (set -C; : >${`${log}/${mark}`}) 2>/dev/null || exit 0`;
 }
 
 /** Marks a batch as over. */
 export function endBatch(log: string, mark: string): Script {
-  return sh`[ ! -d ${log} ] || : >${`${log}/${mark}.over`}`;
+  return sh`${defineOwn}
+! own ${log} || true 2>/dev/null >${`${log}/${mark}.over`}`;
 }
 
 /** A batch that changes something, as it can be found on its host. */
@@ -74,18 +83,22 @@ export interface Logged {
   readonly received: { stdout: number; stderr: number };
   /** The host's boot when the batch was sent: after a restart, the batch is gone. */
   readonly boot: string | undefined;
+  /** For the batch of another run: the id of the run that reads it. */
+  readonly follower?: string;
 }
 
 /** Prints the rest of a log on both streams, up to the end of the batch. If the batch has not begun, it never will. */
-export function followScript({ log, mark, received, boot }: Logged): Script {
-  return sh`${defineBoot()}
+export function followScript({ log, mark, received, boot, follower }: Logged): Script {
+  const claim = sh`if mkdir -m 700 "$log" 2>/dev/null || { own "$log" && (set -C; : >"$log"/${mark}) 2>/dev/null; }; then exit ${FOLLOW.notBegun}; fi`;
+  return sh`${lines(defineBoot(), defineOwn, defineAlive)}
+log=${log}
 boot; was=${boot ?? ''}
 [ -z "$was" ] || [ "$boot" = "$was" ] || exit ${FOLLOW.restarted}
-if mkdir -m 700 ${log} 2>/dev/null || (set -C; : >${`${log}/${mark}`}) 2>/dev/null; then exit ${FOLLOW.notBegun}; fi
-{ read -r shell parents <${`${log}/shell`}; } 2>/dev/null || exit ${FOLLOW.gone}
+${follower === undefined ? claim : keepLog(follower)}
+own "$log" && { read -r shell parents <${`${log}/shell`}; } 2>/dev/null || exit ${FOLLOW.gone}
 out=${received.stdout} err=${received.stderr} code=
 while [ -z "$code" ]; do
-  if [ -e ${`${log}/${mark}.over`} ]; then code=${FOLLOW.over}; elif [ -d "/proc/$shell" ]; then sleep 0.1; else code=${FOLLOW.gone}; fi
+  if [ -e ${`${log}/${mark}.over`} ]; then code=${FOLLOW.over}; elif alive "$shell"; then sleep 0.1; else code=${FOLLOW.gone}; fi
   size=$(wc -c <${`${log}/err`}) || exit ${FOLLOW.gone}
   [ "$size" -le "$err" ] || tail -c "+$((err + 1))" ${`${log}/err`} | head -c "$((size - err))" >&2 || exit; err=$size
   size=$(wc -c <${`${log}/out`}) || exit ${FOLLOW.gone}
@@ -100,8 +113,9 @@ exit "$code"`;
  */
 export function endConnection(log: string): Script {
   return sh`${defineChain()}
-chain $$; own=" $chain"
-{ read -r shell parents <${`${log}/shell`}; } 2>/dev/null
+${defineOwn}
+chain $$; own=" $chain" parents=
+own ${log} && { read -r shell parents <${`${log}/shell`}; } 2>/dev/null
 for at in $parents; do
   read -r name <"/proc/$at/comm" || break
   case $name in sshd* | dropbear*) ;; *) continue ;; esac
@@ -110,22 +124,47 @@ for at in $parents; do
 done 2>/dev/null`;
 }
 
-/** The files of a log without its claims. */
-export function outputOf(log: string): readonly string[] {
-  return ['out', 'err', 'shell'].map((name) => `${log}/${name}`);
+/** Keeps `$log` beyond the end of its run, until {@link leaveLog}. */
+export function keepLog(follower: string): Script {
+  return sh`! own "$log" || true >"$log"/follower.${follower}`;
 }
 
-/** Removes the logs of a run at its end. */
+/** Removes `$log` if its run has ended and no other run reads it. */
+const removeIfUnused = sh`set -- "$log"/follower.*; [ -e "$1" ] || [ ! -e "$log/ended" ] || rm -rf -- "$log"`;
+
+/** Runs code for each `$log` that is this user's. */
+function inLogs(logs: readonly string[], code: Script): Script {
+  return sh`for log in ${logs}; do
+${defineOwn}
+own "$log" || continue
+${code}
+done`;
+}
+
+/** The end of following another run's log. */
+export function leaveLog(log: string, follower: string): Script {
+  return inLogs([log], sh`rm -f -- "$log"/follower.${follower}; ${removeIfUnused}`);
+}
+
+/** Removes the logs of a run at its end, which also ends their leases. */
 export function removeLogs(logs: readonly string[]): Script {
-  return sh`rm -rf -- ${logs}`;
+  return inLogs(
+    logs,
+    sh`true >"$log/ended"; ${removeIfUnused}; [ ! -e "$log/held" ] || rm -f -- "$log/held"`,
+  );
 }
 
-/** Removes the logs of this user's runs that were killed or have lost the host. Any user can create names beside them. */
+/** The same for logs with a batch that was given up. Its claim stays: it prevents that the batch runs if it arrives later. */
+export function emptyLogs(logs: readonly string[]): Script {
+  return inLogs(logs, sh`rm -f -- "$log/out" "$log/err" "$log/shell" "$log/held"`);
+}
+
+/** Removes the logs of this user's runs that were killed or have lost the host. */
 export function sweepLogs(): Script {
-  return sh`for left in ${LOGS}??????????????????; do
-  case \${left##*/ts-play-log-} in *[!0-9a-f]*) continue ;; esac
-  [ ! -L "$left" ] && [ -d "$left" ] && [ -O "$left" ] || continue
-  if [ -f "$left/shell" ] && read -r shell parents <"$left/shell" && [ -d "/proc/$shell" ]; then continue; fi
-  [ -z "$(find "$left" -maxdepth 0 -mmin +${KEPT_MINUTES})" ] || rm -rf -- "$left"
-done 2>/dev/null`;
+  return sweep(
+    LOGS,
+    sh`case $name in *[!0-9a-f]*) false ;; esac && [ \${#name} = 18 ] &&
+    ! { [ -f "$left/shell" ] && read -r shell parents <"$left/shell" && [ -d "/proc/$shell" ]; } &&
+    [ -n "$(find "$left" -maxdepth 0 -mmin +${KEPT_MINUTES})" ]`,
+  );
 }

@@ -1,5 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { hostname, userInfo } from 'node:os';
+import { defineOwn } from '../model/host-state.ts';
 import { lines, quote, type Script, sh } from '../util/sh.ts';
 
 /** A run, as it is described to other runs. */
@@ -17,17 +18,27 @@ export interface Author {
   readonly since: string;
 }
 
-/** A description of a running apply. It contains no secret: it is part of a command line on the host. */
-export interface ApplyRecord extends Author {
-  readonly task: string;
-  /** Identifies the change: equal tasks of two runs have the same value. */
-  readonly change: string;
+/** How a shell takes the lease with its first change. */
+export interface LeaseTerms {
+  /** For how long the host keeps the lease after the connection is lost. */
+  readonly graceSeconds: number;
+  /** The log of an earlier shell of the run. While that one has the lease, this one gets it, too. */
+  readonly after?: string | undefined;
+  /** If it is refused, the run reads the logs of the others. */
+  readonly follows?: boolean | undefined;
 }
 
-/** What another run has on a host: an apply that is running, or, without a task, the lease of a run that is connected. */
+/** A running apply. Its author and its task are part of a command line on the host, so they contain no secret. */
+export interface ApplyRecord extends Author {
+  readonly task: string;
+  /** The identity of the change, with the run's id as the key. Only the private log has it. */
+  readonly change: string;
+  readonly terms?: LeaseTerms;
+}
+
+/** What another run has on a host: an apply that is running, or, without a task, its lease. */
 export interface Underway extends Author {
   readonly task?: string | undefined;
-  readonly change?: string | undefined;
   /** Where the host keeps what it prints, and the mark of its batch there. */
   readonly log?: string | undefined;
   readonly mark?: string | undefined;
@@ -38,11 +49,13 @@ export interface Underway extends Author {
   readonly isAbandoned: boolean;
 }
 
+/** The version of the records in command lines. Those of earlier releases have none. */
+const VERSION = 2;
 /** The most characters of a task's title; people read command lines. */
 const MAX_TITLE = 200;
 
 /** The name of applies in command lines. Test runs that share a machine use different names. */
-const applyName = () => process.env['TS_PLAY_APPLY_NAME'] ?? 'ts-play-apply';
+export const applyName = () => process.env['TS_PLAY_APPLY_NAME'] ?? 'ts-play-apply';
 
 export function makeAuthor(playbook = 'a playbook', lock?: string): Author {
   const who = `${userName()}@${hostname()}`;
@@ -50,34 +63,35 @@ export function makeAuthor(playbook = 'a playbook', lock?: string): Author {
   return { run, who, process: String(process.pid), playbook, lock, since: new Date().toISOString() };
 }
 
-/** @param script the change; its secrets don't count */
-export function makeRecord(author: Author, title: string, script: Script): ApplyRecord {
+export function makeRecord(author: Author, title: string, change: string): ApplyRecord {
   const task = title.length > MAX_TITLE ? `${title.slice(0, MAX_TITLE)}…` : title;
-  const change = createHash('sha256').update(`${title}\n${script}`).digest('hex').slice(0, 16);
   return { ...author, task, change, since: new Date().toISOString() };
 }
 
 /** The argument by which other runs recognise a shell. */
-function recordWord({ run, ...description }: Author, log?: string, mark?: string): string {
-  return `${applyName()} ${run} ${JSON.stringify({ ...description, log, mark })}`;
+function recordWord(
+  { run, who, process, playbook, lock, since }: Author,
+  apply?: Pick<Underway, 'task' | 'log' | 'mark'>,
+): string {
+  return `${applyName()} ${run} ${JSON.stringify({ version: VERSION, who, process, playbook, lock, since, ...apply })}`;
 }
 
 /** The command for a shell that evaluates its stdin. Its arguments are the process id of the parent shell and the record. */
 export function recordedShell(record: ApplyRecord, mark: string, log?: string): Script {
-  return sh`/bin/sh -c 'eval "$(cat)"' /bin/sh "$$" ${recordWord(record, log, mark)}`;
+  return sh`/bin/sh -c 'eval "$(cat)"' /bin/sh "$$" ${recordWord(record, { task: record.task, log, mark })}`;
 }
 
 /**
- * The command for a shell that reads its commands from stdin. When it is marked, it is the run's lease on the host: it ends
- * with the connection, but not before its last command has ended.
+ * The command for a shell that reads its commands from stdin. A marked subshell of it is the run's lease on the host. It does
+ * not name its log: another user could take that name first.
  */
-export function leaseShell(author: Author, log: string): string {
+export function leaseShell(author: Author): string {
   // Login shells other than sh treat these characters differently, also in quotes.
   const plain = Object.entries(author).map(([name, value]) => [
     name,
     value?.replaceAll(/['"!\\]|[^ -~]/g, '?'),
   ]);
-  return `/bin/sh -s ${quote(recordWord(Object.fromEntries(plain), log))}`;
+  return `/bin/sh -s ${quote(recordWord(Object.fromEntries(plain)))}`;
 }
 
 /**
@@ -102,30 +116,42 @@ export function defineChain(): Script {
 }`;
 }
 
+/** Defines the shell function `alive PID`. A process that only waits for its parent has ended. */
+export const defineAlive = sh`alive() {
+  { read -r stat <"/proc/$1/stat"; } 2>/dev/null && case \${stat##*) } in Z*) false ;; esac
+}`;
+
 /**
  * Defines the shell function `underway`: it sets `$all` to one line for each apply and each lease on the host, except the
- * shell's own. It starts only one program. An apply is abandoned if its run has lost the host; a lease without an apply is then
- * over.
+ * shell's own, and `$locks` to the processes that hold locks. It starts only one program. An apply or a lease is abandoned if
+ * its run has lost the host. The lease of an earlier release, which names its log, is then over. Containers are other hosts.
  */
 export function defineUnderway(): Script {
   const name = applyName();
   return sh`${defineChain()}
+${defineOwn}
 underway() {
-  all=
-  for at in $(grep -ls '^ts-play-[0-9]' /proc/[0-9]*/comm); do
+  all= locks=
+  for at in $(grep -ls '^ts-[a-z]*-[0-9]' /proc/[0-9]*/comm); do
     at=\${at%/comm}; pid=\${at#/proc/}; line=
+    [ "$pid" != $$ ] && { [ ! -e "$at/ns/pid" ] || [ "$at/ns/pid" -ef /proc/self/ns/pid ]; } || continue
     IFS= read -r line <"$at/comm"
-    [ "$line" = "ts-play-$pid" ] && [ "$pid" != $$ ] || continue
+    case $line in
+      "ts-play-$pid") abandoned=0 ;;
+      "ts-lost-$pid") abandoned=1 ;;
+      "ts-lock-$pid") locks="$locks $pid"; continue ;;
+      *) continue ;;
+    esac
     line=; IFS= read -r line <"$at/cmdline"
     case $line in *${name}" "*) ;; *) continue ;; esac
     read -r stat <"$at/stat" || continue
     stat=\${stat##*) }; set -- $stat
-    group=$3 abandoned=0 was=
+    group=$3 was=
     log=\${line#*'"log":"'}; log=\${log%%'"'*}
-    if [ -f "$log/shell" ] && read -r was <"$log/shell"; then
+    if own "$log" && [ -f "$log/shell" ] && read -r was <"$log/shell"; then
       chain "\${was%% *}"; [ "\${chain% }" = "\${was% }" ] || abandoned=1
+      case $abandoned$line in 0* | *'"task":"'*) ;; *) continue ;; esac
     fi
-    case $abandoned$line in 0* | *'"task":"'*) ;; *) continue ;; esac
     all="$all$group $pid $abandoned \${line#*${name} }
 "
   done 2>/dev/null
@@ -158,7 +184,6 @@ export function readUnderway(printed: string): readonly Underway[] {
       lock: field('lock'),
       task: field('task'),
       since: field('since') ?? '?',
-      change: field('change'),
       log: field('log'),
       mark: field('mark'),
       isAbandoned: abandoned === '1',

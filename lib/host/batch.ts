@@ -1,12 +1,12 @@
 import type { Secret } from '../util/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import { claimBatch, endBatch, relayed, sweepLogs } from './apply-log.ts';
-import { type ApplyRecord, defineUnderway, markShell, recordedShell } from './apply-record.ts';
+import { claimBatch, endBatch, relayed } from './apply-log.ts';
+import { type ApplyRecord, markShell, recordedShell } from './apply-record.ts';
 import { callAs, defineAs } from './as-user.ts';
 import { defineBoot } from './boot.ts';
+import { guard, nameChange } from './guard.ts';
 import { checkNeeds } from './needs.ts';
 import { END_AS_USER, limited } from './time-limit.ts';
-import { sweepScript } from './uploads.ts';
 
 /** One script of a batch, and the user to run it as, if that differs from the batch's user. */
 export interface Part {
@@ -16,11 +16,6 @@ export interface Part {
   /** True for an apply: it runs with `set -eu`, and when it fails, the rest of the batch is skipped. */
   readonly apply?: boolean;
 }
-
-/** The id of the reply of a batch that was refused: it lists what other runs have on the host. */
-export const REFUSED = 'refused';
-/** The exit code of a refused batch: `EX_TEMPFAIL`. */
-const REFUSED_CODE = 75;
 
 /**
  * Combines the scripts of a batch into one. Each runs in a subshell of its own with an empty stdin, between lines with
@@ -38,7 +33,8 @@ export function batchScript(
     parts.some(({ as }) => as !== undefined) && defineAs(mark),
     isNew ? lines(defineBoot(), sh`boot; group; unset first`) : sh`boot=; group`,
     record && lines(sh`owner=$1`, markShell()),
-    record && isFirst && guard(record),
+    record && isFirst && guard(record, log),
+    record && nameChange(record),
     needs &&
       checkNeeds(
         parts.map(({ script }) => script),
@@ -101,21 +97,7 @@ export function batchLine(
   const line = sh`printf '%s' ${batch.quoted()} | ${limited(limitSeconds, shell, endOthers, ifMissing)}
 printf '\n%s over %s\n' ${mark} "$?"; printf '\n%s over\n' ${mark} >&2
 ${end}`;
-  return isFirst && log !== undefined ? relayed(line, log) : line;
-}
-
-/** Refuses the batch while another run is changing the host; otherwise removes the files of interrupted runs. */
-function guard({ run }: ApplyRecord): Script {
-  return lines(
-    defineUnderway(),
-    sh`underway
-if [ -n "$all" ] && others=$(printf %s "$all" | grep -v ${`^[0-9]* [0-9]* [01] ${run} `}); then
-  mark begin ${REFUSED}; printf '%s\n' "$others"; mark end ${REFUSED} ${REFUSED_CODE}; exit 0
-fi`,
-    sweepScript(run),
-    sweepLogs(),
-    sh`unset all used others at pid line left name of shell parents group abandoned log chain was stat`,
-  );
+  return isFirst && log !== undefined ? relayed(line, log, record?.terms?.graceSeconds) : line;
 }
 
 function partScript({ id, script, as, apply }: Part, password: Secret | undefined): Script {

@@ -1,26 +1,32 @@
 import PQueue from 'p-queue';
 import { orAborted } from '../connection/abort.ts';
-import type { Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import { PlayError } from '../util/errors.ts';
 import type { Redactor } from '../util/redact.ts';
 import type { Secret } from '../util/secret.ts';
-import { endConnection, type Logged, outputOf, removeLogs } from './apply-log.ts';
-import type { ApplyRecord, Author } from './apply-record.ts';
+import { type Logged, leaveLog } from './apply-log.ts';
+import type { ApplyRecord } from './apply-record.ts';
 import type { Part } from './batch.ts';
 import { runScript } from './become.ts';
-import type { BecomeUser } from './become-user.ts';
 import { endGroup } from './end-group.ts';
 import { follow } from './follow.ts';
 import { FrameReader, type OnLine } from './frame.ts';
+import { Lease, type LeaseOptions } from './lease.ts';
 import { unsupported } from './needs.ts';
-import { type BatchResult, HostShell, interrupted, resultOf, type Sent, type ShellOptions } from './shell.ts';
+import {
+  type BatchResult,
+  type HostShell,
+  interrupted,
+  resultOf,
+  type Sent,
+  type ShellOptions,
+} from './shell.ts';
 
-/** How long a shell may take to end by itself, in seconds. */
-const END_SECONDS = 2;
 /** For how many seconds beyond its time limit the result of a batch is awaited after a lost connection. */
 const FOLLOW_SECONDS = 300;
+/** Time limit of a batch without scripts, in seconds. */
+const EMPTY_SECONDS = 30;
 /** How often the connection may be lost during one batch. */
 const MAX_LOSSES = 100;
 
@@ -34,18 +40,15 @@ export type OnScript = (part: Pick<Part, 'script' | 'as'>, reply: Reply | undefi
 export type Renew = (lost: PlayError, seconds?: number) => Promise<void>;
 
 /** What the batches of one host have in common. */
-export interface BatchesOptions {
+export interface BatchesOptions extends LeaseOptions {
   /** The name of the host, for errors. */
   readonly host: string;
-  readonly connection: Connection;
   readonly redactor: Redactor;
-  readonly become: BecomeUser | undefined;
   /** Returns the password that sudo asks the login user for. It is called only when a task runs as another user. */
   readonly sudoPassword: () => Secret | undefined;
   readonly signal: AbortSignal | undefined;
   readonly onScript: OnScript | undefined;
   readonly renew?: Renew | undefined;
-  readonly author: Author;
 }
 
 export interface BatchOptions {
@@ -63,15 +66,17 @@ export interface BatchOptions {
 export class HostBatches {
   readonly #options: BatchesOptions;
   readonly #turns = new PQueue({ concurrency: 1 });
-  #shell: HostShell | undefined;
+  readonly #lease: Lease;
   #count = 0;
   /** The host's boot, known since its first batch. Before that, connecting again does not remove the cause of an error. */
   #boot: string | undefined;
-  /** The logs of shells whose connection was lost. */
-  readonly #oldLogs: string[] = [];
 
   constructor(options: BatchesOptions) {
     this.#options = options;
+    this.#lease = new Lease(options, async (lost) => {
+      await options.renew?.(lost);
+      await this.inTurn(async () => this.#lease.isHeld && this.send([], EMPTY_SECONDS));
+    });
   }
 
   /** How many batches were sent so far. */
@@ -84,7 +89,7 @@ export class HostBatches {
     const { host, signal } = this.#options;
     const timeout = AbortSignal.timeout(seconds * 1000);
     try {
-      await orAborted(this.#liveShell().opened, signal, timeout);
+      await orAborted(this.#lease.shell().opened, signal, timeout);
     } catch (error) {
       if (signal?.aborted) throw interrupted(signal);
       throw new PlayError({
@@ -151,23 +156,31 @@ export class HostBatches {
     restartSeconds: number | undefined,
   ): Promise<BatchResult> {
     const { renew } = this.#options;
+    const lease = this.#lease;
+    const isChange = options.record !== undefined;
     for (let losses = 0; ; losses += 1) {
-      const shell = this.#liveShell();
+      let shell: HostShell | undefined;
       try {
-        return await shell.run(parts, options);
+        await lease.endLost();
+        if (!isChange) await lease.retake(options.signal);
+        shell = lease.shell(isChange);
+        return await lease.run(shell, parts, options);
       } catch (thrown) {
-        const { trace } = shell;
+        const trace = shell?.trace;
+        if (isLoss(thrown)) lease.drop();
         const canRepeat = trace ? restartSeconds === undefined : parts.every(({ apply }) => !apply);
         const isUsual = isLoss(thrown) && this.#boot !== undefined && losses < MAX_LOSSES;
         if (!isUsual || !canRepeat || !renew) throw thrown;
         await renew(thrown, restartSeconds);
-        if (trace && (await this.#endOf(trace, renew, options)))
+        if (trace === undefined) continue;
+        if (await this.#endOf(trace, renew, options)) {
+          lease.settle(trace.log, trace.frames);
+          // The result is known, also if the host is lost again.
+          if (lease.isHeld)
+            await this.#complete([], { ...options, record: undefined }, undefined).catch(() => {});
           return resultOf(trace.frames, options.limitSeconds, trace.sent);
-        if (trace) {
-          // Its claim stays on the host: it prevents that the batch runs if it arrives later.
-          this.#oldLogs.push(...outputOf(trace.log));
-          this.#shell = undefined;
         }
+        lease.giveUp(trace.log);
       }
     }
   }
@@ -180,17 +193,19 @@ export class HostBatches {
   async #endOf(sent: Sent, renew: Renew, { signal, limitSeconds }: ShellOptions): Promise<boolean> {
     const { connection, become } = this.#options;
     const trace = { ...sent, boot: sent.frames.boot ?? this.#boot };
-    await runScript(connection, become, endConnection(trace.log)).catch(() => {});
+    await this.#lease.endLost();
     const late = AbortSignal.timeout(Math.ceil(limitSeconds + FOLLOW_SECONDS) * 1000);
     for (;;) {
       try {
         const state = await follow(connection, become, trace, AbortSignal.any([late, signal ?? late]));
         if (state === 'restarted')
           throw this.failed('the host restarted during the change', 'the change may be incomplete');
-        if (state === 'gone')
+        if (state === 'gone' || state === 'cut')
           throw this.failed(
             "the change's result can't be read after a lost connection",
-            'something on the host has ended its shell or removed its log; the change may be incomplete',
+            state === 'cut'
+              ? 'it has ended, but its output did not fit into its log: that has 64 MiB, or what is free in /dev/shm'
+              : 'something on the host has ended its shell or removed its log; the change may be incomplete',
           );
         return state === 'over';
       } catch (thrown) {
@@ -213,13 +228,14 @@ export class HostBatches {
     { log, mark }: Pick<Logged, 'log' | 'mark'>,
     { onLine = () => {}, signal = this.#options.signal }: BatchOptions,
   ): Promise<BatchResult | undefined> {
-    const { connection, become, renew } = this.#options;
+    const { connection, become, renew, author } = this.#options;
     for (let losses = 0; ; losses += 1) {
       // Everything before the batch in the log belongs to no script.
       const frames = new FrameReader(mark, onLine, ['', 'apply']);
       const trace = { log, mark, frames, received: { stdout: 0, stderr: 0 }, boot: this.#boot };
       try {
-        const state = await follow(connection, become, trace, signal);
+        const state = await follow(connection, become, { ...trace, follower: author.run }, signal);
+        await runScript(connection, become, leaveLog(log, author.run)).catch(() => {});
         return state === 'over' ? resultOf(frames, Number.POSITIVE_INFINITY, 0) : undefined;
       } catch (thrown) {
         if (signal?.aborted) throw interrupted(signal);
@@ -230,12 +246,8 @@ export class HostBatches {
   }
 
   /** Ends the shell, and with it the run's lease on the host. */
-  async release(): Promise<void> {
-    const shell = this.#shell;
-    if (!shell?.alive) return;
-    this.#shell = undefined;
-    if (shell.log === undefined) shell.close();
-    else await shell.end(removeLogs([shell.log]), END_SECONDS);
+  release(): Promise<void> {
+    return this.#lease.release();
   }
 
   /** An error of the host, without secrets. */
@@ -245,18 +257,7 @@ export class HostBatches {
   }
 
   /** Removes the logs from the host, and ends the shell. */
-  async close(): Promise<void> {
-    const { connection, become } = this.#options;
-    await this.release();
-    const logs = [...this.#oldLogs, ...(this.#shell?.log === undefined ? [] : [this.#shell.log])];
-    if (logs.length > 0) await runScript(connection, become, removeLogs(logs)).catch(() => {});
-  }
-
-  #liveShell(): HostShell {
-    const { connection, become, author } = this.#options;
-    if (this.#shell?.alive) return this.#shell;
-    if (this.#shell?.log !== undefined) this.#oldLogs.push(this.#shell.log);
-    this.#shell = new HostShell(connection, become, author);
-    return this.#shell;
+  close(): Promise<void> {
+    return this.#lease.close();
   }
 }

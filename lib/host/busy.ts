@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
-import type { Underway } from './apply-record.ts';
+import { defineAlive, type Underway } from './apply-record.ts';
 
 /**
  * What to do when another run is changing a host: refuse, or wait for its end. `follow` also shows the output of its changes,
@@ -21,11 +21,20 @@ export function howToEnd(found: readonly Underway[]): string {
   return `wait for its end with --wait or --follow, or end it on the host: kill -TERM ${groups.join(' ')}`;
 }
 
-/** The error when another run is changing the host; this run has not changed anything there. */
-export function stillUnderway(host: string, found: readonly Underway[]): PlayError {
+/** Without the leases of runs that have only an abandoned apply left. */
+export function worthNaming(found: readonly Underway[]): readonly Underway[] {
+  const left = found.filter(({ task, isAbandoned }) => task !== undefined && isAbandoned);
+  return found.filter(({ task, run }) => task !== undefined || !left.some((each) => each.run === run));
+}
+
+/** The error when another run is changing the host. @param hasChanged whether this run has had the lease before */
+export function stillUnderway(host: string, all: readonly Underway[], hasChanged = false): PlayError {
+  const found = worthNaming(all);
   return new PlayError({
     kind: 'failed',
-    what: 'another run is changing this host; this run has not changed it',
+    what: hasChanged
+      ? 'another run has begun to change this host while the connection was lost; this run has made only a part of its changes'
+      : 'another run is changing this host; this run has not changed it',
     why: found.map(describeUnderway).join('\n'),
     next: howToEnd(found),
     where: { host },
@@ -33,7 +42,7 @@ export function stillUnderway(host: string, found: readonly Underway[]): PlayErr
 }
 
 /** Whether its run was a process of this controller that has ended. */
-function isDead({ who, process: id }: Underway): boolean {
+export function isDead({ who, process: id }: Underway): boolean {
   if (!who.endsWith(`@${hostname()}`) || !/^\d+$/.test(id)) return false;
   try {
     process.kill(Number(id), 0);
@@ -45,18 +54,21 @@ function isDead({ who, process: id }: Underway): boolean {
 
 /**
  * Waits on the host until these have ended, and fails if that takes longer than some seconds. The lease of a dead run
- * without an apply is ended: its connection is half open, and nobody will use it again.
+ * is ended after the last apply: nobody will use it again.
  */
 export function waitScript(found: readonly Underway[], seconds: number): Script {
-  const applies = found.filter(({ task }) => task !== undefined);
-  const idle = found.filter((each) => isDead(each) && !applies.some(({ run }) => run === each.run));
-  return sh`for pid in ${idle.map(({ pid }) => pid)}; do kill -KILL "$pid"; done
-left=1 i=0
-while [ -n "$left" ] && [ $i -lt ${seconds * 5} ]; do
-  left=
-  for pid in ${found.map(({ pid }) => pid)}; do [ -d "/proc/$pid" ] && left=$pid; done
-  [ -z "$left" ] || sleep 0.2
-  i=$((i + 1))
+  const pids = (some: readonly Underway[]) => some.map(({ pid }) => pid);
+  const leases = found.filter(({ task }) => task === undefined);
+  return sh`${defineAlive}
+i=0
+outlast() {
+  for pid; do
+    while alive "$pid"; do [ $i -lt ${seconds * 5} ] || exit 1; sleep 0.2; i=$((i + 1)); done
+  done
+}
+outlast ${pids(found.filter(({ task }) => task !== undefined))}
+for pid in ${pids(leases.filter(isDead))}; do
+  read -r name <"/proc/$pid/comm" && case $name in ts-*-"$pid") kill -KILL "$pid" ;; esac
 done
-[ -z "$left" ]`;
+outlast ${pids(leases)}`;
 }

@@ -4,22 +4,44 @@ import type { Reply } from '../model/fact.ts';
 import type { PlayError } from '../util/errors.ts';
 import { isLog } from './apply-log.ts';
 import { type ApplyRecord, readUnderway, type Underway } from './apply-record.ts';
-import { type Part, REFUSED } from './batch.ts';
+import type { Part } from './batch.ts';
 import type { BatchOptions, HostBatches } from './batches.ts';
-import { describeUnderway, type Patience, stillUnderway, waitScript } from './busy.ts';
+import { describeUnderway, isDead, type Patience, stillUnderway, waitScript, worthNaming } from './busy.ts';
+import { readCaveats } from './caveats.ts';
+import { CAVEATS, IDENTITY, REFUSED } from './guard.ts';
 import type { BatchResult } from './shell.ts';
 
 /** How long one script waits on the host for other runs, in seconds. It is repeated until they have ended. */
 const WAIT_SECONDS = 30;
 /** How long the shell of a run that has just ended may still be there, in seconds. */
 const CLOSING_SECONDS = 2;
+/** How long the lease of a run without a connection is awaited in any case, in seconds. */
+const LOST_SECONDS = 45;
+/** The longest random pause after a wait, in milliseconds. Runs that try at the same moment refuse each other. */
+const JITTER_MS = 300;
 /** The time between two looks at a host that restarts, in milliseconds. */
 const RESTART_MS = 1000;
 /** Time limit for a look at such a host, in seconds. */
 const LOOK_SECONDS = 30;
 
-/** The replies of a dead run's applies that this run has followed, by their change. Valid until it changes the host itself. */
-export type Followed = Map<string, Reply>;
+/** The apply of another run, read up to its end. */
+interface Followed extends Pick<Underway, 'run' | 'task'> {
+  readonly change: string;
+  readonly reply: Reply;
+}
+
+/** What all sessions of a host have in common. */
+export interface Shared {
+  /** The applies of dead runs that this run has followed. Valid until it changes the host itself. */
+  readonly followed: Set<Followed>;
+  /** The warnings about the host that were given. */
+  readonly caveats: Set<string>;
+  hasChanged: boolean;
+}
+
+export function newShared(): Shared {
+  return { followed: new Set(), caveats: new Set(), hasChanged: false };
+}
 
 export interface ChangesOptions {
   readonly host: string;
@@ -27,10 +49,14 @@ export interface ChangesOptions {
   readonly patience: Patience;
   /** Called with a text for the user when a change waits for another run. */
   readonly onWait: (text: string) => void;
-  readonly followed: Followed;
+  readonly shared: Shared;
 }
 
-export type ChangeOptions = BatchOptions & { readonly record: ApplyRecord };
+export interface ChangeOptions extends BatchOptions {
+  readonly record: ApplyRecord;
+  /** The identity that this change would have in another run. The play's user is the same: only that user's logs are read. */
+  identify(run: string): string;
+}
 
 /**
  * Nothing was changed, because another run was changing the host until now. The state may have changed: look again. With a
@@ -62,19 +88,26 @@ export class HostChanges {
 
   /** @throws PlayError `failed` when another run is changing the host, {@link Waited} when it has ended meanwhile */
   async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<BatchResult> {
-    const { followed } = this.#options;
-    const made = followed.get(options.record.change);
-    if (followed.delete(options.record.change)) throw new Waited(made);
-    followed.clear();
+    const { host, shared, onWait } = this.#options;
+    const made = [...shared.followed].find((each) => isSame(each, options));
+    if (made && shared.followed.delete(made)) throw new Waited(made.reply);
+    shared.followed.clear();
     const result = await this.#batches.run(parts, limitSeconds, options);
     const refused = result.frames.reply(REFUSED);
-    if (refused === undefined) return result;
+    if (refused === undefined) {
+      shared.hasChanged = true;
+      for (const text of readCaveats(result.frames.reply(CAVEATS)?.stdout ?? '')) {
+        if (!shared.caveats.has(text)) onWait(text);
+        shared.caveats.add(text);
+      }
+      return result;
+    }
     // Its lease would block the other run.
     await this.#batches.release();
     const found = readUnderway(refused.stdout);
     const reply = await this.#join(found, options);
     if (reply !== undefined || (await this.outlast(found, options))) throw new Waited(reply);
-    throw stillUnderway(this.#options.host, found);
+    throw stillUnderway(host, found, shared.hasChanged);
   }
 
   /** Runs a batch that restarts the host, and waits until the host accepts commands again. @returns the reply of a failure */
@@ -104,46 +137,61 @@ export class HostChanges {
 
   /**
    * Waits until other runs have ended, if that is what the user wants. The end of an idle run is awaited for a moment in any
-   * case: its connection may just be closing.
+   * case: its connection may just be closing. So is the end of a lease whose run may still connect again.
    * @returns false if the user must decide
    */
   async outlast(found: readonly Underway[], { signal }: BatchOptions = {}): Promise<boolean> {
     const { patience, onWait } = this.#options;
     const waits = patience !== 'refuse';
     if (!waits && found.some(({ task }) => task !== undefined)) return false;
-    if (waits) onWait(`waiting for the end of ${found.map(describeUnderway).join(' and ')}`);
-    const seconds = waits ? WAIT_SECONDS : CLOSING_SECONDS;
+    const isLost = found.every(({ isAbandoned }) => isAbandoned);
+    if (waits || (isLost && !found.every(isDead)))
+      onWait(`waiting for the end of ${worthNaming(found).map(describeUnderway).join(' and ')}`);
+    const seconds = waits ? WAIT_SECONDS : isLost ? LOST_SECONDS : CLOSING_SECONDS;
     for (;;) {
       const part = { id: 'wait', script: waitScript(found, seconds) };
       const { frames } = await this.#batches.run([part], 2 * seconds, { signal });
-      if (frames.reply(part.id)?.code === 0) return true;
+      if (frames.reply(part.id)?.code === 0) return sleep(Math.random() * JITTER_MS, true);
       if (!waits) return false;
     }
   }
 
   /** Reads the output of another run's apply up to its end. If that run is dead, an equal change of this one gets its reply. */
   async follow(other: Underway, options: BatchOptions): Promise<void> {
-    const { change, isAbandoned } = other;
-    const reply = await this.#replyOf(other, options);
-    if (isAbandoned && change !== undefined && reply !== undefined) this.#options.followed.set(change, reply);
+    const followed = await this.#read(other, options);
+    if (other.isAbandoned && followed) this.#options.shared.followed.add(followed);
   }
 
   /** With `--follow`, shows the output of another run's apply. @returns its reply, if it makes the same change */
   async #join(found: readonly Underway[], options: ChangeOptions): Promise<Reply | undefined> {
     if (this.#options.patience !== 'follow') return undefined;
+    let reply: Reply | undefined;
     for (const each of found) {
-      const reply = await this.#replyOf(each, options);
-      if (each.change === options.record.change && reply !== undefined) return reply;
+      const followed = await this.#read(each, options);
+      if (followed && isSame(followed, options)) reply = followed.reply;
     }
-    return undefined;
+    return reply;
   }
 
-  async #replyOf(other: Underway, options: BatchOptions): Promise<Reply | undefined> {
-    const { log, mark } = other;
-    if (log === undefined || mark === undefined || !isLog(log)) return undefined;
-    this.#options.onWait(`following ${describeUnderway(other)}`);
-    return (await this.#batches.join({ log, mark }, options))?.frames.reply('apply');
+  async #read(other: Underway, options: BatchOptions): Promise<Followed | undefined> {
+    const { log = '', mark = '', run, task } = other;
+    const { onWait } = this.#options;
+    if (!isLog(log) || !/^\w+$/.test(mark)) return undefined;
+    onWait(`following ${describeUnderway(other)}`);
+    const { frames } = (await this.#batches.join({ log, mark }, options)) ?? {};
+    const reply = frames?.reply('apply');
+    const change = frames?.reply(IDENTITY)?.stdout;
+    if (change !== undefined) return reply && { run, task, change, reply };
+    if (frames === undefined || reply !== undefined)
+      onWait(
+        `can't take the result of "${task}": its log is of another user or release, or is gone; an equal task runs again if it is still needed`,
+      );
+    return undefined;
   }
+}
+
+function isSame({ run, task, change }: Followed, { record, identify }: ChangeOptions): boolean {
+  return task === record.task.replaceAll(/\p{Cc}+/gu, ' ') && change === identify(run);
 }
 
 /** Whether a script has failed by itself: a signal gives it a code above 128. */

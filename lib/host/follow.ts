@@ -11,8 +11,11 @@ export interface Trace extends Logged {
   readonly frames: FrameReader;
 }
 
-/** How a followed batch ended. `gone`: that can't be known, because something killed its shell or removed its log. */
-export type Followed = 'over' | 'not begun' | 'restarted' | 'gone';
+/**
+ * How a followed batch ended. `gone`: that can't be known, because something killed its shell or removed its log. `cut`: its
+ * log had no room for its end.
+ */
+export type Followed = 'over' | 'not begun' | 'restarted' | 'gone' | 'cut';
 
 /** How often the log of a batch that is over is read again: its last lines may be on their way. */
 const MAX_READS = 20;
@@ -39,7 +42,7 @@ export async function follow(
     if (code !== FOLLOW.over) return 'gone';
     await sleep(PAUSE_MS);
   }
-  return 'gone';
+  return 'cut';
 }
 
 async function readLog(

@@ -7,7 +7,7 @@ import type { Author } from './apply-record.ts';
 import type { OnScript, Renew } from './batches.ts';
 import type { BecomeUser } from './become-user.ts';
 import type { Patience } from './busy.ts';
-import type { Followed } from './changes.ts';
+import type { Shared } from './changes.ts';
 import type { Answer, Cut } from './look.ts';
 
 export interface Applied {
@@ -44,7 +44,7 @@ export interface SessionOptions {
   /** Shared by all sessions of a run. */
   readonly epoch?: Epoch;
   /** Shared by all sessions of a host. */
-  readonly followed?: Followed;
+  readonly shared?: Shared;
   readonly signal?: AbortSignal | undefined;
   /** Time limit of one look, in seconds. */
   readonly lookSeconds?: number;
@@ -52,8 +52,10 @@ export interface SessionOptions {
   readonly author?: Author;
   readonly onScript?: OnScript | undefined;
   readonly renew?: Renew | undefined;
+  /** For how long `renew` tries. The host keeps the run's lease meanwhile. */
+  readonly reconnectSeconds?: number;
   /** What to do when another run is changing the host. Default: refuse. */
   readonly patience?: Patience | undefined;
-  /** Called with a text for the user when a change waits for another run. */
+  /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
   readonly onWait?: ((text: string) => void) | undefined;
 }

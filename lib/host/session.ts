@@ -1,21 +1,20 @@
 import { setImmediate as eventLoop } from 'node:timers/promises';
 import type { Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
+import { identifyChange } from '../model/change-identity.ts';
 import type { Probe, Reply } from '../model/fact.ts';
-import type { Upload } from '../model/task.ts';
 import type { Redactor } from '../util/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache } from './answer-cache.ts';
-import { type ApplyRecord, type Author, makeAuthor, makeRecord, type Underway } from './apply-record.ts';
+import { type Author, makeAuthor, makeRecord, type Underway } from './apply-record.ts';
 import type { Part } from './batch.ts';
 import { HostBatches } from './batches.ts';
-import { type ChangeOptions, HostChanges, Waited } from './changes.ts';
+import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
 import type { OnLine } from './frame.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
 import type { Applied, ApplyOptions, ExecOptions, SessionOptions } from './session-options.ts';
-import { claimFolder, tidyFolder } from './upload-folder.ts';
-import { layScript, tidyScript } from './uploads.ts';
+import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
 /** Default time limit of one look, in seconds. */
 const LOOK_SECONDS = 60;
@@ -48,12 +47,13 @@ export class HostSession {
       become,
       sudoPassword = () => undefined,
       epoch = { value: 0 },
-      followed = new Map(),
+      shared = newShared(),
       signal,
       lookSeconds = LOOK_SECONDS,
       author = makeAuthor(),
       onScript,
       renew,
+      reconnectSeconds = 0,
       patience = 'refuse',
       onWait = () => {},
     }: SessionOptions = {},
@@ -77,9 +77,11 @@ export class HostSession {
       signal,
       onScript,
       renew,
+      reconnectSeconds,
+      follows: patience === 'follow',
       author,
     });
-    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, followed });
+    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared });
     this.#renew = renew;
   }
 
@@ -147,19 +149,20 @@ export class HostSession {
     const uploads = apply.uploads ?? [];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
-    const record = makeRecord(this.#author, this.#redactor.clean(title), apply.script);
+    const identify = (run: string) => identifyChange({ ...apply, user: as }, run);
+    const record = makeRecord(this.#author, this.#redactor.clean(title), identify(this.#author.run));
     const look = new Look(probes);
-    let folder: string | undefined;
+    let folder: UploadFolder | undefined;
     this.#countChange();
     try {
-      if (uploads.length > 0) folder = await this.#upload(uploads, record);
-      const all: Part[] = [
-        ...(folder ? [{ id: 'lay', script: layScript(uploads, folder), apply: true }] : []),
+      const options: ChangeOptions = { record, identify, onLine: this.#linesOfApply(onLine) };
+      if (uploads.length > 0) folder = await this.#upload({ uploads, as }, options);
+      const steps: Part[] = [
+        ...(folder?.handOver ?? []),
         ...(before ? [{ id: 'before', script: before, apply: true }] : []),
-        { id: 'apply', script: apply.script, as, apply: true },
-        ...look.parts,
+        { id: 'apply', script: folder?.resolve(apply.script) ?? apply.script, as, apply: true },
       ];
-      const options: ChangeOptions = { record, onLine: this.#linesOfApply(onLine) };
+      const all = [...steps, ...look.parts];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined
@@ -167,9 +170,7 @@ export class HostSession {
             await this.#changes.make(all, timeLimit, options)
           : await this.#changes.restart(all, restartSeconds, options);
       if (result === undefined) return { reply: { code: 0, stdout: '', stderr: '' }, answers: [] };
-      const failed = ['lay', 'before', 'apply']
-        .map((id) => result.frames.reply(id))
-        .find((r) => r && r.code !== 0);
+      const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       look.read(result);
       return { reply, answers: look.answers };
@@ -178,7 +179,7 @@ export class HostSession {
       throw thrown;
     } finally {
       this.#countChange();
-      if (folder) await tidyFolder(this.#changes, record, tidyScript(uploads, folder));
+      await folder?.tidy();
     }
   }
 
@@ -203,12 +204,12 @@ export class HostSession {
   }
 
   /** Copies files to a new folder on the host, again from the beginning after a lost connection. @returns the folder */
-  async #upload(uploads: readonly Upload[], record: ApplyRecord): Promise<string> {
+  async #upload(delivery: Delivery, options: ChangeOptions): Promise<UploadFolder> {
     for (let losses = 0; ; losses += 1) {
-      const folder = await claimFolder(this.#changes, record, this.lookSeconds);
+      const folder = await claimFolder(this.#changes, delivery, options, this.lookSeconds);
       try {
-        for (const upload of uploads) {
-          const { code, stderr } = await this.#commands.upload(upload, folder);
+        for (const upload of delivery.uploads) {
+          const { code, stderr } = await this.#commands.upload(upload, folder.path);
           if (code !== 0) throw this.#batches.failed(`can't upload ${upload.from}`, stderr);
         }
         return folder;

@@ -102,7 +102,7 @@ export class HostShell {
       if (frames.over || frames.group !== group || frames.kept > MAX_OUTPUT) this.#wake();
     };
     this.opened = new Promise((opened) => {
-      this.#over = runAs(connection, become, author ? leaseShell(author, this.#log) : '/bin/sh', {
+      this.#over = runAs(connection, become, author ? leaseShell(author) : '/bin/sh', {
         stdin: [this.#stdin],
         onOpen: opened,
         onStdout: push('stdout'),
@@ -133,6 +133,17 @@ export class HostShell {
   /** Where the host keeps the shell's output, from its first change on. */
   get log(): string | undefined {
     return this.#hasChanged ? this.#log : undefined;
+  }
+
+  /** How many bytes its log has. */
+  get logged(): number {
+    return this.#hasChanged ? this.#received.stdout + this.#received.stderr : 0;
+  }
+
+  /** Resolves when the shell has ended, with the error if there was one. */
+  async ended(): Promise<PlayError | undefined> {
+    await this.#over;
+    return this.#end?.error;
   }
 
   /** The last batch that changes something, if its end was not received. */

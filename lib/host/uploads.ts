@@ -1,26 +1,37 @@
-import { type Upload, uploadedPath } from '../model/task.ts';
+import { sweep, UPLOADS } from '../model/host-state.ts';
+import type { Upload } from '../model/task.ts';
 import { lines, quote, type Script, sh } from '../util/sh.ts';
 
-/**
- * Prefix of the folders for uploads. A folder's name contains the process id and the start time of the run's shell on
- * the host, and the id of the run. That shell ends with the connection, so other runs can remove a folder whose shell does
- * not exist any more. The run itself keeps it: it may have connected again.
- */
-const FOLDERS = '/var/tmp/ts-play-';
+/** The path of an upload in a folder. */
+export function pathIn(folder: string, { sha256 }: Upload): string {
+  return `${folder}/ts-play-${sha256}`;
+}
 
 /** Defines the shell function `since`: it prints the start time of a process, in clock ticks since boot. */
 function defineSince(): Script {
   return sh`since() { { read -r stat <"/proc/$1/stat" && stat=\${stat##*) } && set -- $stat && printf %s "\${20}"; } 2>/dev/null; }`;
 }
 
-/** Creates a folder for the uploads of one apply, and prints its path. `$owner` is the process id of the run's shell. */
-export function claimScript(run: string): Script {
-  return lines(defineSince(), sh`umask 077; mktemp -d ${FOLDERS}"$owner-$(since "$owner")".${run}.XXXXXX`);
+/**
+ * Creates a folder for the uploads of one apply, and prints its path. The name has the process id and the start time of the
+ * run's shell, `$owner`, and the id of the run. Other runs remove a folder whose shell has ended. The run itself keeps it: it
+ * may have connected again.
+ * @param isForOther also prints the path of a folder in it, for {@link offerScript}
+ */
+export function claimScript(run: string, isForOther = false): Script {
+  return lines(
+    defineSince(),
+    sh`umask 077; name=$owner-$(since "$owner" || :).${run}.XXXXXX
+folder=$(mktemp -d ${UPLOADS[0]}"$name" || mktemp -d ${UPLOADS[1]}"$name")
+echo "$folder"`,
+    isForOther && sh`mktemp -d "$folder/XXXXXXXXXXXXXXXXXXXX"`,
+  );
 }
 
 /** Writes stdin to a file in the folder and verifies its checksum. Removes the folder when it is interrupted or fails. */
-export function receiveScript({ sha256 }: Upload, folder: string): Script {
-  const to = `${folder}/${sha256}`;
+export function receiveScript(upload: Upload, folder: string): Script {
+  const { sha256 } = upload;
+  const to = pathIn(folder, upload);
   // dash runs no EXIT trap when a signal ends it, so each signal has a trap that exits. SIGPIPE is ignored.
   return sh`umask 077
 trap '' PIPE; trap 'exit 129' HUP; trap 'exit 130' INT; trap 'exit 143' TERM
@@ -32,34 +43,37 @@ mv -fT ${`${to}.part`} ${to} || exit 1
 trap - EXIT`;
 }
 
-/** Moves the uploads to the paths where their apply expects them; runs directly before the apply. */
-export function layScript(uploads: readonly Upload[], folder: string): Script {
+/**
+ * Makes the uploads readable for whoever knows the name of the inner folder, which is in no listing and in no command line.
+ * `chown` would need root.
+ */
+export function offerScript(inner: string): Script {
+  return sh`cd ${inner}; mv ../ts-play-* .; chmod 444 ./*; chmod 711 . ..`;
+}
+
+/** Copies offered uploads to a new folder of the user who runs this. */
+export function takeScript(uploads: readonly Upload[], inner: string, folder: string): Script {
   return lines(
-    ...uploads.map((upload) => sh`mv -fT ${`${folder}/${upload.sha256}`} ${uploadedPath(upload)}`),
+    sh`umask 077; mkdir ${folder}`,
+    ...uploads.map((upload) => sh`cat <${pathIn(inner, upload)} >${pathIn(folder, upload)}`),
   );
 }
 
-/** Removes the uploads of one apply and their folder. */
-export function tidyScript(uploads: readonly Upload[], folder: string): Script {
-  const moved = uploads.map(
-    (upload) => sh`[ -e ${`${folder}/${upload.sha256}`} ] || rm -f -- ${uploadedPath(upload)}`,
-  );
-  return lines(...moved, sh`rm -rf -- ${folder}`);
-}
-
-/** Removes the uploads of other runs that were interrupted. Files that an apply in `$all` may use are kept. */
+/** Removes this user's uploads of other runs that were interrupted. Earlier releases also left single files. */
 export function sweepScript(run: string): Script {
+  const isLeftOver = sh`of=\${name%%.*}; by=\${name#*.}; by=\${by%.??????}
+    case $of:$by in
+      *[!0-9-]*:* | *:*[!0-9a-f]* | *:${run}) false ;;
+      [0-9]*-[0-9]*:????????????) [ "$(since "\${of%-*}")" != "\${of#*-}" ] ;;
+      *) false ;;
+    esac`;
   return lines(
     defineSince(),
-    sh`case $all in *'"task":"'*) used=1 ;; *) used= ;; esac
-for left in ${FOLDERS}*; do
-  name=\${left##*/ts-play-}; of=\${name%%.*}
-  case $name in
-    *.${run}.*) ;;
-    [0-9]*-[0-9]*.??????) [ "$(since "\${of%-*}")" = "\${of#*-}" ] || rm -rf -- "$left" ;;
-    *[!0-9a-f]*) ;;
-    *) [ \${#name} != 64 ] || [ -n "$used" ] || rm -f -- "$left" ;;
-  esac
+    ...UPLOADS.map((prefix) => sweep(prefix, isLeftOver)),
+    sh`for left in ${UPLOADS[0]}*; do
+  name=\${left##*/ts-play-}
+  case $name in *[!0-9a-f]*) continue ;; esac
+  if [ \${#name} = 64 ] && [ ! -L "$left" ] && [ -f "$left" ] && [ -O "$left" ]; then rm -f -- "$left"; fi
 done 2>/dev/null`,
   );
 }

@@ -30,7 +30,7 @@ export function sweep(prefix: string, isLeftOver: Script): Script {
   return sh`${defineOwn}
 for left in ${prefix}*; do
   name=\${left#${prefix}}
-  if own "$left" && { ${isLeftOver}; }; then rm -rf -- "$left"; fi
+  if own "$left" && { ${isLeftOver}; }; then rm -rf -- "$left" || :; fi
 done 2>/dev/null`;
 }
 

@@ -39,7 +39,10 @@ export interface Apply {
   readonly restartSeconds?: number;
 }
 
-/** The path of an {@link Upload} on the host while the apply script runs. The engine removes the file afterwards. */
+/**
+ * The path of an {@link Upload}, for its apply script. Put it there whole: the engine replaces it with a path in a private
+ * folder of the script's user, and removes the file afterwards.
+ */
 export function uploadedPath(upload: { readonly sha256: string }): string {
   return `/var/tmp/ts-play-${upload.sha256}`;
 }

@@ -210,20 +210,18 @@ class Convergence {
   }
 
   async #apply(index: number, task: Task, assessment: Assessment): Promise<readonly Change[] | undefined> {
-    const { host, progress, turns } = this.#options;
+    const { progress } = this.#options;
     progress.applying(index);
     this.#beforeWait.notifiedBy(task);
     const apply = assessment.apply();
-    const applied = turns.takeForUploads(task.options.on ?? host, apply.uploads ?? [], () =>
-      this.#answers.change(index, task.always ? index + 1 : index, {
-        title: task.title,
-        apply,
-        as: task.options.as,
-        timeLimit: task.options.timeLimit,
-        before: this.#markers.before(task),
-        onLine: (stream, line) => progress.line(index, stream, line),
-      }),
-    );
+    const applied = this.#answers.change(index, task.always ? index + 1 : index, {
+      title: task.title,
+      apply,
+      as: task.options.as,
+      timeLimit: task.options.timeLimit,
+      before: this.#markers.before(task),
+      onLine: (stream, line) => progress.line(index, stream, line),
+    });
     const reply = await applied.catch((thrown: unknown) => {
       throw interruptedApply(thrown, task);
     });

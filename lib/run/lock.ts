@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
-import { defineUnderway } from '../host/apply-record.ts';
+import type { Underway } from '../host/apply-record.ts';
 import type { Held } from '../host/commands.ts';
+import { holderIn, holdScript, RECORD_END } from '../host/lock-script.ts';
 import type { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { isInProcessPlay } from '../model/in-process.ts';
 import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, PlayError } from '../util/errors.ts';
-import { lines, sh } from '../util/sh.ts';
 import { becomeUser } from './become.ts';
 import { connectingAhead } from './connect-ahead.ts';
 import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
@@ -96,22 +96,14 @@ async function lockHost(
   ]);
   if (session === undefined || taken === undefined) return undefined;
   const { line: said, release } = taken;
-  const held = /^held (.*)$/s.exec(said)?.[1];
-  if (held !== undefined) {
-    const others = othersIn(held.replaceAll(RECORD_END, '\n'), running);
-    await awaitOthers(session, others, running).catch((thrown: unknown) => {
-      release();
-      throw thrown;
-    });
-    return keep(session, lock, taken, running);
-  }
+  if (said.startsWith('held ')) return keep(session, lock, taken, running);
   release();
-  const busy = /^busy (.*)$/s.exec(said)?.[1];
+  const busy = holderIn(said);
   throw new PlayError({
     kind: 'failed',
     what: busy
       ? `${busy}; the lock is released when that run ends`
-      : `${host.name}: ${said || 'flock printed nothing'}`,
+      : `${host.name}: ${said || 'the host gave no answer'}`,
   });
 }
 
@@ -123,15 +115,18 @@ function keep(session: HostSession, { name }: Lock, taken: Held, running: Runnin
   let current = taken;
   let isReleased = false;
   const watch = async () => {
-    while (!isReleased) {
+    for (let refusals = 0; !isReleased; ) {
       const lost = await current.ended;
       // If the host restarts as planned, its task connects again first, and gives it more time.
       await sleep(RETRY_MS, undefined, { ref: false });
       if (isReleased) return;
       if (lost !== undefined) await session.recover(lost);
-      current = await session.hold(holdScript(name, running));
-      if (isReleased) current.release();
-      else if (current.line.startsWith('busy ')) throw lockLost(session.name, name, current.line.slice(5));
+      current = await session.hold(holdScript(name, session.name, running.author));
+      if (isReleased) return current.release();
+      const holder = holderIn(current.line);
+      // A run that finds the lease of this one gives the lock back at once.
+      refusals = holder === undefined ? 0 : refusals + 1;
+      if (holder !== undefined && refusals > 1) throw lockLost(session.name, name, holder);
     }
   };
   watch().catch((thrown: unknown) => {
@@ -159,17 +154,25 @@ function lockLost(host: string, name: string, holder: string): PlayError {
 async function takeOn(session: HostSession, { name, hosts }: Lock, running: Running): Promise<Held> {
   const { wait, follow, signal } = running.options;
   for (let tries = 0; ; tries += 1) {
-    const taken = await session.hold(holdScript(name, running));
-    if (!(wait || follow) || !taken.line.startsWith('busy ')) return taken;
+    const taken = await session.hold(holdScript(name, session.name, running.author));
+    const others = othersBeside(taken, running) ?? [];
+    if (others.length > 0) {
+      // Their run needs the lock if it connects again.
+      taken.release();
+      await awaitOthers(session, others, running);
+      continue;
+    }
+    const holder = holderIn(taken.line);
+    if (!(wait || follow) || holder === undefined) return taken;
     taken.release();
     if (tries === 0)
       running.emit({
         type: 'warning',
         host: session.name,
-        text: `waiting: ${taken.line.slice('busy '.length)}`,
+        text: `waiting: ${holder}`,
       });
     if (follow) await followHolder(hosts, running);
-    await sleep(RETRY_MS, undefined, signal ? { signal } : {});
+    await sleep(RETRY_MS * (0.5 + Math.random()), undefined, signal ? { signal } : {});
   }
 }
 
@@ -209,34 +212,8 @@ async function sessionOn(
   }
 }
 
-/** Separates the records, because they must be on one line. */
-const RECORD_END = '\x1e';
-
-/**
- * Prints `held` and the running applies, then holds the lock until stdin ends; or prints `busy` and who holds it. If this run
- * holds it over a lost connection, that script is ended.
- */
-function holdScript(name: string, { author }: Running) {
-  const file = `/run/lock/ts-play-${name}`;
-  const { who: person, process, playbook } = author;
-  const who = `${person} runs ${playbook} (process ${process}), since ${new Date().toISOString()}`;
-  return lines(
-    defineUnderway(),
-    sh`[ -d /run/lock ] || mkdir -p /run/lock
-exec 9>>${file} || exit 1
-if ! flock -n 9; then
-  read -r run pid who <${file}
-  if [ "$run" = ${author.run} ]; then kill "$pid"; flock -w 5 9; else false; fi
-fi
-if [ $? = 0 ]; then
-  printf '%s %s %s\n' ${author.run} "$$" ${who} >${file}
-  underway
-  if [ -n "$all" ]; then all=$(printf %s "$all" | tr '\n' ${RECORD_END}); fi
-  printf 'held %s\n' "$all"
-  cat 9>&- >/dev/null
-  : >${file}
-else
-  printf 'busy %s\n' "\${who:-an unknown run holds the lock}"
-fi`,
-  );
+/** What earlier runs with this lock still have on the host. Undefined if the lock was not taken. */
+function othersBeside({ line }: Held, running: Running): readonly Underway[] | undefined {
+  const held = /^held (.*)$/s.exec(line)?.[1];
+  return held === undefined ? undefined : othersIn(held.replaceAll(RECORD_END, '\n'), running);
 }

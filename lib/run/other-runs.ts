@@ -1,5 +1,5 @@
 import { askUnderway, readUnderway, type Underway } from '../host/apply-record.ts';
-import { describeUnderway, howToEnd } from '../host/busy.ts';
+import { describeUnderway, howToEnd, worthNaming } from '../host/busy.ts';
 import type { HostSession } from '../host/session.ts';
 import { PlayError } from '../util/errors.ts';
 import type { Running } from './running.ts';
@@ -24,10 +24,11 @@ export async function awaitOthers(
   if (found.length === 0) return;
   if (running.options.follow) await followOthers(session, found, running);
   if (await session.outlast(found)) return;
+  const named = worthNaming(found);
   throw new PlayError({
     kind: 'failed',
     what: `${session.name}: an earlier run with this lock is still changing the host`,
-    why: `${found.map(describeUnderway).join(' and ')}; ${howToEnd(found)}`,
+    why: `${named.map(describeUnderway).join(' and ')}; ${howToEnd(named)}`,
   });
 }
 

@@ -1,10 +1,11 @@
 import type { Connection } from '../connection/connection.ts';
-import { RenewableConnection } from '../connection/renewable.ts';
+import { RENEW_SECONDS, RenewableConnection } from '../connection/renewable.ts';
+import { localConnection } from '../connection/types/local.ts';
 import type { Epoch } from '../host/answer-cache.ts';
 import type { Author } from '../host/apply-record.ts';
 import type { OnScript } from '../host/batches.ts';
 import type { BecomeUser } from '../host/become-user.ts';
-import type { Followed } from '../host/changes.ts';
+import { newShared, type Shared } from '../host/changes.ts';
 import { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { asPlayError, type PlayError } from '../util/errors.ts';
@@ -38,7 +39,7 @@ export class Pool {
   readonly #sessions = new Map<string, Promise<HostSession>>();
   readonly #opened = new Map<string, readonly HostSession[]>();
   /** The hosts that have a session, or are getting one, and what their sessions share. */
-  readonly #used = new Map<string, Followed>();
+  readonly #used = new Map<string, Shared>();
   /** The branches that have needed a shell, by host. */
   readonly #branches = new Map<string, string[]>();
   readonly #attempts = { pending: 0, succeeded: 0 };
@@ -109,8 +110,8 @@ export class Pool {
   async #open(host: InventoryHost, become: BecomeUser | undefined): Promise<HostSession> {
     const { emit, redactor, author, sudoPassword, run } = this.#options;
     const first = !this.#used.has(host.name);
-    const followed: Followed = this.#used.get(host.name) ?? new Map();
-    this.#used.set(host.name, followed);
+    const shared = this.#used.get(host.name) ?? newShared();
+    this.#used.set(host.name, shared);
     const started = performance.now();
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
@@ -118,12 +119,13 @@ export class Pool {
       become,
       sudoPassword: () => sudoPassword?.(host),
       epoch: this.#epoch,
-      followed,
+      shared,
       signal: run.signal,
       author,
       onScript: run.scripts ? this.#scriptListener(host.name) : undefined,
       renew: (lost, seconds) => connection.renew(lost, seconds),
-      patience: run.follow ? 'follow' : run.wait ? 'wait' : 'refuse',
+      reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
+      patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
       onWait: (text) => emit({ type: 'warning', host: host.name, text }),
     });
     this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
@@ -150,8 +152,8 @@ export class Pool {
     const known = this.#connections.get(host.name);
     if (known) return known;
     const { connect, emit, run } = this.#options;
-    const open = () =>
-      connect(host, run.signal).catch((error: unknown) => {
+    const open = (signal = run.signal) =>
+      connect(host, signal).catch((error: unknown) => {
         throw asPlayError(error, 'unreachable', { host: host.name });
       });
     const onLoss = ({ what }: PlayError) => {
@@ -176,4 +178,9 @@ export class Pool {
     this.#connections.set(host.name, opening);
     return opening;
   }
+}
+
+/** Specs run roles on this machine, side by side. They take turns instead of refusing each other. */
+function isLocal({ vars }: InventoryHost): boolean {
+  return localConnection.names.includes(String(vars['ansible_connection']));
 }

@@ -1,5 +1,4 @@
 import PQueue from 'p-queue';
-import type { Upload } from '../model/task.ts';
 import { failed } from './failures.ts';
 import { StepOrder } from './step-markers.ts';
 
@@ -22,17 +21,6 @@ export class Turns {
     const queue = this.#queues.get(key) ?? new PQueue({ concurrency: 1 });
     this.#queues.set(key, queue);
     return queue.add(work);
-  }
-
-  /** Equal files have the same path on a host, and each apply removes its files. So applies that share one take turns. */
-  takeForUploads<T>(host: string, uploads: readonly Upload[], work: () => Promise<T>): Promise<T> {
-    // Always in the same order, so that two applies can't wait for each other.
-    const keys = [...new Set(uploads.map(({ sha256 }) => `upload ${host} ${sha256}`))].sort();
-    const from = (index: number): Promise<T> => {
-      const key = keys[index];
-      return key === undefined ? work() : this.take(key, () => from(index + 1));
-    };
-    return from(0);
   }
 
   /**

@@ -79,7 +79,7 @@ export class ScriptedHost implements Connection {
       stdin.on('data', (chunk: Buffer) => {
         const line = chunk.toString();
         // The last line of a session removes its files.
-        if (line.startsWith('rm -rf -- ')) return;
+        if (line.startsWith('for log in ')) return;
         const batch = readBatch(line);
         this.batches.push(batch);
         this.#play(batch, options).catch(reject);

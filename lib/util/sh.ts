@@ -60,6 +60,16 @@ export class Script {
     return new Script(["'", ...inner, "'"]);
   }
 
+  /** @internal This script with another path in place of one. Neither may need quotes. */
+  withPath(from: string, to: string): Script {
+    const moved = (code: string) => code.replaceAll(from, to);
+    return new Script(
+      this.#parts.map((part) =>
+        typeof part === 'string' ? moved(part) : { ...part, code: moved(part.code) },
+      ),
+    );
+  }
+
   /** The code in plain text, secrets included. */
   reveal(): string {
     this.#code ??= this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');

@@ -13,9 +13,10 @@ import {
   readUnderway,
   type Underway,
 } from '../../lib/host/apply-record.ts';
-import { batchLine, batchScript, REFUSED } from '../../lib/host/batch.ts';
+import { batchLine, batchScript } from '../../lib/host/batch.ts';
 import { stillUnderway } from '../../lib/host/busy.ts';
 import { FrameReader } from '../../lib/host/frame.ts';
+import { REFUSED } from '../../lib/host/guard.ts';
 import { formatError } from '../../lib/util/errors.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { shells } from '../support/sandbox.ts';
@@ -36,17 +37,17 @@ after(() => {
 describe('the record of an apply', () => {
   it('can be read back with any content', () => {
     const author = { ...makeAuthor("it's.ts", 'rabbit mq'), run: 'ab12' };
-    const { run, ...description } = makeRecord(author, 'write "x"\nthen $(rm) ☃', sh`true`);
+    const { run, ...description } = makeRecord(author, 'write "x"\nthen $(rm) ☃', 'c4a9');
     const [read] = readUnderway(`4711 4712 1 ${run} ${JSON.stringify(description)}\n`);
     assert.equal(read?.task, 'write "x" then $(rm) ☃');
     assert.deepEqual(
-      { ...read, task: description.task },
+      { ...read, change: description.change, task: description.task },
       { run, ...description, log: undefined, mark: undefined, group: 4711, pid: 4712, isAbandoned: true },
     );
   });
 
   it('is short, also when a title is long', () => {
-    assert.ok(JSON.stringify(makeRecord(makeAuthor(), 'x'.repeat(100_000), sh`true`)).length < 1000);
+    assert.ok(JSON.stringify(makeRecord(makeAuthor(), 'x'.repeat(100_000), 'c4a9')).length < 1000);
   });
 
   it('is treated as untrusted text', () => {
@@ -63,7 +64,7 @@ describe('the record of an apply', () => {
     const record = makeRecord(
       { ...makeAuthor('site.ts'), who: 'ann@desk', process: '77' },
       'build it',
-      sh`true`,
+      'c4a9',
     );
     const error = stillUnderway('h1', [
       { ...record, since: '2030-01-02T03:04:05Z', group: 11, pid: 12, isAbandoned: false },
@@ -149,8 +150,8 @@ for (const shell of shells()) {
       return frames.group;
     }
     const begun = (name = 'begun') => waitFor(() => existsSync(file(name)));
-    const one = makeRecord(makeAuthor('one.ts', 'a lock'), "it's one", sh`true`);
-    const other = makeRecord(makeAuthor('other.ts'), 'other', sh`true`);
+    const one = makeRecord(makeAuthor('one.ts', 'a lock'), "it's one", 'c4a9');
+    const other = makeRecord(makeAuthor('other.ts'), 'other', 'c4a9');
 
     it('is visible on its host from beginning to end, with its record', async () => {
       const { frames } = apply(
@@ -161,7 +162,7 @@ for (const shell of shells()) {
       const found = await underway();
       assert.equal(found.length, 1, JSON.stringify(found));
       const { pid = 0, group = 0, log, mark, isAbandoned, ...record } = found[0] ?? {};
-      assert.deepEqual(record, one);
+      assert.deepEqual({ ...record, change: one.change }, one);
       assert.deepEqual([log, mark, isAbandoned], [logs.at(-1), MARK, false]);
       assert.equal(group, frames.group);
       assert.ok(isAlive(pid) && isAlive(group));

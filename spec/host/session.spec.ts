@@ -302,7 +302,10 @@ describe('HostSession', () => {
         [],
       );
       await appears('started');
-      assert.ok(leftOn().includes(basename(uploadedPath(upload))));
+      assert.deepEqual(
+        leftOn().flatMap((name) => readdirSync(join(folder, 'var', name))),
+        [basename(uploadedPath(upload))],
+      );
       abort.controller.abort(new Error('enough'));
       await assert.rejects(running, (error) => error instanceof PlayError && error.kind === 'aborted');
       assert.deepEqual(leftOn(), []);
@@ -366,7 +369,7 @@ describe('HostSession', () => {
     });
 
     it('removes with a change the files of an earlier run that was killed', async () => {
-      const left = [`ts-play-${sha256('left')}`, 'ts-play-1-1.abcdef'];
+      const left = [`ts-play-${sha256('left')}`, 'ts-play-1-1.ab12ab12ab12.abcdef'];
       writeFileSync(join(folder, 'var', left[0] ?? ''), 'left');
       mkdirSync(join(folder, 'var', left[1] ?? ''));
       await session.ask([{ script: sh`:` }]);

@@ -36,8 +36,8 @@ for (const shell of shells()) {
     const rebased = (script: Script) => script.reveal().replaceAll('/var/tmp/ts-play-', `${folder}/ts-play-`);
     const run = (script: Script, ...before: readonly string[]) =>
       spawnSync(program, [...args, '-c', [...before, rebased(script)].join('\n')], { encoding: 'utf8' });
-    const claim = () => run(claimScript('ab12'), `owner=${owner.pid}`).stdout.trim();
-    const sweep = (underway = '', by = 'cd34') => run(sweepScript(by), `all='${underway}'`);
+    const claim = () => run(claimScript('ab12ab12ab12'), `owner=${owner.pid}`).stdout.trim();
+    const sweep = (by = 'cd34cd34cd34') => run(sweepScript(by));
     const left = () => readdirSync(folder);
     const ended = (child: ChildProcess) => new Promise((done) => child.on('close', done));
 
@@ -57,7 +57,7 @@ for (const shell of shells()) {
       const child = await sending(to);
       child.stdin.end(' of it');
       assert.equal(await ended(child).then(() => child.exitCode), 0);
-      assert.equal(readFileSync(join(to, sum('all of it')), 'utf8'), 'all of it');
+      assert.equal(readFileSync(join(to, `ts-play-${sum('all of it')}`), 'utf8'), 'all of it');
       assert.equal(spawnSync('stat', ['-c', '%a', to], { encoding: 'utf8' }).stdout, '700\n');
     });
 
@@ -96,7 +96,7 @@ for (const shell of shells()) {
       const to = claim();
       owner.kill('SIGKILL');
       await ended(owner);
-      sweep('', 'ab12');
+      sweep('ab12ab12ab12');
       assert.ok(existsSync(to));
     });
 
@@ -108,11 +108,9 @@ for (const shell of shells()) {
       assert.deepEqual([existsSync(to), existsSync(later)], [true, false]);
     });
 
-    it('are also removed from the paths for an apply, when no apply is running', () => {
+    it('of earlier releases are removed, too', () => {
       const file = join(folder, `ts-play-${sum('x')}`);
       writeFileSync(file, 'x');
-      sweep('4711 4712 0 run {"task":"x"}');
-      assert.equal(existsSync(file), true);
       sweep();
       assert.equal(existsSync(file), false);
     });
@@ -123,6 +121,7 @@ for (const shell of shells()) {
         'ts-play-notes',
         `ts-play-${sum('x')}.txt`,
         'ts-play-12',
+        'ts-play-2024-01.backup',
         'x',
       ];
       for (const name of others) mkdirSync(join(folder, name));
