@@ -1,7 +1,16 @@
 // Prepares a clone to run: installs packages and compiles TypeScript. An installed package needs neither.
 const { spawnSync } = process.getBuiltinModule('node:child_process');
-const { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } =
-  process.getBuiltinModule('node:fs');
+const {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} = process.getBuiltinModule('node:fs');
 const { join } = process.getBuiltinModule('node:path');
 const { setTimeout: sleep } = process.getBuiltinModule('node:timers/promises');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
@@ -145,8 +154,19 @@ function newest(folders) {
   return latest;
 }
 
+/** `npm install --global GIT-URL` links its temporary clone instead of installing it, and later fails with ENOENT. */
+function refuseLinkedGitClone() {
+  const link = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/ts-play');
+  if (!root.includes('/_cacache/') || !existsSync(link) || realpathSync(link) !== realpathSync(root)) return;
+  process.stderr.write(
+    'ts-play: npm needs one more option for a git URL: npm install --global --install-links URL\n',
+  );
+  process.exit(1);
+}
+
 // `npm run build`, and the script `prepare` for `npm pack` and for an installation from a git URL.
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  refuseLinkedGitClone();
   // A package manager that is at work in this folder must not lose its packages.
   const isInstalling =
     process.env.npm_lifecycle_event === 'prepare' && existsSync(join(root, 'node_modules', 'esbuild'));
