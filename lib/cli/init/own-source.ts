@@ -6,12 +6,18 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { messageOf, PlayError } from '../../util/errors.ts';
 
+/** pnpm refuses to install until somebody has decided about each build script. */
+const FOR_PNPM = {
+  'pnpm-workspace.yaml':
+    '# ts-play does not need their native code.\nallowBuilds:\n  cpu-features: false\n  ssh2: false\n',
+};
+
 /** How a project gets ts-play. */
 export interface OwnSource {
   /** For its package.json. */
   readonly dependency: string;
   /** The files that the dependency needs, by their path in the project. */
-  readonly files: Readonly<Record<string, Buffer>>;
+  readonly files: Readonly<Record<string, string | Buffer>>;
 }
 
 /**
@@ -23,7 +29,9 @@ export async function ownSource(root: string, version: string): Promise<OwnSourc
   const source = await installedFrom(join(dirname(root), '.package-lock.json'));
   if (source?.startsWith('git')) return { dependency: source, files: {} };
   const name = `ts-play-${version}.tgz`;
-  return { dependency: `file:vendor/${name}`, files: { [`vendor/${name}`]: await packed(root, name) } };
+  const isPnpm = `${root} ${process.env['npm_config_user_agent']}`.includes('pnpm');
+  const files = { [`vendor/${name}`]: await packed(root, name), ...(isPnpm ? FOR_PNPM : {}) };
+  return { dependency: `file:vendor/${name}`, files };
 }
 
 /** npm's record of a local installation. Global ones and those of other package managers have none. */
