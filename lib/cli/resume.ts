@@ -18,7 +18,7 @@ export async function finishedBy(
   run: string,
   playbook: string,
   journal: string | false | undefined,
-): Promise<OmitOptions['finished']> {
+): Promise<Pick<OmitOptions, 'finished' | 'made'>> {
   const recorded = await readRun(run, journal || defaultRunsFolder());
   refuseResume(recorded, run);
   const { start, events } = recorded;
@@ -29,7 +29,7 @@ export async function finishedBy(
   }
   const progress = new Progress();
   for (const { event } of events) progress.take(event);
-  return (play, host, role) => progress.finished(play, host, role);
+  return { finished: (...of) => progress.finished(...of), made: (...of) => progress.made(...of) };
 }
 
 /** The command line that resumes a run. @throws PlayError `input` if the run can't be resumed */

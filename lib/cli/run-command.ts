@@ -1,6 +1,7 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
 import { type ExtraVars, parseExtraVars } from '../inventory/extra-vars.ts';
 import { inPlaybook } from '../inventory/templates.ts';
+import { hashKey } from '../journal/key.ts';
 import { EXIT } from '../model/exit-code.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Output, Verbosity } from '../report/options.ts';
@@ -211,7 +212,9 @@ async function runPlaybook(
       diff: flags.diff || flags.report !== undefined,
       scripts: flags.verbose >= 3,
       startAtTask: flags.startAtTask,
-      finished,
+      ...finished,
+      // Only plans and journals have hashes.
+      hashKey: loaded?.run || (records && flags.journal !== false) ? hashKey : undefined,
       ...(flags.forks === undefined ? {} : { forks: flags.forks }),
       // With questions, hosts take turns: the output of others would be between them.
       ...(confirm === undefined ? {} : { confirm, forks: 1 }),

@@ -6,6 +6,8 @@ export class Progress {
   #plays: readonly { readonly play: string; readonly hosts: readonly string[] }[] = [];
   /** How often a role has ended well on a host, by play. A play can use a role several times. */
   readonly #finished = new Map<string, number>();
+  /** The identities of the changes that a role has made on a host, by play. */
+  readonly #made = new Map<string, ReadonlySet<string>>();
   /** The hosts that worked on a play. */
   readonly #begun = new Map<string, Set<string>>();
   readonly #ended = new Set<string>();
@@ -28,6 +30,7 @@ export class Progress {
       case 'role-end': {
         const { play, host, role, ok } = event;
         const key = keyOf(play, host, role);
+        if (event.made) this.#made.set(key, new Set([...(this.#made.get(key) ?? []), ...event.made]));
         if (!ok) this.#failed.add(host);
         else if (!this.#failedBefore.get(play)?.has(host))
           this.#finished.set(key, (this.#finished.get(key) ?? 0) + 1);
@@ -51,6 +54,11 @@ export class Progress {
   /** How many uses of a role in a play ended well on a host. */
   finished(play: string, host: string, role: string): number {
     return this.#finished.get(keyOf(play, host, role)) ?? 0;
+  }
+
+  /** The identities of a role's changes on a host. Undefined if the run did not record them. */
+  made(play: string, host: string, role: string): ReadonlySet<string> | undefined {
+    return this.#made.get(keyOf(play, host, role));
   }
 
   /** The hosts that failed, were unreachable, or did not finish all their plays, in the order of the plays. */

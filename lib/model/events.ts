@@ -60,8 +60,16 @@ export interface Basis {
   readonly address: string;
   /** The state that the change starts from. */
   readonly state: string;
-  /** The script that would make the change. */
+  /** The script that would make the change, its user and its uploads. */
   readonly script: string;
+  /** For a script with secrets, whose values the other hashes leave out. Empty if the run has no key. */
+  readonly secrets?: {
+    /** Tells one key from another. */
+    readonly key?: string;
+    /** The state and the script with their secrets, hashed with the key. */
+    readonly state?: string;
+    readonly script?: string;
+  };
 }
 
 /** Everything that happens in a run, in order. Reporters receive only these events. Durations are in milliseconds. */
@@ -143,6 +151,8 @@ export type RunEvent =
       readonly role: string;
       readonly host: string;
       readonly ok: boolean;
+      /** With the option `hashKey`: the identities of the role's changes, with those of the run that this one resumes. */
+      readonly made?: readonly string[];
     }
   /** The host was removed from the play because something other than a task failed, such as a fact or a step. */
   | { readonly type: 'host-failed'; readonly play: string; readonly host: string; readonly error: EventError }

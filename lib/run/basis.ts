@@ -1,6 +1,7 @@
-import { createHash } from 'node:crypto';
+import { createHash, createHmac } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { InventoryHost } from '../inventory/inventory.ts';
+import { identifyChange } from '../model/change-identity.ts';
 import type { Basis } from '../model/events.ts';
 import type { Apply, Assessment, Task } from '../model/task.ts';
 
@@ -15,19 +16,33 @@ export interface PredictedChange {
   readonly assessment: Assessment;
 }
 
+/** Where a task runs, and as whom. */
+export interface Target {
+  readonly host: InventoryHost;
+  readonly user: string | undefined;
+}
+
 /**
- * Returns a function that hashes what a predicted change of a host rests on. A hash of a guessable secret would reveal it. So if
- * the script has secrets, only its other parts count, and the state of the host does not.
+ * Hashes what a predicted change rests on. A plain hash of a guessable secret would reveal it. So if the script has secrets, they
+ * and the state of the host count only in hashes with a key.
  */
-export function basisFor({
-  name,
-  vars,
-}: Pick<InventoryHost, 'name' | 'vars'>): (assessment: Assessment) => Basis {
-  const address = hash([vars['ansible_host'] ?? name, vars['ansible_port'] ?? ''].map(String));
-  return (assessment) => {
-    const script = scriptOf(assessment);
-    const isSecret = (script?.secrets.length ?? 0) > 0;
-    return { address, state: hash(isSecret ? undefined : assessment.state), script: hash([String(script)]) };
+export function basisOfChange(
+  assessment: Assessment,
+  { host, user }: Target,
+  hashKey?: () => string | undefined,
+): Basis {
+  const address = hash([host.vars['ansible_host'] ?? host.name, host.vars['ansible_port'] ?? ''].map(String));
+  const apply = applyOf(assessment);
+  const script = apply ? identifyChange({ ...apply, user }) : hash(user);
+  const state = hash(assessment.state);
+  if (!apply?.script.secrets.length) return { address, state, script };
+  const open = { address, state: hash(undefined), script };
+  const key = hashKey?.();
+  if (key === undefined) return { ...open, secrets: {} };
+  const keyed = (text: string) => createHmac('sha256', key).update(text).digest('hex').slice(0, 16);
+  return {
+    ...open,
+    secrets: { key: keyed(''), state: keyed(state), script: identifyChange({ ...apply, user }, key) },
   };
 }
 
@@ -44,9 +59,9 @@ function hash(value: unknown): string {
 }
 
 /** Undefined if the change needs something that check mode did not make, such as a build. */
-function scriptOf({ apply }: Assessment): Apply['script'] | undefined {
+function applyOf({ apply }: Assessment): Apply | undefined {
   try {
-    return apply().script;
+    return apply();
   } catch {
     return undefined;
   }

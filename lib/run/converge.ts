@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../connection/abort.ts';
 import type { Answer } from '../host/look.ts';
 import { handlersOf, handlerTask, withDistinctHandlers } from '../model/handler.ts';
-import type { Assessment, Change, Task, Wait } from '../model/task.ts';
+import type { Apply, Assessment, Change, Task, Wait } from '../model/task.ts';
 import { asPlayError } from '../util/errors.ts';
 import { Answers, type TaskHosts } from './answers.ts';
 import type { BasisOf } from './basis.ts';
@@ -37,6 +37,8 @@ export interface ConvergeOptions extends TaskHosts {
   readonly basis?: BasisOf | undefined;
   /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
   readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
+  /** Called when a change is sent to its host. */
+  readonly onApply?: (task: Task, apply: Apply) => void;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }
@@ -214,6 +216,7 @@ class Convergence {
     progress.applying(index);
     this.#beforeWait.notifiedBy(task);
     const apply = assessment.apply();
+    this.#options.onApply?.(task, apply);
     const applied = this.#answers.change(index, task.always ? index + 1 : index, {
       title: task.title,
       apply,

@@ -10,7 +10,14 @@ export interface OmitOptions {
   readonly startAtTask?: string | undefined;
   /** How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted. */
   readonly finished?: ((play: string, host: string, role: string) => number) | undefined;
+  /** With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes. */
+  readonly made?: ((play: string, host: string, role: string) => ReadonlySet<string> | undefined) | undefined;
+  /** Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events. */
+  readonly hashKey?: (() => string | undefined) | undefined;
 }
+
+/** The reason for tasks that the option `finished` omits. */
+export const FINISHED = 'an earlier run finished the role';
 
 /** Why a task does not run on a host; undefined if it does. */
 export type WhyOmitted = (host: string, task: Task) => string | undefined;
@@ -51,7 +58,7 @@ export class Omissions {
       return (host, task) => {
         if (task.type === 'handler') return undefined;
         if (early?.tasks.get(host)?.has(task)) return 'before --start-at-task';
-        return done.has(host) ? 'an earlier run finished the role' : undefined;
+        return done.has(host) ? FINISHED : undefined;
       };
     };
   }

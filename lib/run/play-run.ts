@@ -7,13 +7,14 @@ import type { Layout, StepContext } from '../model/step.ts';
 import type { Task } from '../model/task.ts';
 import { allEnded } from '../util/all-ended.ts';
 import { asPlayError } from '../util/errors.ts';
-import { basisFor } from './basis.ts';
+import { type BasisOf, basisOfChange } from './basis.ts';
 import { type Section, sectionsOf } from './branches.ts';
 import { ClaimBook } from './claims.ts';
 import { converge } from './converge.ts';
 import { AD_HOC_FORKS, doWork } from './do-work.ts';
 import { type Ask, lookAhead } from './look-ahead.ts';
-import type { Omissions, WhyOmitted } from './omissions.ts';
+import { MadeChanges } from './made-changes.ts';
+import { FINISHED, type Omissions, type WhyOmitted } from './omissions.ts';
 import { defaultCacheDir } from './options.ts';
 import { PendingChanges } from './pending-changes.ts';
 import type { PlannedPlay } from './plan.ts';
@@ -50,6 +51,7 @@ export class PlayRun {
   readonly #running: Running;
   readonly #hosts: PlayHosts;
   readonly #shells: Shells;
+  readonly #made: MadeChanges;
   readonly #later: boolean;
   readonly #mayFail: number;
   readonly #omits: ReturnType<Omissions['forBatch']>;
@@ -69,6 +71,7 @@ export class PlayRun {
     this.#mayFail = mayFail;
     const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
     this.#shells = new Shells(play, running);
+    this.#made = new MadeChanges(this.#shells, running);
     this.#hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
   }
 
@@ -204,7 +207,11 @@ export class PlayRun {
     const shell = await shells.forTasks(host.name, selected);
     const progress = taskEvents(tasks, of, this.#running, () => this.#shells.canBecome(host));
     emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
-    const basis = options.basis ? basisFor(host) : undefined;
+    const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
+    if (finished.length > 0) await this.#made.compare(of, finished);
+    const basis: BasisOf = (assessment, task) =>
+      basisOf?.({ host, role: stage.role, task, assessment }) ??
+      basisOfChange(assessment, shells.targetOf(host.name, task), options.hashKey);
     const ok = await converge(tasks, {
       host: host.name,
       shell,
@@ -215,13 +222,14 @@ export class PlayRun {
       pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),
       selected: isSelected,
       whyOmitted: (task) => whyOmitted(host.name, task),
-      basis: basisOf ? (assessment, task) => basisOf({ host, role: stage.role, task, assessment }) : basis,
+      basis: options.basis ? basis : undefined,
+      onApply: (task, apply) => this.#made.add(of, task, apply),
       confirm: (task, changes) =>
         confirm({ ...of, task: shownTitle(task), changes, isRescue: isRescue(task) }),
       progress,
       signal: options.signal,
     });
-    if (stage.last || !ok) emit({ type: 'role-end', ...of, ok });
+    if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });
     if (!ok) this.#hosts.leave(host.name);
   }
 

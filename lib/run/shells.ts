@@ -2,6 +2,7 @@ import type { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import type { Task } from '../model/task.ts';
 import { inputError } from '../util/errors.ts';
+import type { Target } from './basis.ts';
 import { becomeUser, canBecome } from './become.ts';
 import type { PlannedPlay } from './plan.ts';
 import type { Running } from './running.ts';
@@ -50,6 +51,14 @@ export class Shells {
       if (shell === undefined) throw new RangeError(`no session for ${on}`);
       return shell;
     };
+  }
+
+  /** Where a host's task runs, and as whom. */
+  targetOf(name: string, { options: { on = name, as } }: Task): Target {
+    const { options, connections } = this.#running;
+    const host = this.#host(on);
+    const become = becomeUser(host, this.#planned.play.become, options.become, connections, options);
+    return { host, user: as ?? become?.user ?? connections.route(host).user };
   }
 
   /** Whether `-b` would let the tasks run as another user. */

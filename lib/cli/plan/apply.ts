@@ -5,6 +5,7 @@ import type { RunOptions } from '../../run/options.ts';
 import { run } from '../../run/run.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { withComparableSecrets } from './secrets.ts';
 
 const NEXT = 'make a new plan';
 
@@ -36,11 +37,19 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Mig
         next: `${NEXT}, or choose hosts with --limit`,
       });
     const before = predictedBy(migration?.events(planned, now) ?? planned);
-    const predicted = predictedBy(now);
+    const { predicted, warnings } = await withComparableSecrets(before, predictedBy(now), async () => {
+      const again: RunEvent[] = [];
+      await run(playbook, { ...options, ...check, onEvent: (event) => again.push(event) });
+      return predictedBy(again);
+    });
+    const onEvent = (event: RunEvent) => {
+      options.onEvent?.(event);
+      if (event.type === 'run') for (const text of warnings) options.onEvent?.({ type: 'warning', text });
+    };
     const refused = refusals(before, predicted, now);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
-      return run(playbook, { ...options, ...guard(before, refused, playsOf(planned)) });
+      return run(playbook, { ...options, onEvent, ...guard(before, refused, playsOf(planned)) });
     // There is nothing to change, or the user has interrupted the run.
     for (const event of now) options.onEvent?.(event);
     return checked;

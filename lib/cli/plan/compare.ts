@@ -12,7 +12,8 @@ import { withoutSecrets } from '../../util/redact.ts';
 const PARTS: Readonly<Record<keyof Basis, string>> = {
   address: "the host's address",
   state: "the host's state before the change",
-  script: 'the script of the change',
+  script: 'the user or the script of the change',
+  secrets: 'a text with a secret, in the change or on the host,',
 };
 
 /** The tasks that a run in check mode did not find in their wanted state, by host. */
@@ -70,7 +71,10 @@ function changeOf(planned: TaskEvent | undefined, now: TaskEvent): string {
   if (before !== after) return `"${now.task}": planned: ${before}; now: ${after}`;
   const { basis } = now;
   const other =
-    basis && (Object.keys(PARTS) as (keyof Basis)[]).find((part) => planned?.basis?.[part] !== basis[part]);
+    basis &&
+    (Object.keys(PARTS) as (keyof Basis)[]).find(
+      (part) => !isDeepStrictEqual(planned?.basis?.[part], basis[part]),
+    );
   return `"${now.task}": ${other === undefined ? 'the diff' : PARTS[other]} is not the same`;
 }
 
@@ -78,7 +82,7 @@ function resultOf({ status, changes }: TaskEvent): string {
   return status === 'would change' ? describeChanges(changes) : status;
 }
 
-function isSameTask(one: Omit<TaskRef, 'id'>, other: Omit<TaskRef, 'id'>): boolean {
+export function isSameTask(one: Omit<TaskRef, 'id'>, other: Omit<TaskRef, 'id'>): boolean {
   return (
     one.play === other.play &&
     one.role === other.role &&
