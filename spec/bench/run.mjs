@@ -1,5 +1,5 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
-//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, version, loading
+//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, growth, version, loading
 //                 (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -15,6 +15,7 @@ import { describeMachine } from './machine.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
 import { converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
+import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds } from './parts/many-hosts.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
@@ -26,6 +27,7 @@ const parts = {
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
   'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, peer: true, lab: true },
+  growth: { measure: growth, rounds: growthRounds },
   version: { measure: startUp, rounds: versionRounds },
   loading: { measure: loading, rounds: loadingRounds },
 };

@@ -39,13 +39,14 @@ const ABSENT: ReadonlyMap<string, string> = new Map([
 function jointPaths(name: string, sums: boolean): JointProbe {
   return {
     name,
-    // The functions take pairs of arguments: a path, and the checksum for which its text is not needed.
+    // The functions take pairs of arguments: a path, and the checksum for which its text is not needed. `found`
+    // lists arguments by number, because `set --` would copy all of them for each path.
     script: (items) => sh`there() {
-  n=$# kinds=
-  while [ "$n" -gt 0 ]; do
-    p=$1; shift 2; n=$((n - 2))
+  n=0 kinds= found=
+  for p; do
+    n=$((n + 1)); [ $((n % 2)) = 1 ] || continue
     if [ -e "$p" ]; then
-      set -- "$@" "$p"
+      found=$found' "\${'$n'}"'
       if [ -f "$p" ] && [ -r "$p" ]; then k=f; else k=e; fi
     elif [ -L "$p" ]; then if readlink -f -- "$p" >/dev/null; then k=l; else k=b; fi
     elif [ -x "\${p%/*}/" ]; then k=a
@@ -54,26 +55,29 @@ function jointPaths(name: string, sums: boolean): JointProbe {
     kinds=$kinds$k
   done
   printf '%s\n' "$kinds"
+  eval "set -- $found"
   if [ $# -gt 0 ]; then stat -L -c ${STAT_FORMAT} -- "$@"; fi
 }
 sums() {
-  n=$#
-  while [ "$n" -gt 0 ]; do
-    p=$1; shift 2; n=$((n - 2))
-    if [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
+  n=0 found=
+  for p; do
+    n=$((n + 1))
+    if [ $((n % 2)) = 1 ] && [ -f "$p" ] && [ -r "$p" ]; then found=$found' "\${'$n'}"'; fi
   done
+  eval "set -- $found"
   if [ $# -gt 0 ]; then sums=$(sha256sum -- "$@"); printf '%s\n' "$sums"; fi
 }
 texts() {
-  n=0 nl='
+  n=0 i=0 IFS='
 '
+  set -f; for sum in $sums; do i=$((i + 1)); eval "sum$i=\$sum"; done; set +f; unset IFS; i=0
   while [ $# -gt 0 ]; do
-    case "$nl$sums$nl" in
-      *"$nl$2  $1$nl"*) ;;
-      *) if [ -n "$2" ] && [ -f "$1" ] && [ -r "$1" ] && [ "$(wc -c <"$1")" -le ${DIFF_LIMIT} ]; then
+    if [ -f "$1" ] && [ -r "$1" ]; then
+      i=$((i + 1)); eval "sum=\$sum$i"
+      if [ -n "$2" ] && [ "$sum" != "$2  $1" ] && [ "$(wc -c <"$1")" -le ${DIFF_LIMIT} ]; then
         printf 'text %s\n' "$n"; base64 <"$1"
-      fi ;;
-    esac
+      fi
+    fi
     shift 2; n=$((n + 1))
   done
 }
