@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { unpack } from './unpack.mjs';
 
 /**
- * Provides the real sudo and doas for the specs, from Debian's packages. They are only unpacked into the clone;
- * `TS_PLAY_SUDO` has the path. Specs mount them over this machine's folders for their own processes. Without them, the
+ * Provides the real sudo, doas and BusyBox for the specs, from Debian's packages. They are only unpacked into the clone;
+ * `TS_PLAY_SUDO` and `TS_PLAY_BUSYBOX` have the paths. Specs mount them over this machine's folders for their own processes. Without them, the
  * specs that need them are skipped, with the reason.
  */
 export function getSudo(root) {
@@ -16,4 +16,8 @@ export function getSudo(root) {
     unpack(folder, 'sudo', 'opendoas');
   }
   if (isUnpacked()) process.env.TS_PLAY_SUDO = folder;
+  const busybox = `${folder}-busybox`;
+  const program = () => ['bin', 'usr/bin'].map((bin) => join(busybox, bin, 'busybox')).find(existsSync);
+  if (!program()) unpack(busybox, 'busybox');
+  if (program()) process.env.TS_PLAY_BUSYBOX = program();
 }

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { builtinConnections } from '../../lib/connection/builtin.ts';
 import { Connections } from '../../lib/connection/registry.ts';
 import type { Vars } from '../../lib/inventory/inventory.ts';
+import { allAtOnce } from './all-at-once.ts';
 import { capture, connectionContract, streamingContract } from './contract.ts';
 import { checkConnectionVars, host, openConnection } from './host.ts';
 import { newKey } from './keys.ts';
@@ -144,6 +145,17 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
         await strict.close();
       }
     });
+
+    it('runs commands that wait for each other with MaxSessions 1', async () => {
+      const strict = await startSshd([hostKey.pem], userKey.line, ['MaxSessions 1']);
+      try {
+        const connection = await openConnection(host(varsOf(strict.port)));
+        assert.deepEqual(await allAtOnce(connection, 9), [0, 1, 2, 3, 4, 5, 6, 7, 8]);
+        await connection.close();
+      } finally {
+        await strict.close();
+      }
+    }).timeout(60_000);
 
     it('reports unknown and changed host keys', async () => {
       const changed = host(varsOf(sshd.port, {}, newKey()));

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectSsh } from '../../lib/connection/ssh.ts';
+import { allAtOnce } from './all-at-once.ts';
 import { capture, connectionContract, streamingContract } from './contract.ts';
 import { newKey } from './keys.ts';
 import { loopback } from './ssh/loopback.ts';
@@ -57,6 +58,17 @@ describe('connectSsh', () => {
         await strict.close();
       }
     });
+
+    it('runs commands that wait for each other with MaxSessions 1', async () => {
+      const strict = await startSshd([hostKey.pem], userKey.line, ['MaxSessions 1']);
+      try {
+        const connection = await connectTo(strict.port);
+        assert.deepEqual(await allAtOnce(connection, 9), [0, 1, 2, 3, 4, 5, 6, 7, 8]);
+        await connection.close();
+      } finally {
+        await strict.close();
+      }
+    }).timeout(60_000);
 
     it('connects all of a burst although sshd drops some connections', async () => {
       const busy = await startSshd([hostKey.pem], userKey.line, ['MaxStartups 1:100:2']);
