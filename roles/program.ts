@@ -25,6 +25,42 @@ export const shipped: Shipped = {
       },
     },
   ],
+  templates: [
+    {
+      name: 'rabbitmq',
+      options: [
+        {
+          name: 'brokers',
+          value: 'hosts',
+          description: 'the hosts for RabbitMQ, each as NAME, ADDRESS or NAME=ADDRESS',
+          example: 'mq1,mq2,mq3',
+          required: true,
+        },
+        {
+          name: 'proxies',
+          value: 'hosts',
+          description: 'the hosts for HAProxy and Keepalived, which may be brokers too',
+          example: 'mq1,mq2',
+          required: true,
+        },
+        {
+          name: 'vip',
+          value: 'address/prefix',
+          description: "an unused address in the proxies' network, for clients",
+          example: '192.0.2.200/24',
+          required: true,
+        },
+        { name: 'spares', value: 'hosts', description: 'hosts for a later scale-out', example: 'mq4' },
+        {
+          name: 'user',
+          value: 'name',
+          description: 'the SSH login: root, or a user with sudo',
+          example: 'ops',
+        },
+      ],
+      load: async () => (await import('./cluster-template.ts')).clusterTemplate,
+    },
+  ],
   demo: {
     description: 'builds the highly available RabbitMQ cluster on the built-in lab',
     profile: 'inventory/lab.profile.yml',

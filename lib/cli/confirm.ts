@@ -1,9 +1,9 @@
-import { createInterface } from 'node:readline/promises';
 import { describeChanges } from '../report/describe.ts';
 import { oneLine } from '../report/text.ts';
 import type { Proposal } from '../run/options.ts';
-import { inputError, PlayError } from '../util/errors.ts';
+import { inputError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/redact.ts';
+import { ask } from './ask.ts';
 
 const CHOICES = '(N)o, (y)es, yes for this task on (a)ll hosts, (c)ontinue without questions: ';
 
@@ -34,22 +34,4 @@ export function confirmer(check = false): (proposal: Proposal) => Promise<boolea
     last = decision.catch(() => {});
     return decision;
   };
-}
-
-async function ask(question: string): Promise<string> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const interrupted = new AbortController();
-  // The terminal does not send a signal for Ctrl-C during a question.
-  terminal.on('SIGINT', () => {
-    process.kill(process.pid, 'SIGINT');
-    interrupted.abort();
-  });
-  terminal.on('close', () => interrupted.abort());
-  try {
-    return await terminal.question(question, { signal: interrupted.signal });
-  } catch {
-    throw new PlayError({ kind: 'aborted', what: 'interrupted' });
-  } finally {
-    terminal.close();
-  }
 }

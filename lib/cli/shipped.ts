@@ -29,6 +29,42 @@ export interface Demo {
   next(name: string, extra: string): readonly string[];
 }
 
+/** An option of `ts-play init` for one template. */
+export interface TemplateOption {
+  /** One lower-case word. */
+  readonly name: string;
+  /** What the help calls its value. */
+  readonly value: string;
+  readonly description: string;
+  readonly example: string;
+  /** If it is missing, `init` asks for it. */
+  readonly required?: boolean;
+}
+
+/** The values of a template's options, by name. */
+export type Answers = Readonly<Record<string, string>>;
+
+/** The texts of `inventory.yml` and `site.ts`, and the variables for the vault. */
+export interface TemplateContent {
+  readonly inventory: string;
+  readonly playbook: string;
+  readonly passwords: Readonly<Record<string, string>>;
+}
+
+/** The code of a template. */
+export interface TemplateMaker {
+  /** Why the value of an option is wrong, by itself or with those that are known so far. */
+  mistakeIn(option: string, answers: Answers): string | undefined;
+  contentOf(answers: Answers): TemplateContent;
+}
+
+/** A kind of project for `ts-play init --template`. */
+export interface ProjectTemplate {
+  readonly name: string;
+  readonly options: readonly TemplateOption[];
+  load(): Promise<TemplateMaker>;
+}
+
 /** What the command line offers in addition to the engine, which knows no products. */
 export interface Shipped {
   /** The modules that a playbook can import, by specifier: `ts-play/roles/NAME`. Called when a playbook is loaded. */
@@ -36,5 +72,6 @@ export interface Shipped {
   /** Further modules that a playbook can import. Schemas and completion don't offer their variables. */
   deprecatedModules?(): Promise<Readonly<Record<string, object>>>;
   readonly fileLinters: readonly FileLinter[];
+  readonly templates?: readonly ProjectTemplate[];
   readonly demo?: Demo;
 }

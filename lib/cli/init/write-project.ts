@@ -6,7 +6,7 @@ import { packageRoot, version } from '../../util/package.ts';
 import { schemaOfInventory, schemaOfVars } from '../schema/inventory-schema.ts';
 import { usedBy } from '../schema/project-schema.ts';
 import type { Shipped } from '../shipped.ts';
-import { projectFiles, type Versions } from './files.ts';
+import { type Project, projectFiles, type Versions } from './files.ts';
 import { ownSource } from './own-source.ts';
 
 const SCHEMAS = ['inventory.schema.json', 'vars.schema.json'] as const;
@@ -16,10 +16,14 @@ const SCHEMAS = ['inventory.schema.json', 'vars.schema.json'] as const;
  * @returns the paths of its files, relative to the folder
  * @throws PlayError `input` if one of them exists; then nothing is written
  */
-export async function writeProject(given: string, shipped: Shipped): Promise<readonly string[]> {
+export async function writeProject(
+  given: string,
+  project: Project,
+  shipped: Shipped,
+): Promise<readonly string[]> {
   const folder = resolve(given);
   const own = await ownSource(packageRoot, version());
-  const files = { ...projectFiles(nameFor(folder), await versions(own.dependency)), ...own.files };
+  const files = { ...projectFiles(nameFor(folder), await versions(own.dependency), project), ...own.files };
   const paths = [...Object.keys(files), ...SCHEMAS];
   const existing = paths.filter((path) => existsSync(join(folder, path)));
   if (existing.length > 0) {
@@ -32,7 +36,8 @@ export async function writeProject(given: string, shipped: Shipped): Promise<rea
       },
     );
   }
-  for (const [path, text] of Object.entries(files)) await write(join(folder, path), text);
+  for (const [path, text] of Object.entries(files))
+    await write(join(folder, path), text, path in (project.privateFiles ?? {}));
   const used = await usedBy([join(folder, 'site.ts')], shipped);
   const schemas = [schemaOfInventory(used), schemaOfVars(used)];
   for (const [index, path] of SCHEMAS.entries())
@@ -40,10 +45,10 @@ export async function writeProject(given: string, shipped: Shipped): Promise<rea
   return paths;
 }
 
-async function write(path: string, text: string | Buffer): Promise<void> {
+async function write(path: string, text: string | Buffer, isPrivate = false): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   // Also refuses a file that was created in the meantime.
-  await writeFile(path, text, { flag: 'wx' });
+  await writeFile(path, text, { flag: 'wx', mode: isPrivate ? 0o600 : 0o666 });
 }
 
 /** A name that npm accepts. */

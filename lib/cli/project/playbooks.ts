@@ -5,7 +5,8 @@ import { join } from 'node:path';
 const FOLDERS = ['.', 'playbooks'];
 const CODE = /(?<!\.d|\.spec|\.test)\.[cm]?[jt]s$/;
 /** Its default export makes a file a playbook. */
-const PLAYBOOK = /^\s*(?:export default|module\.exports\s*=)\s+define(?:Parametric)?Playbook\(/m;
+const PLAYBOOK =
+  /^\s*(?:export default|module\.exports\s*=)\s+define(?:Parametric)?Playbook\(|^export \{ default \} from ['"]ts-play\/playbooks\//m;
 
 /** The playbooks in a project, relative to its folder. */
 export function findPlaybooks(project: string): readonly string[] {

@@ -1,0 +1,38 @@
+import { inputError } from '../../util/errors.ts';
+import { validateAll } from '../../util/mistakes.ts';
+import { ask } from '../ask.ts';
+import type { Answers, TemplateMaker, TemplateOption } from '../shipped.ts';
+
+/**
+ * The values of a template's options. On a terminal, it asks for those that are missing, until they are right.
+ * @throws PlayError `input` with all values that are wrong, or that can't be asked for
+ */
+export async function answersTo(
+  options: readonly TemplateOption[],
+  given: Answers,
+  { mistakeIn }: TemplateMaker,
+): Promise<Answers> {
+  const canAsk = process.stdin.isTTY && process.stderr.isTTY;
+  validateAll(
+    options.map(({ name, description, example, required }) => () => {
+      const next = `write it like this: --${name} ${example}`;
+      if (given[name] === undefined) {
+        if (required && !canAsk)
+          throw inputError(`--${name} is missing`, { why: `it names ${description}`, next });
+        return;
+      }
+      const mistake = mistakeIn(name, given);
+      if (mistake !== undefined) throw inputError(mistake, { where: { file: `--${name}` }, next });
+    }),
+  );
+  const answers = { ...given };
+  for (const { name, description, example, required } of options) {
+    while (required && answers[name] === undefined) {
+      const text = (await ask(`${name}: ${description}, as in ${example}\n> `)).trim();
+      const mistake = mistakeIn(name, { ...answers, [name]: text });
+      if (mistake === undefined) answers[name] = text;
+      else process.stderr.write(`${mistake}\n`);
+    }
+  }
+  return answers;
+}

@@ -1,0 +1,120 @@
+import { modeline } from '../schema/modeline.ts';
+import type { Project } from './files.ts';
+
+/**
+ * A small example: a playbook, and a role with its spec.
+ * @param isHost whether tasks can run on this machine. On a Mac they can't, so the project is for a remote host
+ */
+export function greetingProject(isHost: boolean): Project {
+  return {
+    files: {
+      'ts-play.config.ts': CONFIG,
+      'inventory.yml': isHost ? INVENTORY : REMOTE_INVENTORY,
+      'group_vars/web.yml': GROUP_VARS,
+      'site.ts': PLAYBOOK,
+      'roles/greeting/index.ts': ROLE,
+      'roles/greeting/greeting.spec.ts': isHost ? SPEC : HOSTLESS_SPEC,
+    },
+    // Node.js 20 can't run TypeScript by itself.
+    scripts: { test: 'node --import jiti/register --test roles/*/*.spec.ts' },
+    next: [
+      '  npm run check            # types, inventory and variables; contacts no host',
+      '  npm test                 # the spec of the role, on this machine',
+      ...(isHost
+        ? []
+        : ['  # Tasks run only on Linux: write the address of a Linux host into inventory.yml.']),
+      '  npm run play -- --check  # what a run would change; without --check it makes the changes',
+    ],
+  };
+}
+
+const CONFIG = `import { defineConfig } from 'ts-play';
+
+/** Defaults for the options of ts-play. */
+export default defineConfig({ inventory: 'inventory.yml' });
+`;
+
+const INVENTORY = `${modeline('inventory.schema.json')}
+# Hosts and variables, in Ansible's format.
+web:
+  hosts:
+    # This machine. Replace it with your own hosts:
+    #   web1: { ansible_host: 192.0.2.11, ansible_user: root }
+    localhost: { ansible_connection: local }
+`;
+
+const GROUP_VARS = `${modeline('../vars.schema.json')}
+# The variables of all hosts in the group web.
+greeting_text: Welcome
+greeting_path: /tmp/greeting.txt
+`;
+
+const PLAYBOOK = `import { definePlaybook } from 'ts-play';
+import { greeting } from './roles/greeting/index.ts';
+
+export default definePlaybook({
+  plays: [{ name: 'web servers', hosts: 'web', roles: [greeting()] }],
+});
+`;
+
+const ROLE = `import { defineRole, file } from 'ts-play';
+
+/** A text for everyone who logs in. */
+export const greeting = defineRole({
+  name: 'greeting',
+  description: 'A text for everyone who logs in.',
+  prefix: 'greeting_',
+  vars: {
+    type: 'object',
+    additionalProperties: false,
+    required: ['greeting_text'],
+    properties: {
+      greeting_text: { type: 'string', description: 'The text.' },
+      greeting_path: { type: 'string', default: '/etc/motd', description: 'The file with the text.' },
+    },
+  },
+  steps: [() => ({ name, vars }) => [file({ path: vars.greeting_path, content: \`\${vars.greeting_text} to \${name}\\n\` })]],
+});
+`;
+
+const SPEC = `import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { definePlaybook, parseInventory, run } from 'ts-play';
+import { greeting } from './index.ts';
+
+test('writes the greeting, and changes nothing the second time', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greeting-'));
+  const path = join(folder, 'motd');
+  const inventory = parseInventory('all: { hosts: { here: { ansible_connection: local } } }', 'hosts.yml');
+  const roles = [greeting({ greeting_text: 'Welcome', greeting_path: path })];
+  const playbook = definePlaybook({ plays: [{ name: 'greet', hosts: 'all', roles }] });
+  assert.equal((await run(playbook, { inventory })).hosts['here']?.changed, 1);
+  assert.equal(readFileSync(path, 'utf8'), 'Welcome to here\\n');
+  assert.equal((await run(playbook, { inventory })).hosts['here']?.changed, 0);
+  rmSync(folder, { recursive: true });
+});
+`;
+
+const REMOTE_INVENTORY = `${modeline('inventory.schema.json')}
+# Hosts and variables, in Ansible's format.
+web:
+  hosts:
+    # Replace the address and the login with those of a Linux host.
+    web1: { ansible_host: your-host.invalid, ansible_user: root }
+`;
+
+const HOSTLESS_SPEC = `import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseInventory } from 'ts-play';
+import { layOut } from 'ts-play/testing';
+import { greeting } from './index.ts';
+
+test('has a task for the greeting', async () => {
+  const inventory = parseInventory('all: { hosts: { web1: } }', 'hosts.yml');
+  const { titles } = await layOut(greeting({ greeting_text: 'Welcome' }), { inventory });
+  assert.deepEqual(titles, { web1: ['file /etc/motd'] });
+});
+`;

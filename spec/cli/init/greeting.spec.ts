@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { greetingProject } from '../../../lib/cli/init/greeting.ts';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { Workplace } from '../command.ts';
+
+describe('the project of ts-play init on a machine that can’t be a host', function () {
+  this.timeout('1m');
+
+  const place = new Workplace();
+  after(() => place.dispose());
+
+  it('is for a remote host, and passes its check and its spec without any tool of the system', () => {
+    for (const folder of ['group_vars', 'roles/greeting', 'node_modules'])
+      mkdirSync(place.path(folder), { recursive: true });
+    place.write({ ...greetingProject(false).files, 'package.json': '{ "type": "module" }' });
+    symlinkSync(packageRoot, place.path('node_modules/ts-play'));
+    symlinkSync(join(packageRoot, 'node_modules/jiti'), place.path('node_modules/jiti'));
+    const { argv, options } = place.commandLine('site.ts', '--list-hosts');
+    const node = (...args: readonly string[]) =>
+      execFileSync(process.execPath, args, {
+        ...options,
+        env: { ...options.env, PATH: place.folder },
+        encoding: 'utf8',
+      });
+    assert.match(node(...argv.slice(1)), /1 hosts?\n {2}web1\n/);
+    assert.match(node('--import', 'jiti/register', '--test', 'roles/greeting/greeting.spec.ts'), /pass 1\b/);
+  });
+});
