@@ -16,7 +16,15 @@ export interface Change {
   /** The wanted state. Never a secret. */
   readonly to?: string | undefined;
   /** The complete texts for `--diff`. Left out for secrets and binary content. */
-  readonly text?: { readonly before: string; readonly after: string; readonly path?: string } | undefined;
+  readonly text?:
+    | {
+        readonly before: string;
+        readonly after: string;
+        readonly path?: string;
+        /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
+        readonly hidesContext?: boolean;
+      }
+    | undefined;
 }
 
 /** A local file that is sent to the host before the apply script runs. */

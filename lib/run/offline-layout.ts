@@ -2,7 +2,8 @@ import type { Task } from '../model/task.ts';
 import { nothingReceived } from './handoffs.ts';
 import type { RunOptions } from './options.ts';
 import type { PlannedPlay } from './plan.ts';
-import type { Stage } from './stage.ts';
+import type { Running } from './running.ts';
+import { type Stage, stagesOf } from './stage.ts';
 import { type StepMode, stepContext } from './step-context.ts';
 
 /** The tasks that a step returns for each host if no host is contacted. */
@@ -35,6 +36,16 @@ export async function layOutOffline(
   const layout = await stage.step(stepContext(view, mode));
   const tasks = hosts.map((host) => stage.layOut(host, layout, included[0]?.name));
   return { tasks, isComplete };
+}
+
+/** Lets the run know the secret files of later plays. A step that reads facts adds its own when its play looks ahead. */
+export async function findSecretFiles(plays: readonly PlannedPlay[], running: Running): Promise<void> {
+  for (const play of plays) {
+    for (const stage of stagesOf(play, running)) {
+      // The run reports an error when it gets to the step.
+      if (!stage.hasContext) await layOutOffline(stage, play, running.options).catch(() => {});
+    }
+  }
 }
 
 /** The mode for listing tasks: all queries return nothing, and there are no handoffs. */

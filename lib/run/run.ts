@@ -15,12 +15,14 @@ import { Handoffs } from './handoffs.ts';
 import { loadUsedSecrets } from './load-secrets.ts';
 import { withLock } from './lock.ts';
 import { makePlaybook } from './make.ts';
+import { findSecretFiles } from './offline-layout.ts';
 import { Omissions } from './omissions.ts';
 import type { RunOptions } from './options.ts';
 import type { PlannedPlay } from './plan.ts';
 import { refuseUnknownExtraVars } from './play-vars.ts';
 import { type Connect, Pool } from './pool.ts';
 import { runPlays } from './run-plays.ts';
+import { SecretFiles } from './secret-files.ts';
 import { stopOf } from './stop.ts';
 import { TagBook } from './tag-book.ts';
 import { Tally } from './tally.ts';
@@ -127,8 +129,10 @@ async function runHiding(
       handoffs: new Handoffs(),
       ids: { last: 0 },
       turns: new Turns(),
+      secretFiles: options.diff ? new SecretFiles() : undefined,
       forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     };
+    if (options.diff) await findSecretFiles(plays.slice(1), running);
     await withLock(lock, plays, running, () => runPlays(plays, running));
   } catch (thrown) {
     if (!options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;

@@ -10,6 +10,7 @@ import type { Omissions } from './omissions.ts';
 import type { RunOptions } from './options.ts';
 import type { PendingChanges } from './pending-changes.ts';
 import type { Pool } from './pool.ts';
+import type { SecretFiles } from './secret-files.ts';
 import type { TagBook } from './tag-book.ts';
 import type { Turns } from './turns.ts';
 
@@ -21,6 +22,8 @@ export interface Running {
   readonly connections: Connections;
   readonly pool: Pool;
   readonly redactor: Redactor;
+  /** Only in a run with diffs. */
+  readonly secretFiles?: SecretFiles | undefined;
   /** Selects tasks by their tags. */
   readonly tags: TagBook;
   readonly omissions: Omissions;

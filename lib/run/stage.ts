@@ -33,7 +33,7 @@ export interface Stage {
 /** All steps of a play's roles, in order, and then the play's own tasks. */
 export function stagesOf(
   { name: playName, play, roles, hosts, views }: PlannedPlay,
-  { options, extra, tags }: Pick<Running, 'options' | 'extra' | 'tags'>,
+  { options, extra, tags, secretFiles }: Pick<Running, 'secretFiles' | 'options' | 'extra' | 'tags'>,
 ): readonly Stage[] {
   const { drift = false } = options;
   const stages = roles.flatMap(({ use, vars }) =>
@@ -41,6 +41,7 @@ export function stagesOf(
       stageOf({
         role: use.name,
         branches: use.branches,
+        secretFiles,
         drift,
         views,
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,
@@ -64,6 +65,7 @@ export function stagesOf(
     typeof tasks === 'function' ? tasks({ ...host, vars: varsOf(host.name) as Vars }) : tasks;
   const own = stageOf({
     role: 'tasks',
+    secretFiles,
     play: playName,
     drift,
     views,
@@ -100,16 +102,18 @@ interface Source extends Omit<Stage, 'step' | 'layOut'> {
   readonly views: PlannedPlay['views'];
   /** Leave out tasks that run every time. */
   readonly drift: boolean;
+  readonly secretFiles: Running['secretFiles'];
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, play, step, views, drift, ...rest }: Source): Stage {
+function stageOf({ title, play, step, views, drift, secretFiles, ...rest }: Source): Stage {
   return {
     ...rest,
     step: async (context) => (context.hosts.length === 0 ? () => [] : asLayout(await step(context), title)),
     layOut(host, layout, first) {
       if (!rest.includes(host)) return [];
       const tasks = asTasks(layout(views.withVars(host, rest.vars(host))), title);
+      secretFiles?.add(tasks);
       return withHandlers(
         rest.role,
         tasks.filter((task) => (!task.options.once || host.name === first) && !(drift && task.always)),

@@ -1,6 +1,6 @@
 import type { TaskRef } from '../model/events.ts';
 import type { Task } from '../model/task.ts';
-import { unifiedDiff } from '../util/diff.ts';
+import { maskedDiff } from '../util/masked-diff.ts';
 import { eventError } from './emit.ts';
 import type { TaskOutcome } from './outcome.ts';
 import { adviseBecome } from './permission.ts';
@@ -14,7 +14,13 @@ import type { Running } from './running.ts';
 export function taskEvents(
   tasks: readonly Task[],
   of: Pick<TaskRef, 'play' | 'role' | 'host'>,
-  { emit, ids, options: { diff = false, check = false } }: Pick<Running, 'emit' | 'ids' | 'options'>,
+  {
+    emit,
+    ids,
+    redactor,
+    secretFiles,
+    options: { check = false },
+  }: Pick<Running, 'redactor' | 'secretFiles' | 'emit' | 'ids' | 'options'>,
   canBecome: () => boolean,
 ): Progress {
   const refs = tasks.map((task): TaskRef => {
@@ -26,6 +32,15 @@ export function taskEvents(
     if (ref === undefined) throw new RangeError(`no task ${index}`);
     return ref;
   };
+  const hasSecret = (line: string) => redactor.clean(line) !== line;
+  const diffOf = (index: number, { changes }: TaskOutcome) =>
+    changes
+      .flatMap(({ text }) =>
+        text && secretFiles
+          ? maskedDiff(text, { isSecretFile: secretFiles.has(tasks[index], text.path), hasSecret })
+          : [],
+      )
+      .join('\n');
   return {
     applying: (index) => emit({ type: 'applying', ...at(index) }),
     applied: (index) => emit({ type: 'applied', ...at(index) }),
@@ -36,7 +51,7 @@ export function taskEvents(
       const { as, on } = tasks[index]?.options ?? {};
       const isAdvised = error && as === undefined && on === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
-      emit({ type: 'task', ...at(index), ...taskResult(shown, diff, check) });
+      emit({ type: 'task', ...at(index), ...taskResult(shown, diffOf(index, outcome), check) });
     },
   };
 }
@@ -48,10 +63,9 @@ export function shownTitle({ title, options: { on } }: Task): string {
 
 function taskResult(
   { status, changes, error, reason, basis, durationMs }: TaskOutcome,
-  withDiff: boolean,
+  diff: string,
   check: boolean,
 ) {
-  const diff = withDiff ? changes.flatMap(({ text }) => (text ? [unifiedDiff(text)] : [])).join('\n') : '';
   return {
     status: check && status === 'changed' ? ('would change' as const) : status,
     changes: changes.map(({ what, from, to }) => ({ what, from, to })),

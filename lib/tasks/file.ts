@@ -70,6 +70,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,
   claims: (want) => ({
     [`file ${hostPath(want.path)}`]: claim(want),
+    ...(contentOf(want)?.secret ? { [`secret file ${hostPath(want.path)}`]: 'yes' } : {}),
     ...installClaim(want.path, contentOf(want)?.text),
   }),
   localPaths: (want, absolute) =>

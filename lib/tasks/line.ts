@@ -1,5 +1,6 @@
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, type Claims, defineTask, type Pending, type TaskType } from '../model/task.ts';
+import { LIMITS } from '../util/limits.ts';
 import { reveal, Secret } from '../util/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import {
@@ -20,9 +21,6 @@ import { fingerprint } from './support/fingerprint.ts';
 import { hostPath } from './support/paths.ts';
 import { isPending, isRemovedWithParent, requireParent } from './support/pending.ts';
 import { replaceFile, type Validate } from './support/replace.ts';
-
-/** Maximum size in bytes of a file to edit. */
-const EDIT_LIMIT = 1024 * 1024;
 
 /** One line of a text file. The rest of the file stays as it is. Patterns are JavaScript regular expressions. */
 export interface LineWant extends Attributes {
@@ -55,8 +53,8 @@ export interface LineState {
 
 export const lineType: TaskType<LineWant, LineState> = {
   name: 'line',
-  title: ({ path, line, match, state }) =>
-    `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${line ?? String(match)}`,
+  title: ({ path, line, match, state, secret }) =>
+    `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret ? '***' : (line ?? String(match))}`,
   claims,
   validate,
   fact: ({ path }) =>
@@ -64,7 +62,7 @@ export const lineType: TaskType<LineWant, LineState> = {
       name: `lines of ${path}`,
       script: lines(
         entryProbe(hostPath(path)),
-        sh`if [ -f "$p" ] && [ "\${s%%:*}" -le ${EDIT_LIMIT} ]; then base64 <"$p" || echo unreadable; fi`,
+        sh`if [ -f "$p" ] && [ "\${s%%:*}" -le ${LIMITS.editedFile} ]; then base64 <"$p" || echo unreadable; fi`,
       ),
       parse: (reply) => parse(reply, path),
     }),
@@ -81,7 +79,12 @@ function claims(want: LineWant): Claims {
   const path = hostPath(want.path);
   const subject = want.match === undefined ? shown(want) : String(want.match);
   const value = want.state === 'absent' ? 'absent' : shown(want);
-  return { [`file ${path}`]: 'lines', [`line ${path} ${subject}`]: value, ...attributeClaims(path, want) };
+  return {
+    [`file ${path}`]: 'lines',
+    [`line ${path} ${subject}`]: value,
+    ...attributeClaims(path, want),
+    ...(hidden(want) ? { [`secret file ${path}`]: 'yes' } : {}),
+  };
 }
 
 function shown({ line: wanted, secret }: LineWant): string {
@@ -109,7 +112,10 @@ function parse({ stdout }: Reply, path: string): LineState {
   const entry = parseEntry(first, path);
   if (!exists(entry)) return { entry, text: '' };
   if (entry.kind !== 'file') throw new Error(`${path} is not a regular file`);
-  if (entry.size > EDIT_LIMIT) throw new Error(`${path} is too large to edit (${entry.size} bytes)`);
+  if (entry.size > LIMITS.editedFile)
+    throw new Error(
+      `${path} is too large to edit: it has ${entry.size} bytes, and the limit is ${LIMITS.editedFile}`,
+    );
   if (base64.at(-1) === 'unreadable') throw new Error(`can't read ${path} on the host`);
   const text = textOf(Buffer.from(base64.join(''), 'base64'));
   if (text.includes('\0'))
@@ -137,7 +143,7 @@ function diff({ entry, text }: LineState, want: LineWant, pending: readonly Pend
       state === 'absent'
         ? { from: 'present', to: 'absent' }
         : { to: String(hidden(want) ? '***' : want.line) };
-    changes.push({ what: 'line', ...direction, ...texts(text, after, want) });
+    changes.push({ what: 'line', ...direction, ...texts(text, after, want, (entry.mode & 0o004) === 0) });
   }
   return [...changes, ...attributeChanges(entry, want)];
 }
@@ -192,7 +198,14 @@ function hidden({ line: wanted, secret }: LineWant): boolean {
   return wanted instanceof Secret || secret === true;
 }
 
-function texts(before: string, after: string, want: LineWant): Pick<Change, 'text'> {
+function texts(before: string, after: string, want: LineWant, isPrivate = false): Pick<Change, 'text'> {
   if (hidden(want) || Math.max(before.length, after.length) > DIFF_LIMIT) return {};
-  return { text: { before: escapeBytes(before), after: escapeBytes(after), path: want.path } };
+  return {
+    text: {
+      before: escapeBytes(before),
+      after: escapeBytes(after),
+      path: want.path,
+      ...(isPrivate ? { hidesContext: true } : {}),
+    },
+  };
 }

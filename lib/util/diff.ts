@@ -1,7 +1,7 @@
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 /** Longer diffs are cut: nobody reads them on a terminal. */
-const MAX_LINES = 200;
+export const MAX_LINES = 200;
 /** Milliseconds. Without a limit, two large texts without a common line would take minutes. */
 const TIME_LIMIT = 1000;
 
@@ -10,6 +10,8 @@ export interface ChangedText {
   readonly before: string;
   readonly after: string;
   readonly path?: string;
+  /** Show `***` for the lines that stay: the playbook does not know them, and they may be secret. */
+  readonly hidesContext?: boolean;
 }
 
 /**

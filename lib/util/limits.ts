@@ -17,6 +17,8 @@ export const LIMITS = {
   templateValues: 64 * MiB,
   /** Iterations of all loops in the evaluation of one variable. */
   templateIterations: 2_000_000,
+  /** Bytes of a file on a host of which a task changes a part. */
+  editedFile: MiB,
   /** Lines that are recorded at each end of a task's output. */
   outputLines: 1000,
   /** Characters that are recorded at each end of a task's output. */

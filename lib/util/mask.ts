@@ -13,7 +13,7 @@ const OPENS_TEXT = /[|>][-+\d]*\s*$|^[^"]*"[^"]*$|^[^']*'[^']*$/;
 /** Between a name and its value. */
 const SEPARATOR = /[\p{L}\d_"']\s*[:=]/u;
 /** A password in a URL. */
-const URL_PASSWORD = /(:\/\/[^\s:/@]*:)[^\s@]+(?=@)/g;
+export const URL_PASSWORD = /(:\/\/[^\s:/@]*:)[^\s@]+(?=@)/g;
 
 /**
  * A line of a file, for an error. A value that may be secret is replaced with `***`, together with the rest of its line:

@@ -6,6 +6,7 @@ import type { TaskEvent } from '../../report/state.ts';
 import type { PredictedChange } from '../../run/basis.ts';
 import type { Proposal } from '../../run/options.ts';
 import { unifiedDiff } from '../../util/diff.ts';
+import { isMaskOf } from '../../util/masked-diff.ts';
 import { withoutSecrets } from '../../util/redact.ts';
 
 /** What a prediction rests on, for people. */
@@ -97,7 +98,7 @@ function isSameResult(one: TaskEvent, other: TaskEvent): boolean {
     one.changes.length === other.changes.length &&
     one.changes.every((change, index) => isSameChange(change, other.changes[index])) &&
     // Either run may have known more secrets when it emitted the event.
-    withoutSecrets(one.diff ?? '') === withoutSecrets(other.diff ?? '')
+    (isSameDiff(one.diff, other.diff) || isSameDiff(other.diff, one.diff))
   );
 }
 
@@ -113,8 +114,12 @@ function isWithin(changes: readonly Change[], planned: TaskEvent): boolean {
         isSameChange({ ...change, from: undefined }, { ...other, from: undefined }),
       ),
     ) &&
-    (diff === '' || withoutSecrets(diff) === withoutSecrets(planned.diff ?? ''))
+    (diff === '' || isSameDiff(diff, planned.diff))
   );
+}
+
+function isSameDiff(diff = '', masked = ''): boolean {
+  return isMaskOf(diff, masked) || isMaskOf(withoutSecrets(diff), withoutSecrets(masked));
 }
 
 function isSameChange(one: Change, other: Change | undefined): boolean {

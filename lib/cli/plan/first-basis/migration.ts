@@ -1,5 +1,6 @@
 // Plans without `basisVersion` hashed the text of ts-play's own scripts and its internal states. They are compared by what they
 // mean: the same address, state, changes and diff, and the same scripts of the user.
+
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { Basis, RunEvent } from '../../../model/events.ts';
@@ -7,6 +8,7 @@ import { notified } from '../../../model/handler.ts';
 import type { Handler } from '../../../model/task.ts';
 import type { TaskEvent } from '../../../report/state.ts';
 import type { PredictedChange } from '../../../run/basis.ts';
+import { isMaskOf } from '../../../util/masked-diff.ts';
 import type { Shipped } from '../../shipped.ts';
 import { type Migration, predictedBy } from '../compare.ts';
 import { usersScript } from './script.ts';
@@ -47,7 +49,7 @@ function inTodaysForm(planned: readonly RunEvent[], now: readonly RunEvent[]): r
     if (event.type !== 'task' || event.status === 'ok' || event.status === 'skipped') return event;
     const left = predicted.get(event.host) ?? [];
     const at = left.findIndex(
-      ({ play, role, task }) => play === event.play && role === event.role && isSameText(event.task, task),
+      ({ play, role, task }) => play === event.play && role === event.role && isMaskOf(event.task, task),
     );
     const [today] = at < 0 ? [] : left.splice(at, 1);
     return today === undefined ? event : migrated(event, today);
@@ -61,7 +63,8 @@ function migrated(planned: TaskEvent, today: TaskEvent): TaskEvent {
   return {
     ...planned,
     task: today.task,
-    diff: isSameText(planned.diff ?? '', today.diff ?? '') ? today.diff : planned.diff,
+    // Today's titles and diffs may hide more secrets than those of the plan.
+    diff: isMaskOf(planned.diff ?? '', today.diff ?? '') ? today.diff : planned.diff,
     basis: was &&
       is && {
         address: was.address,
@@ -69,18 +72,6 @@ function migrated(planned: TaskEvent, today: TaskEvent): TaskEvent {
         script: is.script === OURS ? OURS : was.script,
       },
   };
-}
-
-/** Today's titles and diffs may hide more secrets than those of the plan. */
-function isSameText(planned: string, today: string): boolean {
-  const lines = planned.split('\n');
-  const others = today.split('\n');
-  return lines.length === others.length && others.every((line, at) => fits(lines[at] ?? '', line));
-}
-
-function fits(line: string, masked: string): boolean {
-  const parts = masked.split('***').map((part) => part.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
-  return line === masked || (parts.length > 1 && new RegExp(`^${parts.join('.+')}$`, 's').test(line));
 }
 
 function roleNames(module: object): readonly string[] {
