@@ -5,6 +5,7 @@ import { eventError } from '../run/emit.ts';
 import { asPlayError, errorsIn, formatError, MOST_ERRORS, type PlayError } from '../util/errors.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../util/redact.ts';
 import { stackLines } from '../util/stack.ts';
+import { writeErr, writeOut } from './terminal.ts';
 
 const shown = { stacks: false };
 
@@ -27,8 +28,7 @@ export function failedCommand(thrown: unknown, output: Output, isRun = true): nu
   const exitCode = exitCodeOf(error);
   if (output === 'json') {
     const events = lastEvents(error);
-    for (const event of isRun ? events : events.slice(0, -1))
-      process.stdout.write(`${JSON.stringify(event)}\n`);
+    for (const event of isRun ? events : events.slice(0, -1)) writeOut(`${JSON.stringify(event)}\n`);
   }
   printError(error);
   return exitCode;
@@ -41,7 +41,7 @@ export function printError(error: PlayError, text = formatError(error)): void {
     if (shown.stacks) lines.push(stackLines(error.cause));
     else if (error.kind !== 'input' && error.next === undefined) lines.push('  next: -vvv shows the stack');
   }
-  process.stderr.write(`${withoutSecrets(lines.filter(Boolean).join('\n'))}\n`);
+  writeErr(`${withoutSecrets(lines.filter(Boolean).join('\n'))}\n`);
 }
 
 /** The last events of a run that ended with an error, without secrets. */

@@ -2,6 +2,7 @@ import { type Command, CommanderError } from 'commander';
 import type { ExtraVars } from '../inventory/extra-vars.ts';
 import { EXIT } from '../model/exit-code.ts';
 import type { Output } from '../report/options.ts';
+import { printable } from '../report/printable.ts';
 import type { PlayError } from '../util/errors.ts';
 import { learnAllSecrets } from '../util/redact.ts';
 import { addCommands } from './commands.ts';
@@ -66,7 +67,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
   return exitCode || Number(process.exitCode ?? 0);
 
   function flush(): void {
-    for (const [stream, text] of held) stream.write(text);
+    for (const [stream, text] of held) stream.write(stream === process.stderr ? printable(text) : text);
   }
 }
 

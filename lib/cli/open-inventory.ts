@@ -7,6 +7,7 @@ import { inputError, type PlayError } from '../util/errors.ts';
 import { playbookFolder } from './find-playbook.ts';
 import { loadSeconds } from './guard.ts';
 import { loadCode } from './load-code.ts';
+import { writeErr } from './terminal.ts';
 
 /** Bytes of an inventory that takes seconds to read. */
 const LARGE = 1e6;
@@ -41,5 +42,5 @@ export async function openInventory(given: string | readonly string[], playbook 
 async function announceLarge(source: string): Promise<void> {
   // A list of hosts is no file. The loader reports other errors.
   const { size } = await stat(source).catch(() => ({ size: 0 }));
-  if (size >= LARGE) process.stderr.write(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …\n`);
+  if (size >= LARGE) writeErr(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …\n`);
 }

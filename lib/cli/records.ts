@@ -13,6 +13,7 @@ import { junitAt, pageAt, type RunDocument, refuseUnwritable, writeDocument } fr
 import { printError } from './failed.ts';
 import { appliedPlan } from './plan/file.ts';
 import type { RunFlags } from './run-command.ts';
+import { writeErr } from './terminal.ts';
 
 /** What a run is called with. */
 interface Given {
@@ -102,7 +103,7 @@ export function recordsOf(
     async end() {
       cap.end();
       const text = await endJournal();
-      if (text !== undefined) process.stderr.write(`${text}\n`);
+      if (text !== undefined) writeErr(`${text}\n`);
       // Without events, nothing has begun.
       if (events.length === 0) return;
       for (const document of documents) {

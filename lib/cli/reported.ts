@@ -4,12 +4,14 @@ import { EXIT } from '../model/exit-code.ts';
 import { describeError } from '../report/describe.ts';
 import type { Verbosity } from '../report/options.ts';
 import { painter } from '../report/paint.ts';
+import { forTerminal, printable } from '../report/printable.ts';
 import { createReporter, type Output, type Reporter, type ReporterOptions } from '../report/reporter.ts';
 import { Sink } from '../report/sink.ts';
 import { asPlayError } from '../util/errors.ts';
 import { lastEvents, printError } from './failed.ts';
 import { whatStopped, whileUnderWay } from './guard.ts';
 import { whileRead } from './outputs.ts';
+import { writeErr } from './terminal.ts';
 
 /** The listener and the signal that a run takes. */
 export interface Reported {
@@ -48,7 +50,9 @@ export async function reported<T>(
     colour: stdout.isTTY === true && process.env['NO_COLOR'] === undefined,
   };
   const reporter =
-    custom === undefined || output === 'json' ? await createReporter(output, options) : custom(options);
+    custom === undefined || output === 'json'
+      ? await createReporter(output, options)
+      : forTerminal(custom(options));
   const interrupt = new AbortController();
   const onSignal = () => {
     // A second signal ends the program at once, without waiting for hosts.
@@ -97,7 +101,7 @@ export async function reported<T>(
     await print(documents);
     release?.();
     ignoreReaders();
-    if (isUnread) process.stderr.write('interrupted, because the program that read the output has ended\n');
+    if (isUnread) writeErr('interrupted, because the program that read the output has ended\n');
     printStop(reportedError);
     process.off('SIGINT', onSignal);
     process.off('SIGTERM', onSignal);
@@ -107,11 +111,11 @@ export async function reported<T>(
   }
 }
 
-/** Writes texts to stdout as they are. After the reporter: on a terminal, it would draw over them. */
+/** Writes texts to stdout. After the reporter: on a terminal, it would draw over them. */
 async function print(texts: readonly string[]): Promise<void> {
   if (texts.length === 0) return;
   const sink = new Sink(process.stdout);
-  for (const text of texts) sink.line(text);
+  for (const text of texts) sink.line(printable(text));
   await sink.end();
 }
 

@@ -27,6 +27,7 @@ import { type ReportedOptions, reported } from './reported.ts';
 import { finishedBy } from './resume.ts';
 import type { Shipped } from './shipped.ts';
 import { syntaxCheck } from './syntax-check.ts';
+import { writeErr, writeOut } from './terminal.ts';
 
 /** The flags of `ts-play PLAYBOOK`, as commander gives them. */
 export interface RunFlags {
@@ -168,7 +169,7 @@ async function runPlaybook(
     const warnings = new Set<string>();
     const list = flags.listHosts ? listHosts : listTasks;
     const listed = await list(playbook, options, (text) => warnings.add(text));
-    for (const text of warnings) process.stderr.write(`warning: ${text}\n`);
+    for (const text of warnings) writeErr(`warning: ${text}\n`);
     return print(listed);
   }
 
@@ -248,7 +249,7 @@ export async function loadGiven(given: string, shipped: Shipped): Promise<Playbo
 /** The same, with the files of the playbook. @throws PlayError `input` */
 export function loadWithFiles(given: string, shipped: Shipped): Promise<LoadedPlaybook> {
   const path = findPlaybook(given);
-  if (shippedPlaybook(given) !== undefined) process.stderr.write(`using the shipped playbook ${path}\n`);
+  if (shippedPlaybook(given) !== undefined) writeErr(`using the shipped playbook ${path}\n`);
   const cacheDir = defaultCacheDir();
   return withTypes(path, cacheDir, loadPlaybook(path, cacheDir, shipped), (loaded) =>
     misspeltVars(loaded.playbook, loaded.files),
@@ -256,6 +257,6 @@ export function loadWithFiles(given: string, shipped: Shipped): Promise<LoadedPl
 }
 
 function print(text: string): number {
-  process.stdout.write(`${text}\n`);
+  writeOut(`${text}\n`);
   return 0;
 }

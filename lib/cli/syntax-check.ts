@@ -5,6 +5,7 @@ import type { RunOptions } from '../run/options.ts';
 import { type RunResult, run } from '../run/run.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
 import { listTasks } from './list.ts';
+import { writeErr, writeOut } from './terminal.ts';
 
 /** The most warnings about variables that can't be read. */
 const MOST = 10;
@@ -30,7 +31,7 @@ export async function syntaxCheck(
   // Calls the functions that return tasks: their errors would stop a run half-way.
   await listTasks(playbook, options, () => {});
   const { inventory, playbookName } = options;
-  for (const text of [...warnings, ...unreadable(inventory)]) process.stderr.write(`warning: ${text}\n`);
+  for (const text of [...warnings, ...unreadable(inventory)]) writeErr(`warning: ${text}\n`);
   const lines = [
     `no errors in ${playbookName}; no host was contacted`,
     '  types: the playbook, and the files that it imports',
@@ -40,7 +41,7 @@ export async function syntaxCheck(
         `  play ${play}: variables and connection settings of ${counted(hosts.length, 'host')}`,
     ),
   ];
-  process.stdout.write(`${lines.join('\n')}\n`);
+  writeOut(`${lines.join('\n')}\n`);
   return result;
 }
 

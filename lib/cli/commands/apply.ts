@@ -8,6 +8,7 @@ import type { Migration } from '../plan/compare.ts';
 import { readPlan, refuseOtherSources } from '../plan/file.ts';
 import { applyOptions, flagsOfPlan, refuseHidden } from '../plan/options.ts';
 import type { RunFlags } from '../run-command.ts';
+import { writeErr } from '../terminal.ts';
 import { namesPasswords, type VaultFlags, vaultOptions } from '../vault-options.ts';
 
 const HELP = `
@@ -44,6 +45,6 @@ export function applyCommand({ shipped, args, exit }: CommandContext): Command {
 async function migrationOf(shipped: CommandContext['shipped']): Promise<Migration> {
   const { firstBasis } = await import('../plan/first-basis/migration.ts');
   const migration = await firstBasis(shipped);
-  process.stderr.write(`warning: ${migration.warning}\n`);
+  writeErr(`warning: ${migration.warning}\n`);
   return migration;
 }

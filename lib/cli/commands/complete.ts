@@ -3,6 +3,7 @@ import type { CommandContext } from '../commands.ts';
 import { suggest } from '../completion/suggest.ts';
 import { wordsOf } from '../completion/words.ts';
 import { runProgram } from '../program.ts';
+import { writeOut } from '../terminal.ts';
 
 /**
  * `ts-play complete LINE`: the completion scripts of shells call it. It prints one word a line, with its description after a tab,
@@ -16,6 +17,6 @@ export function completeCommand({ shipped, addCommands }: CommandContext): Comma
     await addCommands(program, words.length > 1 ? words[0] : undefined);
     const found = await suggest(program, words, shipped).catch(() => []);
     const lines = found.map(({ word, description }) => (description ? `${word}\t${description}` : word));
-    process.stdout.write(lines.map((each) => `${each.replaceAll('\n', ' ')}\n`).join(''));
+    writeOut(lines.map((each) => `${each.replaceAll('\n', ' ')}\n`).join(''));
   });
 }

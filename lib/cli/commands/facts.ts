@@ -3,6 +3,7 @@ import type { HostFacts } from '../../adhoc/fact-types.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../ad-hoc.ts';
 import type { CommandContext } from '../commands.ts';
+import { writeOut } from '../terminal.ts';
 
 interface FactsFlags extends AdHocFlags {
   /** In seconds. */
@@ -39,7 +40,7 @@ async function showFacts(pattern: string, flags: FactsFlags, context: CommandCon
     [...found].sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true })),
   );
   const text = flags.output === 'json' ? JSON.stringify(Object.fromEntries(sorted)) : factsText(sorted);
-  if (text !== '') process.stdout.write(`${text}\n`);
+  if (text !== '') writeOut(`${text}\n`);
   return exitCode;
 }
 

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import type { CommandContext } from '../commands.ts';
 import { type InventoryFlags, showInventory } from '../inventory/show.ts';
 import { addSourceOptions } from '../project/sources.ts';
+import { writeOut } from '../terminal.ts';
 
 /** `ts-play inventory`. */
 export function inventoryCommand({ shipped }: CommandContext): Command {
@@ -14,7 +15,7 @@ export function inventoryCommand({ shipped }: CommandContext): Command {
     .option('--vars', 'with --graph: also the variables')
     .option('--explain <variable>', 'every place that sets a variable of a host, and which one counts')
     .action(async (words: readonly string[], flags: InventoryFlags) => {
-      process.stdout.write(`${await showInventory(words, flags, shipped)}\n`);
+      writeOut(`${await showInventory(words, flags, shipped)}\n`);
     });
   return addSourceOptions(command);
 }

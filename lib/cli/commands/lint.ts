@@ -4,6 +4,7 @@ import { lintPlaybook } from '../../lint/lint-playbook.ts';
 import { EXIT } from '../../model/exit-code.ts';
 import { type Finding, settled } from '../../model/finding.ts';
 import { painter } from '../../report/paint.ts';
+import { printable } from '../../report/printable.ts';
 import { inputError } from '../../util/errors.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/redact.ts';
@@ -72,7 +73,7 @@ async function lint(
     ]);
     print(
       flags.output === 'json'
-        ? jsonWithoutSecrets({ type: 'lint', findings })
+        ? printable(jsonWithoutSecrets({ type: 'lint', findings }))
         : withoutSecrets(
             formatFindings(findings, painter(process.stdout.isTTY === true && !process.env['NO_COLOR'])),
           ),

@@ -7,6 +7,7 @@ import { failedCommand } from '../failed.ts';
 import { planAt } from '../plan/file.ts';
 import { planOptions } from '../plan/options.ts';
 import type { RunFlags } from '../run-command.ts';
+import { writeErr } from '../terminal.ts';
 
 const HELP = `
 Changes nothing. To look at the plan: ts-play show plan.json --diff. To make its changes: ts-play apply plan.json
@@ -30,7 +31,7 @@ export function planCommand({ shipped, args, exit }: CommandContext): Command {
         };
         const code = await runCommand(given, { ...flags, check: true, write: false }, shipped, asked, args);
         if (code === EXIT.ok && process.stderr.isTTY)
-          process.stderr.write(`to make these changes: ts-play apply ${quote(flags.out)}\n`);
+          writeErr(`to make these changes: ts-play apply ${quote(flags.out)}\n`);
         exit(code);
       } catch (thrown) {
         exit(failedCommand(thrown, flags.output ?? 'plain'));

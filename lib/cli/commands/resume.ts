@@ -6,6 +6,7 @@ import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../commands.ts';
 import { resumingArgs } from '../resume.ts';
 import { runsFolder } from '../runs-folder.ts';
+import { writeErr } from '../terminal.ts';
 
 /** `ts-play resume`. */
 export function resumeCommand({ run, exit }: CommandContext): Command {
@@ -27,7 +28,7 @@ variables or roles, run the playbook again instead: that takes only seconds more
           why: messageOf(thrown),
         });
       }
-      process.stderr.write(`ts-play ${args.map(quote).join(' ')}\n`);
+      writeErr(`ts-play ${args.map(quote).join(' ')}\n`);
       exit(await run(args));
     });
 }

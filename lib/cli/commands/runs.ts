@@ -3,6 +3,7 @@ import { listRuns } from '../../journal/list.ts';
 import type { CommandContext } from '../commands.ts';
 import { runsTable } from '../runs/table.ts';
 import { runsFolder } from '../runs-folder.ts';
+import { writeErr, writeOut } from '../terminal.ts';
 
 /** `ts-play runs`. */
 export function runsCommand(_: CommandContext): Command {
@@ -13,13 +14,13 @@ export function runsCommand(_: CommandContext): Command {
       const folder = await runsFolder();
       const runs = await listRuns(folder);
       if (output === 'json') {
-        process.stdout.write(`${JSON.stringify(runs, undefined, 2)}\n`);
+        writeOut(`${JSON.stringify(runs, undefined, 2)}\n`);
         return;
       }
       if (runs.length === 0) {
-        process.stderr.write(`no runs in ${folder}\n`);
+        writeErr(`no runs in ${folder}\n`);
         return;
       }
-      process.stdout.write(`${runsTable(runs)}\n`);
+      writeOut(`${runsTable(runs)}\n`);
     });
 }

@@ -3,6 +3,7 @@ import type { CommandContext } from '../commands.ts';
 import { schemaOfInventory, schemaOfVars } from '../schema/inventory-schema.ts';
 import { modeline } from '../schema/modeline.ts';
 import { usedBy } from '../schema/project-schema.ts';
+import { writeErr, writeOut } from '../terminal.ts';
 
 /** `ts-play schema`. */
 export function schemaCommand({ shipped }: CommandContext): Command {
@@ -19,8 +20,8 @@ Editors with the YAML language server then complete the names of variables and s
     .action(async (playbooks: readonly string[], { vars }: { readonly vars?: true }) => {
       const used = await usedBy(playbooks, shipped);
       const schema = vars ? schemaOfVars(used) : schemaOfInventory(used);
-      process.stdout.write(`${JSON.stringify(schema, undefined, 2)}\n`);
-      process.stderr.write(`${vars ? HINT_VARS : HINT}\n`);
+      writeOut(`${JSON.stringify(schema, undefined, 2)}\n`);
+      writeErr(`${vars ? HINT_VARS : HINT}\n`);
     });
 }
 

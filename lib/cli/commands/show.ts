@@ -6,6 +6,7 @@ import type { CommandContext } from '../commands.ts';
 import { counted } from '../program.ts';
 import { type ReplayOptions, replay } from '../runs/replay.ts';
 import { runsFolder } from '../runs-folder.ts';
+import { writeOut } from '../terminal.ts';
 
 interface ShowFlags extends Pick<ReplayOptions, 'output'> {
   readonly verbose: number;
@@ -24,7 +25,7 @@ export function showCommand(_: CommandContext): Command {
       const { started, folder, args } = run.start;
       if (output === 'plain') {
         const time = new Date(started).toLocaleString('sv');
-        process.stdout.write(`${time} in ${folder}: ts-play ${args.map(quote).join(' ')}\n`);
+        writeOut(`${time} in ${folder}: ts-play ${args.map(quote).join(' ')}\n`);
       }
       await replay(run, {
         output,

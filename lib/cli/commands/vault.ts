@@ -23,6 +23,7 @@ import {
 import { type Identity, seal, type Vault } from '../../vault/vault.ts';
 import { projectSettings } from '../configuration.ts';
 import { page } from '../page.ts';
+import { writeErr } from '../terminal.ts';
 import { namesPasswords, several, type VaultFlags, vaultOptions, withVaultFlags } from '../vault-options.ts';
 
 interface Flags extends VaultFlags {
@@ -219,5 +220,5 @@ async function valuesOf(strings: readonly string[], flags: StringFlags): Promise
 
 /** Standard output may be the result. */
 function say(line: string): void {
-  process.stderr.write(`${line}\n`);
+  writeErr(`${line}\n`);
 }

@@ -7,6 +7,7 @@ import { playbookFolder } from '../find-playbook.ts';
 import { noInventory, openInventory } from '../open-inventory.ts';
 import { runProgram } from '../program.ts';
 import type { RunFlags } from '../run-command.ts';
+import { writeErr } from '../terminal.ts';
 import { addVaultOptions } from '../vault-options.ts';
 
 /** The options of a run that select hosts and set variables. */
@@ -45,6 +46,6 @@ export async function loadSources(
     openInventory(given, playbook),
     parseExtraVars([...extraVars], process.cwd()),
   ]);
-  for (const text of inventory.warnings ?? []) process.stderr.write(`warning: ${text}\n`);
+  for (const text of inventory.warnings ?? []) writeErr(`warning: ${text}\n`);
   return { inventory, extra };
 }

@@ -2,6 +2,7 @@ import type { RecordedRun } from '../../model/recorded-run.ts';
 import { describeError } from '../../report/describe.ts';
 import type { Output, Verbosity } from '../../report/options.ts';
 import { painter } from '../../report/paint.ts';
+import { printable } from '../../report/printable.ts';
 import { createReporter } from '../../report/reporter.ts';
 
 export interface ReplayOptions {
@@ -32,6 +33,8 @@ export async function replay(
   // The reporters leave the error that stopped a run to the program.
   for (const { event } of events) {
     if (event.type !== 'error') continue;
-    stdout.write(`${[event.error.what, ...describeError(event.error, painter(colour))].join('\n')}\n`);
+    stdout.write(
+      `${[printable(event.error.what), ...describeError(event.error, painter(colour))].join('\n')}\n`,
+    );
   }
 }
