@@ -8,7 +8,7 @@ import { link } from '../tasks/link.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 
 /** More entries of a folder are refused: each one is a task. */
-const MAX_ENTRIES = 2000;
+export const MAX_ENTRIES = 2000;
 
 /** What to copy to each host. */
 export interface Copy extends Attributes {

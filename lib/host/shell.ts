@@ -15,7 +15,7 @@ import { endGroup, GRACE_SECONDS } from './end-group.ts';
 import { FrameReader, type OnLine } from './frame.ts';
 
 /** The most bytes of output of one batch; more means that a script prints endlessly. */
-const MAX_OUTPUT = 64 * 1024 * 1024;
+export const MAX_OUTPUT = 64 * 1024 * 1024;
 
 /**
  * The result of a batch: `done`, `late` when its time limit ended it, `died` when something killed its shell.

@@ -25,6 +25,9 @@ export function budgeted<T>(code: () => T): T {
   try {
     return code();
   } catch (thrown) {
+    // As for a map in place of a key, or for half of a surrogate pair in a URL.
+    if (thrown instanceof TypeError || thrown instanceof URIError)
+      throw inputError('an operation of the template does not work with its value', { cause: thrown });
     if (!(thrown instanceof RangeError)) throw thrown;
     // Its message can contain a number of a secret.
     if (/call stack/.test(thrown.message))

@@ -43,7 +43,10 @@ export function translateRegex(regex: string, given = '', shown = regex): Transl
 /** A RegExp from a translated expression. @throws PlayError `input` if it is malformed */
 export function compile({ source, flags }: Translated, shown: string): RegExp {
   try {
-    return new RegExp(source, flags);
+    const regex = new RegExp(source, flags);
+    // One that is too large fails only when it is first used, for Latin-1 and for other texts separately.
+    for (const text of source.length > 1000 ? ['a', '…'] : []) text.search(regex);
+    return regex;
   } catch (error) {
     throw inputError(`"${shown}" is not a regular expression`, {
       why: messageOf(error),

@@ -26,7 +26,7 @@ export interface Directive {
 /** Options whose value is the rest of the line, including quotes and `#`. */
 const RAW = /^(ProxyCommand|ProxyJump|LocalCommand|RemoteCommand|KnownHostsCommand)$/i;
 /** As in OpenSSH. */
-const MAX_DEPTH = 16;
+export const MAX_DEPTH = 16;
 
 export interface ReadOptions {
   /** The folder that relative paths of `Include` start in. */

@@ -9,7 +9,7 @@ import { type LocalFile, localFile, sha256Of } from './checksum.ts';
 export const INLINE_LIMIT = 256 * 1024;
 /** Larger texts (in bytes) are not fetched or shown as a diff. */
 export const DIFF_LIMIT = 64 * 1024;
-const CONTENT_LIMIT = 1024 * 1024;
+export const CONTENT_LIMIT = 1024 * 1024;
 
 /** The wanted content of a file, and how it is sent to the host. */
 export interface Content {
