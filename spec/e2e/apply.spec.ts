@@ -191,6 +191,50 @@ export default definePlaybook({
     assert.equal(await on(HOST, 'cat /root/same* | wc -c'), '36000000');
   });
 
+  it('locks, uploads as another user and notifies without root, under three names of one machine', async () => {
+    await writeFile(join(folder, 'data'), 'a\0b');
+    const inventory = join(folder, 'names.yml');
+    await writeFile(
+      inventory,
+      'all: { hosts: { a: , b: , c: }, vars: { ansible_host: 192.0.2.11, ansible_connection: lab, ansible_become: false } }',
+    );
+    const file = join(folder, 'names.ts');
+    await writeFile(
+      file,
+      `import { definePlaybook, file, sh } from 'ts-play';
+const notify = { name: 'note', script: sh\`id -un >>"$HOME/noted"\` };
+export default definePlaybook({ lock: { name: 'names', hosts: 'all' }, plays: [{ name: 'x', hosts: 'all', tasks: ({ name }) => [
+  file({ path: '/home/plain/copy-' + name, source: 'data' }, { as: 'plain', notify }),
+] }] });\n`,
+    );
+    for (const user of ['ops', 'plain']) {
+      const played = await play(file, ['-u', user], { inventory });
+      assert.equal(played.code, 0, troubles(played));
+      assert.equal(await on(HOST, `xargs </home/${user}/noted`), `${user} ${user} ${user}`);
+      assert.equal(await on(HOST, "cat /home/plain/copy-? | tr '\\0' -; rm /home/plain/copy-?"), 'a-ba-ba-b');
+    }
+    assert.equal(await on(HOST, "find /var/tmp /home -name 'ts-play-*' -o -name 'tasks--*'"), '');
+  });
+
+  it('runs a handler with become that has failed without it', async () => {
+    const file = await playbook(
+      "file({ path: '/home/ops/conf', content: 'x' }, { notify: { name: 'count', script: sh`echo A >>/root/counter` } })",
+    );
+    const asOps = (become: boolean) => play(file, ['-e', `{ansible_user: ops, ansible_become: ${become}}`]);
+    assert.equal((await asOps(false)).code, 2);
+    assert.equal((await asOps(true)).code, 0);
+    assert.equal(await counted(), 'A');
+  });
+
+  it('warns once if /proc hides the runs of others', async () => {
+    const file = await playbook("action({ title: 'a', run: sh`:` }), action({ title: 'b', run: sh`:` })");
+    await on(HOST, 'mount -o remount,hidepid=2 /proc');
+    const { events } = await play(file, ['-e', '{ansible_user: plain, ansible_become: false}']).finally(() =>
+      on(HOST, 'mount -o remount,hidepid=0 /proc'),
+    );
+    assert.equal(events.filter((event) => event.type === 'warning' && /hidepid/.test(event.text)).length, 1);
+  });
+
   it('ends a script cleanly when its run gets SIGHUP', async () => {
     const hungUp = await runUntil(await playbook(count), (kill) => kill('SIGHUP'));
     assert.equal(hungUp?.code, 130);
@@ -221,7 +265,7 @@ export default definePlaybook({
     await sending;
     // The state after a run that was killed after its upload: the folder of a shell that has ended, with the uploaded
     // file.
-    await on(HOST, 'mkdir /var/tmp/ts-play-1-1.abcdef; : >/var/tmp/ts-play-$(printf "%064d" 7)');
+    await on(HOST, 'mkdir /var/tmp/ts-play-1-1.ab12ab12ab12.abcdef; : >/var/tmp/ts-play-$(printf "%064d" 7)');
     const next = await play(await playbook("file({ path: '/root/small', content: 'x' })"));
     assert.equal(next.code, 0, troubles(next));
     assert.equal(await left(), '');

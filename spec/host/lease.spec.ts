@@ -2,15 +2,18 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
-import { type Author, makeAuthor } from '../../lib/host/apply-record.ts';
+import { RenewableConnection } from '../../lib/connection/renewable.ts';
+import { type Author, askUnderway, makeAuthor, readUnderway } from '../../lib/host/apply-record.ts';
 import type { Patience } from '../../lib/host/busy.ts';
 import { HostSession } from '../../lib/host/session.ts';
+import { action, parseInventory, run, secret } from '../../lib/index.ts';
 import { Redactor } from '../../lib/util/redact.ts';
 import { quote, type Script, sh } from '../../lib/util/sh.ts';
-import { APPLIES } from './hosts.ts';
+import { APPLIES, cuttable } from './hosts.ts';
 
 describe('the lease of a run on a host', () => {
   let folder: string;
@@ -19,6 +22,7 @@ describe('the lease of a run on a host', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-lease-'));
     sessions = [];
+    waits.length = 0;
     cases += 1;
     // Each test has a host of its own.
     process.env['TS_PLAY_APPLY_NAME'] = `${APPLIES}-lease-${cases}`;
@@ -91,6 +95,149 @@ describe('the lease of a run on a host', () => {
     assert.match(waits.at(-1) ?? '', /^waiting for the end of one\.ts, run by /);
     await change(second, sh`: >${file('second')}`);
     assert.ok(existsSync(file('second')));
+  });
+
+  async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
+    for (let tries = 0; !(await holds()); tries += 1) {
+      assert.ok(tries < 1000, `timed out: ${holds}`);
+      await sleep(20);
+    }
+  }
+  const latch = () => sh`: >${file('begun')}; while [ -e ${file('begun')} ]; do sleep 0.05; done`;
+  const begun = () => until(() => existsSync(file('begun')));
+
+  for (const [password, result] of [
+    ['old-one', { code: 0, stdout: 'done', stderr: '' }],
+    ['new-one', 'outdated'],
+  ] as const) {
+    it(`gives a follower the result of a run's last change only for the same secret: ${password}`, async () => {
+      const script = (text: string) => sh`: ${secret(text)}; ${latch()}; echo done`;
+      const first = start('one.ts');
+      const ended = change(first, script('old-one')).then(() => first.close());
+      await begun();
+      const local = connectLocal();
+      // The first run ends after the refusal, and before the follower opens the log.
+      const late: Connection = {
+        ...local,
+        async run(...given) {
+          if (waits.length > 0) {
+            rmSync(file('begun'), { force: true });
+            await ended;
+          }
+          return local.run(...given);
+        },
+      };
+      const { reply } = await change(
+        start('one.ts', { patience: 'follow', connection: late }),
+        script(password),
+      );
+      assert.deepEqual(reply, result);
+    });
+  }
+
+  /** A run whose host notices a lost connection. It connects again when the file `down` is gone. */
+  function reconnecting(reconnectSeconds: number) {
+    const local = connectLocal();
+    const inputs: PassThrough[] = [];
+    const noting: Connection = {
+      ...local,
+      run(command, options) {
+        inputs.push(...(options?.stdin ?? []).filter((each) => each instanceof PassThrough));
+        return local.run(command, options);
+      },
+    };
+    let current = cuttable(noting);
+    const open = async () => {
+      await until(() => !existsSync(file('down')));
+      current = cuttable(noting);
+      return current;
+    };
+    const connection = new RenewableConnection(current, { open });
+    const session = new HostSession('h1', connection, new Redactor(), {
+      reconnectSeconds,
+      renew: (lost) => connection.renew(lost),
+    });
+    sessions.push(session);
+    const cut = () => {
+      current.cut();
+      for (const input of inputs.splice(0)) input.end();
+    };
+    return { session, cut };
+  }
+
+  /** Waits until the host has these leases. */
+  function leasesAre(wanted: string): Promise<void> {
+    const watcher = start('watch.ts');
+    return until(async () => {
+      const [answer] = await watcher.ask([{ script: askUnderway() }], { fresh: true });
+      assert.ok(typeof answer === 'object');
+      return (
+        readUnderway(answer.stdout)
+          .map(({ isAbandoned }) => (isAbandoned ? 'lost' : 'held'))
+          .sort()
+          .join() === wanted
+      );
+    });
+  }
+
+  it('stays while its idle run connects again, and ends with the run', async () => {
+    const { session, cut } = reconnecting(60);
+    await change(session);
+    writeFileSync(file('down'), '');
+    cut();
+    await leasesAre('lost');
+    rmSync(file('down'));
+    await leasesAre('held,lost');
+    await session.end();
+    await leasesAre('');
+  });
+
+  it('that another run has taken meanwhile is reported as such', async () => {
+    const { session, cut } = reconnecting(0);
+    await change(session);
+    writeFileSync(file('down'), '');
+    cut();
+    await leasesAre('');
+    await change(start('two.ts'));
+    rmSync(file('down'));
+    await assert.rejects(change(session), /this run has made only a part of its changes/);
+  });
+
+  it('has room for the result of a change after 64 MiB of earlier output', async () => {
+    const { session, cut } = reconnecting(60);
+    await session.apply(
+      { title: 'noise', apply: { script: sh`head -c 70000000 /dev/zero` }, onLine: () => {} },
+      [],
+    );
+    const changing = change(session, sh`${latch()}; echo done`);
+    await begun();
+    cut();
+    rmSync(file('begun'));
+    assert.deepEqual((await changing).reply, { code: 0, stdout: 'done', stderr: '' });
+  }).timeout(60_000);
+
+  it('ends with its run, also if a process of a change keeps the output open', async () => {
+    const session = start('one.ts');
+    await change(session, sh`(${latch()}) &`);
+    await begun();
+    await session.end();
+    await leasesAre('');
+  });
+
+  it('lets runs of the library on the local connection take turns', async () => {
+    const inventory = parseInventory('all: { hosts: { here: { ansible_connection: local } } }', 'hosts.yml');
+    const playbook = (script: Script) => ({
+      plays: [{ name: 'p', hosts: 'all', tasks: [action({ title: 't', run: script })] }],
+    });
+    const first = run(playbook(latch()), { inventory });
+    await begun();
+    const second = await run(playbook(sh`:`), {
+      inventory,
+      onEvent: ({ type }) => {
+        if (type === 'warning' || type === 'recap') rmSync(file('begun'), { force: true });
+      },
+    });
+    assert.deepEqual([(await first).exitCode, second.exitCode], [0, 0]);
   });
 
   /** A connection whose process on the host can be killed, like that of sshd when the controller has gone. */

@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -31,7 +41,17 @@ describe('the lock of a playbook', () => {
   /** Starts a run that writes `word` into the log, on hosts that share this machine's file system. */
   function start(
     word: string,
-    { lock, host = 'h2', seconds = 0, check = false, deaf = false, wait = false, cut, slow }: Options = {},
+    {
+      lock,
+      host = 'h2',
+      seconds = 0,
+      check = false,
+      deaf = false,
+      wait = false,
+      cut,
+      slow,
+      signal,
+    }: Options = {},
   ): Started {
     const events: RunEvent[] = [];
     const write = action({ title: 'write', run: sh`echo ${word} >>${log}; sleep ${seconds}` });
@@ -44,6 +64,7 @@ describe('the lock of a playbook', () => {
         inventory,
         check,
         wait,
+        ...(signal ? { signal } : {}),
         playbookName: `${word}.ts`,
         reconnectSeconds: 0,
         onEvent: (event) => void events.push(event),
@@ -73,6 +94,7 @@ describe('the lock of a playbook', () => {
     readonly wait?: boolean;
     /** A host that connects later than the others. */
     readonly slow?: string;
+    readonly signal?: AbortSignal;
     readonly deaf?: boolean;
     /** Loses the connections to all hosts. */
     readonly cut?: AbortSignal;
@@ -151,6 +173,32 @@ describe('the lock of a playbook', () => {
     assert.equal((await other.result).exitCode, 0);
     await first.result;
     assert.deepEqual(written(), ['first', 'other']);
+  });
+
+  it('holds if a link is in the place of its file, and leaves the target alone', async () => {
+    mkdirSync(join(folder, 'h1'));
+    writeFileSync(join(folder, 'canary'), 'keep');
+    symlinkSync(join(folder, 'canary'), join(folder, 'h1/ts-play-spec'));
+    const cut = new AbortController();
+    const first = start('first', { seconds: 60, signal: cut.signal });
+    await atWork(first);
+    const second = start('second', { host: 'h3' });
+    await second.result;
+    assert.match(reasons(second), /runs first\.ts/);
+    assert.equal(readFileSync(join(folder, 'canary'), 'utf8'), 'keep');
+    cut.abort();
+    await first.result;
+  });
+
+  it('is refused while an earlier release holds its file', async () => {
+    mkdirSync(join(folder, 'h1'));
+    const file = join(folder, 'h1/ts-play-spec');
+    writeFileSync(file, '0123456789ab 77 ann@desk runs old.ts\n');
+    const old = spawn('flock', [file, 'sh', '-c', 'echo held; cat']);
+    await once(old.stdout, 'data');
+    const refused = start('new');
+    await refused.result.finally(() => old.stdin.end());
+    assert.match(reasons(refused), /^ann@desk runs old\.ts; /);
   });
 
   it('is released after a failed run', async () => {
