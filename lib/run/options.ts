@@ -79,7 +79,7 @@ export interface RunOptions extends Selection, OmitOptions {
    * meanwhile, and the run then waits for its end.
    */
   readonly reconnectSeconds?: number;
-  /** If another run is changing a host, wait for its end. By default this run refuses to change the host. */
+  /** If another run is changing a host, wait for its end. By default this run refuses to change the host, unless it is local. */
   readonly wait?: boolean;
   /** Like `wait`, and show the output of the other run's change meanwhile. */
   readonly follow?: boolean;
