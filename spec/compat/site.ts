@@ -12,12 +12,14 @@ export const HOST_FILES = {
   'host/motd': 'welcome\n',
   'host/binary': '\0one',
   'host/same': 'same\n',
+  'host/key': 'none\n',
   'host/old': 'old\n',
   'host/flag': 'white\n',
   'host/conf': 'port=80\na=1\nb=1\nc=1\nd=1\ne=1\nf=1\ng=1\n',
 };
 
-const ENTER = `mount --bind . /srv; cd /srv; mount --bind var /var/lib; hostname web; umask 022
+const ENTER = `mount --bind . /srv; cd /srv; hostname web; umask 022
+if mkdir -p /var/lib/ts-play 2>/dev/null; then mount --bind var /var/lib/ts-play; else mount --bind var /var/lib; fi
 export TS_PLAY_CACHE=/srv/cache TS_PLAY_STATE=/srv/state; exec "$@"`;
 
 /** A project and its host. Plans hash paths and owners, so its commands see it as /srv, and themselves as root. */
@@ -29,7 +31,7 @@ export class Site extends Workplace {
       mkdirSync(this.path(name), { mode: 0o755 });
     }
     cpSync(join(FIXTURES, '53eb2831/project'), this.folder, { recursive: true });
-    this.write(HOST_FILES);
+    this.write({ ...HOST_FILES, image: '\0one', text: "it's text\n" });
     for (const name of Object.keys(HOST_FILES)) chmodSync(this.path(name), 0o644);
   }
 

@@ -31,6 +31,7 @@ describe('what the release 53eb2831 has stored', function () {
     assert.match(output('apply plan.json'), /warning: the plan is from an earlier ts-play/);
     const wanted = {
       'app/new': 'new\n',
+      'app/image': '\0one',
       motd: 'hello\n',
       binary: 'text\n',
       token: 'tok-123456',
@@ -52,10 +53,13 @@ describe('what the release 53eb2831 has stored', function () {
     ['a file that needed no change', 'host/same', 'same', 'other', /same": planned: no change/],
     ["the state of a user's task type", 'host/flag', 'white', 'black', /"flag": the host's state/],
     ['the address', 'hosts.yml', 'word:', 'ansible_host: 127.0.0.2, word:', /the host's address/],
-    ['the content of a file', 'hosts.yml', 'hello', 'bye', /motd": the diff/],
-    ['a command', 'hosts.yml', 'word: one', 'word: two', /"command .*": the script/],
-    ['a handler', 'hosts.yml', 'HUP', 'KILL', /"reload app": the script/],
-    ["the script of a user's task type", 'hosts.yml', 'red', 'blue', /"flag": the script/],
+    ['the content of a file', 'hosts.yml', 'hello', 'bye', /motd": .* is not the same/],
+    ['a binary source', 'image', 'one', 'two', /image": .*the script/],
+    ['the mode of a new file', 'hosts.yml', '0604', '0666', /new": .*the script/],
+    ['the mode of a new directory', 'hosts.yml', '0701', '0777', /data\/": .*the script/],
+    ['a command', 'hosts.yml', 'word: one', 'word: two', /"command .*": .*the script/],
+    ['a handler', 'hosts.yml', 'HUP', 'KILL', /"reload app": .*the script/],
+    ["the script of a user's task type", 'hosts.yml', 'red', 'blue', /"flag": .*the script/],
     ['the playbook', 'site.ts', '0750', '0755', /the playbook has changed/],
     ['its format', 'plan.json', '"sources"', '"basisVersion":99,"sources"', /made with a newer ts-play/],
   ] as const;

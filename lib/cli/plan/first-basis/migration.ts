@@ -11,14 +11,14 @@ import type { PredictedChange } from '../../../run/basis.ts';
 import { isMaskOf } from '../../../util/masked-diff.ts';
 import type { Shipped } from '../../shipped.ts';
 import { type Migration, predictedBy } from '../compare.ts';
-import { usersScript } from './script.ts';
+import { formerScript } from './script.ts';
 import { formerStates } from './state.ts';
 
 /** In place of the hash of a script that ts-play wrote. */
 const OURS = 'ts-play';
 
 const WARNING =
-  'the plan is from an earlier ts-play, so what it does not show is not compared, such as the mode of a new file or the content of a binary source: if variables or sources have changed, make a new plan';
+  'the plan is from an earlier ts-play, so some arguments that it does not show are not compared, such as the shell of a new user: if variables have changed, make a new plan';
 
 /** The migration for one apply of such a plan. */
 export async function firstBasis(shipped: Pick<Shipped, 'modules'>): Promise<Migration> {
@@ -30,7 +30,7 @@ export async function firstBasis(shipped: Pick<Shipped, 'modules'>): Promise<Mig
     const due = handlers.get(key) ?? new Map<string, Handler>();
     handlers.set(key, due);
     for (const handler of notified(task)) if (!due.has(handler.name)) due.set(handler.name, handler);
-    const script = shippedRoles.has(role) ? undefined : usersScript(change, due);
+    const script = shippedRoles.has(role) ? undefined : formerScript(change, due);
     if (task.type === 'handler') due.delete(task.title);
     // A handler's state was whether it is pending. A change with a secret had no state.
     const state = task.type === 'handler' ? (assessment.changes[0]?.what ?? '') : assessment.state;

@@ -2,6 +2,7 @@ import { daemonReload, reload, requireReboot, restart } from '../../../index.ts'
 import type { Handler } from '../../../model/task.ts';
 import type { PredictedChange } from '../../../run/basis.ts';
 import { Script, sh } from '../../../util/sh.ts';
+import { pathScript } from './file-script.ts';
 
 /** The task types whose scripts ts-play writes. Their text differs between versions. */
 const BUILT_IN = new Set(
@@ -11,14 +12,14 @@ const BUILT_IN = new Set(
 );
 
 /**
- * The text that a plan with the first basis hashed for a script of the user. Undefined for a script of ts-play.
+ * The text that a plan with the first basis hashed for a change. Undefined for a script of ts-play that can't be rebuilt.
  * @param handlers those that the host's earlier changes notify, by name
  */
-export function usersScript(
+export function formerScript(
   { role, task, assessment }: PredictedChange,
   handlers: ReadonlyMap<string, Handler>,
 ): string | undefined {
-  if (BUILT_IN.has(task.type)) return undefined;
+  if (BUILT_IN.has(task.type)) return pathScript(task.type, assessment)?.toString();
   if (task.type === 'handler') {
     const handler = handlers.get(task.title);
     return handler === undefined || isBuiltIn(handler) ? undefined : String(withMarker(role, handler));
