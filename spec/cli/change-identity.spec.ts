@@ -62,7 +62,7 @@ describe('the identity of a change', function () {
     set({ user: 'nobody' });
     await plan();
     set({});
-    assert.match(await apply(2), /"log": the user or the script/);
+    assert.match(await apply(2), /"log": the script or the user/);
     assert.ok(!existsSync(place.path('log')));
   });
 

@@ -13,7 +13,7 @@ import { withoutSecrets } from '../../util/redact.ts';
 const PARTS: Readonly<Record<keyof Basis, string>> = {
   address: "the host's address",
   state: "the host's state before the change",
-  script: 'the user or the script of the change',
+  script: 'the script or the user of the change',
   secrets: 'a text with a secret, in the change or on the host,',
 };
 
