@@ -107,7 +107,7 @@ all:
   vars:
     # The SSH login: root, or a user with sudo.
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`}
-    # Its password is in group_vars/all/vault.yml.
+    # The brokers' administrator. The password is in group_vars/all/vault.yml.
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 
 # The nodes of the RabbitMQ cluster. They must resolve each other's host names.

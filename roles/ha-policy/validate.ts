@@ -1,10 +1,15 @@
+import { validateAll } from '../../lib/index.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { everReaches, OPERATOR_KEYS } from './capabilities.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */
 export function validate(vars: Vars, nodes: number): void {
-  const problem = contradiction(vars) ?? tooMany(vars, nodes) ?? unknownKeys(vars);
-  if (problem !== undefined) throw new Error(problem);
+  const problems = [contradiction(vars), tooMany(vars, nodes), unknownKeys(vars)];
+  validateAll(
+    problems.map((problem) => () => {
+      if (problem !== undefined) throw new Error(problem);
+    }),
+  );
 }
 
 function contradiction(vars: Vars): string | undefined {

@@ -1,20 +1,30 @@
 import { isIP } from 'node:net';
-import type { HostView, RoleHost } from '../../lib/index.ts';
+import { type HostView, type RoleHost, validateAll } from '../../lib/index.ts';
 import { validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 
+type Hosts = readonly RoleHost<Vars>[];
+
 /** Checks the variables of all brokers together, before any host is contacted. @throws Error */
-export function validate(
-  hosts: readonly RoleHost<Vars>[],
-  { playHosts }: { readonly playHosts: readonly HostView[] },
-): void {
-  const [first] = hosts;
-  for (const host of hosts) validateInstallation(host, host.vars.rabbit_packages);
+export function validate(hosts: Hosts, { playHosts }: { readonly playHosts: readonly HostView[] }): void {
+  validateAll([
+    ...hosts.map((host) => () => validateInstallation(host, host.vars.rabbit_packages)),
+    ...[validateTypes, validateNames, validatePassword, validateAddresses].map(
+      (check) => () => check(hosts, playHosts),
+    ),
+  ]);
+}
+
+function validateTypes(hosts: Hosts, playHosts: readonly HostView[]): void {
   if (hosts.length === playHosts.length && hosts.every((host) => host.vars.rabbit_node_type === 'ram')) {
     throw new Error(
       'every node is a ram node: at least one must be a disc node, or a restart loses everything',
     );
   }
+}
+
+function validateNames(hosts: Hosts, playHosts: readonly HostView[]): void {
+  const [first] = hosts;
   const { rabbit_seed: seed, rabbit_allow_data_loss: allowed = [] } = first?.vars ?? {};
   for (const name of [...allowed, ...(seed === undefined ? [] : [seed])]) {
     if (!playHosts.some((host) => host.name === name)) throw new Error(`${name} is not a host of this play`);
@@ -22,11 +32,17 @@ export function validate(
   if (hosts.find(({ name }) => name === seed)?.vars.rabbit_node_type === 'ram') {
     throw new Error(`rabbit_seed is ${seed}, a ram node: only a disc node can found a cluster`);
   }
+}
+
+function validatePassword(hosts: Hosts): void {
   if (hosts.some(({ vars }) => /^\s|\s$|[\r\n]/.test(vars.rabbit_admin_password.reveal()))) {
     throw new Error(
       'rabbit_admin_password begins or ends with whitespace, or has several lines: the broker would store a different password',
     );
   }
+}
+
+function validateAddresses(hosts: Hosts, playHosts: readonly HostView[]): void {
   if (!hosts.some((host) => host.vars.rabbit_hosts_entries)) return;
   const withoutIp = playHosts.find(({ address }) => isIP(address) === 0);
   if (withoutIp) {

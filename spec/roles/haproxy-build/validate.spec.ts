@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { type HostView, secret } from '../../../lib/index.ts';
+import { formatError, type PlayError } from '../../../lib/util/errors.ts';
 import type { HaproxyVars } from '../../../roles/domain/haproxy/settings.ts';
 import { validateHaproxy } from '../../../roles/haproxy-build/validate.ts';
 import { brokers, known, proxy } from './hosts.ts';
@@ -60,6 +61,13 @@ describe('the variables of haproxy-build', () => {
     const two = [known('mq:1', '192.0.2.1'), known('mq/1', '192.0.2.2')];
     const context = { group: () => two };
     assert.throws(() => validateHaproxy([proxy(web)], context), /have the same name in HAProxy, mq_1/);
+  });
+
+  it('are refused with all their contradictions', () => {
+    assert.throws(
+      () => validate({ haproxy_flags: [], haproxy_check_user: 'monitor' }),
+      (error: PlayError) => /USE_SYSTEMD.*set together.*\n2 errors$/s.test(formatError(error)),
+    );
   });
 
   it('must have the sha256 of an unknown version only if HAProxy is built', () => {
