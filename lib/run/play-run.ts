@@ -3,6 +3,7 @@ import type { InventoryHost } from '../inventory/inventory.ts';
 import { isRescue } from '../model/block.ts';
 import type { HandoffContext } from '../model/handoff.ts';
 import type { CheckedVars } from '../model/host-view.ts';
+import { isInProcessPlay, isInProcessTask } from '../model/in-process.ts';
 import type { Layout, StepContext } from '../model/step.ts';
 import type { Task } from '../model/task.ts';
 import { allEnded } from '../util/all-ended.ts';
@@ -10,8 +11,9 @@ import { asPlayError } from '../util/errors.ts';
 import { type BasisOf, basisOfChange } from './basis.ts';
 import { type Section, sectionsOf } from './branches.ts';
 import { ClaimBook } from './claims.ts';
-import { converge } from './converge.ts';
+import { type ConvergeOptions, converge } from './converge.ts';
 import { AD_HOC_FORKS, doWork } from './do-work.ts';
+import { convergeInProcess } from './in-process.ts';
 import { type Ask, lookAhead } from './look-ahead.ts';
 import { MadeChanges } from './made-changes.ts';
 import { FINISHED, type Omissions, type WhyOmitted } from './omissions.ts';
@@ -88,7 +90,7 @@ export class PlayRun {
     await this.#hosts.connectAll(async (host) => {
       const refusal = refuse?.(host.name);
       if (refusal) throw refusal;
-      await this.#shells.common(host);
+      if (!isInProcessPlay(this.#play.play)) await this.#shells.common(host);
     });
     const stages = stagesOf(this.#play, this.#running);
     const { lookedAhead, pool } = this.#running;
@@ -118,7 +120,7 @@ export class PlayRun {
   /** Reads what the steps will need, in as few round trips as possible. Hosts that can't be reached are skipped. */
   async lookAhead(stages = stagesOf(this.#play, this.#running)): Promise<void> {
     // A single step has no other steps to share round trips with.
-    if (stages.length < 2) return;
+    if (stages.length < 2 || isInProcessPlay(this.#play.play)) return;
     const steps = stages.map((stage) => ({
       step: stage.step,
       view: this.#view(stage),
@@ -204,7 +206,8 @@ export class PlayRun {
     const selected = tasks.filter(isSelected);
     for (const task of selected)
       if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
-    const shell = await shells.forTasks(host.name, selected);
+    const isInProcess = isInProcessPlay(this.#play.play) && tasks.every(isInProcessTask);
+    const shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
     const progress = taskEvents(tasks, of, this.#running, () => this.#shells.canBecome(host));
     emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
     const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
@@ -212,9 +215,8 @@ export class PlayRun {
     const basis: BasisOf = (assessment, task) =>
       basisOf?.({ host, role: stage.role, task, assessment }) ??
       basisOfChange(assessment, shells.targetOf(host.name, task), options.hashKey);
-    const ok = await converge(tasks, {
+    const how: Omit<ConvergeOptions, 'shell'> = {
       host: host.name,
-      shell,
       changes: (on) => this.#running.pool.changes(on ?? host.name),
       role: stage.role,
       check: options.check ?? false,
@@ -228,7 +230,10 @@ export class PlayRun {
         confirm({ ...of, task: shownTitle(task), changes, isRescue: isRescue(task) }),
       progress,
       signal: options.signal,
-    });
+    };
+    const ok = await (shell
+      ? converge(tasks, { ...how, shell })
+      : convergeInProcess(tasks.filter(isInProcessTask), how));
     if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });
     if (!ok) this.#hosts.leave(host.name);
   }

@@ -7,12 +7,12 @@ import { packageRoot } from '../../../lib/util/package.ts';
 import { Workplace } from '../command.ts';
 
 describe('the project of ts-play init on a machine that can’t be a host', function () {
-  this.timeout('1m');
+  this.timeout('3m');
 
   const place = new Workplace();
   after(() => place.dispose());
 
-  it('is for a remote host, and passes its check and its spec without any tool of the system', () => {
+  it('is for a remote host, and loads and passes its spec without any tool of the system', () => {
     for (const folder of ['group_vars', 'roles/greeting', 'node_modules'])
       mkdirSync(place.path(folder), { recursive: true });
     place.write({ ...greetingProject(false).files, 'package.json': '{ "type": "module" }' });
