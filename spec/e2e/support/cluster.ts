@@ -44,8 +44,8 @@ export function partitionHandling(hosts: readonly string[] = BROKERS): Promise<r
 }
 
 /** The status of every server behind a proxy, from its stats page. */
-export async function backends(proxy: string): Promise<Readonly<Record<string, string>>> {
-  const csv = await on(proxy, `${STATS_CURL} -s 'http://127.0.0.1:${STATS_PORT}/stats;csv'`);
+export async function backends(proxy: string, curl = STATS_CURL): Promise<Readonly<Record<string, string>>> {
+  const csv = await on(proxy, `${curl} -s 'http://127.0.0.1:${STATS_PORT}/stats;csv'`);
   const rows = csv.split('\n').map((line) => line.split(','));
   const servers = rows.filter(
     ([, name, ...rest]) => name && !/^(FRONTEND|BACKEND|svname)$/.test(name) && rest[15],
@@ -82,7 +82,11 @@ export interface ClientReport {
 }
 
 /** Runs a real AMQP client in the lab's network through virtual IP and HAProxy, for some seconds. */
-export async function client(seconds: number, type?: 'quorum'): Promise<ClientReport> {
+export async function client(
+  seconds: number,
+  type?: 'quorum',
+  password = 'lab-admin-password',
+): Promise<ClientReport> {
   const script = new URL('./amqp-client.js', import.meta.url).pathname;
   const url = `amqp://admin@${VIP}:${FRONT_PORT}`;
   const { code, stdout, stderr } = await tsPlay(
@@ -98,7 +102,7 @@ export async function client(seconds: number, type?: 'quorum'): Promise<ClientRe
       String(seconds),
       ...(type ? [type] : []),
     ],
-    { stdin: 'lab-admin-password', limit: (seconds + 60) * 1000 },
+    { stdin: password, limit: (seconds + 60) * 1000 },
   );
   if (code !== 0) throw new Error(`the client ended with ${code}: ${stdout}${stderr}`);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientReport;

@@ -16,7 +16,7 @@ export const PROFILE = join(packageRoot, 'inventory', 'lab.profile.yml');
 export const CONTAINER_PACKAGES = 'systemd-container,dbus,podman,runc';
 export const INVENTORY = join(packageRoot, 'inventory', 'lab.yml');
 /** A separate cache for the tests, so that earlier builds on this machine don't affect them. `npm test -- all` shares one. */
-const CACHE = process.env.TS_PLAY_TEST_CACHE ?? ownCache();
+export const CACHE = process.env.TS_PLAY_TEST_CACHE ?? ownCache();
 
 function ownCache(): string {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-e2e-'));
@@ -113,7 +113,11 @@ export function play(
 
 /** Runs a command of ts-play that prints events. */
 export async function run(args: readonly string[], options: Options = {}): Promise<Played> {
-  const ended = await tsPlay([...args, '--output', 'json'], options);
+  return playedOf(await tsPlay([...args, '--output', 'json'], options));
+}
+
+/** Reads the output of `--output json`. */
+export function playedOf(ended: Ended): Played {
   const events = ended.stdout
     .split('\n')
     .filter(Boolean)
