@@ -1,9 +1,11 @@
 import { type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
 import { erlangAfter } from '../../domain/rabbitmq/install/erlang.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
+import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
 import { askFlags, type Flags } from './flags.ts';
 import { choose } from './offer.ts';
 import { pathProblem } from './path.ts';
+import { askUsage, refusedBy } from './refused.ts';
 
 /** Every node can be upgraded to the wanted version, and the cluster is ready for it. */
 export function canUpgrade(packageName: string, version: string | undefined): Gate {
@@ -11,15 +13,23 @@ export function canUpgrade(packageName: string, version: string | undefined): Ga
     name: 'the upgrade to the new version is possible',
     at: ['before'],
     async check({ playHosts, query }) {
-      const [checked, flags] = await Promise.all([
+      const [checked, flags, usage] = await Promise.all([
         Promise.all(playHosts.map((host) => checkHost({ query }, host, packageName, version))),
         query(playHosts, askFlags),
+        query(
+          playHosts.filter((host) => !host.setting(joinSettings, 'rabbit_allow_refused_clients')),
+          askUsage,
+        ),
       ]);
       const reasons = checked.flatMap(({ problem }) => problem ?? []);
       const next = checked.findLast(({ target }) => target !== undefined)?.target;
       const known = [...flags.values()].find((each) => each !== undefined);
       if (next === undefined || known === undefined) return reasons;
-      return [...new Set([...reasons, ...unready(known, next)])];
+      const refused = refusedBy(
+        next,
+        [...usage.values()].filter((each) => each !== undefined),
+      );
+      return [...new Set([...reasons, ...unready(known, next), ...refused])];
     },
   };
 }

@@ -66,6 +66,12 @@ export const vars = {
       description:
         'Also change a cluster that is not complete, such as after a network partition. Nodes that are cut off miss the changes.',
     },
+    rabbit_allow_refused_clients: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Let upgrade-rolling.ts install a version that refuses some of the current clients or queues.',
+    },
     rabbit_plugins: {
       type: 'array',
       items: { type: 'string' },
