@@ -17,3 +17,11 @@ export function withoutPasswords(text: string): string {
 export function isSecretName(name: string): boolean {
   return LAST_NAME.test(name);
 }
+
+const COMMON =
+  /^(admin(istrator)?|p[a@]ssw[o0]rd|guest|rabbit(mq)?|haproxy|stats|change-?me|secret|qwerty|test|)\d{0,10}!?$/i;
+
+/** Whether a password is short, common, one repeated character, or the name of its user. */
+export function isGuessable(password: string, user: string): boolean {
+  return password.length < 8 || password === user || COMMON.test(password) || new Set(password).size === 1;
+}

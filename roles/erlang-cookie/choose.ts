@@ -82,6 +82,7 @@ function differentCookies(rivals: readonly Cluster[]): PlayError {
   });
 }
 
-function newCookie(): Secret {
+/** A random cookie with 256 bits. */
+export function newCookie(): Secret {
   return new Secret(randomBytes(32).toString('hex').toUpperCase());
 }

@@ -34,6 +34,8 @@ const START_PENDING = `${PENDING}/erlang-cookie--start`;
 
 export interface CookieWant {
   readonly cookie: Secret;
+  /** The run has made it up. Its hash is not shown, because it differs between a plan and its apply. */
+  readonly isNew?: boolean;
   /** Keeps mode and owner of an existing cookie with the right value. */
   readonly keepAccess?: boolean;
 }
@@ -93,9 +95,9 @@ function parse({ stdout }: Reply): CookieState {
   };
 }
 
-function diff(state: CookieState, { cookie: wanted, keepAccess }: CookieWant): readonly Change[] {
-  const changes = [...valueChange(state.sha256, wanted)];
-  if (state.access !== undefined && state.access !== ACCESS && !keepAccess) {
+function diff(state: CookieState, want: CookieWant): readonly Change[] {
+  const changes = [...valueChange(state.sha256, want)];
+  if (state.access !== undefined && state.access !== ACCESS && !want.keepAccess) {
     changes.push({ what: 'access', from: state.access, to: ACCESS });
   }
   if (state.stopped) changes.push({ what: 'broker', from: 'stopped', to: 'started' });
@@ -103,9 +105,14 @@ function diff(state: CookieState, { cookie: wanted, keepAccess }: CookieWant): r
 }
 
 /** The change of the cookie's value, if any. @param current the output of {@link hashOfFile} */
-export function valueChange(current: string | undefined, wanted: Secret): readonly Change[] {
+export function valueChange(
+  current: string | undefined,
+  { cookie: wanted, isNew }: CookieWant,
+): readonly Change[] {
   const sha256 = createHash('sha256').update(wanted.reveal()).digest('hex');
-  return current === sha256 ? [] : [{ what: 'cookie', from: short(current), to: short(sha256) }];
+  return current === sha256
+    ? []
+    : [{ what: 'cookie', from: short(current), to: isNew ? 'new' : short(sha256) }];
 }
 
 function apply({ cookie: wanted }: CookieWant, changes: readonly Change[]): Script {

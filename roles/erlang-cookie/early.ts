@@ -25,7 +25,7 @@ export const earlyCookieType: TaskType<CookieWant, string | undefined> = {
   title: () => 'Erlang cookie, before the broker is installed',
   claims: ({ cookie }) => ({ [`file ${COOKIE_FILE}`]: cookie.fingerprint() }),
   fact: () => hash,
-  diff: (current, { cookie }) => valueChange(current, cookie),
+  diff: valueChange,
   apply: ({ cookie }) => lines(sh`mkdir -p ${BROKER_HOME}`, writeCookie(cookie, sh`:`)),
 };
 

@@ -7,7 +7,9 @@ import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { cookie } from './cookie.ts';
 import { brokerMissing, earlyCookie } from './early.ts';
-import { chosenCookie, reachesAllMembers } from './live-change.ts';
+import { lintCookie } from './lint.ts';
+import { reachesAllMembers } from './live-change.ts';
+import { sharedCookie } from './shared.ts';
 
 /** Sets the same Erlang cookie on every node. */
 export const erlangCookie = defineRole({
@@ -23,27 +25,27 @@ export const erlangCookie = defineRole({
       }
     }
   },
+  lint: lintCookie,
   gates: [canInstall, ownUnit, ...oneCluster, reachesAllMembers],
   steps: [
     async (context) => {
-      const { hosts, playHosts, query } = context;
-      const given = hosts.find(({ vars }) => vars.erlang_cookie)?.vars.erlang_cookie;
+      const { hosts, query } = context;
       const [shared, missing, install] = await Promise.all([
-        given ?? chosenCookie({ playHosts, query }, hosts[0]?.vars.erlang_cookie_seed),
+        sharedCookie(context),
         query(hosts, brokerMissing),
         installation(context, ({ vars }) => vars.erlang_packages),
       ]);
       return (host) => [
         // The cookie belongs to the broker's account, which the package creates.
         ...(host.vars.erlang_install
-          ? [...(missing.get(host.name) ? [earlyCookie({ cookie: shared })] : []), ...install(host)]
+          ? [...(missing.get(host.name) ? [earlyCookie(shared)] : []), ...install(host)]
           : []),
-        cookie({ cookie: shared, keepAccess: host.vars.erlang_cookie_access === 'keep' }),
+        cookie({ ...shared, keepAccess: host.vars.erlang_cookie_access === 'keep' }),
         ...(host.vars.erlang_cookie_root
           ? [
               file({
                 path: '/root/.erlang.cookie',
-                content: shared,
+                content: shared.cookie,
                 owner: 'root',
                 group: 'root',
                 mode: '0400',

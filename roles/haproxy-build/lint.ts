@@ -1,5 +1,6 @@
 import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { isGuessable } from '../domain/passwords.ts';
 import { lineOf } from '../domain/rabbitmq/settings/partition-handling.ts';
 import { lintClients } from './lint-clients.ts';
 
@@ -11,12 +12,15 @@ const DEFAULT_HEARTBEAT = 60;
 /** The shortest timeout that is long enough for clients without heartbeats, in seconds. */
 const LONG_TIMEOUT = 3 * 3600;
 const SECONDS: Readonly<Record<string, number>> = { us: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600, d: 86_400 };
-const COMMON_PASSWORD = /^(admin|password|passw0rd|guest|haproxy|stats|changeme|secret|\d{1,8})$/i;
 
 /** Checks how the proxies will work with clients and brokers. */
 export function lintHaproxy(uses: readonly Use[], context: LintContext): readonly Finding[] {
   const each = uses.flatMap((use) =>
-    use.hosts.flatMap((host) => [...timeouts(use, host, context), ...statsPage(use, host)]),
+    use.hosts.flatMap((host) => [
+      ...timeouts(use, host, context),
+      ...statsPage(use, host),
+      ...openPorts(use, host),
+    ]),
   );
   return [...oneProxy(uses), ...each, ...lintClients(uses, context)];
 }
@@ -90,9 +94,7 @@ export function secondsOf(text: string): number {
 
 function statsPage(use: Use, { name, vars }: Host): readonly Finding[] {
   if (/^(127\.|::1$|localhost$)/.test(vars.haproxy_stats_bind)) return [];
-  const password = vars.haproxy_stats_password.reveal();
-  if (password.length >= 8 && password !== vars.haproxy_stats_user && !COMMON_PASSWORD.test(password))
-    return [];
+  if (!isGuessable(vars.haproxy_stats_password.reveal(), vars.haproxy_stats_user)) return [];
   return [
     {
       ...use.at(name, 'haproxy_stats_password'),
@@ -103,4 +105,24 @@ function statsPage(use: Use, { name, vars }: Host): readonly Finding[] {
       next: 'set a longer haproxy_stats_password, or haproxy_stats_bind: 127.0.0.1',
     },
   ];
+}
+
+/** Ports that clients don't need, but that listen on every address, also the virtual ones. */
+function openPorts(use: Use, { name, vars }: Host): readonly Finding[] {
+  const pages = [
+    ['haproxy_stats_bind', vars.haproxy_stats_port, 'the stats page takes its password over HTTP'],
+    ['haproxy_metrics_bind', vars.haproxy_metrics_port, 'the metrics need no password'],
+  ] as const;
+  return pages
+    .filter(([variable, port]) => port !== undefined && ['*', '0.0.0.0', '::'].includes(vars[variable]))
+    .map(([variable, port, why]) => ({
+      // One place for all hosts with this value, so that they share one finding.
+      ...use.at(use.hosts.find((host) => host.vars[variable] === vars[variable])?.name ?? name, variable),
+      hosts: [name],
+      severity: 'hint',
+      rule: 'port-open',
+      what: `port ${port} listens on all addresses`,
+      why,
+      next: `set ${variable} to 127.0.0.1 or to an address in an internal network, unless a firewall protects the port`,
+    }));
 }

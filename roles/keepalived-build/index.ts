@@ -5,6 +5,7 @@ import { allVips } from '../domain/keepalived/instances.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { awaitVips } from '../domain/keepalived/vip.ts';
 import { checkClientPath } from './client-path.ts';
+import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { UNIT } from './paths.ts';
@@ -22,7 +23,7 @@ export const keepalivedBuild = defineRole({
   appliesTo: managesKeepalived,
   validate: validateKeepalived,
   lint: lintKeepalived,
-  gates: [ownFiles, ownConfig],
+  gates: [ownFiles, ownConfig, freeAddresses],
   steps: [
     (context) => build.make(context),
     async (context) => {

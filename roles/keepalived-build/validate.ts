@@ -1,5 +1,6 @@
 import { PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
+import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { isVip } from '../domain/keepalived/addresses.ts';
 import { allVips, instancesOf } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
@@ -8,7 +9,7 @@ import { priorities } from './priority.ts';
 import { keepalivedRecipe } from './recipe.ts';
 
 type Hosts = readonly RoleHost<KeepalivedVars>[];
-type Context = Pick<ValidateContext, 'playHosts' | 'designOnly'>;
+type Context = Pick<ValidateContext, 'playHosts' | 'designOnly'> & Partial<Pick<ValidateContext, 'group'>>;
 
 /** Checks the variables before any host is contacted. */
 export function validateKeepalived(hosts: Hosts, context: Context): void {
@@ -60,7 +61,10 @@ function validateInstances(vars: KeepalivedVars, { playHosts }: Context): void {
   }
 }
 
-function validateVips(vars: KeepalivedVars, { playHosts }: Context): void {
+function validateVips(vars: KeepalivedVars, { playHosts, group }: Context): void {
+  const brokers = playHosts.flatMap(
+    (host) => group?.(host.setting(haproxySettings, 'haproxy_backend_group')) ?? [],
+  );
   const vips = allVips(vars);
   for (const vip of vips) {
     if (!isVip(vip)) {
@@ -69,7 +73,7 @@ function validateVips(vars: KeepalivedVars, { playHosts }: Context): void {
       );
     }
     const [address] = vip.split('/');
-    const owner = playHosts.find((host) => host.address === address);
+    const owner = [...playHosts, ...brokers].find((host) => host.address === address);
     if (owner) throw inputError(`${vip} in keepalived_vips is the address of the host ${owner.name}`);
   }
   const addresses = vips.map((vip) => vip.split('/')[0]);

@@ -2,6 +2,7 @@ import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts
 import { clientTargets } from '../domain/rabbitmq/settings/client-targets.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 import { partitionHandlingOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import { lintAccess } from './lint-access.ts';
 
 type Use = LintUse<Vars>;
 
@@ -16,7 +17,7 @@ export function lintCluster(uses: readonly Use[], context: LintContext): readonl
       ...ramNodes(use),
       ...guest(use, first),
       ...guestClients(use, first, context),
-      ...use.hosts.flatMap((host) => dataLossAllowed(use, host)),
+      ...use.hosts.flatMap((host) => [...dataLossAllowed(use, host), ...lintAccess(use, host)]),
     ];
   });
 }

@@ -1,5 +1,6 @@
 import { defineFact, type Fact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
+import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { BROKER_HOME, setNode } from '../domain/rabbitmq/scripts/commands.ts';
 import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
 
@@ -11,6 +12,7 @@ export interface BrokerHost {
   readonly cookieAccess: string | undefined;
   /** The first 12 digits of the cookie's SHA-256; undefined without a cookie. */
   readonly cookieHash: string | undefined;
+  readonly isCookieWeak?: boolean;
   /** The expiry date of its certificate, as openssl prints it; undefined without one. */
   readonly certificateEnds: string | undefined;
   /** The type of the file system with its data folder, as in `ext2/ext3`; undefined if it is unknown. */
@@ -30,6 +32,7 @@ echo "unit=$(systemctl show -p ActiveState --value rabbitmq-server 2>/dev/null)"
 if [ -f "$f" ]; then
   echo "access=$(stat -c '%a %U %G' "$f")"
   echo "hash=$(tr -d '\n' <"$f" | sha256sum | cut -c1-12)"
+  if grep -qE ${WEAK_COOKIE.source} "$f"; then echo weak=yes; fi
 fi
 ${setNode}
 ${setFolders}
@@ -44,6 +47,7 @@ fi`,
         unit: fields.get('unit') || 'none',
         cookieAccess: fields.get('access'),
         cookieHash: fields.get('hash'),
+        isCookieWeak: fields.has('weak'),
         certificateEnds: fields.get('ends') || undefined,
         fileSystem: fields.get('files') || undefined,
         clock: Number(fields.get('clock')) || undefined,

@@ -7,6 +7,7 @@ import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
 import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.ts';
 import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
+import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { refusals } from './admission.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
@@ -107,6 +108,7 @@ export function statusOf(seen: Seen): Status {
       ...lossProblems(losses, seen.accepted),
     ],
     remarks: [
+      ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...(single.length > 0 ? [`${single.length} queues are on one node only: ${few(single)}`] : []),
       ...(seen.wantsLimits ? unlimited(queues) : []),

@@ -4,10 +4,12 @@ import type { Finding } from '../../lib/model/finding.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from './command.ts';
 
+const INTERNAL =
+  'rabbit_config_settings: { distribution.listener.interface: 10.0.0.1, management.tcp.ip: 10.0.0.1 }';
 const site = (vars: string) => `all:
   children:
     brokers:
-      vars: { rabbit_admin_password: not-for-the-screen, ${vars} }
+      vars: { rabbit_admin_password: not-for-the-screen, ${INTERNAL}, ${vars} }
       hosts: { mq1: , mq2: , mq3: }
 `;
 

@@ -4,13 +4,17 @@ import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
 import type { Finding } from '../../lib/model/finding.ts';
 import type { Play } from '../../lib/model/play.ts';
 
-/** The findings for plays on an inventory, as on the command line. */
+/** The findings for plays on an inventory, as on the command line. Every default has the hints `port-open`, so they need `ports`. */
 export async function lintPlays(
   plays: readonly Play[],
   inventory: string,
-  { limit, extra = [] }: { readonly limit?: string; readonly extra?: readonly string[] } = {},
+  {
+    limit,
+    extra = [],
+    ports = false,
+  }: { readonly ports?: boolean; readonly limit?: string; readonly extra?: readonly string[] } = {},
 ): Promise<readonly Finding[]> {
-  return lintPlaybook(
+  const findings = await lintPlaybook(
     { plays },
     {
       inventory: parseInventory(inventory, 'hosts.yml'),
@@ -19,6 +23,7 @@ export async function lintPlays(
       ...(limit === undefined ? {} : { limit }),
     },
   );
+  return findings.filter(({ rule }) => ports || rule !== 'port-open');
 }
 
 /** `severity rule line` of each finding, to compare. */

@@ -95,6 +95,13 @@ export const keepalivedVars = {
       description:
         "The virtual IPv4 addresses, as `address/prefix`. Default of the prefix: that of the interface's network",
     },
+    keepalived_vips_in_use: {
+      type: 'string',
+      enum: ['refuse', 'take'],
+      default: 'refuse',
+      description:
+        'What to do with a virtual address for which another machine answers. `take` is for networks that answer ARP for unused addresses',
+    },
     keepalived_instances: {
       type: 'array',
       items: {

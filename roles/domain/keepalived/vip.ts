@@ -53,7 +53,8 @@ export function misplaced(vips: readonly string[], seen: Seen): readonly Misplac
     .filter(({ holders }) => holders.length !== 1);
 }
 
-const addressFact = defineFact<readonly Address[]>({
+/** The addresses of a host's interfaces. */
+export const addressFact = defineFact<readonly Address[]>({
   name: 'IPv4 addresses',
   script: sh`ip -o -4 addr show`,
   parse: ({ stdout }) => parseAddresses(stdout),

@@ -9,9 +9,16 @@ export const vars = {
       format: 'secret',
       minLength: 20,
       maxLength: 255,
-      pattern: '^[A-Za-z0-9_-]+$',
+      pattern: '^[A-Za-z0-9_+/=-]+$',
       description:
         'The cookie. Default: the cookie of the cluster that has data, else the one that most nodes have.',
+    },
+    erlang_cookie_weak: {
+      type: 'string',
+      enum: ['warn', 'replace', 'keep'],
+      default: 'warn',
+      description:
+        'What to do with a cookie that Erlang generated, or a shorter one. `warn`: replace it while no broker has data, else warn. `replace`: also in a running cluster, without a restart.',
     },
     erlang_cookie_seed: {
       type: 'string',

@@ -1,0 +1,7 @@
+/** Cookies that Erlang generates, which have little entropy, and shorter ones. For JavaScript and `grep -E`. */
+export const WEAK_COOKIE = /^([A-Z]{20}|.{1,19})$/;
+
+export const WEAK_COOKIE_RISK =
+  "it can be guessed, and an update of Debian's package replaces a cookie of 20 capital letters, which locks that node out";
+
+export const WEAK_COOKIE_NOTE = `the Erlang cookie is weak: ${WEAK_COOKIE_RISK}. This replaces it without a restart, unless the inventory sets erlang_cookie: ts-play playbooks/site.ts -i INVENTORY -e erlang_cookie_weak=replace`;

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import type { StepContext } from '../../../lib/index.ts';
+import type { Vars } from '../../../roles/domain/rabbitmq/settings/cookie.ts';
+import { sharedCookie } from '../../../roles/erlang-cookie/shared.ts';
+import { answer, context, known, running } from '../domain/rabbitmq/nodes.ts';
+
+const WEAK = 'ABCDEFGHIJKLMNOPQRST';
+
+async function outcome(stdout: string, queues: number, weak = 'warn', rest: Partial<StepContext<Vars>> = {}) {
+  const hosts = ['a', 'b'].map((name) => ({
+    ...known(name, name),
+    vars: { erlang_cookie_weak: weak } as Vars,
+  }));
+  const reply = (host: string, fact: string) =>
+    fact.includes('cookie')
+      ? { code: 0, stdout, stderr: '' }
+      : answer(running(host, { queues: host === 'a' ? queues : 0 }));
+  const made = context(
+    hosts,
+    {},
+    {
+      query: async (asked, fact) =>
+        new Map(asked.map(({ name }) => [name, fact.parse(reply(name, fact.name))])),
+      ...rest,
+    },
+  );
+  if ((await sharedCookie(made.context)).cookie.reveal() !== stdout) return 'replaced';
+  return made.warnings.join().includes('-e erlang_cookie_weak=replace') ? 'warned' : 'kept';
+}
+
+describe('a weak Erlang cookie', () => {
+  it('is replaced while no broker has data, or on request', async () => {
+    assert.equal(await outcome(WEAK, 0), 'replaced');
+    assert.equal(await outcome(WEAK, 1), 'warned');
+    assert.equal(await outcome(WEAK, 1, 'replace'), 'replaced');
+    assert.equal(await outcome(WEAK, 0, 'keep'), 'kept');
+    assert.equal(await outcome(`${WEAK}+4kQ`, 0, 'replace'), 'kept');
+  });
+
+  it('stays in a limited run, and with the plan of an earlier version', async () => {
+    const playHosts = ['a', 'b', 'c'].map((name) => known(name, name));
+    assert.equal(await outcome(WEAK, 0, 'warn', { playHosts }), 'warned');
+    assert.equal(await outcome(WEAK, 0, 'warn', { earlierPlan: new Map() }), 'warned');
+  });
+});
