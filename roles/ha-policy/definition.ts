@@ -74,7 +74,16 @@ function quorumDefinition(vars: Vars, nodes: number, version: string): Policy['d
       'queue-leader-locator': leaders(vars) ?? translated ?? 'balanced',
     }),
     ...(takesKey(version, 'target-group-size') && { 'target-group-size': quorumMembers(vars, nodes) }),
-    'delivery-limit': vars.ha_policy_delivery_limit,
+    ...deliveryLimit(vars, version),
     ...more,
   };
+}
+
+/** The default of RabbitMQ 4. */
+export const DELIVERY_LIMIT = 20;
+
+/** Before 4.0, a queue without the key has no limit. */
+function deliveryLimit({ ha_policy_delivery_limit: limit }: Vars, version: string): Policy['definition'] {
+  if (can(version, 'noDeliveryLimit')) return { 'delivery-limit': limit ?? DELIVERY_LIMIT };
+  return limit === undefined || limit < 0 ? {} : { 'delivery-limit': limit };
 }

@@ -10,9 +10,11 @@ import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts'
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
 import { type Compiled, compile } from './definition.ts';
+import { withExistingLimit } from './delivery-limit.ts';
 import { keepsAll, missingLosses } from './intent.ts';
 import { lintPolicies } from './lint.ts';
 import { completeMembers } from './members.ts';
+import { withOtherVhosts } from './other-vhosts.ts';
 import { operatorPolicy, policy } from './policy.ts';
 import { possiblePolicy } from './possible.ts';
 import { unreplicatedQueues } from './queues.ts';
@@ -46,8 +48,8 @@ export const haPolicy = defineRole({
         warn('no member of the cluster runs, so its policies are unknown in check mode');
         return () => [];
       }
-      const { vars: own } = host;
       const live = nodes.get(host.name)?.live;
+      const own = withExistingLimit(host.vars, live, context);
       if (live?.version) refuse(own, playHosts.length, live.version);
       const wanted = compile(own, playHosts.length, live?.version ?? UNKNOWN_VERSION);
       const other = differentVersion(own, playHosts, nodes, wanted);
@@ -64,7 +66,8 @@ export const haPolicy = defineRole({
         if (text !== undefined) warn(text);
       }
       const saved = live?.running && removesPolicy(own, live) ? definitionsFirst(context, [host.name]) : [];
-      return ({ name }) => (name === actor ? [...saved, ...tasks(own, wanted)] : []);
+      const all = await withOtherVhosts(context, host, live, tasks(own, wanted));
+      return ({ name }) => (name === actor ? [...saved, ...all] : []);
     },
     completeMembers,
     async (context) => {

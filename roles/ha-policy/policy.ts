@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Change, defineTask, type TaskType } from '../../lib/index.ts';
+import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import { askBroker, type Policy, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { ctl } from '../domain/rabbitmq/scripts/commands.ts';
+import { ctl, literal } from '../domain/rabbitmq/scripts/commands.ts';
 
 /** Operator policies limit what normal policies can set. */
 type Kind = 'policy' | 'operator policy';
@@ -12,7 +13,7 @@ export type PolicyWant = Policy | { readonly vhost: string; readonly name: strin
 const typeFor = (kind: Kind): TaskType<PolicyWant, Snapshot> => ({
   name: kind === 'policy' ? 'rabbit-policy' : 'rabbit-operator-policy',
   title: (want) => `${kind} ${want.name} on ${want.vhost}${'absent' in want ? ' absent' : ''}`,
-  claims: (want) => ({ [`rabbitmq ${kind} ${want.vhost} ${want.name}`]: JSON.stringify(want) }),
+  claims: (want) => ({ [claimOf(kind, want.vhost, want.name)]: JSON.stringify(want) }),
   fact: () => askBroker,
   diff({ live }, want, pending) {
     const policies = kind === 'policy' ? live?.policies : live?.operatorPolicies;
@@ -28,7 +29,9 @@ const typeFor = (kind: Kind): TaskType<PolicyWant, Snapshot> => ({
   },
   apply(want) {
     const noun = kind.replace(' ', '_');
-    return 'absent' in want ? ctl(`clear_${noun}`, '-p', want.vhost, want.name) : set(`set_${noun}`, want);
+    return 'absent' in want
+      ? ctl(`clear_${noun}`, '-p', want.vhost, ...literal(want.name), want.name)
+      : set(`set_${noun}`, want);
   },
 });
 
@@ -38,7 +41,7 @@ export const operatorPolicy = defineTask(typeFor('operator policy'));
 
 function set(verb: string, { vhost, name, pattern, priority, applyTo, definition }: Policy) {
   const options = ['-p', vhost, '--priority', String(priority), '--apply-to', applyTo];
-  return ctl(verb, ...options, name, pattern, JSON.stringify(definition));
+  return ctl(verb, ...options, ...literal(name, pattern), name, pattern, JSON.stringify(definition));
 }
 
 function differences(current: Policy, want: Policy): readonly Change[] {

@@ -19,8 +19,7 @@ export function refuse(vars: Vars, nodes: number, version: string): void {
     definitionKeys(vars, version) ??
     operatorKeys(vars, version) ??
     tooFewNodes(vars, nodes, version) ??
-    applyTo(vars, version) ??
-    unlimited(vars, version);
+    applyTo(vars, version);
   if (refusal !== undefined) throw new PlayError({ kind: 'failed', ...refusal });
 }
 
@@ -95,15 +94,5 @@ function applyTo(vars: Vars, version: string): Refusal | undefined {
     what: `a policy for ${to} replicates nothing on RabbitMQ ${version}`,
     why: `this version replicates ${replicated}`,
     next,
-  };
-}
-
-function unlimited(vars: Vars, version: string): Refusal | undefined {
-  if (vars.ha_policy_delivery_limit >= 0 || !isQuorum(vars, version)) return undefined;
-  if (can(version, 'noDeliveryLimit')) return undefined;
-  return {
-    what: `RabbitMQ ${version} does not support a negative delivery-limit`,
-    why: 'it means no limit only since 4.0',
-    next: 'set ha_policy_delivery_limit to 0 or more',
   };
 }

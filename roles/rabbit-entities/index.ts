@@ -1,16 +1,28 @@
-import { defineRole, PlayError, type RoleHost, type Step, type Task } from '../../lib/index.ts';
+import {
+  defineRole,
+  type Layout,
+  PlayError,
+  type RoleHost,
+  type Step,
+  type StepContext,
+  type Task,
+} from '../../lib/index.ts';
+import { few } from '../domain/few.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { askEntities, type Entity, entityTask, removesAny } from '../domain/rabbitmq/entities/entity.ts';
+import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
 import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { takenByJoin } from './files.ts';
+import { lintUsers } from './lint.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
 import { validate } from './validate.ts';
-import { administrators, wantedEntities, wantedVhosts } from './wanted.ts';
+import { administrators, type Circumstances, hasEntities, wantedEntities, wantedVhosts } from './wanted.ts';
 
 /** Everything in a cluster except its messages: virtual hosts, users, queues and so on. */
 export const rabbitEntities = defineRole({
@@ -18,12 +30,14 @@ export const rabbitEntities = defineRole({
   description:
     'Manages virtual hosts, users, permissions, limits, parameters, exchanges, queues, bindings, plugins, feature flags.',
   validate,
+  lint: lintUsers,
   gates: [possibleEntities, ...completeCluster],
   steps: [
     () =>
       ({ vars: own }) =>
         pluginTasks(own),
     entitiesStep(wantedEntities),
+    warnOfSingleCopies,
   ],
 });
 
@@ -41,10 +55,10 @@ export const rabbitVhosts = defineRole({
 });
 
 /** @param wanted the entities in the variables of a host */
-function entitiesStep(wanted: (own: Vars) => readonly Entity[]): Step<Vars> {
+function entitiesStep(wanted: (own: Vars, run: Circumstances) => readonly Entity[]): Step<Vars> {
   return async (context) => {
-    const { hosts, query, check, warn } = context;
-    const managed = hosts.filter(({ vars: own }) => wanted(own).length > 0);
+    const { hosts, query, check, warn, earlierPlan } = context;
+    const managed = hosts.filter(({ vars: own }) => hasEntities(own));
     if (managed.length === 0) return () => [];
     const nodes = await brokersOf(context);
     const names = managed.map(({ name }) => name);
@@ -55,19 +69,45 @@ function entitiesStep(wanted: (own: Vars) => readonly Entity[]): Step<Vars> {
     }
     const [host] = managed.filter(({ name }) => name === acting);
     if (host === undefined) return () => [];
-    const entities = wanted(host.vars);
+    const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
+    const byJoin = takenByJoin(host);
+    const isTaken = (thing: string) => !earlierPlan && (claimed.has(thing) || byJoin(thing));
+    const entities = wanted(host.vars, { earlierPlan, isTaken });
+    if (entities.length === 0) return () => [];
     const held = askEntities(entities);
     const running = nodes.get(host.name)?.live?.running === true;
     const state = running ? (await query([host], held)).get(host.name) : undefined;
     refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
-    const all = [...entities, ...administrators(host, state, check)];
+    const all = [...entities, ...administrators(host, state, check, earlierPlan)];
     const tasks = [
       ...(state && removesAny(entities, state) ? definitionsFirst(context, [host.name]) : []),
-      ...all.map((entity) => entityTask({ entity, held })),
+      ...all.map((entity) => entityTask({ entity, held }, { timeLimit: 3600 })),
     ];
     return ({ name }) => (name === acting ? tasks : []);
   };
+}
+
+/** Names the virtual hosts in which the policy of ha-policy does not reach all durable queues. */
+async function warnOfSingleCopies(context: StepContext<Vars>): Promise<Layout<Vars>> {
+  const { others = [] } = (await context.received(replication, () => undefined)) ?? {};
+  if (others.length === 0 || context.check || context.playHosts.length === 1) return () => [];
+  const acting = actingHost(
+    await brokersOf(context),
+    context.hosts.map(({ name }) => name),
+  );
+  const [occupied] = (
+    await context.query(
+      context.hosts.filter(({ name }) => name === acting),
+      askOccupied,
+    )
+  ).values();
+  const found = others.filter((name) => occupied?.unreplicated.includes(name));
+  if (found.length > 0)
+    context.warn(
+      `durable queues have only one copy in the virtual hosts ${few(found)}: make them quorum queues, or before RabbitMQ 4.0 add ha-mode to the policy that applies to them; status.ts lists them`,
+    );
+  return () => [];
 }
 
 function pluginTasks(own: Vars): readonly Task[] {

@@ -8,7 +8,7 @@ import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entitie
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { missing } from './missing.ts';
-import { wantedEntities } from './wanted.ts';
+import { hasEntities, wantedEntities } from './wanted.ts';
 
 /** A running cluster can have the wanted entities. Without one, the role checks this when the brokers run. */
 export const possibleEntities: Gate = {
@@ -18,7 +18,7 @@ export const possibleEntities: Gate = {
     const { next, query, roles } = context;
     const managed = next
       .map((host) => ({ ...host, vars: varsOf<Vars>(host, entitiesSettings) }))
-      .filter(({ vars }) => wantedEntities(vars).length > 0);
+      .filter(({ vars }) => hasEntities(vars));
     if (managed.length === 0) return [];
     const nodes = await brokersOf(context);
     const acting = actingHost(
@@ -27,7 +27,8 @@ export const possibleEntities: Gate = {
     );
     const host = managed.find(({ name }) => name === acting);
     if (host === undefined) return [];
-    const state = (await query([host], askEntities(wantedEntities(host.vars)))).get(host.name);
+    const entities = wantedEntities(host.vars);
+    const state = (await query([host], askEntities(entities))).get(host.name);
     if (state === undefined) return [];
     // The run itself may add what is missing now: rabbit-join its administrator, a plugin its feature flags.
     const admin = roles.includes('rabbit-join')
@@ -36,7 +37,10 @@ export const possibleEntities: Gate = {
     const vars = addsPlugins(host, nodes.get(host.name))
       ? { ...host.vars, rabbit_entities_feature_flags: [] }
       : host.vars;
-    return impossible(vars, wantedEntities(vars), { ...state, coming: admin });
+    return impossible(vars, vars === host.vars ? entities : wantedEntities(vars), {
+      ...state,
+      coming: admin,
+    });
   },
 };
 

@@ -1,6 +1,8 @@
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
+import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
-import { wantedEntities } from './wanted.ts';
+import { listedEntities } from './wanted.ts';
 
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */
 export function validate(
@@ -8,22 +10,24 @@ export function validate(
   { designOnly = false }: Pick<ValidateContext, 'designOnly'> = {},
 ): void {
   for (const { vars } of hosts) {
+    refuseTwice(listedEntities(vars));
     // The linter may run where the definitions files are missing.
-    const checked = designOnly ? { ...vars, rabbit_entities_definitions: [] } : vars;
-    const values = new Map<string, string>();
-    for (const { claims } of wantedEntities(checked)) {
-      for (const [thing, value] of Object.entries(claims)) {
-        const earlier = values.get(thing);
-        if (earlier !== undefined && earlier !== value) {
-          const how = [earlier, value].includes('absent')
-            ? 'is listed both as present and as absent'
-            : 'is defined twice, with different values';
-          throw new Error(`${thing.replace(/^rabbitmq /, 'the ')} ${how}`);
-        }
-        values.set(thing, value);
-      }
-    }
+    if (!designOnly) refuseTwice(vars.rabbit_entities_definitions.flatMap(readDefinitions));
     refuseInAbsent(vars);
+  }
+}
+
+function refuseTwice(entities: readonly Entity[]): void {
+  const values = new Map<string, string>();
+  for (const [thing, value] of entities.flatMap(({ claims }) => Object.entries(claims))) {
+    const earlier = values.get(thing);
+    if (earlier !== undefined && earlier !== value) {
+      const how = [earlier, value].includes('absent')
+        ? 'is listed both as present and as absent'
+        : 'is defined twice, with different values';
+      throw new Error(`${thing.replace(/^rabbitmq /, 'the ')} ${how}`);
+    }
+    values.set(thing, value);
   }
 }
 

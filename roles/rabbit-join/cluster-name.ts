@@ -1,6 +1,6 @@
 import { defineTask, type TaskType } from '../../lib/index.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { ctl } from '../domain/rabbitmq/scripts/commands.ts';
+import { ctl, literal } from '../domain/rabbitmq/scripts/commands.ts';
 
 export const clusterNameType: TaskType<{ readonly name: string }, Snapshot> = {
   name: 'rabbit-cluster-name',
@@ -13,7 +13,7 @@ export const clusterNameType: TaskType<{ readonly name: string }, Snapshot> = {
       ? []
       : [{ what: 'cluster name', from: live.clusterName ?? undefined, to: name }];
   },
-  apply: ({ name }) => ctl('set_cluster_name', name),
+  apply: ({ name }) => ctl('set_cluster_name', ...literal(name), name),
 };
 
 /** The cluster name that clients see. */

@@ -37,7 +37,7 @@ import type { NodeType } from './join.ts';
 import { LIMITS, limitTasks } from './limit.ts';
 import { lintCluster } from './lint.ts';
 import { member } from './membership.ts';
-import { hostsEntry, resolves } from './names.ts';
+import { askHostsFile, hostsEntry, isAlias, resolves } from './names.ts';
 import { possibleType } from './node-type.ts';
 import { brokerUser } from './user.ts';
 import { validate } from './validate.ts';
@@ -54,10 +54,14 @@ export const rabbitJoin = defineRole({
     async (context) => {
       const { hosts, playHosts, check, warn } = context;
       // In parallel, so that all facts arrive in one round trip.
-      const [first, nodes, install] = await Promise.all([
+      const [first, nodes, install, files] = await Promise.all([
         ableToBoot(context),
         brokersOf(context),
         installation(context, ({ vars }) => vars.rabbit_packages),
+        context.query(
+          hosts.filter(({ vars }) => vars.rabbit_hosts_entries && !context.earlierPlan),
+          askHostsFile,
+        ),
       ]);
       const founding = foundingOf(playHosts);
       refuseDuplicateNames(nodes);
@@ -69,7 +73,7 @@ export const rabbitJoin = defineRole({
         const last = node !== undefined && founder !== undefined && startsLast(node, founderView(founder));
         return [
           ...(host.vars.rabbit_install ? install(host) : []),
-          ...hostTasks(host, playHosts, nodes),
+          ...hostTasks(host, playHosts, nodes, files.get(host.name) ?? []),
           ...first(host.name),
           ...startTasks(host.vars, last, check),
         ];
@@ -136,6 +140,7 @@ function hostTasks(
   { name, vars: own }: RoleHost<Vars>,
   playHosts: readonly HostView[],
   nodes: ReadonlyMap<string, Snapshot>,
+  entries: readonly (readonly string[])[],
 ): readonly Task[] {
   const peers = playHosts.flatMap((peer) => {
     const node = nodes.get(peer.name)?.node;
@@ -145,7 +150,10 @@ function hostTasks(
     ...(own.rabbit_nofile === undefined ? [] : limitTasks(own.rabbit_nofile)),
     ...peers.flatMap(({ hostname, address, name: peer }) =>
       own.rabbit_hosts_entries
-        ? [hostsEntry(hostname, address), ...(peer === name ? [] : [resolves(hostname, address)])]
+        ? [
+            ...(isAlias(entries, hostname, address) ? [] : [hostsEntry(hostname, address)]),
+            ...(peer === name ? [] : [resolves(hostname, address)]),
+          ]
         : [resolves(hostname)],
     ),
   ];

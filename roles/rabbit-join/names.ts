@@ -1,4 +1,17 @@
-import { check, line, sh, type Task } from '../../lib/index.ts';
+import { check, defineFact, line, sh, type Task } from '../../lib/index.ts';
+
+/** The lines of /etc/hosts: an address, then its names. */
+export const askHostsFile = defineFact<readonly (readonly string[])[]>({
+  name: 'entries of /etc/hosts',
+  script: sh`cat /etc/hosts`,
+  parse: ({ stdout }) => stdout.split('\n').map((row) => row.replace(/#.*/, '').trim().split(/\s+/)),
+});
+
+/** Whether the first line with the name has the right address and other names. A line above it would change `hostname -f`. */
+export function isAlias(rows: readonly (readonly string[])[], hostname: string, address: string): boolean {
+  const first = rows.find((row) => row.includes(hostname, 1));
+  return first?.[0] === address && first.length > 2;
+}
 
 /** A line for the host in /etc/hosts, at the top, where it has priority. Lines with several names are not changed. */
 export function hostsEntry(hostname: string, address: string): Task {

@@ -69,10 +69,14 @@ function apply(want: BrokerUserWant, changes: readonly Change[], { live }: Snaps
   const edits: MetadataEdit[] = [];
   if (has('tags'))
     edits.push({ do: 'tags', user, tags: tagsOf(live?.users?.find(({ name }) => name === user)) });
-  for (const vhost of live ? withoutPermission(live, want) : []) {
-    const permissions = [{ user, vhost, configure: '.*', write: '.*', read: '.*' }];
-    edits.push({ do: 'import', definitions: { permissions } });
-  }
+  const permissions = (live ? withoutPermission(live, want) : []).map((vhost) => ({
+    user,
+    vhost,
+    configure: '.*',
+    write: '.*',
+    read: '.*',
+  }));
+  if (permissions.length > 0) edits.push({ do: 'import', definitions: { permissions } });
   return lines(
     // The password goes to stdin, so that process lists don't show it. With any further argument, even -q, newer tools
     // don't read it.

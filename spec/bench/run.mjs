@@ -1,5 +1,5 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
-//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, growth, version, loading
+//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, size, growth, version, loading
 //                 (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -18,6 +18,7 @@ import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
 import { manyHosts, rounds as manyHostsRounds } from './parts/many-hosts.mjs';
+import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
 import { markdown } from './table.mjs';
 
@@ -28,6 +29,7 @@ const parts = {
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
   'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, peer: true, lab: true },
   growth: { measure: growth, rounds: growthRounds },
+  size: { measure: size, rounds: 1, lab: true },
   version: { measure: startUp, rounds: versionRounds },
   loading: { measure: loading, rounds: loadingRounds },
 };

@@ -17,6 +17,7 @@ import {
   VIP,
   vipHolders,
 } from './support/cluster.ts';
+import { describeContents } from './support/contents.ts';
 import { lab, on, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
 import { ProcessWatch } from './support/process-watch.ts';
 import { itNamesSabotages } from './support/sabotages.ts';
@@ -103,6 +104,8 @@ describe('site.ts on real hosts', function () {
     );
     assert.equal(new Set(said).size, 1, said.join('\n'));
     assert.match(said[0] ?? '', /^400 rabbitmq rabbitmq\n\S{20,}/);
+    // Debian's package would replace the 20 letters that Erlang generated.
+    assert.equal(await on('hadoop001', 'wc -c </var/lib/rabbitmq/.erlang.cookie'), '64');
   });
 
   it('has an administrator and the policy, but no guest', async () => {
@@ -243,7 +246,16 @@ describe('site.ts on real hosts', function () {
     );
   });
 
+  it('refuses a virtual IP that another machine has', async () => {
+    await on('hadoop003', 'ip addr add 192.0.2.201/24 dev eth0');
+    const played = await site(['-e', `{"keepalived_vips": ["${VIP}/24", "192.0.2.201/24"]}`]);
+    await on('hadoop003', 'ip addr del 192.0.2.201/24 dev eth0');
+    assert.match(troubles(played), /192\.0\.2\.201 belongs to another machine/);
+    assert.deepEqual(tasksWith('changed', played), []);
+  });
+
   itNamesSabotages();
+  describeContents();
 
   it('runs a single role', async () => {
     const only = await site(['--role', 'haproxy-build']);

@@ -73,12 +73,10 @@ export function candidatesOf(state: Entities, managed: readonly string[]): reado
       state.permissions.filter((each) => isFree(each.user)),
       (each) => [each, permission(each)],
     ),
-    kind(
-      'topic_permissions',
-      'list_topic_permissions',
-      state.topicPermissions.filter((each) => isFree(each.user)),
-      (each) => [each, topicPermission(each)],
-    ),
+    kind('topic_permissions', 'list_topic_permissions', state.topicPermissions, (each) => [
+      each,
+      topicPermission(each),
+    ]),
     kind(
       'parameters',
       'list_parameters',

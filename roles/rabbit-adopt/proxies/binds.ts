@@ -29,9 +29,14 @@ export function frontVars(section: Section) {
         : { haproxy_front_bind: addresses[0] }),
     },
     rest: section.lines
-      .filter((line) => line.startsWith('bind ') && !written.has(line))
+      .filter((line) => line.startsWith('bind ') && (!written.has(line) || hasOptions(line)))
       .map((line) => `${section.title}: ${line}`),
   };
+}
+
+/** Whether a `bind` has more than its addresses and its certificate, such as `accept-proxy` or `verify required`. */
+function hasOptions(line: string): boolean {
+  return line.replaceAll(/^bind \S+| (ssl|crt \S+)(?= |$)/g, '') !== '';
 }
 
 /** The addresses and ports of a section. One line can have several. Sockets and ranges of ports are missing. */

@@ -43,7 +43,11 @@ export function proxiesOf(seen: Seen, login: (host: string) => readonly Line[]):
       (address) => brokerAt(address, host, seen) !== undefined,
     );
     note(host, config, lines);
-    return [kept('haproxy', haproxy), ...linesOf(vars, haproxyVars, config)];
+    // Only haproxy_front_addresses lets the standby listen on an address that it does not have.
+    const { haproxy_front_bind: bind, ...others } = vars;
+    const isVirtual = addresses.get(host)?.split(/[\s/]/).includes(String(bind)) && bind !== '*';
+    const found = isVirtual ? { ...others, haproxy_front_addresses: [bind] } : vars;
+    return [kept('haproxy', haproxy), ...linesOf(found, haproxyVars, config)];
   };
   const keepalivedOf = (host: string): readonly Line[] => {
     const keepalived = seen.fronts.get(host)?.keepalived;

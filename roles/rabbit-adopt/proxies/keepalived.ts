@@ -25,7 +25,7 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
   const [text = '', extra] = (all.get(host) ?? '').split(EXTRA);
   const statements = parseKeepalived(text, 'keepalived.conf');
   const instances = new Map([...all].map(([name, each]) => [name, instancesIn(each.split(EXTRA)[0] ?? '')]));
-  const [main] = instances.get(host) ?? [];
+  const [main, ...others] = instances.get(host) ?? [];
   if (main === undefined) return { vars: {}, rest: ['it has no vrrp_instance'] };
   const globals = statements.find(({ keyword }) => keyword === 'global_defs')?.block ?? [];
   const global = (name: string) => globals.find(({ keyword }) => keyword === name)?.args[0];
@@ -47,8 +47,24 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
       ...addressVars(host, instances),
       keepalived_extra_config: extra?.trimEnd(),
     },
-    rest: statements.flatMap(unknownIn),
+    rest: [...statements.flatMap(unknownIn), ...others.flatMap((other) => differences(other, main))],
   };
+}
+
+/** The variables give all groups of addresses these settings of the first one. */
+function differences(other: Instance, main: Instance): readonly string[] {
+  const keywords = [
+    ['interface', 'interface'],
+    ['advert', 'advert_int'],
+    ['nopreempt', 'nopreempt'],
+    ['unicast', 'unicast_peer'],
+  ] as const;
+  return keywords
+    .filter(([part]) => other[part] !== main[part])
+    .map(
+      ([part, keyword]) =>
+        `vrrp_instance ${other.name}: ${keyword} is ${other[part]}, unlike in ${main.name}`,
+    );
 }
 
 function instancesIn(text: string): readonly Instance[] {
@@ -85,10 +101,13 @@ function unknownIn({ keyword, args, block }: Statement): readonly string[] {
   if (keyword === 'vrrp_script') return [`${title}: ts-play has its own check of HAProxy`];
   if (known === undefined) return [`${title}: the whole section`];
   const addresses = block.flatMap((each) => (each.keyword === 'virtual_ipaddress' ? each.block : []));
+  const device = block.find((each) => each.keyword === 'interface')?.args[0];
+  const hasOptions = ({ args: options }: Statement) =>
+    options.length > 0 && options.join(' ') !== `dev ${device}`;
   return [
     ...block.filter((each) => !known.includes(each.keyword)).map((each) => `${title}: ${each.keyword}`),
     ...addresses
-      .filter((each) => !isVip(each.keyword))
-      .map((each) => `${title}: the address ${each.keyword}`),
+      .filter((each) => !isVip(each.keyword) || hasOptions(each))
+      .map((each) => `${title}: the address ${[each.keyword, ...each.args].join(' ')}`),
   ];
 }

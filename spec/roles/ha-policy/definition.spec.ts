@@ -53,17 +53,12 @@ describe('ha_policy_survive', () => {
   }
 
   const earlyQuorum: readonly (readonly [string, object, string, 'quorum' | undefined])[] = [
-    ['3.8.35', { 'delivery-limit': 20 }, 'queues', undefined],
-    ['3.9.29', { 'delivery-limit': 20 }, 'queues', undefined],
-    ['3.10.8', { 'queue-leader-locator': 'balanced', 'delivery-limit': 20 }, 'queues', undefined],
-    ['3.11.28', { 'queue-leader-locator': 'balanced', 'delivery-limit': 20 }, 'queues', undefined],
-    ['3.12.14', { 'queue-leader-locator': 'balanced', 'delivery-limit': 20 }, 'quorum_queues', 'quorum'],
-    [
-      '3.13.7',
-      { 'queue-leader-locator': 'balanced', 'target-group-size': 3, 'delivery-limit': 20 },
-      'quorum_queues',
-      'quorum',
-    ],
+    ['3.8.35', {}, 'queues', undefined],
+    ['3.9.29', {}, 'queues', undefined],
+    ['3.10.8', { 'queue-leader-locator': 'balanced' }, 'queues', undefined],
+    ['3.11.28', { 'queue-leader-locator': 'balanced' }, 'queues', undefined],
+    ['3.12.14', { 'queue-leader-locator': 'balanced' }, 'quorum_queues', 'quorum'],
+    ['3.13.7', { 'queue-leader-locator': 'balanced', 'target-group-size': 3 }, 'quorum_queues', 'quorum'],
   ];
   for (const [version, definition, applyTo, type] of earlyQuorum) {
     it(`means quorum queues on ${version} with ha_policy_replication: quorum, with the keys that it supports`, () => {

@@ -40,11 +40,6 @@ describe('the check for one version', () => {
     ['3.11.5', { ha_policy_apply_to: 'classic_queues' }, /can't apply a policy to classic_queues\n.*3\.12/],
     ['3.13.7', { ha_policy_apply_to: 'quorum_queues' }, /replicates nothing on RabbitMQ 3\.13\.7/],
     ['4.0.5', { ha_policy_apply_to: 'classic_queues' }, /replicates nothing on RabbitMQ 4\.0\.5/],
-    [
-      '3.13.7',
-      { ha_policy_delivery_limit: -1, ha_policy_replication: 'quorum' },
-      /3\.13\.7 does not support a negative delivery-limit/,
-    ],
   ];
   for (const [version, vars, text] of refused) {
     it(`refuses on ${version}: ${JSON.stringify(vars)}`, () => {

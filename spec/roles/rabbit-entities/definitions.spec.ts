@@ -114,6 +114,35 @@ describe('a definitions file', () => {
     ]);
   });
 
+  it('can have plain passwords, items twice, and names that the broker skips', () => {
+    const file = {
+      users: [
+        { name: 'app', password: 'first', tags: '' },
+        { name: 'app', password: 'second', tags: 'a, b' },
+      ],
+      exchanges: [{ vhost: '/', name: 'amq.mine', type: 'topic' }],
+      queues: [{ vhost: '/', name: 'amq.gen-1' }],
+      bindings: [{ vhost: '/', source: 'amq.topic', destination: 'amq.gen-1' }],
+    };
+    const entity = definitions('d.json', definedEntities(JSON.stringify(file)));
+    const state = entities({ users: [{ ...user('app', 'second', ['a', 'b']), limits: {} }] });
+    assert.deepEqual(entity.differences(state), []);
+    assert.match(
+      entity.kept?.(state).join() ?? '',
+      /^the queue amq\.gen-1 and its bindings are not imported/,
+    );
+    assert.throws(() => definedEntities('{"password": hidden}'), /^Error: it is not valid JSON$/);
+  });
+
+  it('does not replace an object with the pairs that rabbitmqctl 3.10 exports for it', () => {
+    const file = '{"global_parameters": [{"name": "g", "value": [["a", "null"], ["b", 1]]}]}';
+    const changes = (b: number) =>
+      definitions('d.json', definedEntities(file)).differences(
+        entities({ globalParameters: [{ name: 'g', value: { a: null, b } }] }),
+      ).length;
+    assert.deepEqual([changes(1), changes(2)], [0, 1]);
+  });
+
   it('never shows a password hash', () => {
     assert.ok(!JSON.stringify([all.claims, all.differences(entities())]).includes(hash));
   });

@@ -49,3 +49,9 @@ function hidden(value: unknown): unknown {
 export function sorted(items: readonly string[]): readonly string[] {
   return [...new Set(items)].sort();
 }
+
+/** Some brokers store the tags of a virtual host with each byte of UTF-8 as a character. This undoes it. */
+export function asWritten(stored: string): string {
+  const decoded = Buffer.from(stored, 'latin1').toString('utf8');
+  return Buffer.from(decoded).toString('latin1') === stored ? decoded : stored;
+}

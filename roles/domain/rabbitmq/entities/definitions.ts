@@ -1,26 +1,26 @@
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { type Change, messageOf } from '../../../../lib/index.ts';
-import type { Definitions, MetadataEdit } from '../erlang/metadata-edits.ts';
-import type { Entities } from '../facts/entities.ts';
-import { type Entity, lookupsOf } from './entity.ts';
-import { definedPolicy, globalParameter, parameter } from './parameter.ts';
+import { messageOf, PlayError, secret } from '../../../../lib/index.ts';
+import { combined } from './combined.ts';
+import { type Entity, leftOut } from './entity.ts';
+import { definedPolicy, exportedParameter, parameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
 import { binding, exchange, queue } from './topology.ts';
-import { user } from './user.ts';
+import { user, type WantedUser } from './user.ts';
 import { vhost } from './vhost.ts';
 
 type Item = Readonly<Record<string, unknown>>;
 
 /** Converts one item of a definitions file to an entity, by the keys of the file. */
-const KINDS: Readonly<Record<string, (item: Item) => Entity | undefined>> = {
+const KINDS: Readonly<
+  Record<string, (item: Item, version: string) => Entity | readonly Entity[] | undefined>
+> = {
   vhosts(item) {
     const metadata = table(item['metadata']);
     const { description, tags, default_queue_type } = { ...metadata, ...item };
     return vhost({
       name: text(item, 'name'),
       description: typeof description === 'string' ? description : undefined,
-      tags: Array.isArray(tags) ? tags.map(String) : undefined,
+      tags: tags === undefined ? undefined : tagsOf(tags),
       // A broker without a default queue type exports the string 'undefined'.
       default_queue_type:
         typeof default_queue_type === 'string' && default_queue_type !== 'undefined'
@@ -28,29 +28,18 @@ const KINDS: Readonly<Record<string, (item: Item) => Entity | undefined>> = {
           : undefined,
     });
   },
-  users: (item) =>
-    user({
-      name: text(item, 'name'),
-      hash: {
-        value: text(item, 'password_hash'),
-        algorithm: String(item['hashing_algorithm'] ?? 'rabbit_password_hashing_sha256'),
-      },
-      // Versions before 3.9 write the tags as one string.
-      tags: Array.isArray(item['tags'])
-        ? item['tags'].map(String)
-        : String(item['tags'] ?? '')
-            .split(',')
-            .filter(Boolean),
-      limits: table(item['limits']) as Readonly<Record<string, number>>,
-    }),
-  permissions: (item) =>
-    permission({
-      user: text(item, 'user'),
-      vhost: text(item, 'vhost'),
-      configure: text(item, 'configure'),
-      write: text(item, 'write'),
-      read: text(item, 'read'),
-    }),
+  users(item, version) {
+    const name = text(item, 'name');
+    const tags = tagsOf(item['tags'] ?? (String(item['administrator']) === 'true' ? 'administrator' : ''));
+    const limits = table(item['limits']) as Readonly<Record<string, number>>;
+    return [
+      user({ name, ...loginOf(item, version), tags, limits }),
+      ...Object.entries(table(item['permissions'])).map(([on, each]) =>
+        permissionOf({ ...table(each), user: name, vhost: on }),
+      ),
+    ];
+  },
+  permissions: permissionOf,
   topic_permissions: (item) =>
     topicPermission({
       user: text(item, 'user'),
@@ -70,7 +59,7 @@ const KINDS: Readonly<Record<string, (item: Item) => Entity | undefined>> = {
   global_parameters: (item) =>
     item['name'] === 'internal_cluster_id'
       ? undefined
-      : globalParameter({ name: text(item, 'name'), value: item['value'] }),
+      : exportedParameter({ name: text(item, 'name'), value: item['value'] }),
   policies: (item) =>
     definedPolicy({
       vhost: text(item, 'vhost'),
@@ -80,108 +69,147 @@ const KINDS: Readonly<Record<string, (item: Item) => Entity | undefined>> = {
       priority: Number(item['priority'] ?? 0),
       definition: item['definition'],
     }),
+  // Every virtual host has the default exchange and those named amq.*, and the broker imports none of them.
   exchanges: (item) =>
-    exchange({
-      vhost: text(item, 'vhost'),
-      name: text(item, 'name'),
-      type: text(item, 'type'),
-      durable: item['durable'] !== false,
-      auto_delete: item['auto_delete'] === true,
-      internal: item['internal'] === true,
-      arguments: table(item['arguments']),
-    }),
+    /^(amq\.|$)/.test(text(item, 'name'))
+      ? undefined
+      : exchange({
+          vhost: text(item, 'vhost'),
+          name: text(item, 'name'),
+          type: text(item, 'type'),
+          durable: item['durable'] !== false,
+          auto_delete: item['auto_delete'] === true,
+          internal: item['internal'] === true,
+          arguments: table(item['arguments']),
+        }),
   queues: (item) =>
-    queue({
-      vhost: text(item, 'vhost'),
-      name: text(item, 'name'),
-      type: typeof item['type'] === 'string' ? item['type'] : undefined,
-      durable: item['durable'] !== false,
-      auto_delete: item['auto_delete'] === true,
-      arguments: table(item['arguments']),
-    }),
+    text(item, 'name').startsWith('amq.')
+      ? serverNamed(text(item, 'name'))
+      : queue({
+          vhost: text(item, 'vhost'),
+          name: text(item, 'name'),
+          type: typeof item['type'] === 'string' ? item['type'] : undefined,
+          durable: item['durable'] !== false,
+          auto_delete: item['auto_delete'] === true,
+          arguments: table(item['arguments']),
+        }),
   bindings: (item) =>
-    binding({
-      vhost: text(item, 'vhost'),
-      source: text(item, 'source'),
-      destination: text(item, 'destination'),
-      destination_type: item['destination_type'] === 'exchange' ? 'exchange' : 'queue',
-      routing_key: String(item['routing_key'] ?? ''),
-      arguments: table(item['arguments']),
-    }),
+    item['destination_type'] !== 'exchange' && text(item, 'destination').startsWith('amq.')
+      ? serverNamed(text(item, 'destination'))
+      : binding({
+          vhost: text(item, 'vhost'),
+          source: text(item, 'source'),
+          destination: text(item, 'destination'),
+          destination_type: item['destination_type'] === 'exchange' ? 'exchange' : 'queue',
+          routing_key: String(item['routing_key'] ?? ''),
+          arguments: table(item['arguments']),
+        }),
 };
 
-/** The entities of a definitions file, in the order in which the broker can import them. */
-export function definedEntities(document: string): readonly Entity[] {
-  const parsed: unknown = JSON.parse(document);
-  const sections = table(parsed);
-  return Object.entries(KINDS).flatMap(([key, make]) => {
-    const items = sections[key] ?? [];
-    if (!Array.isArray(items)) throw new Error(`"${key}" is not a list`);
-    return items.flatMap((item: unknown, index) => {
-      try {
-        return make(table(item)) ?? [];
-      } catch (error) {
-        throw new Error(`"${key}", item ${index + 1}: ${messageOf(error)}`);
-      }
-    });
+function permissionOf(item: Item): Entity {
+  return permission({
+    user: text(item, 'user'),
+    vhost: text(item, 'vhost'),
+    configure: text(item, 'configure'),
+    write: text(item, 'write'),
+    read: text(item, 'read'),
   });
 }
 
-/** @throws Error with the path, if the file can't be read or has no valid definitions */
-export function readDefinitions(path: string): readonly Entity[] {
-  try {
-    return definedEntities(readFileSync(path, 'utf8'));
-  } catch (error) {
-    throw new Error(`${path} can't be imported: ${messageOf(error)}`);
-  }
-}
-
-/** A definitions file as one entity: items are compared one by one, and those that differ are imported together. */
-export function definitions(path: string, entities: readonly Entity[] = readDefinitions(path)): Entity {
-  const differing = (state: Entities) =>
-    entities.flatMap((entity) => {
-      const changes = entity.differences(state);
-      return changes.length === 0 ? [] : [{ entity, changes }];
-    });
+/** A user with neither a password nor a hash can't log in with a password. */
+function loginOf(item: Item, version: string): Pick<WantedUser, 'password' | 'hash'> {
+  if ('password' in item && 'password_hash' in item)
+    throw new Error('it has both password and password_hash');
+  if (item['password']) return { password: secret(text(item, 'password')) };
+  const byDefault = `rabbit_password_hashing_${/^3\.[0-5]\./.test(version) ? 'md5' : 'sha256'}`;
   return {
-    title: `definitions ${path}`,
-    // Hashes, since the values may contain passwords: claims only have to be compared.
-    claims: Object.fromEntries(
-      entities.flatMap(({ claims }) =>
-        Object.entries(claims).map(([thing, value]) => [thing, fingerprint(value)]),
-      ),
-    ),
-    lookups: lookupsOf(entities),
-    refusal: (state) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []).join('\n') || undefined,
-    kept: (state) => entities.flatMap(({ kept }) => kept?.(state) ?? []),
-    differences: (state) => differing(state).flatMap(({ entity, changes }) => changes.map(of(entity))),
-    edits: (state) =>
-      together(differing(state).flatMap(({ entity, changes }) => entity.edits(state, changes))),
+    hash: {
+      value: String(item['password_hash'] ?? ''),
+      algorithm: String(item['hashing_algorithm'] ?? byDefault),
+    },
   };
 }
 
-/** Merges all imports into one. The broker imports the parts in the right order. */
-export function together(edits: readonly MetadataEdit[]): readonly MetadataEdit[] {
-  const merged: Record<string, Item[]> = {};
-  for (const edit of edits) {
-    if (edit.do !== 'import') continue;
-    for (const [key, items] of Object.entries(edit.definitions))
-      merged[key] = [...(merged[key] ?? []), ...items];
-  }
-  const all: Definitions = merged;
-  const rest = edits.filter((edit) => edit.do !== 'import');
-  return Object.keys(all).length === 0 ? rest : [{ do: 'import', definitions: all }, ...rest];
+/** Versions before 3.9 write the tags as one string. */
+function tagsOf(tags: unknown): readonly string[] {
+  const list = Array.isArray(tags) ? tags.map(String) : String(tags ?? '').split(',');
+  return list.map((tag) => tag.trim()).filter(Boolean);
 }
 
-function of({ title }: Entity): (change: Change) => Change {
-  return ({ what, ...rest }) => ({
-    ...rest,
-    what: title.endsWith(what) || title.startsWith(what) ? title : `${title}: ${what}`,
+function serverNamed(name: string): Entity {
+  return leftOut(`queue ${name}`, () => [
+    `the queue ${name} and its bindings are not imported: names that begin with "amq." belong to the broker`,
+  ]);
+}
+
+/** The entities of a definitions file, in the order in which the broker can import them. */
+export function definedEntities(document: string): readonly Entity[] {
+  const sections = parse(document);
+  const version = String(sections['rabbitmq_version'] ?? sections['rabbit_version']);
+  const entities = new Map<string, Entity>();
+  for (const [key, make] of Object.entries(KINDS)) {
+    for (const entity of listed(key, sections[key] ?? [], (item) => make(item, version))) {
+      const [thing = entity.title] = Object.keys(entity.claims);
+      // As in the broker, a later item replaces an earlier one, unless that can't be changed.
+      if (!entities.has(thing) || !['queues', 'exchanges'].includes(key)) entities.set(thing, entity);
+    }
+  }
+  return [...entities.values()];
+}
+
+function listed(
+  key: string,
+  items: unknown,
+  make: (item: Item) => Entity | readonly Entity[] | undefined,
+): readonly Entity[] {
+  if (!Array.isArray(items)) throw new Error(`"${key}" is not a list`);
+  return items.flatMap((item: unknown, index) => {
+    try {
+      return make(table(item)) ?? [];
+    } catch (error) {
+      throw new Error(`"${key}", item ${index + 1}: ${messageOf(error)}`);
+    }
   });
 }
 
-function fingerprint(value: string): string {
-  return createHash('sha256').update(value).digest('hex').slice(0, 12);
+function parse(document: string): Item {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(document);
+  } catch (error) {
+    // The message may quote the file, which contains passwords.
+    const [, position] = /at position (\d+)/.exec(messageOf(error)) ?? [];
+    const line = document.slice(0, Number(position)).split('\n').length;
+    throw new Error(`it is not valid JSON${position === undefined ? '' : ` in line ${line}`}`);
+  }
+  if (table(parsed) !== parsed) throw new Error('it is not a JSON object');
+  return table(parsed);
+}
+
+/** By path. Several roles and gates read a file for each host. */
+const files = new Map<string, { readonly document: string; readonly entities: readonly Entity[] }>();
+
+/** @throws PlayError `input` with the path, if the file can't be read or has no valid definitions */
+export function readDefinitions(path: string): readonly Entity[] {
+  try {
+    const document = readFileSync(path, 'utf8');
+    const known = files.get(path);
+    const entities = known?.document === document ? known.entities : definedEntities(document);
+    files.set(path, { document, entities });
+    return entities;
+  } catch (error) {
+    throw new PlayError({
+      kind: 'input',
+      what: `${path} can't be imported: ${messageOf(error)}`,
+      next: 'correct the file, or remove it from rabbit_entities_definitions',
+      where: { file: path },
+    });
+  }
+}
+
+/** A definitions file as one entity. */
+export function definitions(path: string, entities: readonly Entity[]): Entity {
+  return combined(`definitions ${path}`, entities);
 }
 
 function table(value: unknown): Item {

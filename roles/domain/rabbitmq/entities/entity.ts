@@ -21,6 +21,10 @@ export interface Entity {
   readonly claims: Claims;
   /** Entities that the fact has to look up by name. */
   readonly lookups?: Partial<EntityQuery>;
+  /** Its name, if it is a virtual host. */
+  readonly vhost?: string;
+  /** The virtual host whose default queue type must not be chosen for it: it sets one, or it is a durable classic queue. */
+  readonly fixesTypeOf?: string | undefined;
   /** Sent only to the stdin of a host. */
   readonly secrets?: readonly Secret[];
   /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */
@@ -74,12 +78,16 @@ export function lookupsOf(entities: readonly Pick<Entity, 'lookups'>[]): EntityQ
   };
 }
 
+/** All tasks of a step read the same reply. */
+const parsed = new WeakMap<Reply, Entities>();
+
 /** @throws Error when no broker answers */
 function parseEntities(reply: Reply): Entities {
-  const state = parseAnswer<Entities>(reply);
+  const state = parsed.get(reply) ?? parseAnswer<Entities>(reply);
   if (state?.running !== true || state.vhosts === null || state.users === null) {
     throw new Error('the broker is not running');
   }
+  parsed.set(reply, state);
   return state;
 }
 
@@ -101,9 +109,14 @@ export function absent(
   const kind = /^(?:virtual host|global parameter|topic permissions|\w+)/.exec(title)?.[0] ?? title;
   return {
     title: `${title} absent`,
-    claims: { [`rabbitmq ${claim}`]: 'absent' },
+    claims: { [claim]: 'absent' },
     lookups,
     differences: (state) => (exists(state) ? [{ what: kind, from: 'present', to: 'absent' }] : []),
     edits: () => [edit],
   };
+}
+
+/** Changes nothing, and only warns. */
+export function leftOut(title: string, kept: NonNullable<Entity['kept']>): Entity {
+  return { title, claims: {}, kept, differences: () => [], edits: () => [] };
 }

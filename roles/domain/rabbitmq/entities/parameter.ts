@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { DefinedPolicy, Entities, GlobalParameter, Parameter } from '../facts/entities.ts';
+import { claimOf } from './claim.ts';
 import { partsThatDiffer, same, shown } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
@@ -9,7 +10,7 @@ export function parameter(wanted: Parameter): Entity {
   return {
     title: `parameter ${wanted.component} ${wanted.name} on ${wanted.vhost}`,
     claims: {
-      [`rabbitmq parameter ${wanted.vhost} ${wanted.component} ${wanted.name}`]: fingerprint(wanted.value),
+      [claimOf('parameter', wanted.vhost, wanted.component, wanted.name)]: fingerprint(wanted.value),
     },
     differences: (state) => valueChange('parameter', now(state), wanted.value),
     edits: () => [{ do: 'import', definitions: { parameters: [{ ...wanted }] } }],
@@ -20,7 +21,7 @@ export function parameterAbsent(gone: Omit<Parameter, 'value'>): Entity {
   const { vhost, component, name } = gone;
   return absent(
     `parameter ${component} ${name} on ${vhost}`,
-    `parameter ${vhost} ${component} ${name}`,
+    claimOf('parameter', vhost, component, name),
     ({ parameters }) => parameters.some((each) => isThat(each, gone)),
     { do: 'remove', what: 'parameter', vhost, component, name },
   );
@@ -29,7 +30,7 @@ export function parameterAbsent(gone: Omit<Parameter, 'value'>): Entity {
 export function globalParameter(wanted: GlobalParameter): Entity {
   return {
     title: `global parameter ${wanted.name}`,
-    claims: { [`rabbitmq global parameter ${wanted.name}`]: fingerprint(wanted.value) },
+    claims: { [claimOf('global parameter', wanted.name)]: fingerprint(wanted.value) },
     differences: ({ globalParameters }) =>
       valueChange(
         'global parameter',
@@ -40,10 +41,28 @@ export function globalParameter(wanted: GlobalParameter): Entity {
   };
 }
 
+/** A global parameter of a definitions file. `rabbitmqctl` of some versions exports an object as a list of pairs, and null as text. */
+export function exportedParameter(wanted: GlobalParameter): Entity {
+  const entity = globalParameter(wanted);
+  const isExportOf = ({ name, value }: GlobalParameter) => {
+    if (name !== wanted.name || typeof value !== 'object' || value === null) return false;
+    const exported: object = JSON.parse(JSON.stringify(value, (_, each) => each ?? 'null'));
+    const { value: pairs } = wanted;
+    return same(
+      exported,
+      Array.isArray(pairs) && pairs.every(Array.isArray) ? Object.fromEntries(pairs) : pairs,
+    );
+  };
+  return {
+    ...entity,
+    differences: (state) => (state.globalParameters.some(isExportOf) ? [] : entity.differences(state)),
+  };
+}
+
 export function globalParameterAbsent(name: string): Entity {
   return absent(
     `global parameter ${name}`,
-    `global parameter ${name}`,
+    claimOf('global parameter', name),
     ({ globalParameters }) => globalParameters.some((each) => each.name === name),
     { do: 'remove', what: 'global_parameter', name },
   );
@@ -62,7 +81,7 @@ export function vhostLimits(vhost: string, limits: Readonly<Record<string, numbe
   };
   return {
     title: `limits of virtual host ${vhost}`,
-    claims: { [`rabbitmq parameter ${vhost} vhost-limits limits`]: fingerprint(limits) },
+    claims: { [claimOf('parameter', vhost, 'vhost-limits', 'limits')]: fingerprint(limits) },
     differences(state) {
       const current = now(state);
       return Object.entries(limits).flatMap(([limit, value]) =>
@@ -88,7 +107,7 @@ export function vhostLimits(vhost: string, limits: Readonly<Record<string, numbe
 export function definedPolicy(wanted: DefinedPolicy): Entity {
   return {
     title: `policy ${wanted.name} on ${wanted.vhost}`,
-    claims: { [`rabbitmq policy ${wanted.vhost} ${wanted.name}`]: JSON.stringify(wanted) },
+    claims: { [claimOf('policy', wanted.vhost, wanted.name)]: JSON.stringify(wanted) },
     differences({ policies }) {
       const now = policies.find(({ vhost, name }) => vhost === wanted.vhost && name === wanted.name);
       if (now) return partsThatDiffer(now, wanted, ['pattern', 'apply-to', 'priority', 'definition']);

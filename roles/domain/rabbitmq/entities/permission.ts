@@ -1,6 +1,7 @@
 import { sh } from '../../../../lib/index.ts';
 import type { TopicPermission } from '../facts/entities.ts';
 import type { Permission } from '../facts/snapshot.ts';
+import { claimOf } from './claim.ts';
 import { partsThatDiffer } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
@@ -22,7 +23,7 @@ export function permission(wanted: Permission): Entity {
 export function permissionAbsent({ user, vhost }: { readonly user: string; readonly vhost: string }): Entity {
   return absent(
     `permissions of ${user} on ${vhost}`,
-    permissionClaim(user, vhost).replace('rabbitmq ', ''),
+    permissionClaim(user, vhost),
     ({ permissions }) => permissions.some((each) => each.user === user && each.vhost === vhost),
     { do: 'remove', what: 'permission', user, vhost },
   );
@@ -32,7 +33,7 @@ export function topicPermission(wanted: TopicPermission): Entity {
   const { user, vhost, exchange } = wanted;
   return {
     title: `topic permissions of ${user} on ${vhost} ${exchange}`,
-    claims: { [`rabbitmq topic permissions ${user} ${vhost} ${exchange}`]: `${wanted.write} ${wanted.read}` },
+    claims: { [claimOf('topic permissions', user, vhost, exchange)]: `${wanted.write} ${wanted.read}` },
     differences({ topicPermissions }) {
       const now = topicPermissions.find(
         (each) => each.user === user && each.vhost === vhost && each.exchange === exchange,
@@ -50,7 +51,7 @@ export function topicPermissionAbsent(gone: Omit<TopicPermission, 'write' | 'rea
   const { user, vhost, exchange } = gone;
   return absent(
     `topic permissions of ${user} on ${vhost} ${exchange}`,
-    `topic permissions ${user} ${vhost} ${exchange}`,
+    claimOf('topic permissions', user, vhost, exchange),
     ({ topicPermissions }) =>
       topicPermissions.some(
         (each) => each.user === user && each.vhost === vhost && each.exchange === exchange,
@@ -60,5 +61,5 @@ export function topicPermissionAbsent(gone: Omit<TopicPermission, 'write' | 'rea
 }
 
 function permissionClaim(user: string, vhost: string): string {
-  return `rabbitmq permissions ${user} ${vhost}`;
+  return claimOf('permissions', user, vhost);
 }

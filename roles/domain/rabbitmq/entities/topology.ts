@@ -8,6 +8,7 @@ import {
   type Queue,
   queueType,
 } from '../facts/entities.ts';
+import { claimOf } from './claim.ts';
 import { partsThatDiffer, same } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
@@ -21,13 +22,18 @@ export function queue(given: WantedQueue): Entity {
     wanted.type === undefined ? wanted.arguments : { ...wanted.arguments, 'x-queue-type': wanted.type };
   return {
     title: `queue ${name} on ${vhost}`,
-    claims: { [`rabbitmq queue ${vhost} ${name}`]: JSON.stringify(wanted) },
+    claims: { [claimOf('queue', vhost, name)]: JSON.stringify(wanted) },
+    fixesTypeOf: isDurableClassic(wanted) ? vhost : undefined,
     lookups: { queues: [{ vhost, name }] },
     refusal(state) {
       const now = found(state.queues, given);
-      const differing = now
-        ? partsThatDiffer(withoutType(now), wanted, ['type', 'durable', 'auto_delete', 'arguments'])
-        : [];
+      if (!now) return reserved('queue', given);
+      const differing = partsThatDiffer(withoutType(now), wanted, [
+        'type',
+        'durable',
+        'auto_delete',
+        'arguments',
+      ]);
       return unchangeable(
         `the queue ${name} on ${vhost}`,
         differing,
@@ -52,13 +58,18 @@ export function exchange(wanted: Exchange): Entity {
   const { vhost, name } = wanted;
   return {
     title: `exchange ${name} on ${vhost}`,
-    claims: { [`rabbitmq exchange ${vhost} ${name}`]: JSON.stringify(wanted) },
+    claims: { [claimOf('exchange', vhost, name)]: JSON.stringify(wanted) },
     lookups: { exchanges: [{ vhost, name }] },
     refusal({ exchanges }) {
       const now = found(exchanges, wanted);
-      const differing = now
-        ? partsThatDiffer(now, wanted, ['type', 'durable', 'auto_delete', 'internal', 'arguments'])
-        : [];
+      if (!now) return PREDECLARED.test(name) ? undefined : reserved('exchange', wanted);
+      const differing = partsThatDiffer(now, wanted, [
+        'type',
+        'durable',
+        'auto_delete',
+        'internal',
+        'arguments',
+      ]);
       return unchangeable(
         `the exchange ${name} on ${vhost}`,
         differing,
@@ -87,7 +98,7 @@ export function binding(wanted: Binding): Entity {
 export function queueAbsent({ vhost, name }: Named): Entity {
   return absent(
     `queue ${name} on ${vhost}`,
-    `queue ${vhost} ${name}`,
+    claimOf('queue', vhost, name),
     ({ queues }) => found(queues, { vhost, name }) !== undefined,
     { do: 'remove', what: 'queue', vhost, name },
     { queues: [{ vhost, name }] },
@@ -97,7 +108,7 @@ export function queueAbsent({ vhost, name }: Named): Entity {
 export function exchangeAbsent({ vhost, name }: Named): Entity {
   return absent(
     `exchange ${name} on ${vhost}`,
-    `exchange ${vhost} ${name}`,
+    claimOf('exchange', vhost, name),
     ({ exchanges }) => found(exchanges, { vhost, name }) !== undefined,
     { do: 'remove', what: 'exchange', vhost, name },
     { exchanges: [{ vhost, name }] },
@@ -107,15 +118,46 @@ export function exchangeAbsent({ vhost, name }: Named): Entity {
 export function bindingAbsent(gone: Binding): Entity {
   return absent(
     bindingTitle(gone),
-    bindingClaim(gone).replace('rabbitmq ', ''),
+    bindingClaim(gone),
     (state) => isBound(state, gone),
     { ...gone, ...ends(gone), do: 'remove', what: 'binding' },
     { bindings: [ends(gone)] },
   );
 }
 
-function found<T extends Named>(all: readonly T[], { vhost, name }: Named): T | undefined {
-  return all.find((each) => each.vhost === vhost && each.name === name);
+/** Every virtual host gets these exchanges when it is created. */
+const PREDECLARED = /^amq\.(direct|fanout|topic|headers|match|rabbitmq\.trace)$/;
+
+function reserved(kind: string, { vhost, name }: Named): string | undefined {
+  if (!name.startsWith('amq.')) return undefined;
+  return `the ${kind} ${name} on ${vhost} can't be created, because names that begin with "amq." belong to the broker: rename it in rabbit_entities_${kind}s`;
+}
+
+/** Arguments that quorum queues refuse. */
+const CLASSIC_ONLY = ['x-max-priority', 'x-queue-mode', 'x-queue-version', 'x-queue-master-locator'];
+
+function isDurableClassic({ type, durable, auto_delete, arguments: args }: WantedQueue): boolean {
+  return durable && !auto_delete && (type === 'classic' || CLASSIC_ONLY.some((key) => key in args));
+}
+
+/** Makes a search that reads each list only once, because a list can have thousands of items. */
+function searchBy<K>(keyOf: (item: K) => string) {
+  const indexes = new WeakMap<readonly K[], Map<string, number[]>>();
+  return <T extends K>(all: readonly T[], wanted: K): readonly T[] => {
+    const index = indexes.get(all) ?? new Map<string, number[]>();
+    if (!indexes.has(all)) {
+      for (const [at, key] of all.map(keyOf).entries()) index.set(key, [...(index.get(key) ?? []), at]);
+      indexes.set(all, index);
+    }
+    return (index.get(keyOf(wanted)) ?? []).map((at) => all[at]).filter((item) => item !== undefined);
+  };
+}
+
+const withName = searchBy<Named>(({ vhost, name }) => `${vhost}\0${name}`);
+const withRoute = searchBy<Binding>((each) => JSON.stringify([ends(each), each.routing_key]));
+
+function found<T extends Named>(all: readonly T[], wanted: Named): T | undefined {
+  return withName(all, wanted)[0];
 }
 
 /** Moves the type out of the arguments: clients declare it there, but a broker may store it separately. */
@@ -136,12 +178,7 @@ function ends({ vhost, source, destination, destination_type }: Ends): Ends {
 }
 
 function isBound({ bindings }: Entities, wanted: Binding): boolean {
-  return bindings.some(
-    (each) =>
-      each.routing_key === wanted.routing_key &&
-      same(ends(each), ends(wanted)) &&
-      same(each.arguments, wanted.arguments),
-  );
+  return withRoute(bindings, wanted).some((each) => same(each.arguments, wanted.arguments));
 }
 
 function bindingTitle({ source, destination, destination_type, routing_key, vhost }: Binding): string {

@@ -2,6 +2,7 @@ import type { Change, Secret } from '../../../../lib/index.ts';
 import type { MetadataEdit } from '../erlang/metadata-edits.ts';
 import type { Entities, LimitedUser } from '../facts/entities.ts';
 import { hasPassword } from '../rules/password.ts';
+import { claimOf } from './claim.ts';
 import { sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
@@ -23,7 +24,7 @@ export function user(wanted: WantedUser): Entity {
   const { tags, limits } = wanted;
   return {
     title: `user ${wanted.name}`,
-    claims: { [`rabbitmq user ${wanted.name}`]: JSON.stringify({ tags, limits }) },
+    claims: { [claimOf('user', wanted.name)]: JSON.stringify({ tags, limits }) },
     secrets: wanted.password ? [wanted.password] : [],
     differences: (state) => differences(now(state), wanted),
     edits: (state, changes) => edits(now(state), wanted, changes),
@@ -31,11 +32,16 @@ export function user(wanted: WantedUser): Entity {
 }
 
 export function userAbsent(name: string): Entity {
-  return absent(`user ${name}`, `user ${name}`, ({ users }) => users.some((each) => each.name === name), {
-    do: 'remove',
-    what: 'user',
-    name,
-  });
+  return absent(
+    `user ${name}`,
+    claimOf('user', name),
+    ({ users }) => users.some((each) => each.name === name),
+    {
+      do: 'remove',
+      what: 'user',
+      name,
+    },
+  );
 }
 
 function differences(now: LimitedUser | undefined, wanted: WantedUser): readonly Change[] {
@@ -73,6 +79,8 @@ function edits(
   if (has('user') || has('password')) {
     const user = { name: wanted.name, tags: tags.join(','), ...login(wanted) };
     made.push({ do: 'import', definitions: { users: [user] } });
+    // An import splits tags at commas, trims them, and reads them as Latin-1.
+    if (tags.some((tag) => /[^!-+\--~]/.test(tag))) made.push({ do: 'tags', user: wanted.name, tags });
   } else if (has('tags')) made.push({ do: 'tags', user: wanted.name, tags });
   const limits = Object.entries(wanted.limits ?? {}).filter(([limit]) => has(limit));
   if (limits.length > 0) made.push({ do: 'limits', user: wanted.name, limits: Object.fromEntries(limits) });

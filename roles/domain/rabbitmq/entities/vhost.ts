@@ -1,7 +1,8 @@
 import type { Change } from '../../../../lib/index.ts';
 import { type Held, keptFor } from '../erlang/default-queue-type.ts';
 import { defaultTypeClaim, type Entities, queueType, type Vhost } from '../facts/entities.ts';
-import { sorted } from './compare.ts';
+import { claimOf } from './claim.ts';
+import { asWritten, sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
 export interface WantedVhost {
@@ -16,8 +17,10 @@ export function vhost(wanted: WantedVhost): Entity {
   const now = (state: Entities) => state.vhosts.find(({ name }) => name === wanted.name);
   return {
     title: `virtual host ${wanted.name}`,
+    vhost: wanted.name,
+    fixesTypeOf: wanted.default_queue_type && wanted.name,
     claims: {
-      [`rabbitmq virtual host ${wanted.name}`]: JSON.stringify(wanted),
+      [claimOf('virtual host', wanted.name)]: JSON.stringify(wanted),
       ...(wanted.default_queue_type === undefined
         ? {}
         : defaultTypeClaim(wanted.name, wanted.default_queue_type)),
@@ -36,7 +39,7 @@ export function vhost(wanted: WantedVhost): Entity {
       const current = now(state);
       // An import resets missing properties, so the current values are included.
       const description = wanted.description ?? current?.description ?? '';
-      const tags = sorted(wanted.tags ?? current?.tags ?? []);
+      const tags = tagSet(wanted.tags ?? current?.tags ?? []);
       const kept = blockingQueues(state, current, wanted) !== undefined;
       const type = (kept ? undefined : wanted.default_queue_type) ?? (current?.defaultQueueType || undefined);
       const metadata = {
@@ -54,7 +57,7 @@ export function vhost(wanted: WantedVhost): Entity {
 export function vhostAbsent(name: string): Entity {
   return absent(
     `virtual host ${name}`,
-    `virtual host ${name}`,
+    claimOf('virtual host', name),
     ({ vhosts }) => vhosts.some((each) => each.name === name),
     { do: 'remove', what: 'vhost', name },
   );
@@ -65,12 +68,17 @@ function differences(state: Entities, now: Vhost | undefined, wanted: WantedVhos
   const changes: Change[] = [];
   if (wanted.description !== undefined && wanted.description !== now.description)
     changes.push({ what: 'description', from: now.description, to: wanted.description });
-  if (wanted.tags && sorted(wanted.tags).join() !== sorted(now.tags).join())
+  if (wanted.tags && tagSet(wanted.tags).join() !== tagSet(now.tags).join())
     changes.push({ what: 'tags', from: now.tags.join(' '), to: wanted.tags.join(' ') });
   if (typeDiffers(now, wanted) && blockingQueues(state, now, wanted) === undefined) {
     changes.push({ what: 'default queue type', from: typeOf(now), to: wanted.default_queue_type });
   }
   return changes;
+}
+
+/** The broker trims tags. */
+function tagSet(tags: readonly string[]): readonly string[] {
+  return sorted(tags.map((tag) => asWritten(tag).trim()));
 }
 
 function refusal(

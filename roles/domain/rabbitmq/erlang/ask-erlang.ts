@@ -90,6 +90,9 @@ function unpack({ stdout }: Reply): string | undefined {
   return gunzipSync(Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64')).toString('utf8');
 }
 
+/** Thousands of queues take minutes. After a timeout, `rabbitmqctl` would begin the same work while it still runs. */
+const ACTION_SECONDS = 3600;
+
 /**
  * Runs actions in a broker. The Erlang in `program` binds `Do`, a function that is called with each action. Everything
  * is sent only to stdin and never shown. `secrets` are the secrets in the actions, so that they can be removed from the
@@ -104,7 +107,7 @@ export function runActions(
   return lines(
     // `:` is a builtin that does nothing. Its arguments appear in no process list.
     secrets.length > 0 && sh`: ${secrets}`,
-    sh`answer=$( ${evaluate(code)} || :)
+    sh`answer=$( ${evaluate(code, ACTION_SECONDS)} || :)
 case $answer in
   *ts_play_done* | *'TS-PLAY FAILED'*) ;;
   *) answer=$(printf '%s\n' ${code} | ${EVAL}) ;;

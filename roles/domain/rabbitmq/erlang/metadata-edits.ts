@@ -47,9 +47,19 @@ export type Definitions = Readonly<Record<string, readonly Readonly<Record<strin
 /** Calls the functions that the management plugin and rabbitmqctl use. Their names have been the same since 3.8. */
 const PROGRAM = `
 Me = <<"ts-play">>,
-Ok = fun(ok) -> ok; ({ok, _}) -> ok; ({ok, _, _}) -> ok; ({error, not_found}) -> ok; ({error, E}) -> error(E); (_) -> ok end,
+Ok = fun(ok) -> ok; ({ok, _}) -> ok; ({ok, _, _}) -> ok; ({error, not_found}) -> ok; ({error, E}) -> error(E); ({error_string, E}) -> error(E); (_) -> ok end,
+Import = fun(Part) -> try Ok(rabbit_definitions:import_parsed(Part)) catch _:Why -> {failed, Why} end end,
+% The broker's error often does not name the item. Importing halves finds it.
+Blame = fun Half(Kind, Items) ->
+  case {Import(#{Kind => Items}), Items} of
+    {ok, _} -> ok;
+    {{failed, Why}, [Item]} -> error({Kind, maps:with([<<"vhost">>, <<"name">>, <<"user">>, <<"source">>, <<"destination">>], Item), Why});
+    _ -> {Left, Right} = lists:split(length(Items) div 2, Items), Half(Kind, Left), Half(Kind, Right)
+  end
+end,
+Kinds = [atom_to_binary(Kind, utf8) || Kind <- [users, vhosts, permissions, exchanges, topic_permissions, global_parameters, policies, parameters, queues, bindings]],
 Do = fun
-(#{<<"do">> := <<"import">>, <<"definitions">> := D}) -> Ok(rabbit_definitions:import_parsed(D));
+(#{<<"do">> := <<"import">>, <<"definitions">> := D}) -> Import(D) =:= ok orelse [Blame(Kind, Items) || Kind <- Kinds, [_ | _] = Items <- [maps:get(Kind, D, [])]];
 (#{<<"do">> := <<"tags">>, <<"user">> := U, <<"tags">> := T}) -> Ok(rabbit_auth_backend_internal:set_tags(U, [binary_to_atom(X, utf8) || X <- T], Me));
 (#{<<"do">> := <<"limits">>, <<"user">> := U, <<"limits">> := L}) -> Ok(rabbit_auth_backend_internal:set_user_limits(U, L, Me));
 (#{<<"do">> := <<"enable">>, <<"flag">> := F}) -> Ok(rabbit_feature_flags:enable(binary_to_atom(F, utf8)));

@@ -44,6 +44,11 @@ export function ctl(...args: readonly string[]): Script {
   return tool('rabbitmqctl', '-q', ...args);
 }
 
+/** What must precede these arguments of a tool, so that none is read as an option. */
+export function literal(...args: readonly string[]): readonly string[] {
+  return args.some((arg) => arg.startsWith('-')) ? ['--'] : [];
+}
+
 /**
  * The start of a script that changes a broker's membership. A run that was killed may leave its last script running on
  * the host. The new script waits until that one has finished, and then does nothing, because the state that it was made
@@ -111,9 +116,9 @@ node=$own_node name=$own_name`;
  * Makes the node evaluate Erlang, and prints `{ok, VALUE}`. This takes about 10 ms; `rabbitmqctl` takes a second. It runs as
  * root, because `runuser` takes as long again, and erl_call writes no files. The expression is sent only to stdin. Fails if erl_call is missing, or if the node rejects the cookie in the file.
  */
-export function evaluate(expression: string | Secret | Script): Script {
+export function evaluate(expression: string | Secret | Script, seconds = 10): Script {
   return sh`( command -v erl_call >/dev/null 2>&1 || exit 1
   ${setNode}
   printf '%s\n' ${expression} |
-    HOME=${BROKER_HOME} erl_call $name "$node" -timeout 10 -e 2>/dev/null 9>&- )`;
+    HOME=${BROKER_HOME} erl_call $name "$node" -timeout ${seconds} -e 2>/dev/null 9>&- )`;
 }

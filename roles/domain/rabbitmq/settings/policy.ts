@@ -11,6 +11,13 @@ export const vars = {
       default: '/',
       description: 'The virtual host of the policy.',
     },
+    ha_policy_other_vhosts: {
+      type: 'string',
+      enum: ['empty', 'all', 'none'],
+      default: 'empty',
+      description:
+        'Which other virtual hosts of the inventory get a copy of the policy: those that have no queues yet, `all`, or `none`.',
+    },
     ha_policy_pattern: {
       type: 'string',
       default: '^(?!amq\\.).*',
@@ -57,9 +64,8 @@ export const vars = {
     ha_policy_delivery_limit: {
       type: 'integer',
       minimum: -1,
-      default: 20,
       description:
-        'How often a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit (4.0).',
+        'How often a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: that of the broker, which is none before 4.0 and 20 since.',
     },
     ha_policy_default_queue_type: {
       type: 'string',

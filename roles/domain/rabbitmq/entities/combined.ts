@@ -1,0 +1,60 @@
+import type { Change, StepContext } from '../../../../lib/index.ts';
+import type { MetadataEdit } from '../erlang/metadata-edits.ts';
+import type { Entities } from '../facts/entities.ts';
+import { type Entity, lookupsOf } from './entity.ts';
+
+/** Several entities as one: they are compared one by one, and those that differ are changed together. */
+export function combined(title: string, entities: readonly Entity[]): Entity {
+  const differing = (state: Entities) =>
+    entities.flatMap((entity) => {
+      const changes = entity.differences(state);
+      return changes.length === 0 ? [] : [{ entity, changes }];
+    });
+  return {
+    title,
+    claims: Object.fromEntries(entities.flatMap(({ claims }) => Object.entries(claims))),
+    lookups: lookupsOf(entities),
+    secrets: entities.flatMap(({ secrets }) => secrets ?? []),
+    refusal: (state) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []).join('\n') || undefined,
+    kept: (state) => entities.flatMap(({ kept }) => kept?.(state) ?? []),
+    differences: (state) => differing(state).flatMap(({ entity, changes }) => changes.map(of(entity))),
+    edits: (state) =>
+      together(differing(state).flatMap(({ entity, changes }) => entity.edits(state, changes))),
+  };
+}
+
+/** Up to this number, each entity of a kind has its own task. */
+const MAX_SINGLE = 10;
+
+/**
+ * Entities of one kind: few as they are, many as one, because each task that changes something takes a round trip.
+ * @param kind in the plural, as in `queues`
+ * @param earlierPlan has a task for each entity
+ */
+export function batched(
+  kind: string,
+  entities: readonly Entity[],
+  earlierPlan?: StepContext<unknown>['earlierPlan'],
+): readonly Entity[] {
+  return entities.length <= MAX_SINGLE || earlierPlan
+    ? entities
+    : [combined(`${entities.length} ${kind}`, entities)];
+}
+
+/** Merges all imports into one. The broker imports the parts in the right order. */
+function together(edits: readonly MetadataEdit[]): readonly MetadataEdit[] {
+  const imports = edits.flatMap((edit) => (edit.do === 'import' ? [edit.definitions] : []));
+  const keys = [...new Set(imports.flatMap((each) => Object.keys(each)))];
+  const definitions = Object.fromEntries(
+    keys.map((key) => [key, imports.flatMap((each) => each[key] ?? [])]),
+  );
+  const rest = edits.filter((edit) => edit.do !== 'import');
+  return keys.length === 0 ? rest : [{ do: 'import', definitions }, ...rest];
+}
+
+function of({ title }: Entity): (change: Change) => Change {
+  return ({ what, ...rest }) => ({
+    ...rest,
+    what: title.endsWith(what) || title.startsWith(what) ? title : `${title}: ${what}`,
+  });
+}

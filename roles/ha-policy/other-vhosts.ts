@@ -1,0 +1,136 @@
+import { existsSync } from 'node:fs';
+import type { HostView, RoleHost, StepContext, Task } from '../../lib/index.ts';
+import { few } from '../domain/few.ts';
+import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import { batched } from '../domain/rabbitmq/entities/combined.ts';
+import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
+import { definedPolicy } from '../domain/rabbitmq/entities/parameter.ts';
+import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
+import { queue } from '../domain/rabbitmq/entities/topology.ts';
+import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
+import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
+import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
+import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { type Compiled, compile } from './definition.ts';
+
+/** Only one policy applies to a queue. A copy has a priority that is so much lower that it replaces no policy of an application. */
+const LOWER = 100;
+
+const copyName = ({ ha_policy_name: name }: Vars) => `${name}-fallback`;
+
+/**
+ * Adds the tasks that replicate the inventory's other virtual hosts, and tells later roles what all of them manage.
+ * @param main the tasks for `ha_policy_vhost`
+ */
+export async function withOtherVhosts(
+  context: StepContext<Vars>,
+  host: RoleHost<Vars>,
+  live: Live | undefined,
+  main: readonly Task[],
+): Promise<readonly Task[]> {
+  if (!live?.running || !live.version || context.earlierPlan) return main;
+  const { ha_policy_vhost: own, ha_policy_other_vhosts: mode } = host.vars;
+  const before = (await context.received(replication, () => undefined)) ?? {
+    main: own,
+    others: [],
+    claimed: [],
+  };
+  const wanted = compile(host.vars, context.playHosts.length, live.version);
+  const others = before.main === own && mode !== 'none' ? await chosen(context, host, live) : [];
+  const tasks = [...main, ...tasksFor(others, host, wanted)];
+  context.handOff(replication, {
+    main: before.main,
+    others: [...new Set([...before.others, ...others])],
+    claimed: [
+      ...before.claimed,
+      ...tasks.flatMap(({ claims }) => Object.keys(claims)),
+      // In a definitions file, an operator policy is a parameter.
+      ...[...(wanted.operator ? [wanted.operator.name] : []), ...host.vars.ha_policy_operator_absent].map(
+        (name) => claimOf('parameter', own, 'operator_policy', name),
+      ),
+    ],
+  });
+  return tasks;
+}
+
+/** The virtual hosts of the variables, and everything in the files. A missing file is the error of rabbit-entities. */
+function declared({ setting }: HostView): readonly Entity[] {
+  return [
+    ...setting(entitiesSettings, 'rabbit_entities_vhosts').map(vhost),
+    ...setting(entitiesSettings, 'rabbit_entities_definitions').filter(existsSync).flatMap(readDefinitions),
+  ];
+}
+
+/** The virtual hosts that get a copy. Warns about those that need one, but have queues already. */
+async function chosen(
+  { query, warn, pending, playHosts }: StepContext<Vars>,
+  host: RoleHost<Vars>,
+  live: Live,
+): Promise<readonly string[]> {
+  const copy = copyName(host.vars);
+  const excluded = [
+    host.vars.ha_policy_vhost,
+    // That of another use of this role.
+    host.setting(policySettings, 'ha_policy_vhost'),
+    ...host
+      .setting(entitiesSettings, 'rabbit_entities_policies')
+      .flatMap((each) => (each.name === copy ? each.vhost : [])),
+  ];
+  const isComing = (name: string) =>
+    pending(host.name).some(({ claims }) => claimOf('virtual host', name) in claims);
+  const names = [...new Set(declared(host).flatMap((each) => each.vhost ?? []))].filter(
+    (name) => !excluded.includes(name) && (live.vhosts?.includes(name) || isComing(name)),
+  );
+  if (names.length === 0) return [];
+  const hasCopy = (name: string) => live.policies?.some((each) => each.vhost === name && each.name === copy);
+  const answers = await query([host], askOccupied);
+  const { used, unreplicated } = answers.get(host.name) ?? { used: names, unreplicated: names };
+  const left =
+    host.vars.ha_policy_other_vhosts === 'all'
+      ? []
+      : names.filter((name) => !hasCopy(name) && used.includes(name));
+  const exposed = left.filter((name) => unreplicated.includes(name));
+  if (exposed.length > 0 && playHosts.length > 1)
+    warn(
+      `durable queues have only one copy in the virtual hosts ${few(exposed)}. Set ha_policy_other_vhosts: all to give them the policy, or none to leave them. A queue does not answer while it is copied to new mirrors, and no policy makes a classic queue a quorum queue`,
+    );
+  return names.filter((name) => !left.includes(name));
+}
+
+function tasksFor(
+  names: readonly string[],
+  host: RoleHost<Vars>,
+  { policy, defaultQueueType }: Compiled,
+): readonly Task[] {
+  if (names.length === 0) return [];
+  const { pattern, applyTo, priority, definition } = policy;
+  const name = copyName(host.vars);
+  const policies = names.map((on) =>
+    definedPolicy({ vhost: on, name, pattern, 'apply-to': applyTo, priority: priority - LOWER, definition }),
+  );
+  const types = defaultQueueType ? withoutFixedType(names, host).map(quorumByDefault) : [];
+  const held = askEntities(types);
+  return [...batched(`policies ${name}`, policies), ...batched('default queue types', types)].map((entity) =>
+    entityTask({ entity, held }),
+  );
+}
+
+function withoutFixedType(names: readonly string[], host: HostView): readonly string[] {
+  const queues = host.setting(entitiesSettings, 'rabbit_entities_queues').map(queue);
+  const fixed = new Set([...declared(host), ...queues].map(({ fixesTypeOf }) => fixesTypeOf));
+  return names.filter((name) => !fixed.has(name));
+}
+
+/** The change reads the same in check mode, where the virtual host may not exist yet. */
+function quorumByDefault(name: string): Entity {
+  const entity = vhost({ name, default_queue_type: 'quorum' });
+  return {
+    ...entity,
+    title: `default queue type quorum on ${name}`,
+    claims: defaultTypeClaim(name, 'quorum'),
+    differences: (state) =>
+      entity.differences(state).map(() => ({ what: 'default queue type', to: 'quorum' })),
+  };
+}

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import type { StepContext } from '../../../lib/index.ts';
+import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import type { Vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
+import { compile } from '../../../roles/ha-policy/definition.ts';
+import { withExistingLimit } from '../../../roles/ha-policy/delivery-limit.ts';
+import { withOtherVhosts } from '../../../roles/ha-policy/other-vhosts.ts';
+import { context, known, live } from '../domain/rabbitmq/nodes.ts';
+import { packed } from '../domain/rabbitmq/packed.ts';
+import { given } from './given.ts';
+
+async function run(
+  vars: Partial<Vars>,
+  state: Partial<Live> = {},
+  inventory = {},
+  rest: Partial<StepContext<Vars>> = {},
+) {
+  const vhosts = ['/', 'new', 'old'];
+  const listed = { rabbit_entities_vhosts: vhosts.map((name) => ({ name })), ...inventory };
+  const host = { ...known('a', 'a', listed), vars: given(vars) };
+  const made = context(
+    [host, host, host],
+    {},
+    {
+      query: async (_, { parse }) =>
+        new Map([['a', parse(packed({ used: ['old'], unreplicated: ['old'] }))]]),
+      ...rest,
+    },
+  );
+  const tasks = await withOtherVhosts(
+    made.context,
+    host,
+    live('a', { vhosts: [...vhosts, 'foreign'], ...state }),
+    [],
+  );
+  return { titles: tasks.map(({ title }) => title), warnings: made.warnings };
+}
+
+describe('the other virtual hosts of the inventory', () => {
+  const NEW = 'policy ha-all-fallback on new';
+
+  it('get the policy while they have no queues, and otherwise a warning with the setting', async () => {
+    const { titles, warnings } = await run({});
+    assert.deepEqual(titles, [NEW]);
+    assert.match(warnings.join(), /virtual hosts old\. Set ha_policy_other_vhosts: all/);
+    assert.deepEqual(await run({ ha_policy_other_vhosts: 'all' }), {
+      titles: [NEW, 'policy ha-all-fallback on old'],
+      warnings: [],
+    });
+    assert.deepEqual(await run({ ha_policy_other_vhosts: 'none' }), { titles: [], warnings: [] });
+  });
+
+  it('get quorum queues by default on 4.0, unless the inventory needs classic ones', async () => {
+    const modern = { version: '4.0.5' };
+    assert.deepEqual((await run({}, modern)).titles, [NEW, 'default queue type quorum on new']);
+    const queues = [{ name: 'q', vhost: 'new', arguments: { 'x-max-priority': 5 } }];
+    assert.deepEqual((await run({}, modern, { rabbit_entities_queues: queues })).titles, [NEW]);
+  });
+
+  it('stay as they are while the plan of an earlier version is applied', async () => {
+    assert.deepEqual((await run({}, {}, {}, { earlierPlan: new Map() })).titles, []);
+  });
+});
+
+describe('the delivery limit of an earlier release on 3.x', () => {
+  it('stays with a warning until the inventory decides', () => {
+    const quorum = (limit: Partial<Vars>) => given({ ha_policy_replication: 'quorum', ...limit });
+    const state = live('a', {
+      policies: [compile(quorum({ ha_policy_delivery_limit: 20 }), 3, '3.10.8').policy],
+    });
+    const { context: step, warnings } = context<Vars>([], {});
+    const limit = (vars: Vars, now: Live) =>
+      compile(withExistingLimit(vars, now, step), 3, '3.10.8').policy.definition['delivery-limit'];
+    assert.equal(limit(quorum({}), live('a')), undefined);
+    assert.equal(limit(quorum({ ha_policy_delivery_limit: -1 }), state), undefined);
+    assert.equal(warnings.length, 0);
+    assert.equal(limit(quorum({}), state), 20);
+    assert.match(warnings.join(), /set ha_policy_delivery_limit to -1/);
+  });
+});
