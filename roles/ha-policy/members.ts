@@ -1,6 +1,6 @@
 import type { Layout, StepContext } from '../../lib/index.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
-import { askHealth, type Health } from '../domain/rabbitmq/facts/health.ts';
+import { askReplicated, type Health } from '../domain/rabbitmq/facts/health.ts';
 import { knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
 import { afterJoining } from '../domain/rabbitmq/rules/queue-members.ts';
@@ -21,8 +21,7 @@ export async function completeMembers(context: StepContext<Vars>): Promise<Layou
   const host = hosts.find(({ name }) => name === actingHost(nodes, names));
   const version = host && nodes.get(host.name)?.live?.version;
   if (!host || !version) return () => [];
-  // Not fresh: in a run without changes, the look ahead has read it already.
-  const health = (await query([host], { ...askHealth, fresh: false })).get(host.name);
+  const health = (await query([host], askReplicated)).get(host.name);
   if (!health?.running || health.queues === null) return () => [];
   const wanted = keepsAll(hosts) ? undefined : compile(host.vars, playHosts.length, version);
   const predicted = check

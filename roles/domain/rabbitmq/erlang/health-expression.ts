@@ -1,13 +1,18 @@
 import { BOOTED } from './booted.ts';
 
+const ALL =
+  'T(fun() -> lists:append([rabbit_amqqueue:list_down(V) || V <- rabbit_vhost:list_names()]) end, []) ++ rabbit_amqqueue:list()';
+const REPLICATED = '[X || X <- rabbit_amqqueue:list(), amqqueue:get_type(X) =/= rabbit_classic_queue]';
+
 /**
  * Erlang that reads the health of a cluster as one of its nodes sees it, as `J`. It queries no queue's process, so a
  * queue that hangs can't block it: leaders, mirrors and their synchronisation are in tables. The broker lists queues
  * separately if all their nodes are down; they are included. What a version doesn't support is null or empty.
  * While a broker is starting, everything that needs its feature flags is skipped (`W`). Up to 3.10 that query can wait
  * for the start while the start waits for the query, forever.
+ * @param only `replicated` leaves out classic queues and those that are down, which saves time if there are thousands
  */
-export const HEALTH_EXPRESSION = `
+export const healthExpression = (only?: 'replicated') => `
 T = fun(F, D) -> try F() catch _:_ -> D end end,
 ${BOOTED}
 B = fun(null) -> null; (none) -> null; (A) when is_atom(A) -> atom_to_binary(A, utf8); (L) when is_list(L) -> unicode:characters_to_binary(L); (X) -> X end,
@@ -44,7 +49,7 @@ Q = fun(X) ->
   end,
   #{name => Name, vhost => V, type => B(Kind), leader => B(Lead), members => Bs(Members), online => Bs(Online), durable => T(fun() -> amqqueue:is_durable(X) end, true), exclusive => T(fun() -> amqqueue:get_exclusive_owner(X) =/= none end, false), policy => T(fun() -> B(rabbit_policy:name(X)) end, null), target => Target(Kind, X), limited => Set(X, <<"max-length">>) ++ Set(X, <<"max-length-bytes">>) ++ Arg(X, <<"x-max-length">>) ++ Arg(X, <<"x-max-length-bytes">>) =/= []}
 end,
-Down = Booted(fun() -> lists:append([rabbit_amqqueue:list_down(V) || V <- rabbit_vhost:list_names()]) end, []),
+Listed = fun() -> ${only ? REPLICATED : ALL} end,
 Alarm = fun({{resource_limit, What, N}, _}) -> #{what => B(What), node => B(N)}; (What) when is_atom(What) -> #{what => B(What), node => null}; (_) -> #{what => <<"other">>, node => null} end,
 J = #{
 node => B(node()),
@@ -61,5 +66,5 @@ alarms => Booted(fun() -> [Alarm(A) || A <- rabbit_alarm:get_alarms()] end, []),
 draining => W(fun() -> Bs([N || N <- Up, rabbit_maintenance:is_being_drained_consistent_read(N)]) end, []),
 flags => W(fun() -> [#{name => B(F), enabled => rabbit_feature_flags:is_enabled(F)} || F <- maps:keys(rabbit_feature_flags:list(all))] end, []),
 certificate => T(fun() -> {ok, O} = application:get_env(rabbit, ssl_options), B(proplists:get_value(certfile, O, null)) end, null),
-queues => Booted(fun() -> [Q(X) || X <- maps:values(maps:from_list([{amqqueue:get_name(X), X} || X <- Down ++ rabbit_amqqueue:list()]))] end, null)
+queues => Booted(fun() -> [Q(X) || X <- maps:values(maps:from_list([{amqqueue:get_name(X), X} || X <- Listed()]))] end, null)
 },`;

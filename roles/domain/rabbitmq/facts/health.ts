@@ -1,6 +1,6 @@
 import { defineFact } from '../../../../lib/index.ts';
 import { erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
-import { HEALTH_EXPRESSION } from '../erlang/health-expression.ts';
+import { healthExpression } from '../erlang/health-expression.ts';
 
 /** A queue as the cluster's tables describe it. Nodes by name, as in `rabbit@hadoop001`. */
 export interface QueueHealth {
@@ -50,8 +50,15 @@ export interface Health {
 export const askHealth = defineFact<Health | undefined>({
   name: "the cluster's health",
   fresh: true,
-  ...erlangProbe(HEALTH_EXPRESSION),
+  ...erlangProbe(healthExpression()),
   parse: (reply) => parseAnswer<Health>(reply),
+});
+
+/** The same with only quorum queues and streams. An answer of the look ahead is good enough. */
+export const askReplicated = defineFact({
+  ...askHealth,
+  ...erlangProbe(healthExpression('replicated')),
+  fresh: false,
 });
 
 /** The same, for decisions that depend on the queues: fails when they could not be listed. */
