@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { PassThrough } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { loginWord } from '../util/login-word.ts';
 import { quote, type Script } from '../util/sh.ts';
@@ -19,20 +20,24 @@ export function runAs(
   connection: Connection,
   become: BecomeUser | undefined,
   shell: string,
-  options: CommandOptions,
+  given: CommandOptions,
 ): Promise<Exit> {
   // The shell that stays open replaces the login shell.
   const hasEnd = shell.startsWith('/bin/sh -c ');
+  // With `log_output`, sudo drops what it has not passed on when its command ends. An open stdin delays that end.
+  const open = become && hasEnd && !given.stdin?.length ? new PassThrough() : undefined;
+  const options = open ? { ...given, stdin: [open] } : given;
+  const onEnd = () => void open?.end();
   const switching = become === undefined ? '' : withoutPassword(become);
   if (become !== undefined && switching === undefined) {
     const mark = randomBytes(9).toString('hex');
     const line = (prefix: string) => withPassword(become, `exec ${prefix}${waiting(mark)}${shell}`);
-    return new Handshake(connection, become, mark).run({ line, hasEnd }, options);
+    return new Handshake(connection, become, mark).run({ line, hasEnd, onEnd }, options);
   }
   const line = (prefix: string) => `${hasEnd ? '' : 'exec '}${switching}${prefix}${shell}`;
   const refusal = (noise: string, code: number | null) =>
     become && /sudo|doas|password|runas/i.test(noise) ? becomeError(become, noise, code) : undefined;
-  return runFramed(connection, { line, hasEnd, refusal }, options);
+  return runFramed(connection, { line, hasEnd, onEnd, refusal }, options);
 }
 
 /** The command that runs a script, for {@link runAs}. */

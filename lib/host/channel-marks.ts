@@ -3,12 +3,13 @@ const markText = (mark: string) => `<${mark}>`;
 
 /**
  * The words before a command that make it print the marks. The command line itself does not contain their text, because a
- * login with `set -x` prints it, and sudo writes it to a log that someone may fetch.
+ * login with `set -x` prints it, and sudo writes it to a log that someone may fetch. After the last mark it waits for
+ * the end of its stdin.
  * @param hasEnd false for a command that must replace its parent; it prints only the first mark
  */
 export function markingPrefix(mark: string, hasEnd: boolean): string {
   const print = (rest: string) => `echo "<$0>${rest}"; echo "<$0>${rest}" >&2`;
-  const run = hasEnd ? `"$@"; set -- $?; ${print('$1')}; exit $1` : 'exec "$@"';
+  const run = hasEnd ? `"$@"; set -- $?; ${print('$1')}; read -r line; exit $1` : 'exec "$@"';
   return `/bin/sh -c '${print('')}; ${run}' ${mark} `;
 }
 

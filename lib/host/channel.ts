@@ -26,6 +26,8 @@ export interface Framing {
   readonly onNoise?: (text: string) => void;
   /** Called when the command runs. */
   readonly onBegin?: () => void;
+  /** Called when all its output has arrived. */
+  readonly onEnd?: () => void;
 }
 
 /**
@@ -34,7 +36,7 @@ export interface Framing {
  */
 export async function runFramed(
   connection: Pick<Connection, 'run'>,
-  { line, hasEnd, refusal, onNoise, onBegin }: Framing,
+  { line, hasEnd, refusal, onNoise, onBegin, onEnd }: Framing,
   options: CommandOptions,
 ): Promise<Exit> {
   const mark = randomBytes(9).toString('hex');
@@ -55,7 +57,9 @@ export async function runFramed(
     stream.push(chunk);
     if (!hadBegun && stdout.hasBegun) onBegin?.();
     if (stdout.hasBegun && stderr.hasBegun) clearTimeout(starting);
-    if (ownCode() !== undefined) lingering ??= setTimeout(() => stop.abort(), LINGER_MS);
+    if (ownCode() === undefined || lingering) return;
+    onEnd?.();
+    lingering = setTimeout(() => stop.abort(), LINGER_MS);
   };
   try {
     const framed = { ...options, onStdout: into(stdout), onStderr: into(stderr), signal: stop.signal };
@@ -63,7 +67,8 @@ export async function runFramed(
     const code = ownCode();
     if (code !== undefined) return { code, signal: undefined };
     if (exit.code === SSH_FAILED) throw channelLost(stdout.hasBegun ? '' : noise);
-    if (stdout.hasBegun) return exit;
+    if (stdout.hasBegun && stderr.hasBegun) return exit;
+    if (stdout.hasBegun || stderr.hasBegun) throw shellEnded('the login redirects stdout or stderr');
     throw refusal?.(noise, exit.code) ?? expiredLogin(noise) ?? shellEnded(noise);
   } catch (thrown) {
     const code = ownCode();

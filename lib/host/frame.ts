@@ -14,6 +14,8 @@ export class FrameReader {
   readonly #endOnly: ReadonlySet<FrameId>;
   readonly #streams: Record<'stdout' | 'stderr', StreamReader>;
   readonly #codes = new Map<FrameId, number>();
+  /** Scripts of another user whose stdout has begun but not ended: sudo with `log_output` can drop its end. */
+  readonly #unfinished = new Set<FrameId>();
   #running: FrameId | undefined;
   #exit: number | undefined;
   #group: number | undefined;
@@ -85,6 +87,12 @@ export class FrameReader {
   reply(id: FrameId): Reply | undefined {
     const code = this.#codes.get(id);
     if (code === undefined) return undefined;
+    if (code === 0 && this.#unfinished.has(id) && !this.#endOnly.has(id))
+      return {
+        code: 1,
+        stdout: '',
+        stderr: 'sudo has dropped the end of the output: use become for the play',
+      };
     const text = (stream: StreamReader) => (stream.texts.get(id) ?? []).join('\n');
     return { code, stdout: text(this.#streams.stdout), stderr: text(this.#streams.stderr) };
   }
@@ -134,8 +142,11 @@ export class FrameReader {
     else if (verb === 'inside') {
       reader.isSwitching = false;
       reader.texts.set(reader.id, []);
-    } else if (verb === 'outside') reader.id = '';
-    else if (verb === 'lacks') this.#lacks = id.split(',');
+      if (stream === 'stdout') this.#unfinished.add(reader.id);
+    } else if (verb === 'outside') {
+      if (stream === 'stdout') this.#unfinished.delete(reader.id);
+      reader.id = '';
+    } else if (verb === 'lacks') this.#lacks = id.split(',');
     else if (verb === 'end') {
       reader.isSwitching = false;
       reader.id = '';

@@ -72,7 +72,8 @@ export class ScriptedHost implements Connection {
     options.onOpen?.();
     if (marks !== '') for (const print of [options.onStdout, options.onStderr]) print?.(Buffer.from(marks));
     const [stdin] = options.stdin ?? [];
-    if (!(stdin instanceof Readable)) return { code: 0, signal: undefined };
+    // Only the open shell reads batches.
+    if (!(stdin instanceof Readable) || plain.includes('/bin/sh -c ')) return { code: 0, signal: undefined };
     return new Promise<Exit>((resolve, reject) => {
       options.signal?.addEventListener('abort', () => reject(options.signal?.reason), { once: true });
       stdin.on('end', () => resolve({ code: 0, signal: undefined }));

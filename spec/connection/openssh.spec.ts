@@ -151,6 +151,8 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
       try {
         const connection = await openConnection(host(varsOf(strict.port)));
         assert.deepEqual(await allAtOnce(connection, 9), [0, 1, 2, 3, 4, 5, 6, 7, 8]);
+        const cut = await capture(connection, `kill -KILL $(cut -d' ' -f4 /proc/$PPID/stat)`);
+        assert.deepEqual([cut.code, String(cut.stderr)], [255, '']);
         await connection.close();
       } finally {
         await strict.close();

@@ -101,6 +101,11 @@ describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''}`, function () 
       assert.equal(existsSync(join(folder, 'copy')), false);
     });
 
+    it('saves no file if the login mixes both streams', async () => {
+      const host = session(withRc(connectLocal(), 'exec 2>&1'));
+      await assert.rejects(host.download('/bin/true', join(folder, 'copy')), { why: /redirects/ });
+    });
+
     it('saves no file into which a process of the login has printed, and does not wait for that process', async () => {
       const pipe = join(folder, 'pipe');
       const host = session(
@@ -121,6 +126,20 @@ describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''}`, function () 
     const logsWith = (text: string) => spawnSync('grep', ['-rlF', text, folder], { encoding: 'utf8' }).stdout;
     assert.notEqual(logsWith('echo logged'), '');
     assert.equal(logsWith('$ecret'), '');
+  });
+
+  it('gives a whole file to a slow reader although sudo logs the output', async () => {
+    const connection = login({
+      sudoers: `Defaults log_output, iolog_dir=${folder}/log\nann ALL=(ALL) NOPASSWD: ALL`,
+    });
+    const run: Connection['run'] = (command, options) =>
+      connection.run(`${command} | { sleep 1; cat; }`, options);
+    writeFileSync(join(folder, 'file'), 'x'.repeat(100_000));
+    await session({ ...connection, run }, { user: 'root' }).download(
+      join(folder, 'file'),
+      join(folder, 'copy'),
+    );
+    assert.equal(readFileSync(join(folder, 'copy')).length, 100_000);
   });
 
   describe('at a time limit', () => {

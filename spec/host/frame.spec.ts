@@ -27,6 +27,14 @@ function replyTo(text: string | Buffer, split?: number): string | undefined {
 }
 
 describe('FrameReader', () => {
+  it('fails a reply of another user whose end is missing', () => {
+    const { frames, out, mark } = reader();
+    for (const words of ['begin a', 'switch', 'inside']) mark(words);
+    out('half');
+    mark('end a 0');
+    assert.deepEqual([frames.reply('a')?.code, frames.reply('a')?.stdout], [1, '']);
+  });
+
   it('removes one final newline, but no more', () => {
     assert.equal(replyTo(''), '');
     assert.equal(replyTo('a'), 'a');

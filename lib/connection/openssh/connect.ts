@@ -14,6 +14,7 @@ import { lostError } from '../ssh/loss.ts';
 import { withRetries } from '../ssh/retry.ts';
 import { type Askpass, makeAskpass } from './askpass.ts';
 import { isDropped, opensshError } from './errors.ts';
+import { withoutOwnMessage } from './own-message.ts';
 import type { OpensshTarget } from './target.ts';
 
 /** How many commands start at once: less than sshd's default MaxSessions, 10, of which the login uses one. */
@@ -171,15 +172,19 @@ function sharing(
       signal?.throwIfAborted();
       // One signal serves a whole run: many listeners are not a leak.
       if (signal) setMaxListeners(0, signal);
+      const { onStderr, flush } = withoutOwnMessage(given.onStderr);
       const exit = await new Promise<Exit>((resolve, reject) => {
         const start = async () => {
           await askpass?.refill();
-          const ended = commands.run(command, given).then(resolve, reject);
+          const ended = commands.run(command, { ...given, onStderr }).then(resolve, reject);
           await Promise.race([ended, sleep(TURN_MS, undefined, { ref: false })]);
         };
         queue.add(start, signal ? { signal } : {}).catch(reject);
       });
-      if (exit.code !== OWN_ERROR) return exitOf(exit);
+      if (exit.code !== OWN_ERROR) {
+        flush();
+        return exitOf(exit);
+      }
       // ssh may have ended before the login that it used.
       await Promise.race([sleep(LOSS_MS), aborted(lost)]);
       if (closing === undefined) lost.throwIfAborted();

@@ -112,6 +112,8 @@ function forward({ client, target, streams }: Jump, address: string, port: numbe
       client.forwardOut('127.0.0.1', 0, address, port, (error, stream) => {
         if (error) return reject(refusal(target, { address, port }, error));
         streams.add(stream);
+        // When the host closes its connection, the jump host closes only one direction, and keepalives stop.
+        stream.once('end', () => stream.destroy());
         stream.once('close', () => streams.delete(stream));
         resolve(stream);
       });

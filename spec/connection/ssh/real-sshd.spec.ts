@@ -99,6 +99,13 @@ describe(`OpenSSH's server${reason ? ` (skipped: ${reason})` : ''}`, () => {
     );
   });
 
+  it('is lost when it closes its connection behind a jump host', async () => {
+    const [target, first] = [await startKnown(), await startKnown()];
+    const connection = await openConnection(host(vars(target.port, `-J root@127.0.0.1:${first.port}`)));
+    await assert.rejects(connection.run('kill -KILL $PPID'), { what: /^connection lost/ });
+    await connection.close();
+  });
+
   it('refuses to forward connections', async () => {
     const [target, first] = [await startKnown(), await startKnown(['AllowTcpForwarding no'])];
     const { what, next } = await failure(vars(target.port, `-J root@127.0.0.1:${first.port}`));
