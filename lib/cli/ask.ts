@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { printable } from '../report/printable.ts';
 import { PlayError } from '../util/errors.ts';
 
 /** Reads a line from the terminal. @throws PlayError `aborted` for Ctrl-C and Ctrl-D */
@@ -12,7 +13,7 @@ export async function ask(question: string): Promise<string> {
   });
   terminal.on('close', () => interrupted.abort());
   try {
-    return await terminal.question(question, { signal: interrupted.signal });
+    return await terminal.question(printable(question), { signal: interrupted.signal });
   } catch {
     throw new PlayError({ kind: 'aborted', what: 'interrupted' });
   } finally {

@@ -3,7 +3,7 @@ import type { Reporter } from './options.ts';
 import { clean } from './text.ts';
 
 /** Fields with names. Different names must stay different, so their control characters are escaped instead of removed. */
-const NAMES = new Set(['host', 'hosts', 'unfinished', 'play', 'playbook', 'role', 'gate']);
+const NAMES = new Set(['host', 'hosts', 'unfinished', 'role']);
 /** Fields that reporters clean themselves, because a carriage return has a meaning in them, and data that they don't show. */
 const RAW = new Set(['line', 'diff', 'stdout', 'stderr', 'data']);
 

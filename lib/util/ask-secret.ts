@@ -32,7 +32,7 @@ export async function askSecret(
   const input = new ReadStream(terminal);
   // The terminal then neither shows what is typed nor handles Ctrl-C itself.
   input.setRawMode(true);
-  writeSync(terminal, question);
+  writeSync(terminal, question.replaceAll(/[^\P{Cc}\n]/gu, '?'));
   try {
     const answer = await readAnswer(input);
     if (answer !== '') return new Secret(answer);

@@ -2,6 +2,7 @@ import { inputError } from '../../util/errors.ts';
 import { validateAll } from '../../util/mistakes.ts';
 import { ask } from '../ask.ts';
 import type { Answers, TemplateMaker, TemplateOption } from '../shipped.ts';
+import { writeErr } from '../terminal.ts';
 
 /**
  * The values of a template's options. On a terminal, it asks for those that are missing, until they are right.
@@ -31,7 +32,7 @@ export async function answersTo(
       const text = (await ask(`${name}: ${description}, as in ${example}\n> `)).trim();
       const mistake = mistakeIn(name, { ...answers, [name]: text });
       if (mistake === undefined) answers[name] = text;
-      else process.stderr.write(`${mistake}\n`);
+      else writeErr(`${mistake}\n`);
     }
   }
   return answers;
