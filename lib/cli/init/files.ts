@@ -12,7 +12,7 @@ export interface Project {
 
 /** The versions that a new project depends on. */
 export interface Versions {
-  /** A version range, or `file:` and the path of a clone. */
+  /** A git URL, or `file:` and the path of a tarball. */
   readonly tsPlay: string;
   readonly typescript: string;
   readonly nodeTypes: string;
