@@ -162,7 +162,7 @@ export class HostBatches {
       let shell: HostShell | undefined;
       try {
         await lease.endLost();
-        if (!isChange) await lease.retake(options.signal);
+        if (!isChange) this.#boot = (await lease.retake(options.signal)) ?? this.#boot;
         shell = lease.shell(isChange);
         return await lease.run(shell, parts, options);
       } catch (thrown) {

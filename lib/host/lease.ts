@@ -85,13 +85,18 @@ export class Lease {
     }
   }
 
-  /** Gives a new shell the lease of the last one. If another run was faster, the next change reports it. */
-  async retake(signal: ShellOptions['signal']): Promise<void> {
+  /**
+   * Gives a new shell the lease of the last one. If another run was faster, the next change reports it.
+   * @returns the host's boot, which a shell reports only in its first batch
+   */
+  async retake(signal: ShellOptions['signal']): Promise<string | undefined> {
     const shell = this.shell();
-    if (!this.isHeld || shell.log !== undefined) return;
+    if (!this.isHeld || shell.log !== undefined) return undefined;
     const record = makeRecord(this.#options.author, 'keep the lease', '');
-    await this.run(shell, [], { limitSeconds: RETAKE_SECONDS, onLine: () => {}, signal, record });
+    const options = { limitSeconds: RETAKE_SECONDS, onLine: () => {}, signal, record };
+    const { frames } = await this.run(shell, [], options);
     if (!this.isHeld) await this.release();
+    return frames.boot;
   }
 
   /** Notes whether a change has got the lease. */
