@@ -31,7 +31,9 @@ describe('the play that edits the inventory', () => {
     return async (options: Partial<RunOptions> = {}) => {
       const events: RunEvent[] = [];
       const connect = () => Promise.reject(new Error('no shell'));
-      const playbook = { plays, lock: { name: 'cluster', hosts: 'ungrouped' } };
+      // A lock contacts the hosts of all other plays.
+      const playbook =
+        later.length > 0 ? { plays } : { plays, lock: { name: 'cluster', hosts: 'ungrouped' } };
       const result = await run(playbook, {
         inventory,
         connect,
