@@ -73,7 +73,11 @@ describe('bad input with real hosts', function () {
       (text) => text.replace('rabbit_cluster_name: lab', 'rabbit_cluster_name: "{{ lab_nmae }}"'),
       [/rabbit_cluster_name can't be evaluated: "lab_nmae" is not defined/, /inventory\.yml:\d+:\d+/],
     ],
-    ['a missing sha256', (text) => text.replace(/^.*haproxy_sha256.*\n/m, ''), [/haproxy_sha256/]],
+    [
+      'a missing sha256 of another version',
+      (text) => text.replace(/^.*haproxy_sha256.*\n/m, '').replace('version: 2.6.12', 'version: 2.8.1'),
+      [/haproxy_sha256/, /haproxy_install: package/],
+    ],
     [
       'a wrong sha256',
       (text) => text.replace(/haproxy_sha256: .*/, `haproxy_sha256: ${'f'.repeat(64)}`),
