@@ -18,6 +18,7 @@ const { fileURLToPath } = process.getBuiltinModule('node:url');
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const stamp = join(root, 'dist', '.built');
 const buildInfo = join(root, 'dist', '.tsbuildinfo');
+const isClonedByNpm = root.includes('/_cacache/');
 const PRODUCT = ['lib', 'roles'];
 
 /**
@@ -157,7 +158,7 @@ function newest(folders) {
 /** `npm install --global GIT-URL` links its temporary clone instead of installing it, and later fails with ENOENT. */
 function refuseLinkedGitClone() {
   const link = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/ts-play');
-  if (!root.includes('/_cacache/') || !existsSync(link) || realpathSync(link) !== realpathSync(root)) return;
+  if (!isClonedByNpm || !existsSync(link) || realpathSync(link) !== realpathSync(root)) return;
   process.stderr.write(
     'ts-play: npm needs one more option for a git URL: npm install --global --install-links URL\n',
   );
@@ -170,5 +171,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   // A package manager that is at work in this folder must not lose its packages.
   const isInstalling =
     process.env.npm_lifecycle_event === 'prepare' && existsSync(join(root, 'node_modules', 'esbuild'));
-  await prepareClone({ playbooks: true, install: !isInstalling });
+  // `npx ts-play` in a clone runs this too, but hides its errors. The command then sets up what it needs.
+  const isNpxInClone = process.env.npm_command === 'exec' && !isClonedByNpm;
+  if (!isNpxInClone) await prepareClone({ playbooks: true, install: !isInstalling });
 }
