@@ -105,6 +105,17 @@ export interface TaskType<Want, State> {
    */
   diff(state: State, want: Want, pending: readonly Pending[]): readonly Change[];
   /**
+   * A fact with the further changes that these would cause, such as packages that a conflict removes. It is read only if
+   * something differs, so it may be slow. They are reported and given to `apply` with the others. If its `parse` throws, check
+   * mode fails, and a run tries the change anyway.
+   */
+  consequences?(
+    want: Want,
+    changes: readonly Change[],
+    state: State,
+    pending: readonly Pending[],
+  ): Fact<readonly Change[]> | undefined;
+  /**
    * The state after these changes. Check mode gives it to later tasks of the type that read the same fact, such as two tasks for
    * lines of one file. Without it, they are compared with the state before the change.
    */
@@ -202,6 +213,8 @@ export interface Assessment {
   /** The state that the changes start from, in the form that the task type reads. */
   readonly state: unknown;
   readonly changes: readonly Change[];
+  /** Returns a fact that completes this assessment with what the changes would cause. */
+  consequences?(): Fact<Assessment> | undefined;
   /** Returns the state after the changes, if the task type can predict it. */
   after?(): Predicted | undefined;
   /** Returns the script that makes exactly these changes. */
@@ -247,17 +260,21 @@ export function defineTask<Want, State>(
       assess(reply, pending, predicted) {
         // The engine keeps the states of each task type apart.
         const state = predicted ? (predicted.state as State) : fact.parse(reply);
-        const changes = type.diff(state, want, pending);
-        return {
+        const assessment = (changes: readonly Change[]): Assessment => ({
           want,
           state,
           changes,
+          consequences() {
+            const more = type.consequences?.(want, changes, state, pending);
+            return more && { ...more, parse: (answer) => assessment([...changes, ...more.parse(answer)]) };
+          },
           after: () => type.after && { state: type.after(state, want, changes) },
           apply() {
             const made = type.apply(want, changes, state);
             return 'script' in made ? made : { script: made };
           },
-        };
+        });
+        return assessment(type.diff(state, want, pending));
       },
     };
   };

@@ -8,6 +8,8 @@ import { Answers, type TaskHosts } from './answers.ts';
 import type { BasisOf } from './basis.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
+import { withConsequences } from './consequences.ts';
+import { forEarlierPlan } from './earlier-plan.ts';
 import { failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
 import { foresee } from './foresee.ts';
 import { describeChange, type TaskOutcome } from './outcome.ts';
@@ -39,6 +41,8 @@ export interface ConvergeOptions extends TaskHosts {
   readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
+  /** Whether the run applies the plan of an earlier ts-play. */
+  readonly isEarlierPlan?: boolean;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }
@@ -151,7 +155,8 @@ class Convergence {
       const { changes } = assessment;
       if (this.#options.check) {
         await foresee(task, assessment, this.#prediction.pending(task), this.#shellOf(task));
-        return this.#withBasis(task, assessment, this.#prediction.of(task, assessment));
+        const whole = await withConsequences(task, assessment, this.#shellOf(task), true);
+        return this.#withBasis(task, whole, this.#prediction.of(task, whole));
       }
       if (changes.length === 0) return { status: 'ok', changes };
       if (task.wait) {
@@ -205,6 +210,7 @@ class Convergence {
   async #applyIfNeeded(index: number, task: Task): Promise<readonly Change[] | undefined> {
     let assessment = await this.#assess(index, task);
     while (this.#answers.isStale(index)) assessment = await this.#assess(index, task);
+    assessment = await withConsequences(task, assessment, this.#shellOf(task), false);
     const { changes } = assessment;
     if (changes.length === 0) return [];
     if ((await this.#options.confirm?.(task, changes)) === false) return undefined;
@@ -272,7 +278,8 @@ class Convergence {
     if (answer === undefined || typeof answer === 'string')
       throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
     const reply = this.#markers.visible(task, answer);
-    return task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
+    const found = task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
+    return this.#options.isEarlierPlan ? forEarlierPlan(task, found) : found;
   }
 
   #shellOf({ options }: Task): Shell {

@@ -38,7 +38,7 @@ export async function foresee(
     const answer = answers[index];
     const isAbsent = typeof answer === 'object' && answer.stdout === 'absent';
     if (willHaveAccount(pending, account) ?? !isAbsent) continue;
-    const [kind, name] = account.split(' ');
+    const [kind, name] = account.split(/ (.*)/);
     throw new Error(`the host has no ${account}: add ${kind}({ name: '${name}' }) before it`);
   }
 }
@@ -53,7 +53,7 @@ function hideSecrets({ apply }: Assessment): void {
 }
 
 function accountFact(account: string) {
-  const [kind = '', name = ''] = account.split(' ');
+  const [kind = '', name = ''] = account.split(/ (.*)/);
   return defineFact({
     name: account,
     script: sh`! command -v getent >/dev/null || getent ${kind === 'user' ? 'passwd' : 'group'} ${name} >/dev/null || echo absent`,

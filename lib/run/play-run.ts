@@ -223,6 +223,7 @@ export class PlayRun {
       turns: this.#running.turns,
       pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),
       selected: isSelected,
+      isEarlierPlan: options.earlierPlan !== undefined,
       whyOmitted: (task) => whyOmitted(host.name, task),
       basis: options.basis ? basis : undefined,
       onApply: (task, apply) => this.#made.add(of, task, apply),

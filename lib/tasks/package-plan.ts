@@ -1,8 +1,9 @@
 import { defineFact, type Fact } from '../model/fact.ts';
 import { type Script, sh } from '../util/sh.ts';
-import { chooseVersion } from './package-managers/apt.ts';
-import { stageApt } from './package-managers/apt-repository.ts';
-import { dnfPlan, parseDnfPlan } from './package-managers/dnf-plan.ts';
+import { areKnown, chooseVersion } from './package-managers/apt-get.ts';
+import { stageAptLists } from './package-managers/apt-repository.ts';
+import { dnfPlan } from './package-managers/dnf-plan.ts';
+import { parseDnfPlan } from './package-managers/dnf-table.ts';
 import { type Repository, repositoryOf } from './package-managers/repository.ts';
 import type { PackageRepositoryWant } from './package-repository.ts';
 
@@ -44,16 +45,11 @@ function aptPlan(
   version: string | undefined,
   repositories: readonly Repository[],
 ): Script {
-  return sh`${stageApt(
-    repositories,
-    sh`printf 'Dir::State::lists "%s/lists";\nDir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n' "$stage"
-  mkdir -p "$stage/lists/partial"
-  for each in /var/lib/apt/lists/*_*; do if [ -f "$each" ]; then ln -s "$each" "$stage/lists/"; fi; done`,
-  )}
+  return sh`${stageAptLists(repositories)}
 ${chooseVersion}
 plan() {
   if [ -n ${version ?? ''} ]; then set -- $(choose ${version ?? ''} ${names}); else set -- ${names}; fi
-  [ $# -gt 0 ] && apt-get -s -q --ignore-hold --allow-change-held-packages install -- "$@" </dev/null
+  [ $# -gt 0 ] && ${areKnown(names)} && apt-get -s -q --ignore-hold --allow-change-held-packages install -- "$@" </dev/null
 }
 plan || { apt-get -q update </dev/null >&2; plan; }`;
 }

@@ -1,6 +1,7 @@
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type TaskType } from '../model/task.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
+import { type PinState, parsePin, pinProbe } from './package-managers/apt-pin.ts';
 import { aptRepository } from './package-managers/apt-repository.ts';
 import { dnfRepository } from './package-managers/dnf-repository.ts';
 import type { ManagerName } from './package-managers/manager.ts';
@@ -37,6 +38,7 @@ interface PackageRepositoryState {
   readonly manager: ManagerName;
   /** The sha256 of the existing files by path, in hex. */
   readonly sums: ReadonlyMap<string, string>;
+  readonly pin: PinState;
 }
 
 export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepositoryState> = {
@@ -56,7 +58,8 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
 done
 for each in ${pathsOf(want)}; do
   if [ -f "$each" ]; then sha256sum -- "$each"; fi
-done`,
+done
+${pinProbe(want)}`,
       parse,
     }),
   diff,
@@ -76,9 +79,9 @@ function validate(want: PackageRepositoryWant): void {
   if (want.state !== 'absent') keyText(want.key);
 }
 
-function filesOf(manager: ManagerName, want: PackageRepositoryWant): RepositoryFiles {
+function filesOf(manager: ManagerName, want: PackageRepositoryWant, pin?: PinState): RepositoryFiles {
   const repository = repositoryOf(want);
-  return manager === 'apt' ? aptRepository(repository) : dnfRepository(manager, repository);
+  return manager === 'apt' ? aptRepository(repository, pin) : dnfRepository(manager, repository);
 }
 
 /** The files of every package manager: which one the host has is known only later. */
@@ -93,15 +96,24 @@ function parse({ stdout }: Reply): PackageRepositoryState {
   const [tool = '', ...rows] = stdout.split('\n');
   const manager = MANAGERS.find((name) => PROGRAMS[name] === tool);
   if (!manager) throw new Error('the host has no package manager: apt-get, dnf or yum is missing');
-  return { manager, sums: new Map(rows.map((row) => [row.slice(66), row.slice(0, 64)])) };
+  const sums = rows.filter((row) => /^[0-9a-f]{64} /.test(row));
+  return {
+    manager,
+    sums: new Map(sums.map((row) => [row.slice(66), row.slice(0, 64)])),
+    pin: parsePin(rows),
+  };
 }
 
-function diff({ manager, sums }: PackageRepositoryState, want: PackageRepositoryWant): readonly Change[] {
-  return filesOf(manager, want).files.flatMap(({ path, content }) => {
+function diff(
+  { manager, sums, pin }: PackageRepositoryState,
+  want: PackageRepositoryWant,
+): readonly Change[] {
+  return filesOf(manager, want, pin).files.flatMap(({ path, content }) => {
     const sum = sums.get(path);
     if (want.state === 'absent')
       return sum === undefined ? [] : [{ what: path, from: 'present', to: 'absent' }];
-    if (sum === sha256Of(content)) return [];
+    const right = typeof content === 'string' ? [content] : content.right;
+    if (right.some((text) => sum === sha256Of(text))) return [];
     return [{ what: path, from: sum === undefined ? 'absent' : 'different', to: 'present' }];
   });
 }
@@ -112,13 +124,20 @@ function apply(
   { manager }: PackageRepositoryState,
 ): Script {
   const { files, check } = filesOf(manager, want);
-  const changed = files.filter(({ path }) => changes.some(({ what }) => what === path));
+  // The pin of another source may be another one.
+  const changed = files.filter(
+    ({ path, content }) => typeof content !== 'string' || changes.some(({ what }) => what === path),
+  );
   if (want.state === 'absent') return sh`rm -f -- ${changed.map(({ path }) => path)}`;
   return lines(
     check,
     ...changed.flatMap(({ path, content }) => [
       sh`mkdir -p -- ${path.slice(0, path.lastIndexOf('/'))}`,
-      replaceFile({ path, content: textContent(content), attributes: { mode: '0644' } }),
+      replaceFile({
+        path,
+        content: typeof content === 'string' ? textContent(content) : content.write,
+        attributes: { mode: '0644' },
+      }),
     ]),
   );
 }

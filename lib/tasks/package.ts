@@ -1,7 +1,14 @@
-import { defineFact, type JointProbe, type Reply } from '../model/fact.ts';
-import { type Change, defineTask, type TaskType } from '../model/task.ts';
+import { defineFact, type Fact, type JointProbe, type Reply } from '../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
 import { type Script, sh } from '../util/sh.ts';
-import { isVersion, type ManagerName, type PackageState, type Packages } from './package-managers/manager.ts';
+import {
+  changedNames,
+  IMPOSSIBLE,
+  isVersion,
+  type ManagerName,
+  type PackageState,
+  type Packages,
+} from './package-managers/manager.ts';
 import { MANAGERS, managerOf, PROGRAMS } from './package-managers/managers.ts';
 import { PACKAGE, VERSION, validateName } from './support/names.ts';
 
@@ -27,6 +34,8 @@ export interface PackageWant {
   readonly updateCache?: boolean | undefined;
   /** Also install recommended packages. Default: the manager's configuration. */
   readonly recommends?: boolean | undefined;
+  /** apt: mark a package that was installed as a dependency as manually installed, like `apt install`, so that `apt autoremove` keeps it. Default `true`. */
+  readonly markManual?: boolean | undefined;
 }
 
 export const packageType: TaskType<PackageWant, PackageState> = {
@@ -62,6 +71,7 @@ export const packageType: TaskType<PackageWant, PackageState> = {
       parse: (reply) => parse(reply, want),
     }),
   diff,
+  consequences,
   apply(want, changes, state) {
     return managerOf(state.manager).apply(packagesOf(want), changes, state);
   },
@@ -108,7 +118,7 @@ function parse({ stdout }: Reply, want: PackageWant): PackageState {
 }
 
 function diff(state: PackageState, want: PackageWant): readonly Change[] {
-  const { installed, broken, newer, held, stale } = state;
+  const { installed, broken, newer, held, stale, automatic } = state;
   const changes: Change[] = [];
   if (want.updateCache && want.state === 'latest' && stale)
     changes.push({ what: 'package lists', from: 'old', to: 'fresh' });
@@ -129,10 +139,41 @@ function diff(state: PackageState, want: PackageWant): readonly Change[] {
     } else if (want.state === 'latest' && newer.has(name)) {
       changes.push({ what, from: version, to: newer.get(name) });
     }
+    // apt never removes a held package by itself.
+    if (version && automatic?.has(name) && want.markManual !== false && !(want.hold ?? held.has(name)))
+      changes.push({ what: `mark of ${name}`, from: 'automatic', to: 'manual' });
     if (want.hold !== undefined && want.hold !== held.has(name)) {
       const [from, to] = want.hold ? ['off', 'on'] : ['on', 'off'];
       changes.push({ what: `hold of ${name}`, from, to });
     }
   }
   return changes;
+}
+
+/** The other packages that the manager would remove. */
+function consequences(
+  want: PackageWant,
+  changes: readonly Change[],
+  state: PackageState,
+  pending: readonly Pending[],
+): Fact<readonly Change[]> | undefined {
+  const wanted = packagesOf(want);
+  if (changedNames(wanted, changes).length === 0) return undefined;
+  const manager = managerOf(state.manager);
+  const isKnown = (name: string) =>
+    (want.state === 'absent' &&
+      wanted.names.some((each) => [each, each.replace(/[:.][a-z]\w*$/, '')].includes(name))) ||
+    pending.findLast(({ claims }) => `package ${name}` in claims)?.claims[`package ${name}`] === 'absent';
+  return defineFact({
+    name: `simulation for ${wanted.names.join(', ')}`,
+    script: manager.simulate(wanted, changes, state),
+    parse({ code, stdout, stderr }) {
+      // An earlier task may add the repository.
+      if (code === IMPOSSIBLE && pending.length === 0)
+        throw new Error(`${state.manager} refuses the change: ${stderr}`);
+      return [...manager.removals(stdout)]
+        .filter(([name]) => !isKnown(name))
+        .map(([name, from]) => ({ what: `package ${name}`, from, to: 'absent' }));
+    },
+  });
 }

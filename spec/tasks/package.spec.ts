@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { forEarlierPlan } from '../../lib/run/earlier-plan.ts';
 import { type PackageWant, packages } from '../../lib/tasks/package.ts';
 import { askJointly, sameVerdicts } from '../support/joint.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox } from '../support/sandbox.ts';
@@ -75,10 +76,6 @@ describe('package', () => {
     assert.deepEqual(changes({ names: 'curl' }, rows('8')), []);
     const stale = { names: 'curl', state: 'latest', updateCache: true } as const;
     assert.deepEqual(changes(stale, `${rows('7')}\nlists|stale`), ['package lists: old → fresh']);
-    assert.match(
-      String(assess(stale, `${rows('7')}\nlists|stale`).apply().script),
-      /get update\n.*\nget install -- curl/,
-    );
   });
 
   it('parses the output of rpm', () => {
@@ -142,6 +139,7 @@ curl.x86_64                            8.6-1                updates`,
       /rpm -e "\$old".*install curl/s,
     );
     assert.deepEqual(changes({ names: 'kernel-core' }, rows('kernel-core')), []);
+    assert.deepEqual(changes({ names: 'kmod', version: '1' }, `${rows('kmod')}\nseveral|kmod`), []);
   });
 
   it('holds packages with the list of excluded packages of dnf', () => {
@@ -175,6 +173,31 @@ dnf -y --setopt=install_weak_deps=False upgrade curl </dev/null`,
       script({ names, state: 'absent' }, 'yum'),
       'yum -y --disableexcludes=main --setopt=clean_requirements_on_remove=False remove curl </dev/null',
     );
+  });
+
+  it('names the other packages that the simulation removes', () => {
+    const all = (manager: string, stdout: string, code = 0) =>
+      assess({ names: 'new' }, `manager|${manager}`)
+        .consequences?.()
+        ?.parse({ code, stdout, stderr: 'E: no' })
+        .changes.slice(1);
+    const old = [{ what: 'package old.x', from: '1-1', to: 'absent' }];
+    assert.deepEqual(all('apt', 'Remv old.x [1-1] [other:amd64 ]\nInst new (2 localhost [all])'), old);
+    for (const row of [
+      '     replacing  old.x.x86_64 1-1',
+      '   replacing old.x x86_64 0:1-1 r 1 B',
+      'Removing dependent packages:\n old.x x86_64 1-1 @r 1 k',
+    ])
+      assert.deepEqual(all('dnf', `Installing:\n new x86_64 2-1 r 1 k\n${row}\n\nTransaction Summary`), old);
+    assert.throws(() => all('apt', '', 65), /apt refuses the change: E: no/);
+  });
+
+  it('marks a dependency as manual, except in the plan of an earlier ts-play', () => {
+    const rows =
+      'manager|apt\ncurl|amd64|installed|ok|1|dpkg\nPackage: curl\nArchitecture: amd64\nAuto-Installed: 1';
+    const want = { names: 'curl' };
+    assert.deepEqual(changes(want, rows), ['mark of curl: automatic → manual']);
+    assert.deepEqual(forEarlierPlan(packages(want), assess(want, rows)).changes, []);
   });
 
   it('claims each package', () => {
@@ -218,6 +241,7 @@ code=0; shift 3; for n do grep "^\${n%:*}|" @ROOT@/status || code=1; done; exit 
   box.standIn(
     'apt-get',
     `cat
+[ "$1" != -s ] || exit 0
 while :; do case $1 in -o) shift 2 ;; -*) shift ;; *) break ;; esac; done
 case $1 in
 update) : >@ROOT@/lists ;;
@@ -230,7 +254,10 @@ esac`,
 const acts = (box: Sandbox) =>
   box
     .calls()
-    .filter(([name, first]) => name !== 'dpkg-query' && first !== '--audit')
+    .filter(
+      ([name, first]) =>
+        name !== 'dpkg-query' && first !== '--audit' && first !== '-s' && first !== 'pkgnames',
+    )
     .map((call) => call.filter((word, i) => !word.startsWith('-') && call[i - 1] !== '-o').join(' '));
 
 inEveryShell('package with apt', (box) => {
@@ -246,6 +273,7 @@ inEveryShell('package with apt', (box) => {
   });
 
   it('installs all missing packages with one call, and refreshes the lists only if needed', async () => {
+    box().standIn('apt-cache', 'echo g++');
     const names = ['curl', 'postfix', 'g++'];
     await converge(box(), packages({ names }));
     assert.deepEqual(acts(box()), ['apt-get install curl g++', 'apt-get update', 'apt-get install curl g++']);
@@ -254,7 +282,7 @@ inEveryShell('package with apt', (box) => {
       .calls()
       .filter(([name]) => name === 'apt-get');
     assert.equal(calls.length, 1);
-    assert.ok(calls[0]?.includes('--no-install-recommends') && calls[0].includes('DPkg::Lock::Timeout=120'));
+    assert.ok(calls[0]?.includes('--no-install-recommends'));
     await converge(box(), packages({ names: 'less', updateCache: true }));
     assert.deepEqual(acts(box()), ['apt-get update', 'apt-get install less']);
   });

@@ -1,24 +1,29 @@
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { definePatient } from './apt-get.ts';
+import { type PinState, preferencesPath, rightPreferences, writePreferences } from './apt-pin.ts';
 import type { Repository, RepositoryFiles } from './repository.ts';
 
-/** Above every release of the distribution, and too low for a downgrade. */
-const PREFERRED = 995;
-/** Below every release of the distribution: only for packages that no other repository has. */
-const LAST = 100;
-
 /** A key, a deb822 source that is signed by it, and a preferences file. */
-export function aptRepository(want: Repository): RepositoryFiles {
+export function aptRepository(want: Repository, pin: PinState = { isShared: false }): RepositoryFiles {
   const { name, key } = want;
   const keyring = `/etc/apt/keyrings/${name}.asc`;
   return {
     files: [
       { path: keyring, content: key },
-      { path: `/etc/apt/preferences.d/${name}`, content: preferences(want) },
+      {
+        path: preferencesPath(name),
+        content: {
+          right: rightPreferences(want, pin),
+          write: sh`printf '%s\n' "$preferences" >"$candidate"`,
+        },
+      },
       { path: `/etc/apt/sources.list.d/${name}.sources`, content: `${source(want)}Signed-By: ${keyring}\n` },
     ],
     // apt names downloaded lists after the URL, so it finds them when the source is in its place.
-    check: sh`(
+    check: sh`preferences=$(
+set -e
 ${stageApt([want])}
+cat "$stage/preferences/"${name}
 )`,
   };
 }
@@ -28,8 +33,9 @@ ${stageApt([want])}
  * Downloads and verifies their lists. The folder `$stage` is deleted at the end of the subshell.
  * @param settings more lines of apt's configuration
  */
-export function stageApt(repositories: readonly Repository[], settings = sh`:`): Script {
+function stageApt(repositories: readonly Repository[], settings = sh`:`): Script {
   return lines(
+    definePatient,
     sh`stage=$(mktemp -d)
 trap 'rm -rf -- "$stage"' EXIT
 chmod 0755 "$stage"
@@ -44,13 +50,14 @@ export APT_CONFIG="$stage/apt.conf"
 } >"$APT_CONFIG"`,
     ...repositories.map(
       (each) => sh`printf %s ${each.key} >"$stage/"${each.name}.asc
-printf %s ${preferences(each)} >"$stage/preferences/"${each.name}
 source=$stage/sources/${each.name}.sources
 printf '%sSigned-By: %s\n' ${source(each)} "$stage/"${each.name}.asc >"$source"
 # Fails if another file has the same repository with another key: apt would refuse all its work.
 apt-get indextargets >/dev/null </dev/null
-apt-get -q update -o Dir::Etc::sourcelist="$source" -o Dir::Etc::sourceparts=/dev/null \
-  -o APT::Get::List-Cleanup=0 -o APT::Update::Error-Mode=any </dev/null >&2`,
+patient apt-get -q update -o Dir::Etc::sourcelist="$source" -o Dir::Etc::sourceparts=/dev/null \
+  -o APT::Get::List-Cleanup=0 -o APT::Update::Error-Mode=any >&2
+rules=$(${writePreferences(each)})
+printf '%s\n' "$rules" >"$stage/preferences/"${each.name}`,
     ),
   );
 }
@@ -67,11 +74,12 @@ function source({ url, suite = '/', components = ['main'] }: Repository): string
   ].join('\n');
 }
 
-/** A rule for named packages has priority over the one for all packages. */
-function preferences({ url, packages = ['*'] }: Repository): string {
-  const rule = (names: string, priority: number) =>
-    `Package: ${names}\nPin: origin "${new URL(url).hostname}"\nPin-Priority: ${priority}\n`;
-  return packages.includes('*')
-    ? rule('*', 500)
-    : `${rule(packages.join(' '), PREFERRED)}\n${rule('*', LAST)}`;
+/** Like {@link stageApt}, but `apt-get update` does not change the host's own lists either. */
+export function stageAptLists(repositories: readonly Repository[]): Script {
+  return stageApt(
+    repositories,
+    sh`printf 'Dir::State::lists "%s/lists";\nDir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n' "$stage"
+  mkdir -p "$stage/lists/partial"
+  for each in /var/lib/apt/lists/*_*; do if [ -f "$each" ]; then ln -s "$each" "$stage/lists/"; fi; done`,
+  );
 }

@@ -1,14 +1,34 @@
 import type { Change } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { changedHolds, changedNames, type Manager, type PackageState, type Packages } from './manager.ts';
+import {
+  ANY_VERSION,
+  areKnown,
+  chooseVersion,
+  defineInterrupted,
+  definePatient,
+  prepareApt,
+  updateLists,
+} from './apt-get.ts';
+import { stageAptLists } from './apt-repository.ts';
+import {
+  changedHolds,
+  changedNames,
+  IMPOSSIBLE,
+  type Manager,
+  type PackageState,
+  type Packages,
+  removedNames,
+} from './manager.ts';
 
 /** apt and dpkg. Always reads dpkg's own database. */
-export const apt: Manager = { probe, parse, apply, installFiles };
+export const apt: Manager = { probe, parse, apply, installFiles, simulate, removals };
 
 function probe({ names, state, updateCache }: Packages): Script {
   return lines(
-    sh`found=$(dpkg-query -W -f '\${Package}|\${Architecture}|\${db:Status-Status}|\${db:Status-Eflag}|\${Version}|dpkg|\${db:Status-Want}\n' ${names} 2>/dev/null)
+    sh`found=$(dpkg-query -W -f '\${Package}|\${Architecture}|\${db:Status-Status}|\${db:Status-Eflag}|\${Version}|dpkg|\${db:Status-Want}|\${Multi-Arch}\n' ${names} dpkg 2>/dev/null)
 printf '%s\n' "$found"`,
+    state !== 'absent' &&
+      sh`grep -sxF -A 2 ${names.flatMap((name) => ['-e', `Package: ${name.replace(/:.*/, '')}`])} /var/lib/apt/extended_states`,
     // Reads the provided names of all packages only if a wanted package is not installed itself.
     state !== 'absent' &&
       sh`missing= rows="
@@ -36,12 +56,23 @@ function parse(rows: readonly string[], { names }: Packages): PackageState {
   const held = new Set<string>();
   const wanted = (name: string, arch: string) =>
     names.filter((each) => each === name || each === `${name}:${arch}`);
+  const native = rows.find((row) => row.startsWith('dpkg|'))?.split('|')[1];
+  const marks = rows.join('\n');
+  const automatic = new Set<string>();
   let block = '';
   let current = '';
   for (const row of rows) {
-    const [name = '', arch = '', status = '', flag = '', version = '', end, selected] = row.split('|');
+    const [name = '', arch = '', status = '', flag = '', version = '', end, selected, multi] = row.split('|');
     if (end === 'dpkg') {
       for (const each of wanted(name, arch)) {
+        // A library for another architecture is another package.
+        if (each === name && multi === 'same' && arch !== native) continue;
+        if (
+          marks.includes(
+            `Package: ${name}\nArchitecture: ${arch === 'all' ? native : arch}\nAuto-Installed: 1`,
+          )
+        )
+          automatic.add(each);
         if (status === 'installed' && flag === 'ok') installed.set(each, version);
         else if (!/^(not-installed|config-files)$/.test(status)) broken.add(each);
         if (selected === 'hold') held.add(each);
@@ -61,104 +92,68 @@ function parse(rows: readonly string[], { names }: Packages): PackageState {
       newer.set(block, candidate);
   }
   for (const name of installed.keys()) broken.delete(name);
-  return { manager: 'apt', installed, broken, newer, held, stale: rows.includes('lists|stale') };
+  return { manager: 'apt', installed, broken, newer, held, stale: rows.includes('lists|stale'), automatic };
 }
 
 function apply(want: Packages, changes: readonly Change[]): Script {
   const changed = changedNames(want, changes);
   const holds = changedHolds(want, changes);
+  const marks = want.names.filter((name) => changes.some(({ what }) => what === `mark of ${name}`));
   return lines(
-    changed.length > 0 && change(want, changed),
-    holds.length > 0 && sh`apt-mark ${want.hold ? 'hold' : 'unhold'} ${holds} >/dev/null`,
+    changed.length > 0 ? lines(prepareApt(removedNames(changes)), change(want, changed)) : definePatient,
+    holds.length > 0 && sh`patient apt-mark ${want.hold ? 'hold' : 'unhold'} ${holds} >/dev/null`,
+    marks.length > 0 && sh`patient apt-mark manual ${marks} >/dev/null`,
   );
 }
 
-/**
- * Defines `get`, which is apt-get without questions, and `get_held`, which also changes held packages. Finishes an
- * interrupted installation.
- */
-const prepare = sh`export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none
-get() {
-  apt-get -q -y -o DPkg::Lock::Timeout=120 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@" </dev/null
-}
-interrupted() {
-  for update in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$update" ]; then return 0; fi; done
-  [ -n "$(dpkg --audit 2>/dev/null)" ]
-}
-tries=0
-while interrupted; do
-  dpkg --force-confdef --force-confold --configure -a </dev/null && break
-  tries=$((tries + 1))
-  if [ "$tries" -ge 12 ]; then break; fi
-  sleep 5
-done
-# dpkg forgets the hold of a package that it replaces.
-get_held() {
-  held=$(apt-mark showhold) code=0
-  get install --allow-change-held-packages --ignore-hold "$@" || code=$?
-  if [ -n "$held" ]; then apt-mark hold $held >/dev/null; fi
-  return "$code"
-}`;
-
 function installFiles(files: Script): Script {
-  return sh`${prepare}
+  return sh`${prepareApt([])}
 get_held -- ${files}`;
 }
 
 function change(want: Packages, names: readonly string[]): Script {
-  const verb = want.state === 'absent' ? 'remove' : 'install';
-  const recommends =
-    want.recommends === undefined ? [] : [`--${want.recommends ? '' : 'no-'}install-recommends`];
-  const get =
-    want.version === undefined
-      ? // apt-get refuses to remove a held package without this option.
-        sh`get ${[verb, ...(verb === 'install' ? recommends : ['--allow-change-held-packages'])]} -- ${names}`
-      : getVersion(want.version, names, recommends);
-  const refresh = want.updateCache && verb === 'install';
-  return lines(
-    prepare,
-    want.version !== undefined && chooseVersion,
-    refresh && update(),
-    // The lists may be missing, too old to know a name, or refer to files that no longer exist.
-    verb === 'install' && !refresh
-      ? sh`${get} || {
+  const get = request(want, names);
+  if (want.state === 'absent') return get;
+  if (want.updateCache) return lines(updateLists, sh`${get} || exit`);
+  // The lists may be missing, too old to know a name, or refer to files that no longer exist.
+  return sh`${get} || {
   echo 'trying again with fresh package lists' >&2
-  get update
-  ${get}
-}`
-      : get,
+  ${updateLists}
+  ${get} || exit
+}`;
+}
+
+/** The call of `get` or `get_held`, which is the same for a change and for its simulation. */
+function request({ state, version, recommends }: Packages, names: readonly string[]): Script {
+  // apt-get refuses to remove a held package without this option.
+  if (state === 'absent') return sh`get remove --allow-change-held-packages -- ${names}`;
+  const options = recommends === undefined ? [] : [`--${recommends ? '' : 'no-'}install-recommends`];
+  if (version === undefined) return sh`{ ${areKnown(names)} && get install ${options} -- ${names}; }`;
+  return sh`{ ${chooseVersion}
+${areKnown(names)} && chosen=$(choose ${version} ${names}) && get_held ${options} -- $chosen; }`;
+}
+
+/** Like the change, it tries again with fresh lists, but downloads them to a temporary folder. */
+function simulate(want: Packages, changes: readonly Change[]): Script {
+  return lines(
+    sh`get() { apt-get -s -q -y "$@" </dev/null; }
+get_held() { get install ${ANY_VERSION} "$@"; }
+plan() { ${request(want, changedNames(want, changes))}; }`,
+    !changes.some(({ what }) => what === 'package lists') && sh`if plan 2>/dev/null; then exit; fi`,
+    // The change repairs that first.
+    sh`${defineInterrupted}
+if interrupted; then exit; fi`,
+    want.state !== 'absent' &&
+      lines(sh`set -e`, stageAptLists([]), sh`apt-get -q update </dev/null >/dev/null 2>&1`),
+    sh`plan || exit ${IMPOSSIBLE}`,
   );
 }
 
-/** apt does not change the folder's time if the lists had no news. */
-function update(): Script {
-  return sh`get update
-touch -c /var/lib/apt/lists`;
+function removals(output: string): ReadonlyMap<string, string> {
+  return new Map(
+    [...output.matchAll(/^(?:Remv|Purg) (\S+) \[([^\]]*)\]/gm)].map(([, name = '', version = '']) => [
+      name,
+      version,
+    ]),
+  );
 }
-
-/** Installs the newest revision of a version, also if the packages are held. */
-function getVersion(version: string, names: readonly string[], options: readonly string[]): Script {
-  return sh`{ chosen=$(choose ${version} ${names}) && get_held ${options} -- $chosen; }`;
-}
-
-/**
- * Defines `choose VERSION NAME…`, which prints `NAME=VERSION` with the newest revision for each name. Compares like {@link
- * isVersion}.
- */
-export const chooseVersion: Script = sh`choose() {
-  version=$1
-  shift
-  for name do
-    found=
-    all=$(apt-cache madison "$name" | cut -d'|' -f2)
-    for each in $all; do
-      plain=\${each#*:}
-      if [ "$each" = "$version" ] || [ "\${plain%%[-+]*}" = "$version" ]; then found=$each; break; fi
-    done
-    if [ -z "$found" ]; then
-      printf 'no repository of this host has version %s of %s; they have: %s\n' "$version" "$name" "$(echo \${all:-none})" >&2
-      return 1
-    fi
-    printf '%s\n' "$name=$found"
-  done
-}`;

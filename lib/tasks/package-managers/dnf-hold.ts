@@ -4,7 +4,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
  * Packages are held by the list of excluded packages in the manager's configuration. It needs no plugin, and every version
  * of dnf and yum follows it.
  */
-const CONFIG = { dnf: '/etc/dnf/dnf.conf', yum: '/etc/yum.conf' } as const;
+export const CONFIG = { dnf: '/etc/dnf/dnf.conf', yum: '/etc/yum.conf' } as const;
 const EXCLUDES = 'exclude\\(pkgs\\)\\{0,1\\}[[:space:]]*=';
 
 /** Prints the excluded packages, one or more in a row that begins with `excluded|`. */

@@ -17,16 +17,3 @@ cat "$stage/plan"
 # Without a table there is an error, or nothing to do.
 grep -qE '^(Transaction Summary|Nothing to do)' "$stage/plan"`;
 }
-
-/** Parses the table. Long names push the rest of their row to the next line. */
-export function parseDnfPlan(table: string): ReadonlyMap<string, string> {
-  const sections = table.split(/^(?=[A-Z][\w ]*:$)/m);
-  const kept = sections.filter((section) => /^(Install|Upgrad|Downgrad|Reinstall)\w*ing\b/.test(section));
-  return new Map(
-    kept.flatMap((section) =>
-      [...section.matchAll(/^ (\S+)\s+[a-z]\w+\s+(?:0:)?(\S+)\s/gm)].map(
-        ([, name = '', found = '']) => [name, found] as const,
-      ),
-    ),
-  );
-}

@@ -25,7 +25,12 @@ export interface PackageState {
   readonly held: ReadonlySet<string>;
   /** The package lists are older than an hour. */
   readonly stale: boolean;
+  /** Wanted names that apt installed only as dependencies, so that `apt autoremove` may remove them. */
+  readonly automatic?: ReadonlySet<string>;
 }
+
+/** The exit code of a simulation that the manager refuses. */
+export const IMPOSSIBLE = 65;
 
 /** A package manager. The lines of its output begin with their kind and `|`. */
 export interface Manager {
@@ -34,6 +39,15 @@ export interface Manager {
   apply(want: Packages, changes: readonly Change[], state: PackageState): Script;
   /** Installs packages from files. @param files quoted shell words */
   installFiles(files: Script): Script;
+  /** Lets the manager print what `apply` would do. */
+  simulate(want: Packages, changes: readonly Change[], state: PackageState): Script;
+  /** The versions of the packages that a simulation removes, by name. */
+  removals(output: string): ReadonlyMap<string, string>;
+}
+
+/** The packages that these changes remove. */
+export function removedNames(changes: readonly Change[]): readonly string[] {
+  return changes.flatMap(({ what, to }) => (to === 'absent' ? [what.replace(/^package /, '')] : []));
 }
 
 /** The wanted names that have a change. */

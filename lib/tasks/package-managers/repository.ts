@@ -11,10 +11,18 @@ export interface Repository {
   readonly packages?: readonly string[] | undefined;
 }
 
+/** Content that `check` determines on the host. */
+interface HostContent {
+  /** The texts that need no change. */
+  readonly right: readonly string[];
+  /** Writes it to `"$candidate"`. */
+  readonly write: Script;
+}
+
 /** How one package manager is told about a repository. */
 export interface RepositoryFiles {
   /** The files, in the order in which they are written. */
-  readonly files: readonly { readonly path: string; readonly content: string }[];
+  readonly files: readonly { readonly path: string; readonly content: string | HostContent }[];
   /**
    * Downloads the repository's package lists and verifies their signature. Runs before the files are written, and exits with
    * an error if the repository can't be used.
@@ -37,7 +45,7 @@ export function keyText(key: string): string {
   const text = isKey(key) ? key : readKey(key);
   if (!isKey(text))
     throw new Error(
-      `${key} is not an armoured public key: convert it with gpg --enarmor, or export it with gpg --armor --export`,
+      `${key} is not an armoured public key: convert it with gpg --armor --import-options import-export --import <KEY >KEY.asc`,
     );
   return `${text.trim()}\n`;
 }

@@ -118,7 +118,10 @@ function buildTasks(plan: HostPlan, builder: Builder | undefined): readonly Task
   // The build packages would install the runtime packages anyway, as dependencies. The next step skips them on this
   // host.
   const names = [...new Set([...tools, ...runtime, ...downloadTools(plan)])];
-  return [packages({ names }, { title: `packages to build ${recipe.name}`, tags: ['build'] }), make];
+  return [
+    packages({ names, markManual: false }, { title: `packages to build ${recipe.name}`, tags: ['build'] }),
+    make,
+  ];
 }
 
 /** A minimal Debian can't download by HTTPS. Red Hat's systems always have curl. */
@@ -183,7 +186,7 @@ function installTasks(
   return [
     ...(compiledHere || runtime.length === 0
       ? []
-      : [packages({ names: runtime }, { title: `libraries of ${recipe.name}`, tags })]),
+      : [packages({ names: runtime, markManual: false }, { title: `libraries of ${recipe.name}`, tags })]),
     install({ recipe, print, artifact: artifact ?? 'it has not been built yet' }, { ...options, tags }),
     link({ path: currentOf(recipe), to: folderName(recipe, print) }, { ...options, tags }),
   ];

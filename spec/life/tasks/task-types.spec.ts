@@ -6,6 +6,7 @@ import { taskContract } from '../../../lib/testing/index.ts';
 import { freshLab } from '../../e2e/support/cluster.ts';
 import { LAB, lab, on } from '../../e2e/support/lab.ts';
 import { files } from './files.ts';
+import { packageCases, resetPackages } from './packages.ts';
 import { resetServices, services } from './services.ts';
 import { resetSystem, system } from './system.ts';
 import { RESET, ROOT, withAcl } from './world.ts';
@@ -22,12 +23,17 @@ describe('task types on a host with a history', function () {
   before(async () => {
     await freshLab([HOST]);
     await on(HOST, 'systemctl disable --now rabbitmq-server epmd.socket epmd');
+    await on(
+      HOST,
+      `systemd-run -q python3 -m http.server -b 127.0.0.1 -d ${ROOT} 8099; curl -s --retry 9 --retry-connrefused 127.0.0.1:8099`,
+    );
   });
   after(() => lab('down'));
 
   for (const [cases, reset] of [
     [files, sh`:`],
     [system, resetSystem],
+    [packageCases, resetPackages],
     [services, resetServices],
   ] as const) {
     const options = { open, watch: [ROOT, '/etc'], reset: sh`${reset}; ${RESET}` };

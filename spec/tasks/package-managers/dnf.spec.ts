@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { parseDnfPlan } from '../../../lib/tasks/package-managers/dnf-plan.ts';
 import { dnfRepository } from '../../../lib/tasks/package-managers/dnf-repository.ts';
+import { parseDnfPlan } from '../../../lib/tasks/package-managers/dnf-table.ts';
 
 describe('a repository for dnf', () => {
   const want = { name: 'rabbit', url: 'https://repo.example.com/$basearch', key: 'KEY\n' };
@@ -22,7 +22,7 @@ gpgkey=file:///etc/pki/rpm-gpg/rabbit.asc
   });
 
   it('has priority only for the named packages', () => {
-    const [named = '', others = ''] = file(['rabbitmq-server', 'erlang*']).split('\n\n');
+    const [named = '', others = ''] = String(file(['rabbitmq-server', 'erlang*'])).split('\n\n');
     assert.match(named, /^\[rabbit\]\n.*\nincludepkgs=rabbitmq-server erlang\*\npriority=10$/s);
     assert.match(others, /^\[rabbit-others\]\n.*\nexcludepkgs=rabbitmq-server erlang\*\npriority=199\n$/s);
   });

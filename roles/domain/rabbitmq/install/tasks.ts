@@ -85,7 +85,7 @@ export function installTasks(
       return [...(isMissing ? [packageFiles({ files: source.files })] : []), ...held];
     case 'tarball':
       return [
-        ...(erlang === undefined ? [packages({ names: NEEDED[manager] })] : []),
+        ...(erlang === undefined ? [packages({ names: NEEDED[manager], markManual: false })] : []),
         ...heldErlang,
         ...systemTasks(),
         ...unpackTasks(source.file, version ?? ''),
