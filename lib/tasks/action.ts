@@ -1,11 +1,12 @@
 import { defineFact } from '../model/fact.ts';
 import { defineTask, type TaskType } from '../model/task.ts';
 import { type Script, sh } from '../util/sh.ts';
+import { inContext, type ScriptContext, validateContext } from './support/script-context.ts';
 
 /** A task without a state of its own: it runs, and counts as changed, in every run. */
-export interface ActionWant {
+export interface ActionWant extends ScriptContext {
   readonly title: string;
-  /** Runs with `set -eu` and nothing on stdin. */
+  /** Runs with `set -eu`. */
   readonly run: Script;
 }
 
@@ -16,12 +17,13 @@ export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
   always: true,
   title: ({ title }) => title,
-  validate({ title }) {
+  validate({ title, ...context }) {
+    validateContext(context);
     if (title.trim() === '') throw new Error('action needs a title');
   },
   fact: () => nothing,
   diff: () => [{ what: 'run' }],
-  apply: ({ run }) => run,
+  apply: (want) => inContext(want.run, want),
 };
 
 /** A script that runs every time and always counts as changed. Prefer `command` with a guard. */

@@ -1,30 +1,35 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../model/fact.ts';
-import {
-  type Apply,
-  type Change,
-  defineTask,
-  type Pending,
-  type TaskType,
-  uploadedPath,
-} from '../model/task.ts';
+import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { accountsOf, attributeChanges, setAttributes, validateAttributes } from './support/attributes.ts';
-import { localFile } from './support/checksum.ts';
-import { absoluteSource, download, type FileSource, validateSource } from './support/download.ts';
+import { sha256Of } from './support/checksum.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
+import { directoryMode } from './support/mode.ts';
 import { listMounts, refuseMounts } from './support/mounts.ts';
 import { besideName, hostPath } from './support/paths.ts';
 import { isParent } from './support/pending.ts';
-import { ownTree, replaceTree, STAMP } from './support/replace-tree.ts';
+import { replaceTree, STAMP } from './support/replace-tree.ts';
+import {
+  absoluteSource,
+  knownSum,
+  obtain,
+  parseSource,
+  type Sourced,
+  type SourceState,
+  sourceName,
+  sourceProbe,
+  sourceSum,
+  validateSource,
+} from './support/source.ts';
+import { setTreeAttributes } from './support/tree.ts';
 
-/** A tar archive (plain, gz, bz2 or xz, if the host's tar supports it), unpacked into a directory of its own. */
-export interface ArchiveWant {
-  /** The archive: a path on the controller, or a URL that the host downloads. */
-  readonly source: FileSource;
-  /** The archive's checksum in hex; always checked. */
-  readonly sha256: string;
+/**
+ * tar may be compressed with gzip, bzip2, xz or zstd; zip needs `unzip` on the host. A URL without `sha256` is downloaded
+ * again when the URL changes. A directory with a mount below it is not replaced.
+ */
+export interface ArchiveWant extends Sourced {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
   readonly to: string;
   /** Number of leading path components to remove from the members' names. */
@@ -32,7 +37,7 @@ export interface ArchiveWant {
   /** Owner and group of everything that is unpacked. */
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
-  /** Mode of the directory itself. Default 0755. */
+  /** Mode of the directory itself. Default: unchanged, or 0755. */
   readonly mode?: string | undefined;
   /** Replace a directory that was not unpacked by this task, with all its contents. */
   readonly force?: boolean | undefined;
@@ -46,12 +51,12 @@ export interface ArchiveState {
   readonly full: boolean;
   /** The mount points in a directory that has another archive, as in `./data`. */
   readonly mounts?: readonly string[];
+  readonly source?: SourceState;
 }
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   name: 'archive',
-  title: ({ to, source }) =>
-    `archive ${posix.basename('path' in source ? source.path : new URL(source.url).pathname)} in ${to}`,
+  title: (want) => `archive ${sourceName(want)} in ${want.to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
   }),
@@ -61,6 +66,7 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
     defineFact({
       name: `archive in ${want.to}`,
       script: lines(
+        sourceProbe(want),
         entryProbe(hostPath(want.to)),
         sh`if [ -d "$p" ]; then
   stamp=; full=empty
@@ -80,40 +86,44 @@ fi`,
   apply,
 };
 
-/** An unpacked tar archive from the controller or a URL; its sha256 is always checked. */
+/** A tar or zip archive from a URL, the controller or the host, unpacked into a directory of its own. */
 export const archive = defineTask(archiveType);
 
 function validate(want: ArchiveWant): void {
-  const { source, sha256, to, strip } = want;
+  const { to, strip } = want;
   if (posix.dirname(hostPath(to)) === hostPath(to)) throw new Error(`an archive can't be unpacked as '/'`);
   validateAttributes(want);
   if (strip !== undefined && (!Number.isInteger(strip) || strip < 0))
     throw new Error('strip must be a whole number, 0 or more');
-  validateSource('an archive', source, sha256);
+  validateSource('an archive', want);
 }
 
 function parse({ stdout }: Reply, to: string): ArchiveState {
-  const [first, full, stamp, ...mounts] = stdout.split('\n');
+  const {
+    rows: [first, full, stamp, ...mounts],
+    ...source
+  } = parseSource(stdout);
   return {
     entry: parseEntry(first, to),
     full: full === 'full',
     stamp: stamp || undefined,
     ...(mounts.length > 0 && { mounts }),
+    ...source,
   };
 }
 
 function diff(
-  { entry, stamp, full: isFull, mounts }: ArchiveState,
+  { entry, stamp, full: isFull, mounts, source }: ArchiveState,
   want: ArchiveWant,
   pending: readonly Pending[],
 ): readonly Change[] {
   const full = isFull || isParent(pending, hostPath(want.to));
-  const to = want.sha256.toLowerCase().slice(0, 12);
+  const wanted = stamp === stampOf(want) ? stamp : stampOf(want, sourceSum(want, source, pending));
   if (entry.kind === 'dangling' || entry.kind === 'broken')
     throw new Error(`${want.to} is a dangling symbolic link`);
   if (exists(entry) && entry.kind !== 'directory')
     throw new Error(`${want.to} exists and is not a directory`);
-  if (exists(entry) && stamp === stampOf(want)) return attributeChanges(entry, want);
+  if (exists(entry) && stamp === wanted) return attributeChanges(entry, want);
   refuseMounts(
     hostPath(want.to),
     mounts?.filter((point) => point !== '.'),
@@ -123,46 +133,59 @@ function diff(
       `${want.to} contains files that no archive task unpacked: set force: true to replace them`,
     );
   }
-  return [{ what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to }];
+  return [{ what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) }];
 }
 
-function apply(want: ArchiveWant, changes: readonly Change[], { mounts = [] }: ArchiveState): Script | Apply {
-  const { source, owner, group, mode } = want;
+function apply(
+  want: ArchiveWant,
+  changes: readonly Change[],
+  { mounts = [], source }: ArchiveState,
+): Script | Apply {
+  const { owner, group, mode } = want;
   const path = hostPath(want.to);
   if (!changes.some(({ what }) => what === 'archive')) {
     const whole = sh`"$path"`;
-    return lines(sh`path=${path}`, ownTree(whole, { owner, group }), setAttributes(whole, { mode }));
+    return lines(
+      sh`path=${path}`,
+      setTreeAttributes(whole, { owner, group }),
+      setAttributes(whole, { mode: directoryMode(mode) }),
+    );
   }
-  const local =
-    'path' in source ? { from: localFile(source.path).path, sha256: want.sha256.toLowerCase() } : undefined;
-  const fill = lines(
-    'url' in source
-      ? lines(
-          download(source.url, want.sha256.toLowerCase(), sh`"$file"`, 'give the archive as a path'),
-          sh`archive=$file`,
-        )
-      : sh`archive=${uploadedPath({ sha256: want.sha256.toLowerCase() })}`,
-    // Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
-    sh`case $(od -A n -t x1 -N 6 <"$archive" | tr -d ' \n') in
+  const sha256 = sourceSum(want, source, []);
+  const { script, uploads } = obtain(want, sha256, sh`"$file"`);
+  const fill = lines(script, unpack(want), sh`printf '%s\n' ${stampOf(want, sha256)} >"$new"/${STAMP}`);
+  return {
+    script: replaceTree({ path, fill, attributes: want, isMountPoint: mounts.includes('.') }),
+    uploads,
+  };
+}
+
+/**
+ * Unpacks `$from` in `$new`. Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
+ * unzip can't strip names, so a zip archive becomes a tar archive first, whose names begin with `./`.
+ */
+function unpack({ strip = 0 }: ArchiveWant): Script {
+  return sh`packed= strip=${strip || ''}
+case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
   1f8b*) packed=-z ;;
   425a68*) packed=-j ;;
   fd377a585a00) packed=-J ;;
   28b52ffd*) packed=--zstd ;;
-  *) packed= ;;
+  504b0304* | 504b0506*)
+    command -v unzip >/dev/null || { echo "a zip archive needs unzip: add packages({ names: 'unzip' }) before it" >&2; exit 1; }
+    ln -s -- "$from" "$new/packed.zip"
+    (cd "$new"; LC_ALL=C.UTF-8 unzip -q packed.zip -d tree </dev/null; cd tree; tar -c -f - . >"$file")
+    rm -rf -- "$new/packed.zip" "$new/tree"
+    from=$file strip=${strip + 1} ;;
 esac
-(
-cd "$new"
-tar -x -o \${packed:+"$packed"} -f - ${want.strip ? [`--strip-components=${want.strip}`] : []} <"$archive"
-)
+(cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} <"$from")
 if [ -z "$(ls -A -- "$new")" ]; then
-  printf '%s: %s was not changed\n' ${want.strip ? `strip: ${want.strip} leaves nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
-fi
-printf '%s\n' ${stampOf(want)} >"$new"/${STAMP}`,
-  );
-  const script = replaceTree({ path, fill, attributes: want, isMountPoint: mounts.includes('.') });
-  return local ? { script, uploads: [local] } : script;
+  printf '%s: %s was not changed\n' ${strip ? `strip: ${strip} leaves nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
+fi`;
 }
 
-function stampOf({ sha256, strip }: ArchiveWant): string {
-  return [sha256.toLowerCase(), ...(strip ? [`strip=${strip}`] : [])].join(' ');
+/** Without a checksum, that of the source's address identifies the archive. */
+function stampOf(want: ArchiveWant, sha256 = knownSum(want)): string {
+  const { source, strip } = want;
+  return [sha256 ?? sha256Of(JSON.stringify(source)), ...(strip ? [`strip=${strip}`] : [])].join(' ');
 }

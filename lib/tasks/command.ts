@@ -3,14 +3,15 @@ import { type Change, defineTask, type Pending, type TaskType } from '../model/t
 import { lines, type Script, sh } from '../util/sh.ts';
 import { hostPath } from './support/paths.ts';
 import { willExist } from './support/pending.ts';
+import { inContext, type ScriptContext, validateContext } from './support/script-context.ts';
 
-interface CommandBase {
-  /** Runs with `set -eu` and nothing on stdin. */
+interface CommandBase extends ScriptContext {
+  /** Runs with `set -eu`. */
   readonly run: Script;
 }
 
 interface Guards {
-  /** Already done if this read-only script succeeds. */
+  /** Already done if this read-only script succeeds. It has `cwd` and `env`, too. */
   readonly unless: Script;
   /** Already done if this path exists. */
   readonly creates: string;
@@ -35,6 +36,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
+    validateContext(want);
     if (!want.unless && want.creates === undefined && want.removes === undefined) {
       throw new Error(
         'command needs unless, creates or removes; for a command without a guard, use action()',
@@ -42,13 +44,13 @@ export const commandType: TaskType<CommandWant, CommandState> = {
     }
     for (const path of [want.creates, want.removes]) if (path !== undefined) hostPath(path);
   },
-  fact: ({ run, unless, creates, removes }) =>
+  fact: ({ run, unless, creates, removes, cwd, env }) =>
     defineFact({
       name: `guard of command ${firstLine(run)}`,
       script: lines(
         creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || echo creates`,
         removes !== undefined && sh`if [ -e ${removes} ] || [ -L ${removes} ]; then echo removes; fi`,
-        unless && unlessProbe(unless),
+        unless && unlessProbe(inContext(unless, { cwd, env })),
         sh`echo asked`,
       ),
       parse({ stdout, stderr }) {
@@ -70,7 +72,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
     }));
   },
   after: () => ({ open: [] }),
-  apply: ({ run }) => run,
+  apply: (want) => inContext(want.run, want),
 };
 
 /** A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done. */

@@ -8,32 +8,37 @@ import {
   attributeChanges,
   setAttributes,
   validateAttributes,
+  withOctalMode,
 } from './support/attributes.ts';
-import { type Entry, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
+import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
+import { directoryMode } from './support/mode.ts';
 import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { hostPath } from './support/paths.ts';
 import { isParent, isRemovedWithParent } from './support/pending.ts';
 import { relabel } from './support/replace.ts';
+import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
 
 /** A directory; missing parents are created with mode 0755. A symbolic link to a directory counts as a directory. */
 export interface DirectoryWant extends Attributes {
   /** Absolute path. */
   readonly path: string;
   readonly state?: 'present' | 'absent' | undefined;
-  /** With `state: 'absent'`: also remove the contents. */
+  /** Owner, group and mode are also those of all contents. With `state: 'absent'`: also remove the contents. */
   readonly recurse?: boolean | undefined;
 }
 
 /** What exists at the path. For `absent` also: `full` is a directory with contents, `link` a symbolic link. */
 export type DirectoryState =
-  | Entry
+  | (Entry & { readonly contents?: readonly Existing[] })
   | { readonly kind: 'full' | 'empty' | 'link'; readonly mounts?: readonly string[] };
 
 export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   name: 'directory',
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
-  claims: ({ path, state, owner = '', group = '', mode = '' }) => ({
+  claims: ({ path, state, owner = '', group = '', mode = '', recurse }) => ({
+    ...(recurse &&
+      state !== 'absent' && { [`attributes in ${hostPath(path)}`]: `${owner}:${group} ${mode}` }),
     [`file ${hostPath(path)}`]:
       state === 'absent'
         ? 'absent'
@@ -42,7 +47,8 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   validate(want) {
     const path = hostPath(want.path);
     validateAttributes(want);
-    if (want.recurse && want.state !== 'absent') throw new Error(`recurse needs state: 'absent'`);
+    if (want.recurse && want.state !== 'absent' && (want.owner ?? want.group ?? want.mode) === undefined)
+      throw new Error(`recurse needs state: 'absent', or an owner, group or mode`);
     if (want.state === 'absent' && posix.dirname(path) === '/') throw new Error(`refusing to remove ${path}`);
   },
   fact: (want) => {
@@ -50,8 +56,8 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
     const absent = want.state === 'absent';
     return defineFact({
       name: `directory ${path}`,
-      script: absent ? absenceProbe(path) : entryProbe(path),
-      joint: absent ? undefined : jointEntry(path),
+      script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
+      joint: absent || want.recurse ? undefined : jointEntry(path),
       parse: (reply) => parse(reply, want),
     });
   },
@@ -78,7 +84,10 @@ else echo absent; fi`;
 }
 
 function parse({ stdout }: Reply, { path, state }: DirectoryWant): DirectoryState {
-  if (state !== 'absent') return parseEntry(stdout, path);
+  if (state !== 'absent') {
+    const [first, ...rows] = stdout.split('\n');
+    return { ...parseEntry(first, path), ...(rows.length > 0 && { contents: parseTree(rows, path) }) };
+  }
   const [kind, ...mounts] = stdout.split('\n');
   if (kind === 'full' || kind === 'empty' || kind === 'link')
     return { kind, ...(mounts.length > 0 && { mounts }) };
@@ -100,12 +109,14 @@ function diff(read: DirectoryState, want: DirectoryWant, pending: readonly Pendi
   }
   if (now.kind === 'dangling' || now.kind === 'broken')
     throw new Error(`${path} is a dangling symbolic link`);
+  if (recurse && isParent(pending, hostPath(path)))
+    throw new Error(`the contents of ${path} are not known yet`);
   // An earlier task creates it as a parent directory, with default attributes.
   if (!('mode' in now) && isParent(pending, hostPath(path)))
     return attributeChanges(newEntry('directory', 0o755), want);
   if (!('mode' in now)) return [{ what: 'directory', from: 'absent', to: 'present' }];
   if (now.kind !== 'directory') throw new Error(`${path} exists and is not a directory`);
-  return attributeChanges(now, want);
+  return [...attributeChanges(now, want), ...treeChanges(now.contents ?? [], want)];
 }
 
 function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryState): Script {
@@ -114,8 +125,8 @@ function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryS
     return want.recurse
       ? lines(requireNoMounts(sh`${path}`), sh`rm -rf -- ${path}`)
       : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
-  // With fewer than five digits, GNU chmod keeps the set-user-id and set-group-id bits of a directory.
-  const mode = want.mode?.padStart(5, '0');
+  if ('contents' in now) return setTreeAttributes(sh`${path}`, want);
+  const mode = want.mode && directoryMode(withOctalMode(want, 'mode' in now ? now.mode : 0o755, true).mode);
   if ('mode' in now && exists(now)) return setAttributes(sh`${path}`, { ...want, mode }) ?? sh`:`;
   // Nobody else can open it until it has its owner and mode.
   return lines(

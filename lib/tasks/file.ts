@@ -7,13 +7,14 @@ import {
   accountsOf,
   attributeChanges,
   octal,
-  setAttributes,
+  setChanged,
   validateAttributes,
 } from './support/attributes.ts';
 import { type Content, DIFF_LIMIT, localContent, textContent, utf8 } from './support/content.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
 import { jointFile } from './support/joint-paths.ts';
+import { isSymbolic, modeAfter } from './support/mode.ts';
 import { hostPath } from './support/paths.ts';
 import { isRemovedWithParent, requireParent } from './support/pending.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
@@ -118,7 +119,7 @@ function validate(want: FileWant): void {
     throw new Error(`file ${want.path} needs either content or source`);
   }
   const content = contentOf(want);
-  if (content?.secret && want.mode !== undefined && (Number.parseInt(want.mode, 8) & 0o007) !== 0) {
+  if (content?.secret && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
     throw new Error(`file ${want.path} is secret, but mode ${want.mode} gives permissions to all users`);
   }
 }
@@ -198,7 +199,7 @@ function apply(want: FileWant, changes: readonly Change[], { entry }: FileState)
   }
   const wanted = wantedAttributes(want, entry);
   if (!changes.some(({ what }) => what === 'file' || what === 'content')) {
-    return setAttributes(sh`${path}`, wanted) ?? sh`:`;
+    return setChanged(sh`${path}`, wanted, changes);
   }
   const { validate: check, backup } = want;
   const script = replaceFile({ path, content, attributes: wanted, validate: check, backup });
@@ -217,6 +218,10 @@ function wantedAttributes(want: FileWant, entry: Entry): Attributes {
   return {
     ...(owner === undefined ? {} : { owner }),
     ...(group === undefined ? {} : { group }),
-    ...(mode !== undefined ? { mode } : usual ? { mode: usual } : {}),
+    ...(mode !== undefined
+      ? { mode: hidden && isSymbolic(mode) ? `${mode},o=` : mode }
+      : usual
+        ? { mode: usual }
+        : {}),
   };
 }

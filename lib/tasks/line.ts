@@ -8,14 +8,14 @@ import {
   accountsOf,
   attributeChanges,
   attributeClaims,
-  setAttributes,
+  setChanged,
   validateAttributes,
   withAttributes,
 } from './support/attributes.ts';
 import { bytesOf, escapeBytes, textOf } from './support/bytes.ts';
 import { sha256Of } from './support/checksum.ts';
 import { DIFF_LIMIT, textContent } from './support/content.ts';
-import { type Edit, withLine, withoutLine } from './support/edit.ts';
+import { type Edit, expanded, withLine, withoutLine } from './support/edit.ts';
 import { type Entry, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { fingerprint } from './support/fingerprint.ts';
 import { hostPath } from './support/paths.ts';
@@ -32,6 +32,8 @@ export interface LineWant extends Attributes {
    * Searched in each line: `line` replaces the last one that matches; with `state: 'absent'` all matches are removed.
    */
   readonly match?: string | RegExp | undefined;
+  /** In `line`, `\1` and `\g<name>` stand for the groups of `match`. If no line matches, none is added. */
+  readonly backrefs?: boolean | undefined;
   readonly state?: 'present' | 'absent' | undefined;
   /** Where to insert a new line: after the last line that matches, or at the end if none does. */
   readonly insertAfter?: string | RegExp | undefined;
@@ -104,6 +106,11 @@ function validate(want: LineWant): void {
   if (insertAfter !== undefined && insertBefore !== undefined) {
     throw new Error(`line in ${want.path} takes either insertAfter or insertBefore`);
   }
+  if (
+    want.backrefs &&
+    (match === undefined || state === 'absent' || (insertAfter ?? insertBefore) !== undefined)
+  )
+    throw new Error(`line in ${want.path}: backrefs needs match, and neither inserts nor removes a line`);
   editOf(want);
 }
 
@@ -127,6 +134,10 @@ function diff({ entry, text }: LineState, want: LineWant, pending: readonly Pend
   if (want.state === 'absent' && isRemovedWithParent(pending, hostPath(want.path))) return [];
   const { path, state, create } = want;
   const after = edited(text, want);
+  if (want.backrefs && edited(after, want) !== after)
+    throw new Error(
+      `a second run would change ${path} again: make match fit only one line, and not extend its own result`,
+    );
   if (!exists(entry)) {
     if (state === 'absent') return [];
     const made = isPending(
@@ -158,7 +169,7 @@ function apply(want: LineWant, changes: readonly Change[], { entry, text }: Line
   const { owner, group, mode, validate: check, backup } = want;
   const path = hostPath(want.path);
   if (!changes.some(({ what }) => what === 'file' || what === 'line')) {
-    return setAttributes(sh`${path}`, want) ?? sh`:`;
+    return setChanged(sh`${path}`, want, changes);
   }
   return replaceFile({
     path,
@@ -172,6 +183,10 @@ function apply(want: LineWant, changes: readonly Change[], { entry, text }: Line
 
 function edited(text: string, want: LineWant): string {
   const edit = editOf(want);
+  if (want.backrefs && edit.match) {
+    const filled = expanded(text, edit.line ?? '', edit.match);
+    return filled === undefined ? text : withLine(text, { ...edit, line: filled });
+  }
   return want.state === 'absent' || edit.line === undefined
     ? withoutLine(text, edit)
     : withLine(text, { ...edit, line: edit.line });

@@ -1,6 +1,6 @@
 import { defineFact, type Fact, type JointProbe, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
-import { type Script, sh } from '../util/sh.ts';
+import type { Script } from '../util/sh.ts';
 import {
   changedNames,
   IMPOSSIBLE,
@@ -9,7 +9,7 @@ import {
   type PackageState,
   type Packages,
 } from './package-managers/manager.ts';
-import { MANAGERS, managerOf, PROGRAMS } from './package-managers/managers.ts';
+import { managerIn, managerOf, withManager } from './package-managers/managers.ts';
 import { PACKAGE, VERSION, validateName } from './support/names.ts';
 
 /** Packages of the host's package manager: apt, dnf or yum. */
@@ -89,15 +89,7 @@ function packagesOf(want: PackageWant): Packages {
 }
 
 function probe(want: PackageWant): Script {
-  const names = want.manager ? [want.manager] : MANAGERS;
-  const branches = names.map((name) => {
-    return sh`if command -v ${PROGRAMS[name]} >/dev/null 2>&1; then
-echo ${`manager|${name}`}
-${managerOf(name).probe(packagesOf(want))}
-el`;
-  });
-  // Each branch ends in `el`. The next branch's `if`, or the last `se`, completes the word.
-  return sh`${branches.reduce((all, branch) => sh`${all}${branch}`)}se echo 'manager|none'; fi`;
+  return withManager((name) => managerOf(name).probe(packagesOf(want)), want.manager);
 }
 
 /** Reads all packages at once; each task finds its own in the output. */
@@ -110,11 +102,7 @@ function joint(manager: ManagerName | undefined): JointProbe {
 }
 
 function parse({ stdout }: Reply, want: PackageWant): PackageState {
-  const [first = '', ...rows] = stdout.split('\n');
-  const manager = /^manager\|(apt|dnf|yum)$/.exec(first)?.[1] as ManagerName | undefined;
-  if (!manager)
-    throw new Error(`the host has no package manager: ${want.manager ?? 'apt-get, dnf or yum'} is missing`);
-  return managerOf(manager).parse(rows, packagesOf(want));
+  return managerOf(managerIn(stdout, want.manager)).parse(stdout.split('\n').slice(1), packagesOf(want));
 }
 
 function diff(state: PackageState, want: PackageWant): readonly Change[] {

@@ -1,12 +1,13 @@
-import { posix } from 'node:path';
 import { willHaveAccount } from '../model/accounts.ts';
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../model/task.ts';
+import type { Secret } from '../util/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
+import { makeHome, passwordProbe, setPassword, validatePasswordHash } from './support/account.ts';
+import { fingerprint } from './support/fingerprint.ts';
 import { listMounts, refuseMounts } from './support/mounts.ts';
 import { ACCOUNT, validateName } from './support/names.ts';
 import { hostPath } from './support/paths.ts';
-import { relabel } from './support/replace.ts';
 
 /** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
 export interface UserWant {
@@ -22,6 +23,8 @@ export interface UserWant {
   readonly createHome?: boolean | undefined;
   readonly shell?: string | undefined;
   readonly comment?: string | undefined;
+  /** As in /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. */
+  readonly passwordHash?: string | Secret | undefined;
   /** For a new user: take a uid from the system's range, without password aging. */
   readonly system?: boolean | undefined;
   readonly state?: 'present' | 'absent' | undefined;
@@ -51,13 +54,17 @@ export type UserState = {
   readonly aliases?: ReadonlyMap<string, string>;
   /** The mount points in a home directory that is to be removed. */
   readonly mounts?: readonly string[];
+  readonly hasOtherPassword?: boolean;
 };
 
 export const userType: TaskType<UserWant, UserState> = {
   name: 'user',
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
-  claims: ({ name, state, ...rest }) => ({
-    [`user ${name}`]: state === 'absent' ? 'absent' : JSON.stringify(rest),
+  claims: ({ name, state, passwordHash, ...rest }) => ({
+    [`user ${name}`]:
+      state === 'absent'
+        ? 'absent'
+        : JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) }),
   }),
   validate,
   fact: (want) => {
@@ -73,6 +80,7 @@ if u=$(getent passwd ${name}); then
   h=\${u%:*}
   if [ -d ${home} ]; then echo home; else echo homeless; fi
   ${want.state === 'absent' && want.removeHome ? listMounts(sh`${home}`) : sh`:`}
+  ${want.passwordHash === undefined ? sh`:` : passwordProbe(name, want.passwordHash)}
 else echo absent; fi
 for g in ${groupsOf(want)}; do
   case $ids in *"($g)"*) ;; *) 
@@ -93,6 +101,7 @@ export const user = defineTask(userType);
 function validate(want: UserWant): void {
   validateName('user', want.name, ACCOUNT);
   for (const name of groupsOf(want)) validateName('group', name, ACCOUNT);
+  if (want.passwordHash !== undefined) validatePasswordHash(want.name, want.passwordHash);
   if (want.home !== undefined) hostPath(want.home);
   for (const text of [want.home, want.shell, want.comment]) {
     if (text !== undefined && /[:\n]/.test(text))
@@ -109,6 +118,8 @@ function parse({ stdout }: Reply, name: string): UserState {
   const missing = rows.flatMap((line) => /^missing (.+)$/.exec(line)?.[1] ?? []);
   const [passwd = '', id = '', home = ''] = rows;
   if (passwd === 'absent') return { missing };
+  if (rows.includes('password unreadable'))
+    throw new Error(`can't read the password of ${name}: that needs root and a local user`);
   const fields = passwd.split(':');
   const groups = [...id.replace(/^.*? groups=/, '').matchAll(/\d+\(([^)]*)\)/g)].map(
     ([, group = '']) => group,
@@ -137,11 +148,12 @@ function parse({ stdout }: Reply, name: string): UserState {
     missing,
     ...(aliases.size > 0 && { aliases }),
     ...(mounts.length > 0 && { mounts }),
+    ...(rows.includes('password other') && { hasOtherPassword: true }),
   };
 }
 
 function diff(
-  { account, missing, aliases, mounts }: UserState,
+  { account, missing, aliases, mounts, hasOtherPassword }: UserState,
   want: UserWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -173,6 +185,7 @@ function diff(
   compare('home', account.home, want.home);
   compare('shell', account.shell, want.shell);
   compare('comment', account.comment, want.comment);
+  if (hasOtherPassword) changes.push({ what: 'password' });
   if (want.createHome && !account.hasHome)
     changes.push({ what: 'home directory', from: 'absent', to: 'present' });
   return changes;
@@ -183,7 +196,8 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   // Without a home directory, `userdel -r` removes the user and fails.
   if (want.state === 'absent')
     return sh`userdel ${[...(want.removeHome && account?.hasHome ? ['-r'] : []), name]}`;
-  if (!account) return create(want);
+  const password = want.passwordHash !== undefined && setPassword(name, want.passwordHash);
+  if (!account) return lines(create(want), password);
   const flags: Readonly<Record<string, string>> = {
     uid: '-u',
     group: '-g',
@@ -201,6 +215,7 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
   const missing = changes.some(({ what }) => what === 'home directory');
   return lines(
     args.length > 0 && sh`usermod ${args} ${name}`,
+    changes.some(({ what }) => what === 'password') && password,
     missing && makeHome(name, want.home ?? account.home),
   );
 }
@@ -221,21 +236,4 @@ function create(want: UserWant): Script {
   // useradd refuses to create the user's own group if a group of that name exists.
   return sh`if getent group ${name} >/dev/null; then set -- -g ${name}; else set --; fi
 useradd "$@" ${args} ${name}`;
-}
-
-/** Creates the directory like useradd. It has a temporary name first, so that an interrupted run leaves no partial one. */
-function makeHome(name: string, home: string): Script {
-  const beside = `${hostPath(home)}.ts-play`;
-  return sh`rm -rf -- ${beside}
-mkdir -p -- ${posix.dirname(home)}
-mkdir -m 0700 -- ${beside}
-if [ -d /etc/skel ]; then cp -RPp /etc/skel/. ${beside}; fi
-chown -Rh ${`${name}:`} ${beside}
-mask=022 mode=
-if [ -r /etc/login.defs ]; then
-  while read -r key value _; do case $key in UMASK) mask=$value ;; HOME_MODE) mode=$value ;; esac; done </etc/login.defs
-fi
-chmod "\${mode:-$(printf %o $((0777 & ~0$mask)))}" ${beside}
-mv -- ${beside} ${hostPath(home)}
-${relabel(sh`-R ${home}`)}`;
 }

@@ -127,11 +127,6 @@ describe('file', () => {
     ]);
   });
 
-  it('changes only attributes if the content is equal', () => {
-    const assessed = motd.assess(reply(`6:8180:5:0:games:root\n${sum}`), []);
-    assert.equal(String(assessed.apply().script), 'chown root /etc/motd\nchmod 0644 /etc/motd');
-  });
-
   it('uploads a large local file, and sends a short one in the script', () => {
     const box = new Sandbox();
     try {

@@ -1,13 +1,14 @@
 import type { Change, Claims } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Existing } from './entry.ts';
+import { chmodWord, directoryMode, isMode, modeAfter } from './mode.ts';
 
 /** Owner, group and permissions of a file or directory. Attributes that are not given stay as they are. */
 export interface Attributes {
   /** A name, or a numeric id as a string. */
   readonly owner?: string | undefined;
   readonly group?: string | undefined;
-  /** Octal permission bits as a string, as in `'0644'`. */
+  /** Octal as in `'0644'`, or symbolic as in `'u=rwX,go-w'`. */
   readonly mode?: string | undefined;
 }
 
@@ -20,8 +21,10 @@ export function validateAttributes({ owner, group, mode }: Attributes): void {
     if (name !== undefined && !/^[^\s:/-][^:/\n]*$/.test(name))
       throw new Error(`${what} '${name}' is not a name`);
   }
-  if (mode !== undefined && !/^0?[0-7]{3,4}$/.test(mode)) {
-    throw new Error(`mode '${mode}' is not an octal string such as '0644'`);
+  if (mode !== undefined && !isMode(mode)) {
+    throw new Error(
+      `mode '${mode}' is not an octal string such as '0644', nor a symbolic mode such as 'u=rw,go=r'`,
+    );
   }
 }
 
@@ -39,9 +42,8 @@ export function attributeChanges(now: Existing, want: Attributes): Change[] {
   if (want.group !== undefined && !isNamed(want.group, now.group, now.gid)) {
     changes.push({ what: 'group', from: nameOf(now.group, now.gid), to: want.group });
   }
-  if (want.mode !== undefined && Number.parseInt(want.mode, 8) !== now.mode) {
-    changes.push({ what: 'mode', from: octal(now.mode), to: octal(Number.parseInt(want.mode, 8)) });
-  }
+  const { mode } = withAttributes(now, want);
+  if (mode !== now.mode) changes.push({ what: 'mode', from: octal(now.mode), to: octal(mode) });
   return changes;
 }
 
@@ -70,13 +72,22 @@ export function withAttributes(now: Existing, { owner, group, mode }: Attributes
     uid,
     group: groupName,
     gid,
-    mode: mode === undefined ? now.mode : Number.parseInt(mode, 8),
+    mode: mode === undefined ? now.mode : modeAfter(mode, now.mode, now.kind === 'directory'),
   };
 }
 
 /** The name and the id of an account that was given by one of them. An unknown id is -1. */
 function named(given: string): readonly [string, number] {
   return /^\d+$/.test(given) ? ['', Number(given)] : [given, given === 'root' ? 0 : -1];
+}
+
+/** The attributes with an octal mode, for a path that has the bits `before`, or would get them by default. */
+export function withOctalMode(
+  { owner, group, mode }: Attributes,
+  before: number,
+  isDirectory = false,
+): Attributes {
+  return { owner, group, mode: octal(mode === undefined ? before : modeAfter(mode, before, isDirectory)) };
 }
 
 /** Sets the attributes of `target`, a quoted shell word; undefined if none are given. */
@@ -86,8 +97,17 @@ export function setAttributes(target: Script, { owner, group, mode }: Attributes
   // Ownership first: changing it clears the set-user-id bits.
   return lines(
     ownership !== '' && sh`chown ${ownership} ${target}`,
-    mode !== undefined && sh`chmod ${mode} ${target}`,
+    mode !== undefined && sh`chmod ${chmodWord(mode)} ${target}`,
   );
+}
+
+/**
+ * Makes the {@link attributeChanges}. A needless chown would clear capabilities. A needed one clears set-user-id bits, so a
+ * given mode is always set.
+ */
+export function setChanged(target: Script, { mode }: Attributes, changes: readonly Change[]): Script {
+  const { owner, group } = Object.fromEntries(changes.map(({ what, to }) => [what, to]));
+  return setAttributes(target, { owner, group, mode: directoryMode(mode) }) ?? sh`:`;
 }
 
 function isNamed(wanted: string, name: string, id: number): boolean {

@@ -62,3 +62,17 @@ function insertionPoint(rows: readonly string[], { insertAfter, insertBefore }: 
 function lastIndex(rows: readonly string[], pattern: RegExp): number {
   return rows.findLastIndex((row) => pattern.test(row));
 }
+
+/** `line` with the groups of the last line that matches, in place of `\1` and `\g<name>`; undefined if none matches. */
+export function expanded(text: string, line: string, match: RegExp): string | undefined {
+  const row = split(text).findLast((each) => match.test(each.text));
+  const found = row && match.exec(row.text);
+  if (!found) return undefined;
+  const groups = new Map([...Object.entries([...found]), ...Object.entries(found.groups ?? {})]);
+  return line.replace(/\\(?:\\|(\d\d?)|g<(\w+)>)/g, (_, number?: string, name?: string) => {
+    const key = number ?? name;
+    if (key === undefined) return '\\';
+    if (!groups.has(key)) throw new Error(`${match} has no group ${key}: before a digit, write \\g<1>`);
+    return groups.get(key) ?? '';
+  });
+}

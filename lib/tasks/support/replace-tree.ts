@@ -1,9 +1,11 @@
 import { posix } from 'node:path';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type Attributes, setAttributes } from './attributes.ts';
-import { findWithinMount, requireNoMounts } from './mounts.ts';
+import { directoryMode } from './mode.ts';
+import { requireNoMounts } from './mounts.ts';
 import { besideName } from './paths.ts';
 import { relabel } from './replace.ts';
+import { setTreeAttributes } from './tree.ts';
 
 /** A file in an unpacked directory that identifies its archive. */
 export const STAMP = '.ts-play-archive';
@@ -39,20 +41,14 @@ new=$(mktemp -d "$dir"${`${beside}XXXXXX`})
 file=$(mktemp "$dir"${`${beside}XXXXXX`})`,
     fill,
     inherit,
-    ownTree(sh`"$new"`, attributes),
-    setAttributes(sh`"$new"`, { mode: attributes.mode?.padStart(5, '0') }),
+    setTreeAttributes(sh`"$new"`, { ...attributes, mode: undefined }),
+    setAttributes(sh`"$new"`, { mode: directoryMode(attributes.mode) }),
     sh`sync -f "$new" 2>/dev/null || :`,
     requireNoMounts(whole, isMountPoint ? 'below' : 'at or below'),
     isMountPoint ? lines(setAttributes(whole, attributes), swapEntries) : swapDirectory,
     relabel(sh`-R "$path"`),
     sh`)`,
   );
-}
-
-/** Sets owner and group of a directory and of all that is in it, except mounts; undefined if neither is given. */
-export function ownTree(target: Script, { owner = '', group }: Attributes): Script | undefined {
-  const ownership = [owner, group === undefined ? '' : `:${group}`].join('');
-  return ownership === '' ? undefined : findWithinMount(target, sh`-exec chown -h ${ownership} {} +`);
 }
 
 /** Unlike cp, GNU tar can copy the ACLs and extended attributes of a directory without its contents. */

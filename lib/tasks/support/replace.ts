@@ -1,7 +1,8 @@
 import { Secret } from '../../util/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
-import { type Attributes, setAttributes } from './attributes.ts';
+import { type Attributes, setAttributes, withOctalMode } from './attributes.ts';
 import { type Content, writeContent } from './content.ts';
+import { chmodWord } from './mode.ts';
 import { listMounts } from './mounts.ts';
 import { besideName } from './paths.ts';
 import { isAsWritten, remember } from './written.ts';
@@ -34,7 +35,6 @@ export function replaceFile({ path, content, attributes, validate, backup, expec
   const beside = besideName(path);
   const candidate = sh`"$candidate"`;
   const known = content instanceof Script ? undefined : content;
-  const { owner, group, mode } = attributes;
   return lines(
     // In a subshell, which has its own trap. First removes what an interrupted run left.
     sh`(
@@ -62,7 +62,7 @@ else candidate=$(mktemp "$dir"${`${beside}XXXXXX`}); fi`,
     sh`if [ -n "$private" ]; then`,
     inherit(attributes),
     sh`else`,
-    setAttributes(candidate, { owner, group, mode: mode ?? (known?.secret ? '0600' : '0644') }),
+    setAttributes(candidate, withOctalMode(attributes, known?.secret ? 0o600 : 0o644)),
     sh`fi`,
     // Next to the file, so that the check finds what the content includes by a relative path.
     validate &&
@@ -99,7 +99,8 @@ set -- $kept
 chown ${owner ?? sh`"$1"`}:${group ?? sh`"$2"`} "$candidate"
 cp --attributes-only --preserve=mode,xattr -- "$path" "$candidate" 2>/dev/null ||
   cp --attributes-only --preserve=mode -- "$path" "$candidate" 2>/dev/null || :
-chmod ${mode ?? sh`"$3"`} "$candidate"
+chmod "$3" "$candidate"
+${mode === undefined ? sh`:` : sh`chmod ${chmodWord(mode)} "$candidate"`}
 if command -v selinuxenabled >/dev/null && selinuxenabled; then
   chcon --reference="$path" -- "$candidate" || :
 fi`;

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   action,
@@ -18,10 +17,8 @@ import {
 } from '../../../lib/index.ts';
 import { localFile } from '../../../lib/tasks/support/checksum.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
-import { ROOT, withAcl } from './world.ts';
+import { folder, ROOT, SERVER, withAcl } from './world.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ts-play-tasks-'));
-process.on('exit', () => rmSync(folder, { recursive: true }));
 mkdirSync(join(folder, 'top'));
 writeFileSync(join(folder, 'top/new'), 'a=2\n');
 execFileSync('tar', ['-czf', 'app.tgz', 'top'], { cwd: folder });
@@ -160,4 +157,27 @@ export const files: readonly TaskCase[] = [
     ],
     refused: /no file/,
   },
+  {
+    title: 'directory gives all contents to an owner, but no volume and no target of a link',
+    given: sh`${oldRelease}; ${volume}; touch ${path}; ln -s ${path} ${app}/link; install -o games -m 4755 ${path} ${app}/own`,
+    tasks: directory({ path: app, owner: 'games', recurse: true }),
+    shows: [sh`find ${app} ! -user games`, `${app}/data\n${app}/data/db`],
+    changes: [`owner ${app}*`],
+  },
+  {
+    title: 'download fetches a URL without a checksum',
+    given: sh`echo tool >${real}`,
+    tasks: download({ source: { url: `${SERVER}/real` }, to: path, owner: 'games', mode: '+x' }),
+    shows: [sh`stat -c %a:%U ${path}; cat ${path}`, '755:games\ntool'],
+    changes: [`content ${path}`],
+  },
+  ...[0, 1].map(
+    (strip): TaskCase => ({
+      title: `archive unpacks a zip file from a URL without a checksum, with strip ${strip}`,
+      given: sh`${oldRelease}; cd ${ROOT}; mkdir top; install /bin/true top/rün; python3 -m zipfile -c a.zip top`,
+      tasks: archive({ source: { url: `${SERVER}/a.zip` }, to: app, strip }),
+      shows: [sh`find ${app}/* ! -type d -printf '%p %m'`, `${app}/${strip ? '' : 'top/'}rün 755`],
+      changes: [`content ${app}/*`],
+    }),
+  ),
 ];

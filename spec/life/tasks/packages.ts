@@ -1,15 +1,23 @@
-import { packageRepository, packages, sh } from '../../../lib/index.ts';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import {
+  packageFiles,
+  packageLists,
+  packageRepository,
+  packages,
+  packageUpgrade,
+  sh,
+} from '../../../lib/index.ts';
+import { localFile } from '../../../lib/tasks/support/checksum.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
-import { ROOT } from './world.ts';
+import { folder, ROOT, SERVER } from './world.ts';
 
 export const resetPackages = sh`old=$(dpkg-query -W -f '\${Package}:\${Architecture} ' 'zz*' | grep -o '[^ ]*:[^ ][^ ]*') && dpkg -P --force-all $old
 dpkg --remove-architecture i386
 rm -f /etc/apt/*/zz* /var/lib/apt/lists/127.0.0.1* /var/lib/apt/extended_states`;
 
-export const SERVER = 'http://127.0.0.1:8099';
-
 /** `deb NAME VERSION [FIELD]` builds an empty package; `publish NAME [FIELD]` makes a repository of those; `offer` also uses it. */
-export const TOOLS = sh`cd ${ROOT}
+const TOOLS = sh`cd ${ROOT}
 deb() {
   mkdir -p b/DEBIAN r
   printf "Package: $1\nVersion: $2\nArchitecture: \${4:-all}\nMaintainer: x\nDescription: x\n\${3:+$3\n}" >b/DEBIAN/control
@@ -23,7 +31,7 @@ publish() (
 )
 offer() { publish main "\${1:-}"; echo deb [trusted=yes] ${SERVER}/main ./ >/etc/apt/sources.list.d/zz.list; apt-get update; }`;
 
-export const installed = (rows: string) =>
+const installed = (rows: string) =>
   [
     sh`dpkg-query -W -f '\${db:Status-Abbrev}\${Package} \${Version}\n' 'zz*' | sed -n 's/^.i //p'`,
     rows,
@@ -38,6 +46,14 @@ if os.fork(): sys.exit()
 for _ in range(300):
   if os.system("pgrep -xf \"sleep 1\"") == 0: break
   time.sleep(0.2)' ${path}`;
+
+mkdirSync(`${folder}/deb/DEBIAN`, { recursive: true });
+writeFileSync(
+  `${folder}/deb/DEBIAN/control`,
+  'Package: zzb\nVersion: 1\nArchitecture: all\nMaintainer: x\nDescription: x\nConflicts: zza\n',
+);
+execFileSync('dpkg-deb', ['-b', 'deb', '.'], { cwd: folder });
+const fromFile = packageFiles({ files: [localFile(`${folder}/zzb_1_all.deb`)] });
 
 const conflict = sh`${TOOLS}; deb zza 1; dpkg -i r/*; deb zzb 1 'Conflicts: zza'; offer`;
 
@@ -144,4 +160,34 @@ printf 'Package: *\nPin: origin "127.0.0.1"\nPin-Priority: 500\n' >/etc/apt/pref
       changes: ['content /etc/apt/*/zzv*'],
     }),
   ),
+  {
+    title: 'packageFiles downgrades',
+    given: sh`${TOOLS}; deb zzb 2; dpkg -i r/*`,
+    tasks: fromFile,
+    shows: installed('zzb 1'),
+    changes: ['package zzb'],
+  },
+  {
+    title: 'packageFiles removes no other package',
+    given: conflict,
+    tasks: fromFile,
+    fails: /would also remove zza/,
+  },
+  ...[600, 7200].map(
+    (maxAge): TaskCase => ({
+      title: `packageLists with lists of an hour and maxAge ${maxAge}`,
+      given: sh`${TOOLS}; deb zza 1; offer; rm -r main; deb zza 2; publish main; touch -d '1 minute' main/*
+touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1 hour' /var/lib/apt/periodic/update-success-stamp`,
+      tasks: packageLists({ maxAge }),
+      shows: [sh`apt-cache show zza | grep ^Version`, `Version: ${maxAge < 3600 ? 2 : 1}`],
+    }),
+  ),
+  ...[false, true].map((full) => ({
+    title: `packageUpgrade keeps a held package, and ${full ? 'names' : 'makes no'} removals`,
+    given: sh`${TOOLS}; for n in a b c d; do deb zz$n 1; done; dpkg -i r/*; apt-mark hold zzd; deb zza 2 'Depends: zze'; deb zzb 2 'Conflicts: zzc\nReplaces: zzc\nPriority: required'; deb zzd 2; deb zze 1; offer`,
+    tasks: packageUpgrade({ full }),
+    reports: full ? /zzc: 1 → absent/ : /zza: 1 → 2/,
+    shows: installed(`zza 2\n${full ? 'zzb 2' : 'zzb 1\nzzc 1'}\nzzd 1\nzze 1`),
+    changes: ['package zz*'],
+  })),
 ];

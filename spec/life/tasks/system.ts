@@ -128,4 +128,14 @@ export const system: readonly TaskCase[] = [
     shows: [sh`getent group zzmore`, 'zzmore:x:4711:zzu'],
     changes: [...FILES, 'group zzmore'],
   },
+  ...Object.entries({ 'a new': groups, 'an existing': account }).map(
+    ([kind, given]): TaskCase => ({
+      title: `user sets the password hash of ${kind} account`,
+      given,
+      tasks: user({ name: 'zzu', group: 'zzold', createHome: false, passwordHash: '$6$salt$h/a.sh' }),
+      reports: /^[^$]+$/,
+      shows: [sh`grep ^zzu: /etc/shadow | cut -d: -f2`, '$6$salt$h/a.sh'],
+      changes: [...FILES, 'user zzu'],
+    }),
+  ),
 ];

@@ -3,7 +3,7 @@ import { connectSpawned } from '../../../lib/connection/spawned.ts';
 import { action, sh } from '../../../lib/index.ts';
 import { hostCommand } from '../../../lib/lab/inside.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
-import { freshLab } from '../../e2e/support/cluster.ts';
+import { packageRoot } from '../../../lib/util/package.ts';
 import { LAB, lab, on } from '../../e2e/support/lab.ts';
 import { files } from './files.ts';
 import { packageCases, resetPackages } from './packages.ts';
@@ -21,8 +21,9 @@ async function open() {
 describe('task types on a host with a history', function () {
   this.timeout('5m');
   before(async () => {
-    await freshLab([HOST]);
-    await on(HOST, 'systemctl disable --now rabbitmq-server epmd.socket epmd');
+    await lab('down');
+    await lab('up', '--hosts', '1', '--profile', `${packageRoot}/spec/life/tasks/tasks.profile.yml`);
+    await on(HOST, 'timeout 120 systemctl is-system-running --wait');
     await on(
       HOST,
       `systemd-run -q python3 -m http.server -b 127.0.0.1 -d ${ROOT} 8099; curl -s --retry 9 --retry-connrefused 127.0.0.1:8099`,

@@ -1,7 +1,16 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { sh } from '../../../lib/index.ts';
 
 /** Cases keep their files here. The names of all else that they create begin with `zz`. */
 export const ROOT = '/srv/c';
+/** Serves them on the host. */
+export const SERVER = 'http://127.0.0.1:8099';
+
+/** For files on the controller. */
+export const folder = mkdtempSync(join(tmpdir(), 'ts-play-tasks-'));
+process.on('exit', () => rmSync(folder, { recursive: true }));
 
 export const RESET = sh`for point in $(grep -o ' /srv/c/[^ ]* r[ow]' /proc/self/mountinfo | cut -d' ' -f2 | sort -ru); do umount "$point"; done
 rm -rf ${ROOT}; mkdir ${ROOT}`;

@@ -31,6 +31,7 @@ const PARTS: Readonly<Record<string, string>> = {
 
 /** The forms that a state can have in such a plan. That of a user's own type is always among them. */
 export function formerStates(type: string, state: unknown): readonly unknown[] {
+  if (type === 'download') return [state, (state as Fields | undefined)?.['sha256']];
   const fields = STATES[type];
   if (fields === undefined) return [state];
   // The state after an earlier line of the same file had another order.
