@@ -40,7 +40,10 @@ const ${fn}Type: TaskType<${type}Want, string> = {
   apply,
 };
 
-/** One line of text in a file. Replace this sentence: it is the row in docs/tasks.md. */
+/**
+ * One line of text in a file. Replace this sentence and the example: they are in docs/tasks.md.
+ * @example ${fn}({ path: '/etc/${name}', text: 'hello' })
+ */
 export const ${fn} = defineTask(${fn}Type);
 
 function validate({ path, text }: ${type}Want): void {

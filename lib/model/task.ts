@@ -144,6 +144,7 @@ export interface TaskOptions {
    * waits.
    */
   readonly notify?: Handler | readonly Handler[];
+  /** For `--tags` and `--skip-tags`. */
   readonly tags?: readonly string[];
   /** The user that reads the state and applies the change. Default: the play's user. */
   readonly as?: string;

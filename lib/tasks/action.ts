@@ -5,6 +5,7 @@ import { inContext, type ScriptContext, validateContext } from './support/script
 
 /** A task without a state of its own: it runs, and counts as changed, in every run. */
 export interface ActionWant extends ScriptContext {
+  /** What it does, for the report. */
   readonly title: string;
   /** Runs with `set -eu`. */
   readonly run: Script;
@@ -26,5 +27,9 @@ export const actionType: TaskType<ActionWant, null> = {
   apply: (want) => inContext(want.run, want),
 };
 
-/** A script that runs every time and always counts as changed. Prefer `command` with a guard. */
+/**
+ * A script that runs every time and always counts as changed. Prefer `command` with a guard.
+ * @example
+ * action({ title: 'empty the cache', run: sh`bin/console cache:clear`, cwd: '/srv/app' })
+ */
 export const action = defineTask(actionType);

@@ -32,10 +32,11 @@ import { setTreeAttributes } from './support/tree.ts';
 export interface ArchiveWant extends Sourced {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
   readonly to: string;
-  /** Number of leading path components to remove from the members' names. */
+  /** Number of leading path components to remove from the members' names. Default 0. */
   readonly strip?: number | undefined;
-  /** Owner and group of everything that is unpacked. */
+  /** The owner of everything that is unpacked. Default: the user who applies. */
   readonly owner?: string | undefined;
+  /** Its group. Default: that of the user who applies. */
   readonly group?: string | undefined;
   /** Mode of the directory itself. Default: unchanged, or 0755. */
   readonly mode?: string | undefined;
@@ -86,7 +87,11 @@ fi`,
   apply,
 };
 
-/** A tar or zip archive from a URL, the controller or the host, unpacked into a directory of its own. */
+/**
+ * A tar or zip archive from a URL, the controller or the host, unpacked into a directory of its own.
+ * @example
+ * archive({ source: { url: 'https://example.org/app-1.4.tar.gz' }, to: '/opt/app', strip: 1 })
+ */
 export const archive = defineTask(archiveType);
 
 function validate(want: ArchiveWant): void {

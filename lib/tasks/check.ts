@@ -29,5 +29,13 @@ export const requirementType: TaskType<CheckWant, Reply> = {
   },
 };
 
-/** A condition that must hold. If it does not, the task fails with the reason; it never changes anything. */
+/**
+ * A condition that must hold. If it does not, the task fails with the reason; it never changes anything.
+ * @example
+ * check({
+ *   that: 'the data volume is mounted',
+ *   probe: sh`mountpoint -q /data`,
+ *   holds: ({ code }) => code === 0 || '/data is not a mount point',
+ * })
+ */
 export const check = defineTask(requirementType);

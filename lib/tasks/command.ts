@@ -75,7 +75,11 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   apply: (want) => inContext(want.run, want),
 };
 
-/** A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done. */
+/**
+ * A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done.
+ * @example
+ * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
+ */
 export const command = defineTask(commandType);
 
 /** The guards that don't hold after the earlier tasks of check mode, as far as these manage the paths. */

@@ -23,6 +23,7 @@ import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/
 export interface DirectoryWant extends Attributes {
   /** Absolute path. */
   readonly path: string;
+  /** Whether it must exist. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Owner, group and mode are also those of all contents. With `state: 'absent'`: also remove the contents. */
   readonly recurse?: boolean | undefined;
@@ -66,7 +67,11 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   apply,
 };
 
-/** A directory and its attributes, or its absence. */
+/**
+ * A directory and its attributes, or its absence.
+ * @example
+ * directory({ path: '/srv/app', owner: 'app', mode: 'u=rwX,go=rX', recurse: true })
+ */
 export const directory = defineTask(directoryType);
 
 function absenceProbe(path: string): Script {

@@ -71,7 +71,11 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   apply,
 };
 
-/** A copy of a file from a URL, the controller or the host; for large files, whose content is not shown. */
+/**
+ * A copy of a file from a URL, the controller or the host; for large files, whose content is not shown.
+ * @example
+ * download({ source: { url: 'https://example.org/tool-1.4' }, to: '/opt/tool-1.4', mode: '0755' })
+ */
 export const download = defineTask(downloadType);
 
 function parse({ stdout }: Reply, to: string): DownloadState {

@@ -36,8 +36,8 @@ interface FileOptions extends Attributes {
   /** Checks the new content before it replaces the old one: ``(candidate) => sh`visudo -cf ${candidate}` ``. */
   readonly validate?: Validate | undefined;
   /**
-   * Keep the old file as `PATH.YYYYmmdd-HHMMSS~`. With `'foreign'`, only if ts-play did not write it, or if somebody has
-   * changed it since.
+   * `true` keeps the old file as `PATH.YYYYmmdd-HHMMSS~`; `'foreign'` only if ts-play did not write it, or if somebody has
+   * changed it since. Default `false`.
    */
   readonly backup?: Backup | undefined;
 }
@@ -49,12 +49,18 @@ interface FileOptions extends Attributes {
 export type FileWant = FileOptions &
   (
     | {
+        /** The whole text. */
         readonly content: string | Secret;
         readonly source?: undefined;
+        /** Whether it must exist. Default `'present'`. */
         readonly state?: 'present' | undefined;
       }
-    /** `source` is a path on the controller; a relative one is relative to the file that calls `file`. */
-    | { readonly source: string; readonly content?: undefined; readonly state?: 'present' | undefined }
+    | {
+        /** A path on the controller; a relative one is relative to the file that calls `file`. */
+        readonly source: string;
+        readonly content?: undefined;
+        readonly state?: 'present' | undefined;
+      }
     | { readonly state: 'absent'; readonly content?: undefined; readonly source?: undefined }
   );
 
@@ -89,7 +95,16 @@ export const fileType: TaskType<FileWant, FileState> = {
   apply,
 };
 
-/** A file with exactly this content, or its absence. `validate` checks a new file before it replaces the old one. */
+/**
+ * A file with exactly this content, or its absence. `validate` checks a new file before it replaces the old one.
+ * @example
+ * file({
+ *   path: '/etc/sudoers.d/deploy',
+ *   content: 'deploy ALL=(app) ALL\n',
+ *   mode: '0440',
+ *   validate: (candidate) => sh`visudo -cf ${candidate}`,
+ * })
+ */
 export const file = defineTask(fileType);
 
 const contents = new WeakMap<FileWant, Content>();

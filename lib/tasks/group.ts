@@ -6,10 +6,13 @@ import { ACCOUNT, validateName } from './support/names.ts';
 
 /** A group of users. */
 export interface GroupWant {
+  /** Also one of a directory, as in `domain users`. */
   readonly name: string;
+  /** Its number. Default: unchanged, or the next free one. */
   readonly gid?: number | undefined;
   /** For a new group: take a gid from the system's range. */
   readonly system?: boolean | undefined;
+  /** Whether it must exist. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
 }
 
@@ -36,7 +39,11 @@ export const groupType: TaskType<GroupWant, GroupState> = {
   apply,
 };
 
-/** A group, present or absent. */
+/**
+ * A group, present or absent.
+ * @example
+ * group({ name: 'app', system: true })
+ */
 export const group = defineTask(groupType);
 
 function absenceProbe(name: string): Script {

@@ -26,7 +26,10 @@ import { replaceFile, type Validate } from './support/replace.ts';
 export interface LineWant extends Attributes {
   /** Absolute path; a symbolic link is followed. */
   readonly path: string;
-  /** Without a line ending. With `state: 'absent'` every equal line is removed. */
+  /**
+   * Without a line ending; required unless `match` finds the lines to remove. With `state: 'absent'` every equal line is
+   * removed.
+   */
   readonly line?: string | Secret | undefined;
   /**
    * Searched in each line: `line` replaces the last one that matches; with `state: 'absent'` all matches are removed.
@@ -34,6 +37,7 @@ export interface LineWant extends Attributes {
   readonly match?: string | RegExp | undefined;
   /** In `line`, `\1` and `\g<name>` stand for the groups of `match`. If no line matches, none is added. */
   readonly backrefs?: boolean | undefined;
+  /** Whether it must exist. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Where to insert a new line: after the last line that matches, or at the end if none does. */
   readonly insertAfter?: string | RegExp | undefined;
@@ -43,7 +47,9 @@ export interface LineWant extends Attributes {
   readonly create?: boolean | undefined;
   /** Never show the file's content. */
   readonly secret?: boolean | undefined;
+  /** Checks the new content before it replaces the old one, as for `file`. */
   readonly validate?: Validate | undefined;
+  /** Keep the old file as `PATH.YYYYmmdd-HHMMSS~`. */
   readonly backup?: boolean | undefined;
 }
 
@@ -74,7 +80,11 @@ export const lineType: TaskType<LineWant, LineState> = {
   apply,
 };
 
-/** One line of a file, present or absent; the rest of the file stays as it is. */
+/**
+ * One line of a file, present or absent; the rest of the file stays as it is.
+ * @example
+ * line({ path: '/etc/ssh/sshd_config', match: /^#?PermitRootLogin/, line: 'PermitRootLogin no' })
+ */
 export const line = defineTask(lineType);
 
 function claims(want: LineWant): Claims {

@@ -44,7 +44,11 @@ else echo orphan; fi`,
   apply,
 };
 
-/** A symbolic link, replaced in one step. */
+/**
+ * A symbolic link, replaced in one step.
+ * @example
+ * link({ path: '/opt/app/current', to: 'releases/1.4' })
+ */
 export const link = defineTask(linkType);
 
 function parse({ stdout }: Reply, path: string): LinkState {

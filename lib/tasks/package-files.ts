@@ -10,6 +10,7 @@ import { download, validateUrl } from './support/download.ts';
 
 /** Packages from files, installed together, so that they can depend on each other. */
 export interface PackageFilesWant {
+  /** Each needs `path` or `url`. With apt, the task fails if another package would be removed. */
   readonly files: readonly PackageFileWant[];
 }
 
@@ -57,7 +58,13 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   apply,
 };
 
-/** Packages from `.deb` or `.rpm` files with their sha256; all files are checked before one is installed. */
+/**
+ * Packages from `.deb` or `.rpm` files with their sha256; all files are checked before one is installed.
+ * @example
+ * packageFiles({
+ *   files: [{ path: 'app_1.4-1_amd64.deb', sha256: '0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef' }],
+ * })
+ */
 export const packageFiles = defineTask(packageFilesType);
 
 /**

@@ -60,7 +60,11 @@ const listsType: TaskType<PackageListsWant, ListsState> = {
 const whenOld = defineTask(listsType);
 const everyTime = defineTask<PackageListsWant, ListsState>({ ...listsType, always: true });
 
-/** Refreshes the package lists if they are older than `maxAge`. */
+/**
+ * Refreshes the package lists if they are older than `maxAge`.
+ * @example
+ * packageLists({ maxAge: 86_400 })
+ */
 export function packageLists(want: PackageListsWant = {}, options?: TaskOptions): Task {
   return (want.maxAge === 0 ? everyTime : whenOld)(want, options);
 }

@@ -31,6 +31,7 @@ export interface PackageRepositoryWant {
    * packages only if no other repository has them. Default: all packages, without priority.
    */
   readonly packages?: readonly string[] | undefined;
+  /** Whether it must exist. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
 }
 
@@ -66,7 +67,11 @@ ${pinProbe(want)}`,
   apply,
 };
 
-/** A repository of packages with its signing key; its lists are downloaded and verified before anything is written. */
+/**
+ * A repository of packages with its signing key; its lists are downloaded and verified before anything is written.
+ * @example
+ * packageRepository({ name: 'app', url: 'https://example.org/deb', suite: 'bookworm', key: 'app.asc' })
+ */
 export const packageRepository = defineTask(packageRepositoryType);
 
 function validate(want: PackageRepositoryWant): void {

@@ -47,7 +47,11 @@ const upgradeType: TaskType<PackageUpgradeWant, UpgradeState> = {
 
 const upgrade = defineTask(upgradeType);
 
-/** The newest version of all installed packages; each one is reported. */
+/**
+ * The newest version of all installed packages; each one is reported.
+ * @example
+ * packageUpgrade({ full: true })
+ */
 export function packageUpgrade(want: PackageUpgradeWant = {}, options?: TaskOptions): Task {
   return upgrade(want, { timeLimit: 3600, ...options });
 }

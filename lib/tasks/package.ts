@@ -77,7 +77,11 @@ export const packageType: TaskType<PackageWant, PackageState> = {
   },
 };
 
-/** Packages of apt, dnf or yum; all missing packages are installed with one command. */
+/**
+ * Packages of apt, dnf or yum; all missing packages are installed with one command.
+ * @example
+ * packages({ names: ['nginx', 'curl'], recommends: false })
+ */
 export const packages = defineTask(packageType);
 
 function namesOf({ names }: PackageWant): readonly string[] {

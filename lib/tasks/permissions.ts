@@ -42,7 +42,11 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
   apply: (want, changes) => setChanged(sh`${hostPath(want.path)}`, want, changes),
 };
 
-/** Only the owner, group and mode of a path, whatever it contains. */
+/**
+ * Only the owner, group and mode of a path, whatever it contains.
+ * @example
+ * permissions({ path: '/etc/crontab', owner: 'root', mode: 'go=' })
+ */
 export const permissions = defineTask(permissionsType);
 
 function diff(entry: Entry, want: PermissionsWant, pending: readonly Pending[]): readonly Change[] {

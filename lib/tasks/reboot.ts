@@ -7,8 +7,9 @@ import { newerKernel } from './support/kernels.ts';
 /** When a host restarts, and how long that may take. */
 export interface RebootWant {
   /**
-   * `needed` (default): only if the host runs an older kernel than the newest one of its flavour, or if `/run/reboot-required`
-   * exists. Packages of Debian and Ubuntu create it, and so does the handler {@link requireReboot}. `always`: in every run.
+   * `needed`: only if the host runs an older kernel than the newest one of its flavour, or if `/run/reboot-required`
+   * exists. Packages of Debian and Ubuntu create it, and so does the handler {@link requireReboot}. `always`: in every
+   * run. Default `'needed'`.
    */
   readonly when?: 'needed' | 'always';
   /** How long the host may take until it accepts connections again, in seconds. Default 600. */
@@ -84,7 +85,11 @@ const inEveryRun: TaskType<RebootWant, RebootState> = {
 const needed = defineTask(whenNeeded);
 const always = defineTask(inEveryRun);
 
-/** Restarts the host if it needs that, or always, and waits until it accepts commands again. */
+/**
+ * Restarts the host if it needs that, or always, and waits until it accepts commands again.
+ * @example
+ * reboot({ within: 900 })
+ */
 export function reboot(want: RebootWant = {}, options: TaskOptions = {}): Task {
   const make = want.when === 'always' ? always : needed;
   // A handler may require the reboot, or prepare it.

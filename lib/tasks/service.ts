@@ -21,15 +21,18 @@ import { type UnitState, unitFact } from './support/unit-state.ts';
 
 export { type UnitState, unitFact } from './support/unit-state.ts';
 
-/** A systemd unit. Properties that are not given stay as they are. */
+/**
+ * A systemd unit or an init script; one of `state`, `enabled` and `masked` is required. `enabled` does nothing for a static
+ * unit. A start fails if the service ends within 0.3 seconds, or is restarted again and again.
+ */
 export interface ServiceWant {
   /** The suffix `.service` may be omitted; other types of units need theirs. */
   readonly name: string;
-  /** `restarted` and `reloaded` run, and count as changed, every time: prefer a handler. */
+  /** `restarted` and `reloaded` run, and count as changed, every time: prefer a handler. Default: unchanged. */
   readonly state?: 'started' | 'stopped' | 'restarted' | 'reloaded' | undefined;
-  /** Whether the unit starts at boot. */
+  /** Whether the unit starts at boot. Default: unchanged. */
   readonly enabled?: boolean | undefined;
-  /** Whether the unit is masked: nothing can start it. */
+  /** Whether the unit is masked: nothing can start it. Default: unchanged. */
   readonly masked?: boolean | undefined;
 }
 
@@ -62,7 +65,11 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
 const lasting = defineTask(serviceType);
 const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: true });
 
-/** A systemd unit: running, enabled, masked. Reloads systemd if the unit file changed, and waits for the new state. */
+/**
+ * A systemd unit: running, enabled, masked. Reloads systemd if the unit file changed, and waits for the new state.
+ * @example
+ * service({ name: 'nginx', state: 'started', enabled: true })
+ */
 export function service(want: ServiceWant, options?: TaskOptions): Task {
   const again = want.state === 'restarted' || want.state === 'reloaded';
   return (again ? everyTime : lasting)(want, options);

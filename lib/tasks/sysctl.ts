@@ -15,13 +15,16 @@ import {
   plain,
 } from './support/sysctl-values.ts';
 
-/** A kernel setting, persisted in its own file in /etc/sysctl.d. */
+/**
+ * A kernel setting, persisted in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a later file has another value, it is also written
+ * to `zz-ts-play-NAME.conf`. Another value in `/etc/sysctl.conf` is commented out. Both are reported as `value at boot`.
+ */
 export interface SysctlWant {
   /** As in `net.ipv4.ip_forward`; with slashes if a part contains a dot: `net/ipv4/conf/eth0.1/rp_filter`. */
   readonly name: string;
   /** Differences in white space are ignored. */
   readonly value: string | number;
-  /** False: set it only in the running kernel. */
+  /** False: set it only in the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;
 }
 
@@ -56,7 +59,11 @@ ${assignmentsProbe(name)}`,
   apply,
 };
 
-/** A kernel setting, in the running kernel and after a reboot. */
+/**
+ * A kernel setting, in the running kernel and after a reboot.
+ * @example
+ * sysctl({ name: 'vm.swappiness', value: 10 })
+ */
 export const sysctl = defineTask(sysctlType);
 
 function claims({ name, value, persist = true }: SysctlWant): Claims {

@@ -56,7 +56,11 @@ const touchType: TaskType<TouchWant, Entry> = {
 const once = defineTask(touchType);
 const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true, claims: () => ({}) });
 
-/** A file that exists, whatever it contains. */
+/**
+ * A file that exists, whatever it contains.
+ * @example
+ * touch({ path: '/var/log/app.log', owner: 'app', mode: '0640' })
+ */
 export function touch(want: TouchWant, options?: TaskOptions): Task {
   return (want.updateTimes ? everyTime : once)(want, options);
 }

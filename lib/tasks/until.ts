@@ -36,5 +36,14 @@ export const untilType: TaskType<UntilWant, Reply> = {
   },
 };
 
-/** Waits for a condition, up to a time limit. Runs the pending handlers first; never changes anything. */
+/**
+ * Waits for a condition, up to a time limit. Runs the pending handlers first; never changes anything.
+ * @example
+ * until({
+ *   that: 'port 8080 is open',
+ *   probe: sh`ss -Hltn sport = :8080`,
+ *   holds: ({ stdout }) => stdout !== '' || 'nobody listens',
+ *   within: 60,
+ * })
+ */
 export const until = defineTask(untilType);

@@ -11,22 +11,29 @@ import { hostPath } from './support/paths.ts';
 
 /** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
 export interface UserWant {
+  /** Also one of a directory, as in `ann@example.org`. */
   readonly name: string;
+  /** Its number. Default: unchanged. */
   readonly uid?: number | undefined;
-  /** Name of the primary group, which must exist. */
+  /** Name of the primary group, which must exist. Default: unchanged. */
   readonly group?: string | undefined;
-  /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. */
+  /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */
   readonly groups?: readonly string[] | undefined;
+  /** Leave the supplementary groups that are not in `groups`. */
   readonly onlyGroups?: boolean | undefined;
+  /** Absolute path. The files of an old home are not moved. Default: unchanged. */
   readonly home?: string | undefined;
   /** Create the home directory if it is missing. Default: only for a new user that is not a system user. */
   readonly createHome?: boolean | undefined;
+  /** The login shell. Default: unchanged. */
   readonly shell?: string | undefined;
+  /** The full name. Default: unchanged. */
   readonly comment?: string | undefined;
-  /** As in /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. */
+  /** As in /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default: unchanged. */
   readonly passwordHash?: string | Secret | undefined;
   /** For a new user: take a uid from the system's range, without password aging. */
   readonly system?: boolean | undefined;
+  /** Whether it must exist. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** With `state: 'absent'`: also remove the home directory. */
   readonly removeHome?: boolean | undefined;
@@ -95,7 +102,11 @@ done`,
   apply,
 };
 
-/** A user, present or absent. */
+/**
+ * A user, present or absent.
+ * @example
+ * user({ name: 'deploy', groups: ['adm'], shell: '/bin/bash' })
+ */
 export const user = defineTask(userType);
 
 function validate(want: UserWant): void {

@@ -5,10 +5,11 @@ import { chmodWord, directoryMode, isMode, modeAfter } from './mode.ts';
 
 /** Owner, group and permissions of a file or directory. Attributes that are not given stay as they are. */
 export interface Attributes {
-  /** A name, or a numeric id as a string. */
+  /** A name, or a numeric id as a string. Default: unchanged. */
   readonly owner?: string | undefined;
+  /** Like `owner`. Default: unchanged. */
   readonly group?: string | undefined;
-  /** Octal as in `'0644'`, or symbolic as in `'u=rwX,go-w'`. */
+  /** Octal as in `'0644'`, or symbolic as in `'u=rwX,go-w'`. Default: unchanged. */
   readonly mode?: string | undefined;
 }
 

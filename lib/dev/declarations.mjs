@@ -1,0 +1,121 @@
+// @ts-check
+// Reads declarations and their doc comments from TypeScript files.
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseSync } from 'oxc-parser';
+
+/** @typedef {{ name: string, type: string, isOptional: boolean, doc: string }} Property */
+/** @typedef {readonly Property[]} Form The properties of one member of a union. */
+/** @typedef {import('oxc-parser').Node} Node */
+
+/** One parsed file. */
+export class Declarations {
+  #path;
+  #text;
+  #parsed;
+
+  /** @param {string} path */
+  constructor(path) {
+    this.#path = path;
+    this.#text = readFileSync(path, 'utf8');
+    this.#parsed = parseSync(path, this.#text);
+  }
+
+  /** The declarations of the top level. */
+  get all() {
+    return this.#parsed.program.body.flatMap((statement) => {
+      const outer = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+      const node = outer?.type === 'VariableDeclaration' ? outer.declarations[0] : outer;
+      if (!node || !('id' in node) || node.id?.type !== 'Identifier') return [];
+      return [
+        {
+          name: node.id.name,
+          node,
+          isExported: outer !== statement,
+          doc: this.#doc(statement),
+          code: this.#code(node),
+        },
+      ];
+    });
+  }
+
+  /**
+   * The forms that a value of an object type can have, with inherited properties.
+   * @param {string} name
+   * @returns {Form[]}
+   */
+  forms(name) {
+    const own = this.all.find((each) => each.name === name);
+    if (own) return this.#forms(own.node);
+    const from = this.#parsed.module.staticImports.find(({ entries }) =>
+      entries.some(({ localName }) => localName.value === name),
+    );
+    if (!from) throw new Error(`${this.#path}: the reference can't describe the type ${name}`);
+    return new Declarations(join(dirname(this.#path), from.moduleRequest.value)).forms(name);
+  }
+
+  /**
+   * @param {Node} node
+   * @returns {Form[]}
+   */
+  #forms(node) {
+    switch (node.type) {
+      case 'TSInterfaceDeclaration':
+        return intersection([
+          [this.#properties(node.body.body)],
+          ...node.extends.map((base) => this.forms(this.#code(base))),
+        ]);
+      case 'TSTypeAliasDeclaration':
+      case 'TSParenthesizedType':
+        return this.#forms(node.typeAnnotation);
+      case 'TSTypeLiteral':
+        return [this.#properties(node.members)];
+      case 'TSUnionType':
+        return node.types.flatMap((each) => this.#forms(each));
+      case 'TSIntersectionType':
+        return intersection(node.types.map((each) => this.#forms(each)));
+      default:
+        return this.#referenced(this.#code(node));
+    }
+  }
+
+  /** @param {string} code a name, also in `Pick` or `Partial` */
+  #referenced(code) {
+    const [, utility, name = code, keys = ''] = /^(Pick|Partial)<(\w+)(.*)>$/.exec(code) ?? [];
+    return this.forms(name).map((form) =>
+      form
+        .filter((property) => utility !== 'Pick' || keys.includes(`'${property.name}'`))
+        .map((property) => (utility === 'Partial' ? { ...property, isOptional: true } : property)),
+    );
+  }
+
+  /** @param {readonly Node[]} members */
+  #properties(members) {
+    return members.flatMap((member) => {
+      if (member.type !== 'TSPropertySignature' || !member.typeAnnotation) return [];
+      const type = this.#code(member.typeAnnotation.typeAnnotation)
+        .replace(/\s+/g, ' ')
+        .replace(/readonly | \| undefined$/g, '');
+      return type === 'undefined'
+        ? []
+        : [{ name: this.#code(member.key), type, isOptional: member.optional, doc: this.#doc(member) }];
+    });
+  }
+
+  /** @param {Node} node */
+  #code({ start, end }) {
+    return this.#text.slice(start, end);
+  }
+
+  /** @param {Node} node */
+  #doc({ start }) {
+    const comment = this.#parsed.comments.findLast(({ end }) => end <= start);
+    if (!comment?.value.startsWith('*') || this.#text.slice(comment.end, start).trim() !== '') return '';
+    return comment.value.replace(/^ *\* ?/gm, '').trim();
+  }
+}
+
+/** @param {Form[][]} parts */
+function intersection(parts) {
+  return parts.reduce((all, part) => all.flatMap((form) => part.map((more) => [...form, ...more])));
+}
