@@ -4,12 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   definePlaybook,
+  packageLists,
   packageRepository,
   packages,
+  packageUpgrade,
   parseInventory,
   run,
+  sh,
   type Task,
 } from '../../lib/index.ts';
+import { taskContract } from '../../lib/testing/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { BROKERS, rabbit } from '../e2e/support/cluster.ts';
 import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from '../e2e/support/lab.ts';
@@ -21,6 +25,7 @@ import {
   type RpmRepository,
   rpmLab,
 } from '../e2e/support/rpm-sources.ts';
+import { openHost } from './tasks/world.ts';
 
 const [FIRST, SECOND] = BROKERS;
 const SINGLE = 'hadoop004';
@@ -121,6 +126,44 @@ pkill -9 -x dnf; rm /run/slow-tree; sleep 1`,
     assert.equal(await installed(SECOND, 'tree'), 'tree 1.1');
     assert.deepEqual(await converge(packages({ names: 'tree', state: 'absent' })), [1, 1, 0]);
   });
+
+  const TOOLS = sh`cd /tmp
+add() {
+  printf 'Name: %s\nVersion: %s\nRelease: 1\nSummary: x\nLicense: x\nBuildArch: noarch\n%s\n%%description\n%%files\n' "$@" >zz.spec
+  rpmbuild --quiet -bb -D '_rpmdir /tmp' zz.spec
+  rpm -i "noarch/$1-$2-1.noarch.rpm"
+}`;
+  const contract = taskContract(
+    [
+      { title: 'refresh their package lists', tasks: packageLists(), reports: /old → fresh/ },
+      {
+        title: 'upgrade all packages',
+        given: sh`dnf -y install tree-1.0`,
+        tasks: packageUpgrade(),
+        shows: [sh`rpm -q --qf %{VERSION} tree`, '1.1'],
+        changes: ['package tree'],
+      },
+      {
+        title: 'name the dependants that they remove',
+        given: sh`${TOOLS}; add zza 1 ''; add zzb 1 'Requires: zza'`,
+        tasks: packages({ names: 'zza', state: 'absent' }),
+        reports: /^package zza: 1-1 → absent\npackage zzb: 1-1 → absent$/,
+        changes: ['package zz*'],
+      },
+      {
+        title: 'keep all versions of an install-only package',
+        given: sh`${TOOLS}; for v in 1 2; do add zzmod $v 'Provides: installonlypkg(kernel-module)'; done`,
+        tasks: packages({ names: 'zzmod' }),
+      },
+      {
+        title: 'refuse an unknown package in check mode, too',
+        tasks: packages({ names: 'zznone' }),
+        refused: /zznone/,
+      },
+    ],
+    { open: () => openHost(SECOND), watch: ['/etc/dnf', '/etc/yum.repos.d'] },
+  );
+  for (const { title, check } of contract) it(title, check);
 
   it('refuse a broker that another key has signed', async () => {
     const refused = await runFor(SITE, [FIRST], from(OLD, repository.wrongKey), ...ROLES);

@@ -1,22 +1,16 @@
 import assert from 'node:assert/strict';
-import { connectSpawned } from '../../../lib/connection/spawned.ts';
 import { action, sh } from '../../../lib/index.ts';
-import { hostCommand } from '../../../lib/lab/inside.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { LAB, lab, on } from '../../e2e/support/lab.ts';
+import { lab, on } from '../../e2e/support/lab.ts';
 import { files } from './files.ts';
 import { packageCases, resetPackages } from './packages.ts';
 import { resetServices, services } from './services.ts';
 import { resetSystem, system } from './system.ts';
-import { RESET, ROOT, withAcl } from './world.ts';
+import { openHost, RESET, ROOT, withAcl } from './world.ts';
 
 const HOST = 'hadoop001';
-
-async function open() {
-  const argv = await hostCommand(LAB, HOST, ['/bin/sh', '-c']);
-  return connectSpawned({ name: HOST, argv: (command) => ['nsenter', ...argv, command], cwd: '/' });
-}
+const open = () => openHost(HOST);
 
 describe('task types on a host with a history', function () {
   this.timeout('5m');

@@ -1,7 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connectSpawned } from '../../../lib/connection/spawned.ts';
 import { sh } from '../../../lib/index.ts';
+import { hostCommand } from '../../../lib/lab/inside.ts';
+import { LAB } from '../../e2e/support/lab.ts';
 
 /** Cases keep their files here. The names of all else that they create begin with `zz`. */
 export const ROOT = '/srv/c';
@@ -11,6 +14,12 @@ export const SERVER = 'http://127.0.0.1:8099';
 /** For files on the controller. */
 export const folder = mkdtempSync(join(tmpdir(), 'ts-play-tasks-'));
 process.on('exit', () => rmSync(folder, { recursive: true }));
+
+/** Starts programs in a host of the lab, without sshd. */
+export async function openHost(name: string) {
+  const argv = await hostCommand(LAB, name, ['/bin/sh', '-c']);
+  return connectSpawned({ name, argv: (command) => ['nsenter', ...argv, command], cwd: '/' });
+}
 
 export const RESET = sh`for point in $(grep -o ' /srv/c/[^ ]* r[ow]' /proc/self/mountinfo | cut -d' ' -f2 | sort -ru); do umount "$point"; done
 rm -rf ${ROOT}; mkdir ${ROOT}`;
