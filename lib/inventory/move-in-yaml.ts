@@ -15,6 +15,9 @@ export function movedInYaml(
   return moved(text, { doc, pair, source, target: target && pairOf(target, host) ? undefined : target });
 }
 
+/** The lines `hosts:` that have nothing under them, by the maps that stand in for their values. */
+const bareKeys = new WeakMap<YAMLMap, Pair>();
+
 interface Move {
   readonly doc: Document;
   readonly pair: Pair;
@@ -25,14 +28,15 @@ interface Move {
 /** Moves only the host's lines, so that all others stay as they are; when a flow map is involved, rewrites the file. */
 function moved(text: string, { doc, pair, source, target }: Move): string {
   const last = target?.items.at(-1);
-  const isBlock = !source?.flow && (target === undefined || (!target.flow && last !== undefined));
+  const above = last ?? (target && bareKeys.get(target));
+  const isBlock = !source?.flow && (target === undefined || (!target.flow && above !== undefined));
   if (isBlock) {
     const own = linesOf(text, pair);
     const block = text.slice(own.start, own.end);
     const without = (t: string, offset = 0) => t.slice(0, own.start + offset) + t.slice(own.end + offset);
-    if (last === undefined) return without(text);
-    const { end } = linesOf(text, last);
-    const added = indented(block, columnOf(text, last) - columnOf(text, pair));
+    if (above === undefined) return without(text);
+    const { end } = linesOf(text, above);
+    const added = indented(block, columnOf(text, above) + (last ? 0 : 2) - columnOf(text, pair));
     const put = `${text.slice(0, end)}${text[end - 1] === '\n' ? '' : '\n'}${added}${text.slice(end)}`;
     return without(put, end <= own.start ? put.length - text.length : 0);
   }
@@ -92,6 +96,7 @@ function hostsOf(node: unknown, group: string): YAMLMap | undefined {
       // `hosts:` with nothing under it: what is left after the last host was moved away.
       if (empty && (hosts === null || hosts === undefined)) {
         const made = new YAMLMap();
+        if (!item.value.flow && isScalar(empty.value) && empty.value.source === '') bareKeys.set(made, empty);
         item.value.set('hosts', made);
         return made;
       }

@@ -150,6 +150,13 @@ all:
     assert.match(text, /a: \{ ansible_host: 192\.0\.2\.1 \}/);
   });
 
+  it('leaves all other lines as they are when it fills an empty group', async () => {
+    const start = 'brokers:\n  vars: { v:   1 }\n  hosts:\n    a:\n';
+    const spares = '\nspares:\n  hosts: # none\n';
+    const { text } = await move(`${start}    b:\n${spares}`, 'b', { from: 'brokers', to: 'spares' });
+    assert.equal(text, `${start}${spares}    b:\n`);
+  });
+
   it('refuses a file that is encrypted as a whole', async () => {
     writeFileSync(join(folder, 'password'), 'x');
     const identity = { id: 'default', from: 'a spec', password: () => Buffer.from('x') };
