@@ -1,51 +1,65 @@
 import assert from 'node:assert/strict';
-import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { packageRoot } from '../../lib/util/package.ts';
+import { parse } from 'yaml';
+import { makeAwkward } from '../e2e/support/awkward.ts';
 import {
-  ADMIN_CURL,
   BROKERS,
   backends,
   type ClusterStatus,
   client,
+  curlAs,
   freshLab,
   PROXIES,
   partitionHandling,
   rabbit,
   scriptsEnded,
+  VIP,
   vipHolders,
 } from '../e2e/support/cluster.ts';
-import {
-  INVENTORY,
-  lab,
-  type Options,
-  on,
-  type Played,
-  play,
-  SITE,
-  tasksWith,
-  troubles,
-} from '../e2e/support/lab.ts';
+import { lab, type Options, on, type Played, tasksWith, troubles } from '../e2e/support/lab.ts';
+import { UserProject } from '../e2e/support/project.ts';
 
 const SPARE = 'hadoop004';
 
-describe('scale-out.ts and scale-in.ts on real hosts', function () {
+describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and scale-in.ts', function () {
   this.timeout('25m');
 
-  let folder: string;
-  let inventory: string;
+  let project: UserProject;
+  let passwords: { readonly rabbit_admin_password: string; readonly haproxy_stats_password: string };
   let original: string;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'ts-play-scale-'));
-    inventory = join(folder, 'lab.yml');
-    await copyFile(INVENTORY, inventory);
+    project = new UserProject();
+    const hosts = [...BROKERS, SPARE];
+    const brokers = BROKERS.map((host, index) => `${host}=192.0.2.${11 + index}`).join();
+    const options = {
+      template: 'rabbitmq',
+      brokers,
+      proxies: PROXIES.join(),
+      spares: `${SPARE}=192.0.2.14`,
+      vip: `${VIP}/24`,
+      user: 'ops',
+    };
+    await Promise.all([
+      project.create(Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])),
+      freshLab(hosts),
+    ]);
+    await Promise.all(hosts.map(makeAwkward));
+    // Instead of upstream's servers. The sums are the built-in ones.
+    const mirror = await project.serveSources();
+    await project.reuseBuilds('haproxy');
+    await project.handOver({
+      'group_vars/all/mirror.yml': `haproxy_source: ${mirror}/haproxy-2.6.12.tar.gz\nkeepalived_source: ${mirror}/keepalived-2.2.7.tar.gz\n`,
+      'group_vars/brokers.yml': 'ha_policy_mode: all\n',
+      'host_vars/hadoop002.yml': 'rabbit_node_type: ram\n',
+    });
+    passwords = parse((await project.tsPlay(['vault', 'view', 'group_vars/all/vault.yml'])).stdout);
     original = await text();
-    await freshLab([...BROKERS, SPARE]);
-    const built = await play(SITE, [], { inventory });
+    const built = await site();
     assert.equal(built.code, 0, troubles(built));
     assert.ok(!(SPARE in built.recap.hosts), 'spares are left alone');
+    changesNothing(await site());
     await on(
       'hadoop001',
       'rabbitmqctl -q add_vhost plain && rabbitmqctl -q set_permissions -p plain admin ".*" ".*" ".*" && echo app-password | rabbitmqctl -q add_user app',
@@ -60,16 +74,16 @@ describe('scale-out.ts and scale-in.ts on real hosts', function () {
     await on('hadoop001', `cd / && ${streams} -q delete_replica log rabbit@hadoop003`);
   });
   after(async () => {
-    await rm(folder, { recursive: true, force: true });
+    await project.dispose();
     await lab('down');
   });
 
-  const text = () => readFile(inventory, 'utf8');
+  const text = () => readFile(join(project.folder, 'inventory.yml'), 'utf8');
+  const site = (...args: readonly string[]) => project.play('site.ts', ['-i', 'inventory.yml', ...args]);
+  const load = (seconds: number) => client(seconds, undefined, passwords.rabbit_admin_password);
+  const servers = (proxy: string) => backends(proxy, curlAs(`admin:${passwords.haproxy_stats_password}`));
   const scale = (way: 'in' | 'out', node: string, args: readonly string[] = [], options: Options = {}) =>
-    play(join(packageRoot, 'playbooks', `scale-${way}.ts`), ['-e', `node=${node}`, ...args], {
-      ...options,
-      inventory,
-    });
+    project.play(`scale-${way}.ts`, ['--node', node, ...args], options);
 
   /** Runs the playbook, and kills it `after` milliseconds after the start of this task. */
   async function killed(way: 'in' | 'out', node: string, task: RegExp, after = 700): Promise<void> {
@@ -90,7 +104,7 @@ describe('scale-out.ts and scale-in.ts on real hosts', function () {
   const declare = (host: string, path: string, args: object = {}) =>
     on(
       host,
-      `${ADMIN_CURL} -sf -X PUT -H 'content-type: application/json' \
+      `${curlAs(`admin:${passwords.rabbit_admin_password}`)} -sf -X PUT -H 'content-type: application/json' \
 -d '${JSON.stringify({ durable: true, arguments: args })}' http://127.0.0.1:15672/api/queues/${path}`,
     );
 
@@ -121,6 +135,25 @@ describe('scale-out.ts and scale-in.ts on real hosts', function () {
     assert.equal(played.code, 0, troubles(played));
     assert.deepEqual(tasksWith('changed', played), []);
   }
+
+  it('has built the cluster without a login of root, from a downloaded source', async () => {
+    assert.deepEqual(await members(), [...BROKERS]);
+    assert.equal((await vipHolders()).length, 1);
+    assert.ok(project.downloads.includes('/keepalived-2.2.7.tar.gz'), project.downloads.join());
+    const logins = await on(
+      'hadoop001',
+      "journalctl -o cat | grep -o '^Accepted publickey for [a-z]*' | tail -n 2 | uniq",
+    );
+    assert.equal(logins, 'Accepted publickey for ops');
+  });
+
+  it('repairs a host with one role', async () => {
+    await on('hadoop002', 'systemctl disable haproxy');
+    const played = await site('--role', 'haproxy-build');
+    assert.equal(played.code, 0, troubles(played));
+    assert.equal(tasksWith('changed', played).length, 1);
+    assert.equal(await on('hadoop002', 'systemctl is-enabled haproxy'), 'enabled');
+  });
 
   it('predicts a scale-out, and does not change the inventory', async () => {
     const check = await scale('out', SPARE, ['--check']);
@@ -162,7 +195,7 @@ describe('scale-out.ts and scale-in.ts on real hosts', function () {
   });
 
   it('adds a spare host under load, also after two killed runs', async () => {
-    const working = client(110);
+    const working = load(110);
     await killed('out', SPARE, /member of the cluster/);
     await killed('out', SPARE, /queues and streams have their members/);
     const played = await scale('out', SPARE);
@@ -173,14 +206,14 @@ describe('scale-out.ts and scale-in.ts on real hosts', function () {
       ['hadoop001', 'hadoop002', SPARE].join(),
     ]);
     assert.deepEqual(await quorumMembers('stream'), [['hadoop001', 'hadoop002', SPARE].join()]);
-    for (const proxy of PROXIES) assert.ok(SPARE in (await backends(proxy)), proxy);
+    for (const proxy of PROXIES) assert.ok(SPARE in (await servers(proxy)), proxy);
     assert.deepEqual(await partitionHandling([...BROKERS, SPARE]), Array(4).fill('pause_minority'));
     changesNothing(await scale('out', SPARE));
     const report = await working;
     assert.ok(report.confirmed > 200, JSON.stringify(report));
     assert.equal(report.lost + report.reconnects, 0, JSON.stringify(report));
     const moved = (await text()).split('\n');
-    assert.equal(moved.indexOf(`        ${SPARE}:`), moved.indexOf('        hadoop003:') + 2);
+    assert.equal(moved.indexOf(`    ${SPARE}:`), moved.indexOf('    hadoop003:') + 1);
     assert.deepEqual([...moved].sort(), original.split('\n').sort(), 'every line is still there once');
   });
 
@@ -228,13 +261,13 @@ mount --bind /root/drain ${tool}`,
     assert.match(troubles(broken), /in maintenance mode/);
     assert.equal(await text(), before);
     assert.deepEqual(await members(), [...BROKERS, SPARE]);
-    for (const proxy of PROXIES) assert.ok(SPARE in (await backends(proxy)), proxy);
+    for (const proxy of PROXIES) assert.ok(SPARE in (await servers(proxy)), proxy);
     const told = broken.events.flatMap((event) => (event.type === 'warning' ? [event.text] : []));
     assert.match(told.join('\n'), /plays not started: proxies, policy, inventory/);
   });
 
   it('removes a running node under load, also after two killed runs', async () => {
-    const working = client(110);
+    const working = load(110);
     // The task takes a fraction of a second. A later kill would hit the next task.
     await killed('in', SPARE, /no quorum queue or stream/, 20);
     await killed('in', SPARE, /application of/);
@@ -242,7 +275,7 @@ mount --bind /root/drain ${tool}`,
     assert.equal(played.code, 0, troubles(played));
     assert.deepEqual(await members(), [...BROKERS]);
     assert.deepEqual(await quorumMembers(), Array(2).fill(BROKERS.join()));
-    for (const proxy of PROXIES) assert.ok(!(SPARE in (await backends(proxy))), proxy);
+    for (const proxy of PROXIES) assert.ok(!(SPARE in (await servers(proxy))), proxy);
     const unit = 'systemctl is-active rabbitmq-server; systemctl is-enabled rabbitmq-server; true';
     assert.equal(await on(SPARE, unit), 'inactive\ndisabled');
     changesNothing(await scale('in', SPARE));
@@ -251,7 +284,7 @@ mount --bind /root/drain ${tool}`,
   });
 
   it('has saved the definitions, and restore.ts puts back what is lost', async () => {
-    const restore = () => play(join(packageRoot, 'playbooks', 'restore.ts'), [], { inventory });
+    const restore = () => project.play('restore.ts');
     await on(
       'hadoop001',
       'rabbitmqctl -q delete_queue bills; rabbitmqctl -q delete_user app; rabbitmqctl -q clear_policy ha-all',
@@ -279,9 +312,9 @@ mount --bind /root/drain ${tool}`,
       const reports = left.events.flatMap((event) => (event.type === 'report' ? [event.title] : []));
       assert.deepEqual(
         reports.filter((title) => title !== 'saved definitions'),
-        ['queues before and after', `not written to ${inventory}`],
+        ['queues before and after', 'not written to inventory.yml'],
       );
-      assert.match(await text(), /hadoop003:\n.*\n {8}hadoop004:/, 'the file is as it was');
+      assert.match(await text(), /hadoop003:\n {4}hadoop004:\n/, 'the file is as it was');
     } finally {
       await lab('start', SPARE);
     }
@@ -296,7 +329,7 @@ mount --bind /root/drain ${tool}`,
   it('moves the virtual address of a proxy before the proxy leaves', async () => {
     const [holder = ''] = await vipHolders();
     const other = PROXIES.find((host) => host !== holder) ?? '';
-    const working = client(60);
+    const working = load(60);
     const played = await scale('in', holder);
     assert.equal(played.code, 0, troubles(played));
     assert.deepEqual(await vipHolders(), [other]);
