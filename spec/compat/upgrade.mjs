@@ -42,6 +42,7 @@ rmSync(cwd, { recursive: true });
 console.log('passed');
 
 function applyPlans() {
+  on('hadoop003', 'apt-mark auto libc6');
   cli(release, 'plan 53eb2831/system.ts -i lab.yml -o plan.json');
   cli(root, 'apply plan.json');
   assert.equal(on('hadoop003', 'systemctl is-active shop; id -gn shop'), 'active\nshop\n');
