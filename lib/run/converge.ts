@@ -26,7 +26,6 @@ type Outcome = Omit<TaskOutcome, 'durationMs'>;
 
 export interface ConvergeOptions extends TaskHosts {
   readonly host: string;
-  readonly role: string;
   readonly check: boolean;
   readonly turns: Turns;
   /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */

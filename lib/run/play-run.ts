@@ -218,7 +218,6 @@ export class PlayRun {
     const how: Omit<ConvergeOptions, 'shell'> = {
       host: host.name,
       changes: (on) => this.#running.pool.changes(on ?? host.name),
-      role: stage.role,
       check: options.check ?? false,
       turns: this.#running.turns,
       pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),

@@ -153,7 +153,6 @@ export async function convergeOn(
       host: setup.name ?? 'h',
       shell: () => session,
       changes: () => session.changes,
-      role,
       check,
       turns,
       pendingChanges: () => pendingChanges,
