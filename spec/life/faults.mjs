@@ -37,7 +37,7 @@ try {
     let done = 0;
     const problems = [];
     while (done < count && problems.length < 5) {
-      await bench.on('rm -rf /root/faults; mkdir /root/faults');
+      await bench.on('rm -rf /root/faults /dev/shm/ts-play-log-*; mkdir /root/faults');
       try {
         done += await inject(bench, count - done);
       } catch (error) {
