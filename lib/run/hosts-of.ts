@@ -3,7 +3,7 @@ import { selectHosts, type Warn } from '../inventory/patterns.ts';
 import { bindHost } from '../inventory/templates.ts';
 import { parseTerms } from '../inventory/terms.ts';
 import type { Lock } from '../model/play.ts';
-import { asPlayError, filePlace, type PlayError } from '../util/errors.ts';
+import { asPlayError, filePlace, inputError, type PlayError } from '../util/errors.ts';
 
 /** The controller, as `localhost`. Used if the inventory has no host or group with this name. */
 export const CONTROLLER: InventoryHost = {
@@ -28,6 +28,14 @@ export function playHosts(play: string, pattern: string, inventory: Inventory, w
     return { hosts: [bindHost(CONTROLLER, inventory)] };
   }
   return matchHosts(pattern, inventory, `hosts of play "${play}"`, warn);
+}
+
+/** The host that a task names in `on`. @throws PlayError `input` */
+export function namedHost(name: string, inventory: Inventory): InventoryHost {
+  const host = inventory.hosts.get(name);
+  if (host !== undefined) return host;
+  if (name === CONTROLLER.name) return bindHost(CONTROLLER, inventory);
+  throw inputError(`the inventory has no host ${name}`);
 }
 
 /** The hosts where a lock is held. @throws PlayError `input` with the lock's name */

@@ -1,9 +1,9 @@
 import type { HostSession } from '../host/session.ts';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import type { Task } from '../model/task.ts';
-import { inputError } from '../util/errors.ts';
 import type { Target } from './basis.ts';
 import { becomeUser, canBecome } from './become.ts';
+import { namedHost } from './hosts-of.ts';
 import type { PlannedPlay } from './plan.ts';
 import type { Running } from './running.ts';
 
@@ -75,9 +75,7 @@ export class Shells {
 
   #host(name: string): InventoryHost {
     this.#hosts ??= new Map(this.#planned.hosts.map((host) => [host.name, host]));
-    const host = this.#hosts.get(name) ?? this.#running.options.inventory.hosts.get(name);
-    if (host === undefined) throw inputError(`the inventory has no host ${name}`);
-    return host;
+    return this.#hosts.get(name) ?? namedHost(name, this.#running.options.inventory);
   }
 }
 

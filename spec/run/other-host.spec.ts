@@ -4,6 +4,16 @@ import { sh } from '../../lib/util/sh.ts';
 import { Site } from './site.ts';
 import { thing } from './things.ts';
 
+describe('a task on localhost', () => {
+  it('runs on the controller, which the inventory need not have', async () => {
+    const site = new Site();
+    const tasks = [thing({ name: 'x', value: 'new' }, { on: 'localhost' })];
+    assert.equal((await site.run([{ hosts: 'h1', tasks }])).exitCode, 0);
+    assert.equal(site.host('localhost').values.get('x'), 'new');
+    assert.equal(site.host('h1').values.get('x'), undefined);
+  });
+});
+
 describe('a predicted change on another host', () => {
   const check = { check: true };
   const x = thing({ name: 'x', value: 'new' });
