@@ -125,7 +125,9 @@ function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Stat
   const own = health.get(host);
   const hostFacts = hosts.get(host);
   const draining = [...health.values()].some(({ draining: away }) => own && away.includes(own.node));
-  const down = forgotten.includes(host) ? 'forgotten' : (unready.get(host)?.state ?? 'stopped');
+  // The unit of a stopped application is active, too, but its node answers.
+  const quiet = own === undefined && hostFacts?.unit === 'active' ? 'silent' : 'stopped';
+  const down = forgotten.includes(host) ? 'forgotten' : (unready.get(host)?.state ?? quiet);
   return {
     host,
     node: own?.node ?? null,

@@ -105,7 +105,10 @@ no problems found`,
       'rabbit@b is down',
       'b does not answer',
     ]);
-    const stopped = statusOf(seen({ health: new Map([['a', alone]]) }));
+    assert.equal(statusOf(seen({ health: new Map([['a', alone]]) })).nodes[1]?.state, 'silent');
+    const stopped = statusOf(
+      seen({ health: new Map([['a', alone]]), hosts: new Map([['b', { ...hostFacts, unit: 'inactive' }]]) }),
+    );
     assert.equal(stopped.nodes[1]?.state, 'stopped');
     assert.deepEqual(
       wrong({ health: new Map([['a', health('a', { members: ['rabbit@a'] })]]), forgotten: ['b'] }),

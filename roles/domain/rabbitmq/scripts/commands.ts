@@ -116,9 +116,11 @@ node=$own_node name=$own_name`;
  * Makes the node evaluate Erlang, and prints `{ok, VALUE}`. This takes about 10 ms; `rabbitmqctl` takes a second. It runs as
  * root, because `runuser` takes as long again, and erl_call writes no files. The expression is sent only to stdin. Fails if erl_call is missing, or if the node rejects the cookie in the file.
  */
-export function evaluate(expression: string | Secret | Script, seconds = 10): Script {
+export function evaluate(expression: string | Secret | Script, seconds?: number): Script {
+  // All calls have the same node name by default, so a long one would lock the others out.
+  const options = seconds === undefined ? ['-timeout', '10'] : ['-r', '-timeout', String(seconds)];
   return sh`( command -v erl_call >/dev/null 2>&1 || exit 1
   ${setNode}
   printf '%s\n' ${expression} |
-    HOME=${BROKER_HOME} erl_call $name "$node" -timeout ${seconds} -e 2>/dev/null 9>&- )`;
+    HOME=${BROKER_HOME} erl_call $name "$node" ${options} -e 2>/dev/null 9>&- )`;
 }
