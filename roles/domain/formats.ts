@@ -7,6 +7,8 @@ import { PlayError, Secret } from '../../lib/index.ts';
 
 /** A line break, another control character, or half of a surrogate pair, which UTF-8 can't encode. */
 const NO_TEXT = /(?![\x80-\x9f])\p{Cc}|\p{Cs}/u;
+/** A number, size or boolean with a comment. After other values, `#` could be a part of the text. */
+const COMMENTED = /^(?:-?[\d.]+(?:[kKMG]i?B)?|true|false)[ \t]+# /;
 
 /**
  * One word of haproxy.cfg. Only a password is escaped: a name or an address that needs it is a mistake.
@@ -47,7 +49,7 @@ export function unitWord(text: string, name: string): string {
 export function rabbitValue(value: string | Secret, name: string): string {
   const text = value instanceof Secret ? value.reveal() : value;
   refuse(NO_TEXT, text.replaceAll('\t', ' '), name, 'rabbitmq.conf');
-  if (/^'[^']*'$/.test(text)) return text;
+  if (/^'[^']*'$/.test(text) || (!(value instanceof Secret) && COMMENTED.test(text))) return text;
   const quote = 'put it in single quotes (RabbitMQ 4.0 and later), or choose another one';
   const bare = text.replaceAll(/^[ \t]+|[ \t]+$/g, '');
   refuse(/^$/, bare, name, 'rabbitmq.conf');

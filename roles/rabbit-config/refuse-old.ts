@@ -8,7 +8,7 @@ export function refuseOld(host: string, own: Vars, version: string | null | unde
   if (major > 3 || minor >= 13) return;
   const given = Object.entries({ ...own.rabbit_config_settings, ...own.rabbit_config_secret_settings });
   const [cut] =
-    given.find(([, value]) => (typeof value === 'string' ? value : value.reveal()).includes('#')) ?? [];
+    given.find(([, value]) => /^'.*#/.test(typeof value === 'string' ? value : value.reveal())) ?? [];
   if (cut !== undefined) {
     throw new PlayError({
       kind: 'failed',

@@ -92,6 +92,8 @@ describe('values in generated files', () => {
   it('rabbitmq.conf: the whole value is before the comment and the end of the line', () => {
     for (const [text, value] of accepted((each) => rabbitValue(secret(each), 'x')))
       assert.equal(/^[ \t]*('[^'\n]*'|[^#\n]+?)[ \t]*(?:#|\r?\n)/.exec(`${value}\n`)?.[1], text);
+    assert.equal(rabbitValue('60 # seconds', 'heartbeat'), '60 # seconds');
+    assert.throws(() => rabbitValue('team # 1', 'default_vhost'), /contains #/);
     assert.throws(() => rabbitValue('team#1', 'default_vhost'), /default_vhost contains #/);
     assert.throws(() => rabbitValue('', 'x'), /x is empty/);
   });
