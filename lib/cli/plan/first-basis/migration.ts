@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { Basis, RunEvent } from '../../../model/events.ts';
 import { notified } from '../../../model/handler.ts';
-import type { Change, Handler } from '../../../model/task.ts';
+import type { Handler } from '../../../model/task.ts';
 import type { TaskEvent } from '../../../report/state.ts';
 import type { PredictedChange } from '../../../run/basis.ts';
 import { isMaskOf } from '../../../util/masked-diff.ts';
@@ -46,14 +46,10 @@ export async function firstBasis(shipped: Pick<Shipped, 'modules'>): Promise<Mig
 function inTodaysForm(planned: readonly RunEvent[], now: readonly RunEvent[]): readonly RunEvent[] {
   const predicted = new Map([...predictedBy(now)].map(([host, tasks]) => [host, [...tasks]]));
   return planned.map((event) => {
-    if (event.type !== 'task' || event.status === 'skipped') return event;
+    if (event.type !== 'task' || event.status === 'ok' || event.status === 'skipped') return event;
     const left = predicted.get(event.host) ?? [];
     const at = left.findIndex(
-      ({ play, role, task, changes }) =>
-        play === event.play &&
-        role === event.role &&
-        isMaskOf(event.task, task) &&
-        (event.status !== 'ok' || (changes.length > 0 && changes.every(isMark))),
+      ({ play, role, task }) => play === event.play && role === event.role && isMaskOf(event.task, task),
     );
     const [today] = at < 0 ? [] : left.splice(at, 1);
     return today === undefined ? event : migrated(event, today);
@@ -62,15 +58,11 @@ function inTodaysForm(planned: readonly RunEvent[], now: readonly RunEvent[]): r
 
 /** Takes over the parts that mean the same. The others stay, so that the comparison names them. */
 function migrated(planned: TaskEvent, today: TaskEvent): TaskEvent {
-  if (planned.status === 'ok') return today;
-  const isSame =
-    JSON.stringify(planned.changes) === JSON.stringify(today.changes.filter((change) => !isMark(change)));
   const { basis: was } = planned;
   const { basis: is } = today;
   return {
     ...planned,
     task: today.task,
-    changes: isSame ? today.changes : planned.changes,
     // Today's titles and diffs may hide more secrets than those of the plan.
     diff: isMaskOf(planned.diff ?? '', today.diff ?? '') ? today.diff : planned.diff,
     basis: was &&
@@ -80,11 +72,6 @@ function migrated(planned: TaskEvent, today: TaskEvent): TaskEvent {
         script: is.script === OURS ? OURS : was.script,
       },
   };
-}
-
-/** That release did not mark a wanted package as manually installed, so its plans can't have this change. */
-function isMark({ what, from, to }: Change): boolean {
-  return what.startsWith('mark of ') && from === 'automatic' && to === 'manual';
 }
 
 function roleNames(module: object): readonly string[] {
