@@ -62,7 +62,11 @@ export default defineParametricPlaybook({
         roles: [rabbitLeave({ node, lose }), table.after],
       },
     ];
-    const proxyRoles = [haproxyUpdate(), ...(isProxy ? [keepalivedBuild()] : [])];
+    // Before the run, the leaving proxy may have the virtual address, and it is no host of that play.
+    const proxyRoles = [
+      haproxyUpdate(),
+      ...(isProxy ? [keepalivedBuild({ keepalived_vips_in_use: 'take' })] : []),
+    ];
     return {
       inventory: reaching(edit.inventory, inventory, node),
       lock: { name: 'rabbitmq', hosts: `brokers,${node}` },

@@ -10,6 +10,7 @@ import { makePlaybook } from '../lib/run/make.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { type PlannedPlay, plan } from '../lib/run/plan.ts';
 import { packageRoot } from '../lib/util/package.ts';
+import { keepalivedSettings } from '../roles/domain/keepalived/settings.ts';
 import { oneCluster } from '../roles/domain/rabbitmq/gates/one-cluster.ts';
 import { shipped } from '../roles/program.ts';
 
@@ -84,6 +85,12 @@ describe('the shipped playbooks that build a cluster', () => {
       ['keepalived source', [2]],
       ['proxies', undefined],
     ]);
+  });
+
+  it('scale-in.ts lets the other proxies take the virtual address of the one that leaves', async () => {
+    const plays = await planned('scale-in.ts', ['node=hadoop002'], []);
+    const [host] = plays.find(({ name }) => name === 'proxies')?.allHosts ?? [];
+    assert.equal(host?.setting(keepalivedSettings, 'keepalived_vips_in_use'), 'take');
   });
 
   for (const way of ['out', 'in']) {
