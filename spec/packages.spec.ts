@@ -140,6 +140,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [${rol
         'strict/site.ts',
         `import { definePlaybook, file, secret } from 'ts-play';
 import { haproxyBuild } from 'ts-play/roles/haproxy-build';
+export { default as site } from 'ts-play/playbooks/site';
 import { motd } from 'motd-role';
 const tasks = [file({ path: '/etc/x', content: secret('x') })];
 export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd({ motd_text: 'x' }), haproxyBuild()], tasks }] });
