@@ -11,14 +11,14 @@ import type { Script } from '../util/sh.ts';
  * A task type that reads its state with `probe` and `parse`.
  * @deprecated Return the script, the parser and the joint from `fact`: see {@link FactTaskType}.
  */
-export interface ProbeTaskType<Want, State> extends Omit<FactTaskType<Want, State>, 'fact'> {
+export type ProbeTaskType<Want, State> = Omit<FactTaskType<Want, State>, 'fact'> & {
   /** The script that reads the state. */
   probe(want: Want): Script;
   /** How the probe is read together with others of its kind. */
   joint?(want: Want): Joint | undefined;
   /** Parses the output of the probe. */
   parse(reply: Reply, want: Want): State;
-}
+};
 
 /** Unlike `fact?: never`, this lets code call `fact` of a {@link TaskType} without a check for undefined. */
 type WithoutFact = { readonly [name: `fact${string}`]: never };

@@ -15,7 +15,8 @@ export function times(values) {
 }
 
 /**
- * @param {'least' | 'most'} bound which side of the target is good
+ * @param {{ what: string, measured: string, against: string, figure: number, bound: 'least' | 'most', target: number,
+ *   unit: string, rounds?: number }} given `bound` says which side of the target is good
  * @returns a row; `figure` and `target` are in `unit`
  */
 export function row({ what, measured, against, figure, bound, target, unit, rounds }) {
