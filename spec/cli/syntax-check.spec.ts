@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { Workplace } from './command.ts';
 
 const HOSTS = `web:
@@ -41,14 +43,19 @@ describe('--syntax-check', () => {
     place.run(playbook, '-i', 'hosts.yml', '--syntax-check', ...args);
 
   it('prints what it checked, and contacts no host', async () => {
-    const started = performance.now();
-    const { code, stdout, stderr } = await check('site.ts');
+    let contacts = 0;
+    const server = createServer((socket) => {
+      contacts += 1;
+      socket.destroy();
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const address = `ansible_host=127.0.0.1 ansible_port=${(server.address() as AddressInfo).port}`;
+    const { code, stdout, stderr } = await check('site.ts', '-e', address).finally(() => server.close());
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^no errors in site\.ts; no host was contacted\n/);
     assert.match(stdout, /inventory: hosts\.yml, 2 hosts\n/);
     assert.match(stdout, /play web: variables and connection settings of 2 hosts\n/);
-    // Connecting would take ten seconds.
-    assert.ok(performance.now() - started < 9_000);
+    assert.equal(contacts, 0);
   });
 
   it('finds missing key files and vault password files, with the message of a run', async () => {
