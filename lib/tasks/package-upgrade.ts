@@ -1,7 +1,7 @@
 import { defineFact, type Reply } from '../model/fact.ts';
 import { type Change, defineTask, type Task, type TaskOptions, type TaskType } from '../model/task.ts';
 import { lines, sh } from '../util/sh.ts';
-import { defineInterrupted, prepareApt } from './package-managers/apt-get.ts';
+import { defineInterrupted, prepareApt, setReading } from './package-managers/apt-get.ts';
 import { parseDnfPlan } from './package-managers/dnf-table.ts';
 import { type ManagerName, removedNames } from './package-managers/manager.ts';
 import { managerIn, managerOf, withManager } from './package-managers/managers.ts';
@@ -28,7 +28,8 @@ const upgradeType: TaskType<PackageUpgradeWant, UpgradeState> = {
         name === 'apt'
           ? lines(
               defineInterrupted,
-              sh`if interrupted; then echo interrupted; fi; apt-get -s -q -y ${verbOf(want)} </dev/null`,
+              setReading,
+              sh`if interrupted; then echo interrupted; fi; apt-get -s -q -y $reading ${verbOf(want)} </dev/null`,
             )
           : sh`${name} --assumeno upgrade </dev/null`,
       ),

@@ -37,7 +37,17 @@ describe('site.ts on real hosts', function () {
     assert.equal(predicted.code, 0, troubles(predicted));
     const after = await Promise.all(BROKERS.map(fingerprint));
     BROKERS.forEach((host, i) => {
-      assert.equal(after[i], before[i], host);
+      const [was, is] = [new Set(before[i]?.split('\n')), new Set(after[i]?.split('\n'))];
+      assert.deepEqual(
+        [...is].filter((line) => !was.has(line)),
+        [],
+        host,
+      );
+      assert.deepEqual(
+        [...was].filter((line) => !is.has(line)),
+        [],
+        host,
+      );
     });
     assert.ok(tasksWith('changed', predicted).length > 40);
   });

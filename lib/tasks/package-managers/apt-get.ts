@@ -59,6 +59,13 @@ get_held() {
   );
 }
 
+/**
+ * Sets `$reading` to options with which apt creates no cache files, as it otherwise does even in a simulation. An existing
+ * cache of the lists is used, because it saves seconds.
+ */
+export const setReading = sh`reading='-o Dir::Cache::pkgcache='
+[ -e /var/cache/apt/srcpkgcache.bin ] || reading="$reading -o Dir::Cache::srcpkgcache="`;
+
 /** Refreshes the lists; needs {@link definePatient}. apt does not change the folder's time if the lists had no news. */
 export const updateLists = sh`patient apt-get -q -y update
 touch -c /var/lib/apt/lists`;
@@ -70,7 +77,7 @@ touch -c /var/lib/apt/lists`;
 export function areKnown(names: readonly string[]): Script {
   const unsafe = names.map((name) => name.replace(/:.*[^-]$/, '')).filter((name) => /[.+]|-$/.test(name));
   if (unsafe.length === 0) return sh`:`;
-  return sh`(known=$(apt-cache pkgnames --all-names </dev/null)
+  return sh`(known=$(apt-cache \${reading-} pkgnames --all-names </dev/null)
 for name in ${unsafe}; do
   printf '%s\n' "$known" | grep -xF -e "$name" >/dev/null || { echo "E: Unable to locate package $name" >&2; exit 100; }
 done)`;
@@ -85,7 +92,7 @@ export const chooseVersion: Script = sh`choose() {
   shift
   for name do
     found=
-    all=$(apt-cache madison "$name" | cut -d'|' -f2)
+    all=$(apt-cache \${reading-} madison "$name" | cut -d'|' -f2)
     for each in $all; do
       plain=\${each#*:}
       if [ "$each" = "$version" ] || [ "\${plain%%[-+]*}" = "$version" ]; then found=$each; break; fi

@@ -7,6 +7,7 @@ import {
   defineInterrupted,
   definePatient,
   prepareApt,
+  setReading,
   updateLists,
 } from './apt-get.ts';
 import { stageAptLists } from './apt-repository.ts';
@@ -136,7 +137,8 @@ ${areKnown(names)} && chosen=$(choose ${version} ${names}) && get_held ${options
 /** Like the change, it tries again with fresh lists, but downloads them to a temporary folder. */
 function simulate(want: Packages, changes: readonly Change[]): Script {
   return lines(
-    sh`get() { apt-get -s -q -y "$@" </dev/null; }
+    setReading,
+    sh`get() { apt-get -s -q -y $reading "$@" </dev/null; }
 get_held() { get install ${ANY_VERSION} "$@"; }
 plan() { ${request(want, changedNames(want, changes))}; }`,
     !changes.some(({ what }) => what === 'package lists') && sh`if plan 2>/dev/null; then exit; fi`,
