@@ -77,7 +77,9 @@ export function exchange(wanted: Exchange): Entity {
       );
     },
     differences: ({ exchanges }) =>
-      found(exchanges, wanted) ? [] : [{ what: 'exchange', from: 'absent', to: wanted.type }],
+      found(exchanges, wanted) || PREDECLARED.test(name)
+        ? []
+        : [{ what: 'exchange', from: 'absent', to: wanted.type }],
     edits: () => [{ do: 'import', definitions: { exchanges: [{ ...wanted }] } }],
   };
 }
