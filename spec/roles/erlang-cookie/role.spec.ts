@@ -47,26 +47,26 @@ const fingerprint = (value: string) => secret(value).fingerprint();
 
 describe('the role erlang-cookie', () => {
   it('sets the configured cookie on all hosts, otherwise the chosen one', async () => {
-    const given = [host('a', { erlang_cookie: secret('GIVEN') }), host('b')];
-    const one = await layout(given, { a: 'A\n', b: 'B' });
-    assert.equal(wanted(one('a')), fingerprint('GIVEN'));
-    assert.equal(wanted(one('b')), fingerprint('GIVEN'));
-    const other = await layout([host('a'), host('b')], { a: 'A\n', b: 'B' });
-    assert.equal(wanted(other('b')), fingerprint('A'));
+    const given = [host('a', { erlang_cookie: secret('GIVEN-1') }), host('b')];
+    const one = await layout(given, { a: 'A-1\n', b: 'B-1' });
+    assert.equal(wanted(one('a')), fingerprint('GIVEN-1'));
+    assert.equal(wanted(one('b')), fingerprint('GIVEN-1'));
+    const other = await layout([host('a'), host('b')], { a: 'A-1\n', b: 'B-1' });
+    assert.equal(wanted(other('b')), fingerprint('A-1'));
     const named = { erlang_cookie_seed: 'b' };
-    const third = await layout([host('a', named), host('b', named)], { a: 'A', b: 'B' });
-    assert.equal(wanted(third('a')), fingerprint('B'));
+    const third = await layout([host('a', named), host('b', named)], { a: 'A-1', b: 'B-1' });
+    assert.equal(wanted(third('a')), fingerprint('B-1'));
   });
 
   it('sets the cookie of the host with data on empty hosts, unless a variable selects another one', async () => {
     const hosts = [host('a'), host('b'), host('c')];
-    const held = { a: 'A', b: 'A', c: 'C' };
+    const held = { a: 'A-1', b: 'A-1', c: 'C-1' };
     const nodes = { c: running('c', { queues: 1 }) };
-    assert.equal(wanted((await layout(hosts, held, nodes))('a')), fingerprint('C'));
+    assert.equal(wanted((await layout(hosts, held, nodes))('a')), fingerprint('C-1'));
     const seeded = hosts.map(({ name }) => host(name, { erlang_cookie_seed: 'a' }));
-    assert.equal(wanted((await layout(seeded, held, nodes))('c')), fingerprint('A'));
-    const given = hosts.map(({ name }) => host(name, { erlang_cookie: secret('GIVEN') }));
-    assert.equal(wanted((await layout(given, held, nodes))('c')), fingerprint('GIVEN'));
+    assert.equal(wanted((await layout(seeded, held, nodes))('c')), fingerprint('A-1'));
+    const given = hosts.map(({ name }) => host(name, { erlang_cookie: secret('GIVEN-1') }));
+    assert.equal(wanted((await layout(given, held, nodes))('c')), fingerprint('GIVEN-1'));
   });
 
   it('installs the broker first unless erlang_install is false, and writes the cookie for root with erlang_cookie_root', async () => {
