@@ -9,6 +9,8 @@ interface Refusal {
   readonly next: (become: BecomeUser) => string;
 }
 
+const WRONG_PASSWORD = 'wrong password';
+
 const NEEDS_PASSWORD: Refusal = {
   pattern:
     /a password is required|(?:authentication|authorization) (?:is )?required|token manipulation|no password was/i,
@@ -42,7 +44,7 @@ const REFUSALS: readonly Refusal[] = [
   {
     pattern:
       /try again|incorrect (?:password|authentication)|authentication (?:failure|failed)|authorization failed/i,
-    reason: 'wrong password',
+    reason: WRONG_PASSWORD,
     next: ({ method, user }) =>
       `correct ansible_become_password, or type it with -K: the password of ${method === 'su' ? user : 'the login user'}`,
   },
@@ -93,6 +95,11 @@ export function becomeError(become: BecomeUser, text: string, code: number | nul
     why,
     next: refusal?.next(become) ?? `try it on the host: ${method} -u ${become.user} true`,
   });
+}
+
+/** Whether it is the error of {@link becomeError} for a password that the host has refused. */
+export function isWrongPassword(thrown: unknown): thrown is PlayError {
+  return thrown instanceof PlayError && thrown.what.endsWith(WRONG_PASSWORD);
 }
 
 function isMissing(program: string, text: string, code: number | null): boolean {

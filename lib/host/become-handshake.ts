@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { onAbort } from '../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
 import { PlayError } from '../util/errors.ts';
-import { becomeError, wantsPassword } from './become-error.ts';
+import { becomeError, isWrongPassword, wantsPassword } from './become-error.ts';
 import type { BecomeUser } from './become-user.ts';
 import { type Framing, runFramed } from './channel.ts';
 
@@ -12,6 +12,9 @@ const LIMIT_MS = 30_000;
 const PROMPT_MS = 1000;
 /** The most characters of messages that are kept. */
 const MAX_TEXT = 10_000;
+
+/** The password that each host has refused. It is not sent again, because a few failed logins can lock the account. */
+const refused = new WeakMap<Connection, { readonly become: BecomeUser; readonly error: PlayError }>();
 
 /** Starts a program that may ask for a password, and gives it the password once, when it asks. */
 export class Handshake {
@@ -36,6 +39,8 @@ export class Handshake {
   }
 
   async run(framing: Framing, { stdin = [], onOpen, ...options }: CommandOptions): Promise<Exit> {
+    const known = refused.get(this.#connection);
+    if (known && isSameLogin(known.become, this.#become)) throw known.error;
     const release = onAbort([options.signal], (reason) => this.#stop.abort(reason));
     let timer: NodeJS.Timeout | undefined;
     const started = () => {
@@ -64,6 +69,9 @@ export class Handshake {
         },
         { ...options, stdin: [this.#input, ...stdin], signal: this.#stop.signal },
       );
+    } catch (error) {
+      if (isWrongPassword(error)) refused.set(this.#connection, { become: this.#become, error });
+      throw error;
     } finally {
       clearTimeout(timer);
       clearTimeout(this.#silence);
@@ -98,4 +106,12 @@ export class Handshake {
     const what = `${this.#become.method ?? 'sudo'} started no shell within ${LIMIT_MS / 1000} s`;
     this.#stop.abort(isLate ? new PlayError({ ...error.toTrouble(), what }) : error);
   }
+}
+
+function isSameLogin(one: BecomeUser, other: BecomeUser): boolean {
+  return (
+    one.user === other.user &&
+    one.method === other.method &&
+    one.password?.reveal() === other.password?.reveal()
+  );
 }

@@ -291,6 +291,8 @@ describe('site.ts on real hosts', function () {
       const wrong = await site([...login, 'ansible_become_password=nonsense', '--check']);
       assert.equal(wrong.code, 2);
       assert.match(troubles(wrong), /sudo refused to start a shell: wrong password/);
+      const failures = await eachDoes('journalctl -t sudo -o cat | grep -c "authentication failure"');
+      assert.deepEqual(failures, ['1', '1', '1']);
     } finally {
       await eachDoes(`echo 'ops ALL=(ALL) NOPASSWD: ALL' >${sudoers}`);
     }
