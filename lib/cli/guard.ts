@@ -136,6 +136,7 @@ export function loadSeconds(): number {
   const seconds = Number(given);
   if (Number.isFinite(seconds) && seconds > 0) return seconds;
   throw inputError(`${LOAD_VARIABLE} must be a number of seconds, but it is ${JSON.stringify(given)}`, {
+    where: { file: 'the environment' },
     next: `${LOAD_VARIABLE}=${LOAD_SECONDS * 5}`,
   });
 }
