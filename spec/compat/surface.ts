@@ -32,7 +32,7 @@ export async function surfaceOf(root: string): Promise<Surface> {
     for (const [name, { definition }] of Object.entries(module))
       if (definition) surface[`variables ${specifier} ${name}`] = names(definition.vars ?? definition.params);
   }
-  const jiti = createJiti(import.meta.url, { virtualModules, fsCache: false });
+  const jiti = createJiti(import.meta.url, { virtualModules, fsCache: false, moduleCache: false });
   for (const file of readdirSync(join(root, 'playbooks')).filter((name) => name.endsWith('.ts'))) {
     const { params } = await jiti.import<{ params?: AnySchema }>(join(root, 'playbooks', file), {
       default: true,

@@ -47,26 +47,32 @@ const fingerprint = (value: string) => secret(value).fingerprint();
 
 describe('the role erlang-cookie', () => {
   it('sets the configured cookie on all hosts, otherwise the chosen one', async () => {
-    const given = [host('a', { erlang_cookie: secret('GIVEN-1') }), host('b')];
-    const one = await layout(given, { a: 'A-1\n', b: 'B-1' });
-    assert.equal(wanted(one('a')), fingerprint('GIVEN-1'));
-    assert.equal(wanted(one('b')), fingerprint('GIVEN-1'));
-    const other = await layout([host('a'), host('b')], { a: 'A-1\n', b: 'B-1' });
-    assert.equal(wanted(other('b')), fingerprint('A-1'));
+    const given = [host('a', { erlang_cookie: secret('GIVEN-0123456789abcdefgh') }), host('b')];
+    const one = await layout(given, { a: 'A-0123456789abcdefgh\n', b: 'B-0123456789abcdefgh' });
+    assert.equal(wanted(one('a')), fingerprint('GIVEN-0123456789abcdefgh'));
+    assert.equal(wanted(one('b')), fingerprint('GIVEN-0123456789abcdefgh'));
+    const other = await layout([host('a'), host('b')], {
+      a: 'A-0123456789abcdefgh\n',
+      b: 'B-0123456789abcdefgh',
+    });
+    assert.equal(wanted(other('b')), fingerprint('A-0123456789abcdefgh'));
     const named = { erlang_cookie_seed: 'b' };
-    const third = await layout([host('a', named), host('b', named)], { a: 'A-1', b: 'B-1' });
-    assert.equal(wanted(third('a')), fingerprint('B-1'));
+    const third = await layout([host('a', named), host('b', named)], {
+      a: 'A-0123456789abcdefgh',
+      b: 'B-0123456789abcdefgh',
+    });
+    assert.equal(wanted(third('a')), fingerprint('B-0123456789abcdefgh'));
   });
 
   it('sets the cookie of the host with data on empty hosts, unless a variable selects another one', async () => {
     const hosts = [host('a'), host('b'), host('c')];
-    const held = { a: 'A-1', b: 'A-1', c: 'C-1' };
+    const held = { a: 'A-0123456789abcdefgh', b: 'A-0123456789abcdefgh', c: 'C-0123456789abcdefgh' };
     const nodes = { c: running('c', { queues: 1 }) };
-    assert.equal(wanted((await layout(hosts, held, nodes))('a')), fingerprint('C-1'));
+    assert.equal(wanted((await layout(hosts, held, nodes))('a')), fingerprint('C-0123456789abcdefgh'));
     const seeded = hosts.map(({ name }) => host(name, { erlang_cookie_seed: 'a' }));
-    assert.equal(wanted((await layout(seeded, held, nodes))('c')), fingerprint('A-1'));
-    const given = hosts.map(({ name }) => host(name, { erlang_cookie: secret('GIVEN-1') }));
-    assert.equal(wanted((await layout(given, held, nodes))('c')), fingerprint('GIVEN-1'));
+    assert.equal(wanted((await layout(seeded, held, nodes))('c')), fingerprint('A-0123456789abcdefgh'));
+    const given = hosts.map(({ name }) => host(name, { erlang_cookie: secret('GIVEN-0123456789abcdefgh') }));
+    assert.equal(wanted((await layout(given, held, nodes))('c')), fingerprint('GIVEN-0123456789abcdefgh'));
   });
 
   it('installs the broker first unless erlang_install is false, and writes the cookie for root with erlang_cookie_root', async () => {
