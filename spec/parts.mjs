@@ -3,6 +3,8 @@
 
 /** What plain `npm test` runs. It must fit into ten minutes on a new machine with two cores. */
 const DEFAULT = ['lint', 'types', 'core', 'site'];
+/** The tests of these parts that it leaves to `npm test -- all`. */
+export const NOT_DEFAULT = /^site\.ts on real hosts in operation /;
 const ALL = ['lint', 'types', 'package', 'api', 'coverage', 'e2e', 'life'];
 const OTHERS = ['all', 'specs', 'core', 'quick', 'node'];
 

@@ -14,7 +14,7 @@ import { getShells } from './get-shells.mjs';
 import { getSshd } from './get-sshd.mjs';
 import { getSudo } from './get-sudo.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
-import { isCore, partsOf } from './parts.mjs';
+import { isCore, NOT_DEFAULT, partsOf } from './parts.mjs';
 import './source-maps.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -73,6 +73,7 @@ async function specs(name, files, jobs) {
     jobs,
     require: [join(root, 'spec/source-maps.mjs')],
   });
+  if (!parallel && words.length + named.length === 0) mocha.grep(NOT_DEFAULT).invert();
   for (const file of files) mocha.addFile(file);
   if (!parallel) await mocha.loadFilesAsync();
   const { stats } = await new Promise((resolve) => {

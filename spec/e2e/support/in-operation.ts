@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict';
+import {
+  BROKERS,
+  type ClusterStatus,
+  client,
+  fingerprint,
+  mainPids,
+  PROXIES,
+  partitionHandling,
+  rabbit,
+  VIP,
+  vipHolders,
+} from './cluster.ts';
+import { describeContents } from './contents.ts';
+import { lab, on, site, tasksWith, troubles, until } from './lab.ts';
+import { itNamesSabotages } from './sabotages.ts';
+
+/** Adds tests of drift, other logins and faults, for a lab on which site.ts has built the cluster. */
+export function itWorksInOperation(): void {
+  it('repairs drift as predicted, and changes nothing else', async () => {
+    await on('hadoop001', 'echo "# by hand" >> /etc/haproxy/haproxy.cfg');
+    await on('hadoop002', 'systemctl stop keepalived');
+    await on('hadoop003', 'chmod 0644 /var/lib/rabbitmq/.erlang.cookie');
+    await on('hadoop002', 'rabbitmqctl -q clear_policy ha-all');
+    const drifted = [
+      'hadoop001 | ha-policy | policy ha-all on /',
+      'hadoop001 | haproxy-build | file /etc/haproxy/haproxy.cfg',
+      'hadoop001 | haproxy-build | reload haproxy',
+      'hadoop002 | keepalived-build | service keepalived started',
+      'hadoop003 | erlang-cookie | Erlang cookie /var/lib/rabbitmq/.erlang.cookie',
+    ];
+    const haproxy = await mainPids('haproxy', PROXIES);
+    const before = await Promise.all(BROKERS.map(fingerprint));
+    const check = await site(['--check', '--diff']);
+    assert.deepEqual(tasksWith('changed', check), drifted, troubles(check));
+    assert.deepEqual(await Promise.all(BROKERS.map(fingerprint)), before);
+    assert.match(check.stdout, /-# by hand/);
+    const repair = await site();
+    assert.equal(repair.code, 0, troubles(repair));
+    assert.deepEqual(tasksWith('changed', repair), drifted);
+    assert.deepEqual(await mainPids('haproxy', PROXIES), haproxy, 'reloaded, not restarted');
+    assert.equal(await on('hadoop003', 'stat -c %a /var/lib/rabbitmq/.erlang.cookie'), '400');
+    assert.match(await on('hadoop001', 'rabbitmqctl -q list_policies'), /ha-all/);
+    assert.equal(await on('hadoop002', 'systemctl is-active keepalived'), 'active');
+    assert.equal((await on('hadoop001', 'cat /etc/haproxy/haproxy.cfg')).includes('by hand'), false);
+  });
+
+  it('keeps the partition handling that an operator has set, and reports it', async () => {
+    const conf = '/etc/rabbitmq/rabbitmq.conf';
+    const eachDoes = (script: string) => Promise.all(BROKERS.map((host) => on(host, script)));
+    await eachDoes(`echo 'cluster_partition_handling = autoheal' >${conf}`);
+    const config = ['--role', 'rabbit-config'];
+    const check = await site([...config, '--check']);
+    const played = await site(config);
+    assert.equal(played.code, 0, troubles(played));
+    assert.deepEqual(tasksWith('changed', played), tasksWith('changed', check));
+    assert.deepEqual(
+      await partitionHandling(),
+      BROKERS.map(() => 'autoheal'),
+    );
+    const reports = played.events.flatMap((event) => (event.type === 'report' ? [event.text] : []));
+    assert.match(
+      reports.join(),
+      /hadoop001, hadoop002, hadoop003: .* = autoheal in \/etc\/rabbitmq\/rabbitmq\.conf/,
+    );
+    assert.deepEqual(
+      await eachDoes(`cat ${conf}`),
+      BROKERS.map(() => 'cluster_partition_handling = autoheal'),
+    );
+    assert.deepEqual(tasksWith('changed', await site(config)), []);
+    await eachDoes(`echo 'cluster_partition_handling = ignore' >${conf}`);
+    const warned = await site(config);
+    assert.deepEqual(tasksWith('changed', warned), []);
+    assert.match(
+      JSON.stringify(warned.events.filter(({ type }) => type === 'warning')),
+      /= ignore in .*pause_minority/,
+    );
+    await eachDoes(
+      `rm ${conf}; rabbitmqctl -q eval 'application:set_env(rabbit, cluster_partition_handling, ignore).'`,
+    );
+    const back = await site(config);
+    assert.equal(back.code, 0, troubles(back));
+    assert.deepEqual(
+      await partitionHandling(),
+      BROKERS.map(() => 'pause_minority'),
+    );
+  });
+
+  it('refuses a virtual IP that another machine has', async () => {
+    await on('hadoop003', 'ip addr add 192.0.2.201/24 dev eth0');
+    const played = await site(['-e', `{"keepalived_vips": ["${VIP}/24", "192.0.2.201/24"]}`]);
+    await on('hadoop003', 'ip addr del 192.0.2.201/24 dev eth0');
+    assert.match(troubles(played), /192\.0\.2\.201 belongs to another machine/);
+    assert.deepEqual(tasksWith('changed', played), []);
+  });
+
+  itNamesSabotages();
+  describeContents();
+
+  it('runs a single role', async () => {
+    const only = await site(['--role', 'haproxy-build']);
+    assert.equal(only.code, 0, troubles(only));
+    const roles = new Set(only.events.flatMap((event) => (event.type === 'task' ? [event.role] : [])));
+    assert.deepEqual([...roles], ['haproxy-build']);
+    assert.deepEqual(Object.keys(only.recap.hosts).sort(), [...PROXIES]);
+  });
+
+  it('works with a login user who needs a password for sudo, in as few round trips', async () => {
+    const password = 'ops-sudo-password';
+    const sudoers = '/etc/sudoers.d/ops';
+    const eachDoes = (script: string) => Promise.all(BROKERS.map((host) => on(host, script)));
+    await eachDoes(`echo 'ops:${password}' | chpasswd; echo 'ops ALL=(ALL) ALL' >${sudoers}`);
+    try {
+      const login = ['-e', 'ansible_user=ops', '-e'];
+      const played = await site([...login, `ansible_become_password=${password}`]);
+      assert.equal(played.code, 0, troubles(played));
+      assert.deepEqual(tasksWith('changed', played), []);
+      assert.ok(!`${played.stdout}${played.stderr}`.includes(password));
+      for (const [host, { roundTrips }] of Object.entries(played.recap.hosts))
+        assert.ok(roundTrips <= 12, `${host}: ${roundTrips} round trips`);
+      const wrong = await site([...login, 'ansible_become_password=nonsense', '--check']);
+      assert.equal(wrong.code, 2);
+      assert.match(troubles(wrong), /sudo refused to start a shell: wrong password/);
+      const failures = await eachDoes('journalctl -t sudo -o cat | grep -c "authentication failure"');
+      assert.deepEqual(failures, ['1', '1', '1']);
+    } finally {
+      await eachDoes(`echo 'ops ALL=(ALL) NOPASSWD: ALL' >${sudoers}`);
+    }
+  });
+
+  it('works with passwordless sudo, and reports the reason for a user who may not use it', async () => {
+    const sudoer = await site(['-e', 'ansible_user=ops', '--check']);
+    assert.equal(sudoer.code, 0, troubles(sudoer));
+    assert.deepEqual(tasksWith('changed', sudoer), []);
+    const other = await site(['-e', 'ansible_user=plain', '--check']);
+    assert.equal(other.code, 2);
+    assert.match(troubles(other), /sudo refused/);
+  });
+
+  it('moves the virtual IP when HAProxy dies and stays down, and clients continue', async () => {
+    const [holder = ''] = await vipHolders();
+    const other = PROXIES.find((host) => host !== holder) ?? '';
+    const running = client(20);
+    await new Promise((resolve) => setTimeout(resolve, 5000));
+    await on(holder, 'systemctl mask --runtime haproxy && systemctl kill -s KILL haproxy');
+    assert.deepEqual(
+      await until(
+        () => vipHolders(),
+        (hosts) => hosts.join() === other,
+        20,
+      ),
+      [other],
+    );
+    const report = await running;
+    assert.equal(report.lost, 0, JSON.stringify(report));
+    assert.ok(report.reconnects >= 1, JSON.stringify(report));
+    await on(holder, 'systemctl unmask --runtime haproxy; systemctl start haproxy');
+    // Without preemption the virtual IP stays on its new host.
+    await new Promise((resolve) => setTimeout(resolve, 8000));
+    assert.deepEqual(await vipHolders(), [other]);
+    assert.equal((await client(2)).lost, 0);
+  });
+
+  it('moves the virtual IP when keepalived stops', async () => {
+    const [holder = ''] = await vipHolders();
+    const other = PROXIES.find((host) => host !== holder) ?? '';
+    await on(holder, 'systemctl stop keepalived');
+    assert.deepEqual(
+      await until(
+        () => vipHolders(),
+        (hosts) => hosts.join() === other,
+        20,
+      ),
+      [other],
+    );
+    const repair = await site(['--role', 'keepalived-build']);
+    assert.equal(repair.code, 0, troubles(repair));
+    assert.equal((await vipHolders()).length, 1);
+  });
+
+  it('continues without an unreachable host, and ends with exit code 4', async () => {
+    await lab('cut', 'hadoop003');
+    try {
+      const played = await site();
+      assert.equal(played.code, 4, troubles(played));
+      const { hadoop001, hadoop002, hadoop003 } = played.recap.hosts;
+      assert.equal(hadoop003?.unreachable, 1);
+      for (const host of [hadoop001, hadoop002]) {
+        assert.equal(host?.failed, 0, troubles(played));
+        assert.ok((host?.ok ?? 0) > 10);
+      }
+    } finally {
+      await lab('heal', 'hadoop003');
+    }
+  });
+
+  it(`leaves ${VIP} reachable and the cluster healthy`, async () => {
+    await until(
+      () => rabbit<ClusterStatus>('hadoop001', 'cluster_status'),
+      ({ running_nodes }) => running_nodes.length === 3,
+      60,
+    );
+    const last = await site();
+    assert.equal(last.code, 0, troubles(last));
+  });
+}
