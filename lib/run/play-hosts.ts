@@ -74,8 +74,9 @@ export class PlayHosts {
     return this.#queue.add(() => this.#running.forks.add(work));
   }
 
-  /** Removes a host from the play and reports the error. */
+  /** Removes a host from the play and reports the error, once: further queries of a failed step may end after the run. */
   drop(name: string, error: PlayError): void {
+    if (!this.has(name)) return;
     const { emit } = this.#running;
     const report = eventError(error);
     if (error.kind === 'unreachable') emit({ type: 'unreachable', host: name, error: report });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { playSteps, sh } from '../../lib/index.ts';
 import { names, type Override, Site } from './site.ts';
 import { action, things } from './things.ts';
 
@@ -25,6 +26,29 @@ describe('hosts of a run that fail', () => {
       [names, ['h1', 'h3']],
     );
     assert.deepEqual(site.host('h2').done, []);
+  });
+
+  it('in several queries of one step are reported once', async () => {
+    const site = new Site(() => ({ code: 1 }));
+    const facts = ['a', 'b', 'c'].map((name) => ({
+      name,
+      script: sh`get ${name}`,
+      parse: () => assert.fail('unreadable'),
+    }));
+    const reading = playSteps('reading', [
+      async ({ hosts, query }) => {
+        await Promise.all(facts.map((fact) => query(hosts, fact)));
+        return () => [];
+      },
+    ]);
+    await site.run([{ roles: [reading] }]);
+    assert.deepEqual(
+      site
+        .of('host-failed')
+        .map(({ host }) => host)
+        .sort(),
+      names,
+    );
   });
 
   it('because they are unreachable are removed, with exit code 4 even if others fail', async () => {
