@@ -22,6 +22,8 @@ console.log(JSON.stringify({ exitCode: result.exitCode, changed: result.hosts.${
 `;
 const PLAY = ['node_modules/.bin/ts-play', 'mine.ts', '-i', 'hosts.yml'];
 const env = {
+  // The proof in the other lab has a lease on this machine.
+  TS_PLAY_APPLY_NAME: `tsp${process.pid}`,
   npm_config_prefer_offline: 'true',
   npm_config_audit: 'false',
   // ssh2 then does without its optional native code, which takes long to compile.
