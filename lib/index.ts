@@ -105,9 +105,9 @@ export {
   type Wait,
 } from './model/task.ts';
 export type { RunOptions } from './run/options.ts';
-export type { Selection } from './run/plan.ts';
-export type { Connect } from './run/pool.ts';
+export type { Selection } from './run/prepare/plan.ts';
 export { type RunResult, run } from './run/run.ts';
+export type { Connect } from './run/schedule/hosts/pool.ts';
 export * from './tasks/index.ts';
 export { type FileOrigin, fileOrigins } from './tasks/support/origins.ts';
 export { DeferredSecret, type SecretSource } from './util/deferred-secret.ts';

@@ -1,4 +1,4 @@
-import type { HostWork, WorkHost, WorkResult } from '../run/work.ts';
+import type { HostWork, WorkHost, WorkResult } from '../run/prepare/work.ts';
 import { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { join, posix, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { HostWork } from '../run/work.ts';
+import type { HostWork } from '../run/prepare/work.ts';
 import { inputError, messageOf, PlayError } from '../util/errors.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { HostWork } from '../run/work.ts';
+import type { HostWork } from '../run/prepare/work.ts';
 import { PlayError } from '../util/errors.ts';
 import { sh } from '../util/sh.ts';
 

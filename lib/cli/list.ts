@@ -2,13 +2,13 @@ import { type ExtraVars, noExtraVars } from '../inventory/extra-vars.ts';
 import type { Warn } from '../inventory/patterns.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
-import { makePlaybook } from '../run/make.ts';
-import { layOutOffline } from '../run/offline-layout.ts';
 import type { RunOptions } from '../run/options.ts';
-import { type PlannedPlay, plan } from '../run/plan.ts';
-import { stagesOf } from '../run/stage.ts';
-import { TagBook } from '../run/tag-book.ts';
-import { refuseUnknownTags } from '../run/unknown-tags.ts';
+import { makePlaybook } from '../run/prepare/make.ts';
+import { type PlannedPlay, plan } from '../run/prepare/plan.ts';
+import { layOutOffline } from '../run/prepare/steps/offline-layout.ts';
+import { stagesOf } from '../run/prepare/steps/stage.ts';
+import { TagBook } from '../run/prepare/steps/tag-book.ts';
+import { refuseUnknownTags } from '../run/prepare/steps/unknown-tags.ts';
 
 /** `--list-hosts`: the hosts of each play. */
 export async function listHosts(

@@ -4,7 +4,7 @@ import type { Value } from '../inventory/inventory.ts';
 import { overlay } from '../inventory/templates.ts';
 import type { ParametricPlaybook } from '../model/play.ts';
 import type { Schema, VarsSchema } from '../model/schema.ts';
-import { fromText } from '../run/vars.ts';
+import { fromText } from '../run/prepare/vars/vars.ts';
 
 type Param = VarsSchema['properties'][string];
 

@@ -4,7 +4,7 @@ import { Progress } from '../journal/progress.ts';
 import { readRun } from '../journal/read.ts';
 import { EXIT } from '../model/exit-code.ts';
 import type { RecordedRun } from '../model/recorded-run.ts';
-import type { OmitOptions } from '../run/omissions.ts';
+import type { OmitOptions } from '../run/prepare/steps/omissions.ts';
 import { inputError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
 import { appliedPlan } from './plan/file.ts';

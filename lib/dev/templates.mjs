@@ -196,7 +196,7 @@ import { loadPlaybook } from '../../lib/cli/load-playbook.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { makePlaybook } from '../../lib/run/make.ts';
+import { makePlaybook } from '../run/prepare/make.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
 import { run } from '../../lib/run/run.ts';
 import { shipped } from '../../roles/program.ts';

@@ -4,10 +4,10 @@ import { type Finding, type Spot, settled } from '../model/finding.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { LintContext, LintUse, RoleUse } from '../model/role.ts';
-import { makePlaybook } from '../run/make.ts';
 import type { RunOptions } from '../run/options.ts';
-import { draftPlan, hostsOf, type PlannedPlay } from '../run/plan.ts';
-import { taskVars } from '../run/play-vars.ts';
+import { makePlaybook } from '../run/prepare/make.ts';
+import { draftPlan, hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
+import { taskVars } from '../run/prepare/vars/play-vars.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
 

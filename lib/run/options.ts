@@ -7,10 +7,10 @@ import type { Basis, Listener, TaskRef } from '../model/events.ts';
 import type { Change } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secret.ts';
-import type { PredictedChange } from './basis.ts';
-import type { OmitOptions } from './omissions.ts';
-import type { Selection } from './plan.ts';
-import type { Connect } from './pool.ts';
+import type { PredictedChange } from './predict/basis.ts';
+import type { Selection } from './prepare/plan.ts';
+import type { OmitOptions } from './prepare/steps/omissions.ts';
+import type { Connect } from './schedule/hosts/pool.ts';
 
 /** What a task would change on a host. */
 export interface Proposal extends Omit<TaskRef, 'id'> {

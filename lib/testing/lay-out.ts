@@ -2,8 +2,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, Inventory, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
 import { noExtraVars } from '../inventory/extra-vars.ts';
-import { Handoffs, handoffContext } from '../run/handoffs.ts';
-import { hostsOf, plan } from '../run/plan.ts';
+import { hostsOf, plan } from '../run/prepare/plan.ts';
+import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;

@@ -4,8 +4,8 @@ import type { Inventory } from '../../lib/inventory/inventory.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import type { RunEvent } from '../../lib/model/events.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
+import type { HostWork, WorkPlay } from '../../lib/run/prepare/work.ts';
 import { type RunResult, run } from '../../lib/run/run.ts';
-import type { HostWork, WorkPlay } from '../../lib/run/work.ts';
 import { Redactor } from '../../lib/util/redact.ts';
 
 /** An inventory with these hosts in the group `web`. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { builtinConnections } from '../../lib/connection/builtin.ts';
 import { Connections } from '../../lib/connection/registry.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { becomeUser } from '../../lib/run/become.ts';
+import { becomeUser } from '../../lib/run/prepare/become.ts';
 import { manual } from '../support/manual.ts';
 
 describe('the inventories in the documentation', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { handlersOf, handlerTask, notified, withDistinctHandlers } from '../../lib/model/handler.ts';
 import { listPending, parsePending } from '../../lib/model/handler-marker.ts';
 import type { Handler, Task } from '../../lib/model/task.ts';
-import { StepMarkers, StepOrder } from '../../lib/run/step-markers.ts';
+import { StepMarkers, StepOrder } from '../../lib/run/converge/step-markers.ts';
 import { secret } from '../../lib/util/secret.ts';
 import { lines, sh } from '../../lib/util/sh.ts';
 import { thing } from '../run/things.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type ExtraVars, parseExtraVars } from '../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { defineOperation, playSteps } from '../../lib/model/operation.ts';
-import { plan } from '../../lib/run/plan.ts';
+import { plan } from '../../lib/run/prepare/plan.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { Secret } from '../../lib/util/secret.ts';
 import { thing } from '../run/things.ts';

@@ -1,10 +1,10 @@
 import { HostSession } from '../../lib/host/session.ts';
 import { defineFact, type Fact, type Joint } from '../../lib/model/fact.ts';
 import { defineTask, type Task, type TaskType } from '../../lib/model/task.ts';
-import { converge, withHandlers } from '../../lib/run/converge.ts';
-import type { TaskOutcome } from '../../lib/run/outcome.ts';
-import { PendingChanges } from '../../lib/run/pending-changes.ts';
-import { Turns } from '../../lib/run/turns.ts';
+import { converge, withHandlers } from '../../lib/run/converge/converge.ts';
+import type { TaskOutcome } from '../../lib/run/converge/outcome.ts';
+import { Turns } from '../../lib/run/converge/turns.ts';
+import { PendingChanges } from '../../lib/run/predict/pending-changes.ts';
 import type { ScriptAnswer } from '../../lib/testing/scripted-host.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
 import type { SentPart } from '../../lib/testing/sent-batch.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { ClaimBook } from '../../lib/run/claims.ts';
+import { ClaimBook } from '../../lib/run/predict/claims.ts';
 import { type LineWant, line } from '../../lib/tasks/line.ts';
 import { secret } from '../../lib/util/secret.ts';
 import { sh } from '../../lib/util/sh.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { forEarlierPlan } from '../../lib/run/earlier-plan.ts';
+import { forEarlierPlan } from '../../lib/run/predict/earlier-plan.ts';
 import { type PackageWant, packages } from '../../lib/tasks/package.ts';
 import { askJointly, sameVerdicts } from '../support/joint.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox } from '../support/sandbox.ts';

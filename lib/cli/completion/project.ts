@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { Inventory } from '../../inventory/inventory.ts';
 import { isRoleUse } from '../../model/role.ts';
 import { defaultCacheDir } from '../../run/options.ts';
-import { tagsOf } from '../../run/tags-of.ts';
+import { tagsOf } from '../../run/prepare/steps/tags-of.ts';
 import { withSettings } from '../configuration.ts';
 import { findPlaybook } from '../find-playbook.ts';
 import { type LoadedPlaybook, loadPlaybook } from '../load-playbook.ts';

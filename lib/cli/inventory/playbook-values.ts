@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
-import { playHosts } from '../../run/hosts-of.ts';
-import { makePlaybook } from '../../run/make.ts';
+import { playHosts } from '../../run/prepare/hosts-of.ts';
+import { makePlaybook } from '../../run/prepare/make.ts';
 import type { Place } from '../../util/errors.ts';
 import type { LoadedPlaybook } from '../load-playbook.ts';
 import type { Sources } from '../project/sources.ts';

@@ -1,6 +1,6 @@
 import type { Inventory } from '../../inventory/inventory.ts';
 import type { Play } from '../../model/play.ts';
-import { makePlaybook } from '../../run/make.ts';
+import { makePlaybook } from '../../run/prepare/make.ts';
 import type { LoadedPlaybook } from '../load-playbook.ts';
 
 /** For playbooks that are read without an inventory. */

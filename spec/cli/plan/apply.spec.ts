@@ -4,8 +4,8 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { block } from '../../../lib/model/block.ts';
 import type { RunEvent } from '../../../lib/model/events.ts';
 import type { Play } from '../../../lib/model/play.ts';
-import type { Connect } from '../../../lib/run/pool.ts';
 import { run } from '../../../lib/run/run.ts';
+import type { Connect } from '../../../lib/run/schedule/hosts/pool.ts';
 import { type Override, Site } from '../../run/site.ts';
 import { action, thing } from '../../run/things.ts';
 

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { ClaimBook } from '../../../lib/run/claims.ts';
+import { ClaimBook } from '../../../lib/run/predict/claims.ts';
 import { below, chance, oneOf, pick, type Random, several, some } from '../../oracle/random.ts';
 import type { Case, TaskCase } from './case.ts';
 import { accountStart, accounts } from './kinds/accounts.ts';

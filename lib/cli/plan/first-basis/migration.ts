@@ -7,7 +7,7 @@ import type { Basis, RunEvent } from '../../../model/events.ts';
 import { notified } from '../../../model/handler.ts';
 import type { Handler } from '../../../model/task.ts';
 import type { TaskEvent } from '../../../report/state.ts';
-import type { PredictedChange } from '../../../run/basis.ts';
+import type { PredictedChange } from '../../../run/predict/basis.ts';
 import { isMaskOf } from '../../../util/masked-diff.ts';
 import type { Shipped } from '../../shipped.ts';
 import { type Migration, predictedBy } from '../compare.ts';

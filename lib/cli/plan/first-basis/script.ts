@@ -1,6 +1,6 @@
 import { daemonReload, reload, requireReboot, restart } from '../../../index.ts';
 import type { Handler } from '../../../model/task.ts';
-import type { PredictedChange } from '../../../run/basis.ts';
+import type { PredictedChange } from '../../../run/predict/basis.ts';
 import { Script, sh } from '../../../util/sh.ts';
 import { pathScript } from './file-script.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Reply, RoleHost, StepContext, Task } from '../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
 import { installedTasks } from '../../../../roles/domain/build/installed.ts';
 import { type ProgramOrigin, provide } from '../../../../roles/domain/build/provide.ts';
 import { knownHost } from '../../../known-host.ts';

@@ -10,7 +10,7 @@ import {
   type StepContext,
   type Task,
 } from '../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
 import { cachePath, keep, lookUp } from '../../../../roles/domain/build/cache.ts';
 import { artifactPath, fingerprint } from '../../../../roles/domain/build/recipe.ts';
 import { sharedBuild } from '../../../../roles/domain/build/shared-build.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../../../lib/index.ts';
-import { ClaimBook } from '../../../../lib/run/claims.ts';
+import { ClaimBook } from '../../../../lib/run/predict/claims.ts';
 import type { Broker } from '../../../../roles/domain/haproxy/facts/servers.ts';
 import { serverDrained } from '../../../../roles/domain/haproxy/tasks/server-drained.ts';
 import { serverState } from '../../../../roles/domain/haproxy/tasks/server-state.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { GateContext, NoVars, RoleHost } from '../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
 import { hasWorkingServer } from '../../../../roles/domain/haproxy/facts/servers.ts';
 import { anotherProxyIsReady, proxyLeave } from '../../../../roles/operations/proxy-leave/index.ts';
 import { context, known } from '../../domain/rabbitmq/nodes.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { NoVars, RoleHost, StepContext } from '../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../lib/run/prepare/steps/handoffs.ts';
 import { rabbitUpgrade } from '../../../../roles/operations/rabbit-upgrade/index.ts';
 import { knownHost } from '../../../known-host.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Task } from '../../../../../lib/index.ts';
-import { ClaimBook } from '../../../../../lib/run/claims.ts';
+import { ClaimBook } from '../../../../../lib/run/predict/claims.ts';
 import { askEntities, entityTask } from '../../../../../roles/domain/rabbitmq/entities/entity.ts';
 import { vhost } from '../../../../../roles/domain/rabbitmq/entities/vhost.ts';
 import { defaultQueueType } from '../../../../../roles/ha-policy/default-queue-type.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Gate, GateContext } from '../../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { completeCluster, oneCluster } from '../../../../../roles/domain/rabbitmq/gates/one-cluster.ts';
 import { answer, down, known as knownHost, running, user } from '../nodes.ts';

@@ -8,7 +8,7 @@ import type {
   StepContext,
   Task,
 } from '../../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import {
   isStandalone,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { HandoffContext } from '../../../../../lib/index.ts';
-import { Handoffs, handoffContext } from '../../../../../lib/run/handoffs.ts';
+import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { foundingOf } from '../../../../../roles/domain/rabbitmq/rules/founding.ts';
 import {

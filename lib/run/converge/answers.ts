@@ -1,0 +1,136 @@
+import type { Answer } from '../../host/look.ts';
+import type { Applied, ApplyOptions } from '../../host/session-options.ts';
+import type { Probe, Reply } from '../../model/fact.ts';
+import type { Task } from '../../model/task.ts';
+import type { Shell } from '../schedule/hosts/shells.ts';
+
+/** The hosts of the tasks: the host itself, or the one that a task's `on` names. */
+export interface TaskHosts {
+  shell(on: string | undefined): Shell;
+  /** Counter of all changes on the host in this run. */
+  changes(on: string | undefined): number;
+}
+
+/** How many tasks are probed together after a change. It is low because the next task may change something too. */
+const PROBES_AFTER_CHANGE = 2;
+
+/** An answer, and the host's change counter when it was read. The answer is valid until the counter increases. */
+interface Known {
+  readonly answer: Answer;
+  readonly changes: number;
+}
+
+/**
+ * The states of a list of tasks, as read from the hosts. The first round trip reads all of them. After a change all answers
+ * are dropped, and the next round trip reads only a few tasks. The number doubles until the next change.
+ */
+export class Answers {
+  readonly #tasks: readonly Task[];
+  readonly #hosts: TaskHosts;
+  readonly #selected: (task: Task) => boolean;
+  readonly #known = new Map<number, Known>();
+  /** The first answer for each task. Later changes don't remove it. */
+  readonly #first = new Map<number, Reply>();
+  #look: number;
+
+  constructor(tasks: readonly Task[], hosts: TaskHosts, selected: (task: Task) => boolean) {
+    this.#tasks = tasks;
+    this.#hosts = hosts;
+    this.#selected = selected;
+    this.#look = tasks.length;
+  }
+
+  /** A valid answer for a task. If there is none, it is read now, together with those of the next tasks. */
+  async of(index: number): Promise<Answer> {
+    const known = this.#known.get(index);
+    if (known !== undefined && !this.isStale(index)) return known.answer;
+    if (this.#known.size > 0 || index > 0) this.#look *= 2;
+    await this.#lookFrom(index);
+    return this.#known.get(index)?.answer;
+  }
+
+  /** The first answer for a task; undefined if it was never read. */
+  first(index: number): Reply | undefined {
+    return this.#first.get(index);
+  }
+
+  /** Whether the task's host was changed after the answer was read, for example by another host's task with `on`. */
+  isStale(index: number): boolean {
+    const known = this.#known.get(index);
+    return known !== undefined && known.changes !== this.#hosts.changes(this.#on(index));
+  }
+
+  /** Reads the state of one task now, with its own script. */
+  async alone(index: number): Promise<Answer> {
+    const { script, as } = this.#probe(index);
+    const [answer] = await this.#hosts.shell(this.#on(index)).ask([{ script, as }], { fresh: true });
+    return answer;
+  }
+
+  /** Drops all answers. */
+  drop(): void {
+    this.#known.clear();
+  }
+
+  /** Drops all answers, and reads only a few tasks next time because more changes are likely. */
+  dropAfterChange(): void {
+    this.drop();
+    this.#look = PROBES_AFTER_CHANGE;
+  }
+
+  /** Makes a task's change. The same round trip also probes the next tasks on that host, beginning with `from`. */
+  async change(index: number, from: number, options: ApplyOptions): Promise<Applied['reply']> {
+    const on = this.#on(index);
+    this.dropAfterChange();
+    const asked = this.#nextIndexes(from).filter((i) => this.#on(i) === on);
+    // Each change is counted twice: at its beginning and at its end.
+    const changes = this.#hosts.changes(on) + 2;
+    const { reply, answers } = await this.#hosts.shell(on).apply(
+      options,
+      asked.map((i) => this.#probe(i)),
+    );
+    this.#keep(asked, answers, changes);
+    return reply;
+  }
+
+  async #lookFrom(index: number): Promise<void> {
+    const next = this.#nextIndexes(index);
+    await Promise.all(
+      [...new Set(next.map((i) => this.#on(i)))].map(async (on) => {
+        const indexes = next.filter((i) => this.#on(i) === on);
+        const changes = this.#hosts.changes(on);
+        this.#keep(indexes, await this.#hosts.shell(on).ask(indexes.map((i) => this.#probe(i))), changes);
+      }),
+    );
+  }
+
+  #keep(indexes: readonly number[], answers: readonly Answer[], changes: number): void {
+    indexes.forEach((i, n) => {
+      this.#known.delete(i);
+      const answer = answers[n];
+      if (answer === undefined) return;
+      this.#known.set(i, { answer, changes });
+      if (typeof answer !== 'string' && !this.#first.has(i)) this.#first.set(i, answer);
+    });
+  }
+
+  /** The next selected tasks to probe together. */
+  #nextIndexes(from: number): number[] {
+    const indexes: number[] = [];
+    for (let i = from; i < this.#tasks.length && indexes.length < this.#look; i += 1) {
+      const task = this.#tasks[i];
+      if (task && this.#selected(task)) indexes.push(i);
+    }
+    return indexes;
+  }
+
+  #on(index: number): string | undefined {
+    return this.#tasks[index]?.options.on;
+  }
+
+  #probe(index: number): Probe {
+    const task = this.#tasks[index];
+    if (task === undefined) throw new RangeError(`no task ${index}`);
+    return task.probe;
+  }
+}

@@ -1,0 +1,287 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { orAborted } from '../../connection/abort.ts';
+import type { Answer } from '../../host/look.ts';
+import { handlersOf, handlerTask, withDistinctHandlers } from '../../model/handler.ts';
+import type { Apply, Assessment, Change, Task, Wait } from '../../model/task.ts';
+import { asPlayError } from '../../util/errors.ts';
+import type { BasisOf } from '../predict/basis.ts';
+import { withConsequences } from '../predict/consequences.ts';
+import { forEarlierPlan } from '../predict/earlier-plan.ts';
+import { foresee } from '../predict/foresee.ts';
+import type { PendingChanges } from '../predict/pending-changes.ts';
+import { Prediction } from '../predict/prediction.ts';
+import type { Shell } from '../schedule/hosts/shells.ts';
+import { Answers, type TaskHosts } from './answers.ts';
+import { BeforeWait } from './before-wait.ts';
+import { Blocks } from './blocks.ts';
+import { failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
+import { describeChange, type TaskOutcome } from './outcome.ts';
+import type { Progress } from './progress.ts';
+import { Results } from './results.ts';
+import { StepMarkers } from './step-markers.ts';
+import type { Turns } from './turns.ts';
+import { waitUntilNothingDiffers } from './wait.ts';
+
+type Outcome = Omit<TaskOutcome, 'durationMs'>;
+
+export interface ConvergeOptions extends TaskHosts {
+  readonly host: string;
+  readonly check: boolean;
+  readonly turns: Turns;
+  /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
+  pendingChanges(on: string | undefined): PendingChanges;
+  /** False for a task that the tags exclude, or that is omitted. */
+  readonly selected: (task: Task) => boolean;
+  /** Why a task is omitted, if it is not because of tags. */
+  readonly whyOmitted?: (task: Task) => string | undefined;
+  /** Only in check mode: hashes what a predicted change rests on. */
+  readonly basis?: BasisOf | undefined;
+  /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
+  readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
+  /** Called when a change is sent to its host. */
+  readonly onApply?: (task: Task, apply: Apply) => void;
+  /** Whether the run applies the plan of an earlier ts-play. */
+  readonly isEarlierPlan?: boolean;
+  readonly progress: Progress;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The tasks, followed by the handlers that they notify: the input of {@link converge}. */
+export function withHandlers(role: string, given: readonly Task[], play?: string): readonly Task[] {
+  const tasks = withDistinctHandlers(given);
+  return [...tasks, ...handlersOf(tasks).map((handler) => handlerTask(role, handler, tasks, play))];
+}
+
+/**
+ * Runs the tasks on one host, in order, and stops at the first failure that is neither ignored nor rescued.
+ * One round trip probes all tasks. An answer is valid only until the next change on the host. A task counts as changed only
+ * if its probe finds no difference after the change.
+ * @returns false if the host failed
+ * @throws PlayError `unreachable` or `aborted`; failed tasks are reported through `progress` instead
+ */
+export async function converge(tasks: readonly Task[], options: ConvergeOptions): Promise<boolean> {
+  return new Convergence(tasks, options).run();
+}
+
+class Convergence {
+  readonly #options: ConvergeOptions;
+  readonly #blocks: Blocks;
+  readonly #answers: Answers;
+  readonly #prediction: Prediction;
+  readonly #results: Results;
+  readonly #beforeWait: BeforeWait;
+  readonly #markers: StepMarkers;
+
+  constructor(tasks: readonly Task[], options: ConvergeOptions) {
+    const { selected, progress } = options;
+    this.#options = options;
+    this.#markers = new StepMarkers(tasks, options.turns.steps, (text) => progress.warn(text));
+    this.#prediction = new Prediction(options.pendingChanges);
+    this.#results = new Results(tasks.length, progress);
+    this.#blocks = new Blocks(tasks, {
+      selected,
+      run: (index, task) => this.#runTask(index, task),
+      skip: (index, reason) => this.#results.skip(index, reason),
+    });
+    this.#answers = new Answers(tasks, options, (task) => this.#blocks.isNext(task));
+    const run = (index: number, task: Task) => this.#timed(index, task);
+    this.#beforeWait = new BeforeWait({
+      tasks,
+      selected,
+      answers: this.#answers,
+      results: this.#results,
+      progress,
+      run,
+    });
+  }
+
+  async run(): Promise<boolean> {
+    try {
+      const isOk = await this.#blocks.run();
+      if (!isOk) this.#results.skipRest();
+      return isOk;
+    } finally {
+      this.#markers.end();
+      this.#results.reportHeld();
+    }
+  }
+
+  /** @returns false if the task failed, or a handler that had to run before it */
+  async #runTask(index: number, task: Task): Promise<boolean> {
+    // A handler that already ran before a wait.
+    if (this.#results.isReported(index)) return true;
+    const { check, selected } = this.#options;
+    if (selected(task)) {
+      if (task.flushesHandlers && check) await this.#beforeWait.predict(index);
+      if (task.flushesHandlers && !check && !(await this.#beforeWait.flush(index))) return false;
+      if (task.wait !== undefined && !check && !(await this.#beforeWait.runDue(index))) return false;
+    }
+    return this.#results.report(index, await this.#timed(index, task));
+  }
+
+  async #timed(index: number, task: Task): Promise<TaskOutcome> {
+    const started = performance.now();
+    const outcome = await this.#attempts(index, task);
+    const durationMs = Math.round(performance.now() - started);
+    if (outcome.status !== 'failed') return { ...outcome, durationMs };
+    const status = this.#blocks.isRescued ? 'rescued' : 'failed';
+    return { ...outcome, status: task.options.ignoreFailure ? 'ignored' : status, durationMs };
+  }
+
+  async #attempts(index: number, task: Task): Promise<Outcome> {
+    const { check, progress, signal } = this.#options;
+    const { attempts = 1, delay = 0 } = task.options.retry ?? {};
+    for (let attempt = 1; ; attempt += 1) {
+      const outcome = await this.#task(index, task);
+      if (outcome.status !== 'failed' || attempt >= attempts || check) return outcome;
+      progress.applied(index);
+      progress.warn(
+        `"${task.title}" failed: ${outcome.error?.what}; attempt ${attempt + 1} of ${attempts} begins in ${delay} s`,
+      );
+      await orAborted(sleep(delay * 1000), signal);
+      this.#shellOf(task).outdate();
+      this.#answers.dropAfterChange();
+    }
+  }
+
+  async #task(index: number, task: Task): Promise<Outcome> {
+    if (!this.#options.selected(task)) {
+      const reason = this.#options.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags';
+      return { status: 'skipped', changes: [], reason };
+    }
+    try {
+      const assessment = await this.#assess(index, task);
+      const { changes } = assessment;
+      if (this.#options.check) {
+        await foresee(task, assessment, this.#prediction.pending(task), this.#shellOf(task));
+        const whole = await withConsequences(task, assessment, this.#shellOf(task), true);
+        return this.#withBasis(task, whole, this.#prediction.of(task, whole));
+      }
+      if (changes.length === 0) return { status: 'ok', changes };
+      if (task.wait) {
+        await this.#waitFor(index, task, task.wait);
+        return { status: 'ok', changes: [] };
+      }
+      const made = await this.#applyInTurn(index, task);
+      if (made === undefined) return { status: 'skipped', changes: [], reason: 'not confirmed' };
+      return { status: made.length === 0 ? 'ok' : 'changed', changes: made };
+    } catch (thrown) {
+      const error = asPlayError(thrown, 'failed', { task: task.title });
+      if (error.kind !== 'failed') throw error;
+      if (this.#options.check) return this.#prediction.failed(task, error);
+      const pending = task.type === 'handler' || task.wait ? [] : this.#beforeWait.pending(index);
+      return { status: 'failed', changes: [], error: withPending(error, pending) };
+    }
+  }
+
+  #withBasis(task: Task, assessment: Assessment, outcome: Outcome): Outcome {
+    const { basis } = this.#options;
+    if (basis === undefined || outcome.status !== 'changed') return outcome;
+    return { ...outcome, basis: basis(assessment, task) };
+  }
+
+  async #waitFor(index: number, task: Task, wait: Wait): Promise<void> {
+    await this.#beforeWait.runRest(index);
+    const { progress, signal } = this.#options;
+    progress.applying(index);
+    const look = async () => this.#read(await this.#answers.alone(index), task).changes;
+    await waitUntilNothingDiffers(wait, { look, shell: this.#options.shell(undefined), signal });
+    // While it waited, others may have changed anything.
+    this.#shellOf(task).outdate();
+    this.#answers.drop();
+  }
+
+  /** @returns the changes that were made; undefined if they were not confirmed */
+  async #applyInTurn(index: number, task: Task): Promise<readonly Change[] | undefined> {
+    const key = task.options.oneAtATime;
+    if (key === undefined) return this.#applyIfNeeded(index, task);
+    const { turns, host } = this.#options;
+    const work = async () => {
+      // While this host waited for its turn, another one may have changed what it reads.
+      this.#answers.dropAfterChange();
+      return this.#applyIfNeeded(index, task);
+    };
+    return task.type === 'handler'
+      ? turns.takeForHandler(key, { host, title: task.title }, work)
+      : turns.take(key, work);
+  }
+
+  async #applyIfNeeded(index: number, task: Task): Promise<readonly Change[] | undefined> {
+    let assessment = await this.#assess(index, task);
+    while (this.#answers.isStale(index)) assessment = await this.#assess(index, task);
+    assessment = await withConsequences(task, assessment, this.#shellOf(task), false);
+    const { changes } = assessment;
+    if (changes.length === 0) return [];
+    if ((await this.#options.confirm?.(task, changes)) === false) return undefined;
+    return this.#apply(index, task, assessment);
+  }
+
+  async #apply(index: number, task: Task, assessment: Assessment): Promise<readonly Change[] | undefined> {
+    const { progress } = this.#options;
+    progress.applying(index);
+    this.#beforeWait.notifiedBy(task);
+    const apply = assessment.apply();
+    this.#options.onApply?.(task, apply);
+    const applied = this.#answers.change(index, task.always ? index + 1 : index, {
+      title: task.title,
+      apply,
+      as: task.options.as,
+      timeLimit: task.options.timeLimit,
+      before: this.#markers.before(task),
+      onLine: (stream, line) => progress.line(index, stream, line),
+    });
+    const reply = await applied.catch((thrown: unknown) => {
+      throw interruptedApply(thrown, task);
+    });
+    if (reply === 'outdated') return this.#applyIfNeeded(index, task);
+    if (reply === 'timeout') {
+      throw failed(`the change timed out after ${task.options.timeLimit ?? 600} s`, {
+        next: 'check what hangs on the host, or give the task a higher timeLimit',
+      });
+    }
+    if (reply === 'died') throw failed('the shell that made the change was killed', {});
+    if (reply.code !== 0)
+      throw failed(`the change failed with exit code ${reply.code}`, { why: lastLines(reply) });
+    if (!task.always) await this.#verify(index, task);
+    const verdict = task.options.retry?.until?.(reply) ?? true;
+    if (verdict !== true) throw failed('the condition of retry.until is false', { why: verdict });
+    return assessment.changes;
+  }
+
+  async #verify(index: number, task: Task): Promise<void> {
+    const { changes } = await this.#assess(index, task);
+    if (changes.length === 0) return;
+    throw failed('the change ran without error, but the host still differs', {
+      why: changes.map(describeChange).join('\n'),
+    });
+  }
+
+  /**
+   * Determines the changes that the task needs. If that fails, the task is probed once more, alone: the other probes may have
+   * used up the time limit, or the answer may be outdated.
+   */
+  async #assess(index: number, task: Task): Promise<Assessment> {
+    const answer = await this.#answers.of(index);
+    try {
+      return this.#read(answer, task);
+    } catch (thrown) {
+      // In check mode the task may depend on an earlier change that was not made. Then a second probe gives the same answer,
+      // so it is needed only if there was no answer at all.
+      const answered = answer !== undefined && typeof answer !== 'string';
+      if (answered && this.#prediction.awaited(task) !== undefined) throw thrown;
+      return this.#read(await this.#answers.alone(index), task);
+    }
+  }
+
+  #read(answer: Answer, task: Task): Assessment {
+    if (answer === undefined || typeof answer === 'string')
+      throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
+    const reply = this.#markers.visible(task, answer);
+    const found = task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
+    return this.#options.isEarlierPlan ? forEarlierPlan(task, found) : found;
+  }
+
+  #shellOf({ options }: Task): Shell {
+    return this.#options.shell(options.on);
+  }
+}

@@ -1,0 +1,24 @@
+import type { Basis, Status } from '../../model/events.ts';
+import type { Change } from '../../model/task.ts';
+import type { PlayError } from '../../util/errors.ts';
+
+/** The result of one task. */
+export interface TaskOutcome {
+  readonly status: Status;
+  readonly changes: readonly Change[];
+  readonly error?: PlayError;
+  readonly reason?: string;
+  readonly basis?: Basis;
+  readonly durationMs: number;
+}
+
+/** Whether the next task must not run. A `rescued` task has failed, too: the `rescue` of its block comes next. */
+export function hasFailed({ status }: Pick<TaskOutcome, 'status'>): boolean {
+  return status === 'failed' || status === 'rescued';
+}
+
+/** A change in a few words: `mode 0644 → 0600`. */
+export function describeChange({ what, from, to }: Change): string {
+  if (from !== undefined && to !== undefined) return `${what} ${from} → ${to}`;
+  return [what, to ?? from].filter((part) => part !== undefined).join(' ');
+}

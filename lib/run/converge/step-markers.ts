@@ -1,0 +1,76 @@
+import { randomBytes } from 'node:crypto';
+import type { Reply } from '../../model/fact.ts';
+import { isHandlerTask, notified } from '../../model/handler.ts';
+import { readMarkers } from '../../model/handler-marker.ts';
+import type { Task } from '../../model/task.ts';
+import { lines, quote, type Script } from '../../util/sh.ts';
+
+/** One step on one host, while it runs. */
+interface RunningStep {
+  readonly id: string;
+  /** Whether another step of this run had not ended when this one began. */
+  overlaps(id: string): boolean;
+  end(): void;
+}
+
+/** The order of a run's steps. They overlap on a machine in branches, and if it has several names. */
+export class StepOrder {
+  readonly #prefix = `${randomBytes(6).toString('hex')}-`;
+  /** For each step that has ended: how many had begun until then. */
+  readonly #ended = new Map<string, number>();
+  #begun = 0;
+
+  begin(): RunningStep {
+    this.#begun += 1;
+    const number = this.#begun;
+    const id = `${this.#prefix}${number}`;
+    return {
+      id,
+      overlaps: (other) =>
+        other !== id && other.startsWith(this.#prefix) && (this.#ended.get(other) ?? number) >= number,
+      end: () => void this.#ended.set(id, this.#begun),
+    };
+  }
+}
+
+/** The markers of one step's handlers. It leaves those of overlapping steps alone: their changes may not be complete. */
+export class StepMarkers {
+  readonly #handlers;
+  readonly #step: RunningStep | undefined;
+  readonly #warn: (text: string) => void;
+  readonly #named = new Set<string>();
+
+  constructor(tasks: readonly Task[], order: StepOrder, warn: (text: string) => void) {
+    this.#handlers = new Map(tasks.filter(isHandlerTask).map((task) => [task.title, task]));
+    this.#step = this.#handlers.size > 0 ? order.begin() : undefined;
+    this.#warn = warn;
+  }
+
+  /** The script that marks a task's handlers as pending. It must run before the task's change. */
+  before(task: Task): Script | undefined {
+    const step = this.#step;
+    if (step === undefined || notified(task).length === 0) return undefined;
+    return lines(...notified(task).map(({ name }) => this.#handlers.get(name)?.mark(task, step.id)));
+  }
+
+  /** The part of the answer to a task's probe that concerns this step. */
+  visible(task: Task, reply: Reply): Reply {
+    if (!isHandlerTask(task)) return reply;
+    const stdout = reply.stdout
+      .split('\n')
+      .filter((line) => !readMarkers(line).some(({ step }) => this.#step?.overlaps(step)))
+      .join('\n');
+    for (const marker of readMarkers(stdout)) {
+      if (task.owns(marker) || this.#named.has(marker.path)) continue;
+      this.#named.add(marker.path);
+      this.#warn(
+        `another handler named "${task.title}" is pending: run the play that has notified it, or give it up on the host: rm ${quote(marker.path)}`,
+      );
+    }
+    return { ...reply, stdout };
+  }
+
+  end(): void {
+    this.#step?.end();
+  }
+}

@@ -1,0 +1,68 @@
+import { createHash, createHmac } from 'node:crypto';
+import { inspect } from 'node:util';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { identifyChange } from '../../model/change-identity.ts';
+import type { Basis } from '../../model/events.ts';
+import type { Apply, Assessment, Task } from '../../model/task.ts';
+
+/** Hashes what a predicted change rests on. */
+export type BasisOf = (assessment: Assessment, task: Task) => Basis;
+
+/** A change that check mode predicts. */
+export interface PredictedChange {
+  readonly host: InventoryHost;
+  readonly role: string;
+  readonly task: Task;
+  readonly assessment: Assessment;
+}
+
+/** Where a task runs, and as whom. */
+export interface Target {
+  readonly host: InventoryHost;
+  readonly user: string | undefined;
+}
+
+/**
+ * Hashes what a predicted change rests on. A plain hash of a guessable secret would reveal it. So if the script has secrets, they
+ * and the state of the host count only in hashes with a key.
+ */
+export function basisOfChange(
+  assessment: Assessment,
+  { host, user }: Target,
+  hashKey?: () => string | undefined,
+): Basis {
+  const address = hash([host.vars['ansible_host'] ?? host.name, host.vars['ansible_port'] ?? ''].map(String));
+  const apply = applyOf(assessment);
+  const script = apply ? identifyChange({ ...apply, user }) : hash(user);
+  const state = hash(assessment.state);
+  if (!apply?.script.secrets.length) return { address, state, script };
+  const open = { address, state: hash(undefined), script };
+  const key = hashKey?.();
+  if (key === undefined) return { ...open, secrets: {} };
+  const keyed = (text: string) => createHmac('sha256', key).update(text).digest('hex').slice(0, 16);
+  return {
+    ...open,
+    secrets: { key: keyed(''), state: keyed(state), script: identifyChange({ ...apply, user }, key) },
+  };
+}
+
+/** Unlike JSON, it also has the items of maps and sets. */
+const COMPLETE = {
+  depth: null,
+  maxArrayLength: null,
+  maxStringLength: null,
+  breakLength: Number.POSITIVE_INFINITY,
+};
+
+function hash(value: unknown): string {
+  return createHash('sha256').update(inspect(value, COMPLETE)).digest('hex').slice(0, 16);
+}
+
+/** Undefined if the change needs something that check mode did not make, such as a build. */
+function applyOf({ apply }: Assessment): Apply | undefined {
+  try {
+    return apply();
+  } catch {
+    return undefined;
+  }
+}

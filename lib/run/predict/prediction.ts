@@ -1,0 +1,73 @@
+import { notified } from '../../model/handler.ts';
+import type { Assessment, Pending, Predicted, Task } from '../../model/task.ts';
+import type { PlayError } from '../../util/errors.ts';
+import { describeChange, type TaskOutcome } from '../converge/outcome.ts';
+import type { PendingChanges } from './pending-changes.ts';
+
+type Outcome = Omit<TaskOutcome, 'durationMs'>;
+
+/** Predicts the results of one host's tasks in check mode. Call it for each task, in order. */
+export class Prediction {
+  readonly #pendingChanges: (on: string | undefined) => PendingChanges;
+  /** Handlers that would be notified. */
+  readonly #wouldNotify = new Set<string>();
+  /** Handlers of tasks that could not be predicted, with the title of the task. */
+  readonly #mayNotify = new Map<string, string>();
+
+  /** @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names */
+  constructor(pendingChanges: (on: string | undefined) => PendingChanges) {
+    this.#pendingChanges = pendingChanges;
+  }
+
+  /** The earlier tasks that would or might change the task's host. */
+  pending(task: Task): readonly Pending[] {
+    return this.#of(task).pending;
+  }
+
+  /** The state that earlier tasks would leave for this one, if they can predict it. */
+  stateFor(task: Task): Predicted | undefined {
+    return this.#of(task).stateFor(task);
+  }
+
+  /** The earlier task that this one may depend on: on the host that it changes, or among the tasks of its own host. */
+  awaited(task: Task): string | undefined {
+    return this.#of(task).awaited ?? this.#pendingChanges(undefined).awaited;
+  }
+
+  /** Predicts the result of a task that found these differences. */
+  of(task: Task, { changes, after }: Pick<Assessment, 'changes' | 'after'>): Outcome {
+    if (task.wait && changes.length > 0) {
+      const reason = `it would wait for: ${changes.map(describeChange).join('; ')}`;
+      return { status: 'unknown', changes: [], reason };
+    }
+    const isPending = task.type === 'handler' && this.#wouldNotify.has(task.title);
+    const notifier = task.type === 'handler' ? this.#mayNotify.get(task.title) : undefined;
+    if (changes.length === 0 && !isPending && notifier !== undefined) {
+      return { status: 'unknown', changes, reason: `it runs if "${notifier}" changes something` };
+    }
+    if (!isPending && (changes.length === 0 || this.#of(task).covers(task)))
+      return { status: 'ok', changes: [] };
+    this.#record('changed', task);
+    this.#of(task).leaves(task, after?.());
+    for (const handler of notified(task)) this.#wouldNotify.add(handler.name);
+    return { status: 'changed', changes: isPending ? [{ what: 'pending', to: 'run' }] : changes };
+  }
+
+  /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
+  failed(task: Task, error: PlayError): Outcome {
+    const awaited = this.awaited(task);
+    if (awaited === undefined) return { status: 'failed', changes: [], error };
+    this.#record('unknown', task);
+    for (const { name } of notified(task)) this.#mayNotify.set(name, task.title);
+    return { status: 'unknown', changes: [], reason: `${error.what}; it may depend on "${awaited}"` };
+  }
+
+  #of({ options }: Task): PendingChanges {
+    return this.#pendingChanges(options.on);
+  }
+
+  #record(what: 'changed' | 'unknown', task: Task): void {
+    this.#of(task)[what](task);
+    if (task.options.on !== undefined) this.#pendingChanges(undefined).elsewhere(task);
+  }
+}

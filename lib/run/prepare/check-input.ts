@@ -1,0 +1,65 @@
+import { builtinConnections } from '../../connection/builtin.ts';
+import { Connections } from '../../connection/registry.ts';
+import { noExtraVars } from '../../inventory/extra-vars.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Playbook } from '../../model/play.ts';
+import type { Mistakes } from '../../util/mistakes.ts';
+import type { RunOptions } from '../options.ts';
+import { becomeUser } from './become.ts';
+import { draftPlan, type PlanDraft } from './plan.ts';
+import { refuseStaticConflicts } from './static-conflicts.ts';
+import { refuseUnknownTags } from './steps/unknown-tags.ts';
+import { refuseUsedTemplates } from './vars/used-templates.ts';
+import type { Warnings } from './warnings.ts';
+
+/** What a run needs of its input, which has no mistakes. */
+interface CheckedInput extends PlanDraft {
+  readonly connections: Connections;
+  /** The hosts of the plays and of the lock. */
+  readonly contacted: ReadonlySet<InventoryHost>;
+}
+
+/**
+ * Everything that a run checks before it contacts a host.
+ * @throws PlayError `input` with all mistakes, also those that were found earlier
+ */
+export async function checkInput(
+  playbook: Playbook,
+  options: RunOptions,
+  mistakes: Mistakes,
+  warnings: Warnings,
+): Promise<CheckedInput> {
+  const { inventory, extraVars: extra = noExtraVars } = options;
+  const warn = (text: string) => warnings.add(text);
+  const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
+  mistakes.attempt(() => refuseUsedTemplates(plays, extra));
+  // Only with right variables are the tasks known, and so their tags.
+  if (mistakes.error === undefined)
+    await refuseUnknownTags(playbook, plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));
+  for (const play of plays) mistakes.attempt(() => refuseStaticConflicts([play], options));
+  const connections = mistakes.attempt(() => connectionsOf(playbook, options));
+  if (connections === undefined) throw mistakes.error;
+  const contacted = new Set([...plays.flatMap(({ hosts }) => hosts), ...locked]);
+  for (const host of contacted) {
+    const route = mistakes.attempt(() => connections.route(host));
+    for (const text of route?.warnings ?? []) warnings.add(text, host.name);
+  }
+  const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
+    mistakes.attempt(() => becomeUser(host, play, options.become, connections, options));
+  for (const { hosts, play } of plays) for (const host of hosts) checkBecome(host, play.become);
+  for (const host of locked) checkBecome(host, true);
+  mistakes.refuse();
+  return { plays, locked, connections, contacted };
+}
+
+function connectionsOf(playbook: Playbook, options: RunOptions): Connections {
+  return new Connections(
+    [...builtinConnections, ...(playbook.connections ?? []), ...(options.connections ?? [])],
+    {
+      user: options.user,
+      privateKeyFile: options.privateKeyFile,
+      password: options.password,
+      hostKeyChecking: options.acceptNew ? 'accept-new' : undefined,
+    },
+  );
+}

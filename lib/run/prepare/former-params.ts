@@ -1,0 +1,36 @@
+// Some parameters of playbooks were variables in the first release. Their `formerly` has these names.
+import { isDeepStrictEqual } from 'node:util';
+import type { ExtraVars } from '../../inventory/extra-vars.ts';
+import type { Inventory } from '../../inventory/inventory.ts';
+import type { VarsSchema } from '../../model/schema.ts';
+import { formerNames, withSchema } from './vars/vars.ts';
+
+/** A variable that stands for a parameter. */
+export interface FormerParam {
+  readonly variable: string;
+  readonly param: string;
+  /** The value in the inventory. The command line overrides it. */
+  readonly value?: unknown;
+}
+
+/**
+ * The variables in `-e` and in the inventory that a playbook takes as parameters. An inventory can't name the target of an operation,
+ * switch on a permission, or give several values: such variables are left out, so that the run refuses them.
+ */
+export function formerParams(
+  { properties, required = [] }: VarsSchema,
+  inventory: Inventory,
+  extra: ExtraVars,
+): readonly FormerParam[] {
+  return Object.entries(properties).flatMap(([param, schema]) =>
+    formerNames(schema).flatMap((variable): readonly FormerParam[] => {
+      if (Object.hasOwn(extra.vars, variable)) return [{ variable, param }];
+      const [value, ...others] = [...inventory.hosts.values()]
+        .filter(({ vars }) => Object.hasOwn(vars, variable))
+        .map((host) => withSchema(host.vars[variable], host.textOf?.(variable), schema));
+      const isPermission = schema.type === 'boolean' && value === true && schema.default !== true;
+      const isOne = value !== undefined && others.every((other) => isDeepStrictEqual(other, value));
+      return isOne && !isPermission && !required.includes(param) ? [{ variable, param, value }] : [];
+    }),
+  );
+}

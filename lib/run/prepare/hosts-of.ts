@@ -1,0 +1,86 @@
+import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import { selectHosts, type Warn } from '../../inventory/patterns.ts';
+import { bindHost } from '../../inventory/templates.ts';
+import { parseTerms } from '../../inventory/terms.ts';
+import type { Lock } from '../../model/play.ts';
+import { asPlayError, filePlace, inputError, type PlayError } from '../../util/errors.ts';
+
+/** The controller, as `localhost`. Used if the inventory has no host or group with this name. */
+export const CONTROLLER: InventoryHost = {
+  name: 'localhost',
+  vars: { ansible_connection: 'local', ansible_become: false },
+  groups: [],
+  place: () => ({}),
+  definitions: () => [],
+};
+
+/** The hosts that a pattern matches, or the reason why there are none. */
+export interface MatchedHosts {
+  readonly hosts: readonly InventoryHost[];
+  readonly none?: string;
+  /** The inventory leaves these groups empty on purpose. */
+  readonly isIntended?: boolean;
+}
+
+/** The hosts of a play. @throws PlayError `input` with the play's name */
+export function playHosts(play: string, pattern: string, inventory: Inventory, warn: Warn): MatchedHosts {
+  if (pattern === CONTROLLER.name && !inventory.hosts.has(pattern) && !inventory.groups.has(pattern)) {
+    return { hosts: [bindHost(CONTROLLER, inventory)] };
+  }
+  return matchHosts(pattern, inventory, `hosts of play "${play}"`, warn);
+}
+
+/** The host that a task names in `on`. @throws PlayError `input` */
+export function namedHost(name: string, inventory: Inventory): InventoryHost {
+  const host = inventory.hosts.get(name);
+  if (host !== undefined) return host;
+  if (name === CONTROLLER.name) return bindHost(CONTROLLER, inventory);
+  throw inputError(`the inventory has no host ${name}`);
+}
+
+/** The hosts where a lock is held. @throws PlayError `input` with the lock's name */
+export function lockHosts(
+  { name, hosts: pattern }: Lock,
+  inventory: Inventory,
+  warn: Warn,
+): readonly InventoryHost[] {
+  const { hosts, none } = matchHosts(pattern, inventory, `hosts of the lock "${name}"`, warn);
+  if (none !== undefined) warn(`the lock "${name}" has no effect, because it has no hosts: ${none}`);
+  return hosts;
+}
+
+function matchHosts(pattern: string, inventory: Inventory, where: string, warn: Warn): MatchedHosts {
+  const unmatched: string[] = [];
+  let names: readonly string[];
+  try {
+    names = selectHosts(pattern, inventory, (text) => unmatched.push(text));
+  } catch (thrown) {
+    throw withPlace(thrown, where);
+  }
+  if (names.length === 0) {
+    const none = unmatched.join('; ') || whyNone(pattern, inventory);
+    return { hosts: [], none, isIntended: unmatched.length === 0 && isEmptyOnPurpose(pattern, inventory) };
+  }
+  for (const text of unmatched) warn(`${where}: ${text}`);
+  return { hosts: names.flatMap((name) => inventory.hosts.get(name) ?? []) };
+}
+
+function withPlace(thrown: unknown, file: string): PlayError {
+  return asPlayError(thrown, 'input', { file });
+}
+
+function isEmptyOnPurpose(pattern: string, { emptyGroups }: Inventory): boolean {
+  return parseTerms(pattern)
+    .filter(({ role }) => role === 'add')
+    .every(({ text }) => emptyGroups?.has(text));
+}
+
+function whyNone(pattern: string, { groups, groupPlaces }: Inventory): string {
+  const empty = parseTerms(pattern)
+    .filter(({ role, text }) => role === 'add' && groups.get(text)?.length === 0)
+    .map(({ text }) => {
+      const place = groupPlaces?.get(text);
+      return `the group ${text}${place ? ` (${filePlace(place)})` : ''} has no hosts`;
+    });
+  return empty.join(', ') || `"${pattern}" matches no host`;
+}

@@ -1,0 +1,70 @@
+import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/extra-vars.ts';
+import type { CheckedVars } from '../../model/host-view.ts';
+import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import { checkValues, type ValueProblem } from '../../model/values.ts';
+import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
+import { Mistakes } from '../../util/mistakes.ts';
+import type { RunOptions } from '../options.ts';
+import { type FormerParam, formerParams } from './former-params.ts';
+import { extraVar } from './vars/vars.ts';
+
+/**
+ * The playbook and the options for its run. A playbook with parameters is created from them first.
+ * @throws PlayError `input`
+ */
+export async function makePlaybook(
+  playbook: Playbook | ParametricPlaybook,
+  options: RunOptions,
+): Promise<{ readonly playbook: Playbook; readonly options: RunOptions }> {
+  if (!('make' in playbook)) return { playbook, options };
+  const former = formerParams(playbook.params, options.inventory, options.extraVars ?? noExtraVars);
+  const params = paramsOf(playbook, options, former);
+  try {
+    const made = await playbook.make({
+      params,
+      inventory: options.inventory,
+      write: options.write ?? true,
+    });
+    return {
+      playbook: { name: playbook.name, ...made, ...(former.length > 0 && { formerParams: former }) },
+      options: { ...options, inventory: made.inventory ?? options.inventory },
+    };
+  } catch (thrown) {
+    const error = asPlayError(thrown, 'input');
+    throw new PlayError({ ...error.toTrouble(), kind: 'input' });
+  }
+}
+
+/**
+ * The parameters from the command line.
+ * @throws PlayError `input` if one is missing or doesn't match its schema
+ */
+function paramsOf(
+  { name, params }: ParametricPlaybook,
+  { extraVars = noExtraVars }: RunOptions,
+  former: readonly FormerParam[],
+): CheckedVars {
+  const given = Object.entries(params.properties).map(([param, schema]) => {
+    const value = extraVar(extraVars, param, schema);
+    return [param, value === undefined ? former.find((each) => each.param === param)?.value : value] as const;
+  });
+  const { values, problems } = checkValues(params, Object.fromEntries(given));
+  const mistakes = new Mistakes();
+  for (const problem of problems) mistakes.add(paramError(name, extraVars, problem));
+  mistakes.refuse();
+  return values;
+}
+
+function paramError(name: string, extraVars: ExtraVars, problem: ValueProblem): PlayError {
+  if (problem.missing) {
+    return inputError(`playbook ${name} needs the variable ${problem.name}`, {
+      why: problem.why,
+      next: `set it with -e ${problem.name}=…`,
+    });
+  }
+  return inputError(`variable ${problem.path} of playbook ${name} ${problem.rule}`, {
+    where: extraVarPlace(extraVars, problem.name),
+    why: problem.why,
+    next: problem.next,
+  });
+}

@@ -1,0 +1,228 @@
+import type { ExtraVars } from '../../inventory/extra-vars.ts';
+import type { Inventory, InventoryHost, Vars } from '../../inventory/inventory.ts';
+import { limitHosts, type Warn } from '../../inventory/patterns.ts';
+import { numberWarnings, overlay } from '../../inventory/templates.ts';
+import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
+import type { Play, Playbook } from '../../model/play.ts';
+import type { RoleUse, ValidateContext } from '../../model/role.ts';
+import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
+import { Mistakes } from '../../util/mistakes.ts';
+import { didYouMean } from '../../util/nearest.ts';
+import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
+import { inOrder, type Pace, paceOf } from './pace.ts';
+import { patternErrors } from './pattern-errors.ts';
+import { HostViews } from './vars/host-views.ts';
+import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
+import { refuseMalformed } from './well-formed.ts';
+import { workOf } from './work.ts';
+
+/** Which part of a playbook to run. */
+export interface Selection {
+  /** A host pattern. Other hosts are excluded. */
+  readonly limit?: string | undefined;
+  /** The names of the roles to run. Default: all. */
+  readonly roles?: readonly string[] | undefined;
+  /** Only check the design: files that a run needs may be missing on this machine. */
+  readonly designOnly?: boolean;
+}
+
+/** A role in a planned play, with the variables of the hosts that it applies to. */
+export interface PlannedRole {
+  readonly use: RoleUse;
+  readonly vars: ReadonlyMap<string, CheckedVars>;
+}
+
+/** A play that passed all checks that are possible without contacting a host. */
+export interface PlannedPlay extends Pace {
+  readonly name: string;
+  readonly play: Play;
+  /** The hosts to run on, in order. */
+  readonly hosts: readonly InventoryHost[];
+  /** All hosts of the play, without regard to the limit. */
+  readonly allHosts: readonly HostView[];
+  readonly roles: readonly PlannedRole[];
+  /** Why the play has no hosts at all, even without a limit. */
+  readonly none?: string | undefined;
+  /** All hosts of the inventory, as roles see them. */
+  readonly views: HostViews;
+}
+
+/**
+ * Plans a run and finds all mistakes that can be found before a host is contacted.
+ * @param warn receives possible mistakes, such as a play without hosts
+ * @throws PlayError `input`
+ */
+export function plan(
+  playbook: Playbook,
+  inventory: Inventory,
+  extra: ExtraVars,
+  selection: Selection,
+  warn: Warn = () => {},
+): readonly PlannedPlay[] {
+  const mistakes = new Mistakes();
+  const { plays } = draftPlan(playbook, { inventory, extra, selection, warn, mistakes });
+  mistakes.refuse();
+  return plays;
+}
+
+/** A plan that may run only if no mistake was found. Otherwise it lacks the plays and roles that have one. */
+export interface PlanDraft {
+  readonly plays: readonly PlannedPlay[];
+  /** The hosts of the playbook's lock. */
+  readonly locked: readonly InventoryHost[];
+}
+
+/** Like {@link plan}, but collects the mistakes, so that more checks can follow. @throws PlayError `input` for a malformed playbook */
+export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
+  const { inventory, extra, selection, warn, mistakes } = planning;
+  refuseMalformed(playbook);
+  for (const text of inventory.warnings ?? []) warn(text);
+  const uses = playbook.plays.flatMap((play) => play.roles ?? []);
+  for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
+  const views = new HostViews(inventory, extra);
+  const matching = patternErrors(playbook, planning);
+  const plays = playbook.plays.flatMap((play, index) => {
+    const name = play.name || `play ${index + 1}`;
+    const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
+    return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning))) ?? [];
+  });
+  const { lock, formerParams = [] } = playbook;
+  const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
+  const taken = formerParams.map(({ variable }) => variable);
+  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra, taken));
+  for (const { variable, param } of formerParams)
+    warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`);
+  for (const text of renamedVars(uses, [...inventory.hosts.values()], extra)) warn(text);
+  for (const text of new Set([...inventory.hosts.values()].flatMap(({ vars }) => numberWarnings(vars))))
+    warn(text);
+  for (const play of plays) {
+    const context = {
+      playHosts: play.allHosts,
+      group: (name: string) => views.group(name),
+      designOnly: selection.designOnly ?? false,
+    };
+    for (const { use, vars } of play.roles)
+      mistakes.attempt(() => validateTogether(use, play, vars, context));
+  }
+  const left = plays.filter(({ hosts }) => hosts.length > 0);
+  if (left.length === 0 && mistakes.error === undefined) mistakes.add(nothingToDo(plays, selection));
+  return { plays: left, locked };
+}
+
+function nothingToDo(plays: readonly PlannedPlay[], { limit }: Selection): PlayError {
+  const empty = plays.flatMap(({ name, none }) => (none === undefined ? [] : [`play "${name}": ${none}`]));
+  if (limit === undefined || empty.length === plays.length) {
+    return inputError('nothing to do: no play has hosts', {
+      why: empty.join('\n'),
+      next: 'add hosts to these groups in the inventory, or correct the hosts of the plays',
+    });
+  }
+  return inputError(`the limit "${limit}" matches no host of any play`, {
+    next: 'list the hosts of each play with --list-hosts, without --limit',
+  });
+}
+
+/** All variables of a host, with those of `-e`. */
+export function allVars(host: InventoryHost, extra: ExtraVars): Vars {
+  return overlay(host.vars, extra.vars);
+}
+
+interface Planning {
+  readonly inventory: Inventory;
+  readonly extra: ExtraVars;
+  readonly selection: Selection;
+  readonly mistakes: Mistakes;
+  readonly warn: Warn;
+}
+
+function planPlay(
+  play: Play,
+  name: string,
+  { hosts: matched, none, isIntended }: MatchedHosts,
+  views: HostViews,
+  { inventory, extra, selection, warn, mistakes }: Planning,
+): PlannedPlay {
+  const all = inOrder(matched, play);
+  if (none !== undefined && !isIntended) warn(`play "${name}" has no hosts: ${none}`);
+  if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
+  const names = all.map((host) => host.name);
+  const limited = new Set(limitedTo(names, selection.limit, inventory, warn));
+  const hosts = all.filter((host) => limited.has(host.name) || host === CONTROLLER);
+  // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
+  const allHosts = matched.map((host) => views.of(host));
+  views.add(play.roles ?? [], allHosts);
+  const wanted = selection.roles ?? [];
+  const uses = (play.roles ?? []).filter((use) => wanted.length === 0 || wanted.includes(use.name));
+  const roles = uses.flatMap((use) => {
+    const own = mistakes.attempt(() => hosts.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
+    const vars = new Map<string, CheckedVars>();
+    for (const host of own ?? []) mistakes.attempt(() => vars.set(host.name, roleVars(use, host, extra)));
+    return vars.size === own?.length ? [{ use, vars }] : [];
+  });
+  const idle = wanted.length > 0 && uses.length === 0;
+  return {
+    name,
+    play,
+    allHosts,
+    hosts: idle ? [] : hosts,
+    ...paceOf(hosts, play),
+    roles,
+    none,
+    views,
+  };
+}
+
+function limitedTo(
+  names: readonly string[],
+  limit: string | undefined,
+  inventory: Inventory,
+  warn: Warn,
+): readonly string[] {
+  if (limit === undefined) return names;
+  try {
+    return limitHosts(names, limit, inventory, undefined, (text) => warn(`--limit: ${text}`));
+  } catch (thrown) {
+    throw asPlayError(thrown, 'input', { file: '--limit' });
+  }
+}
+
+function isIdle(play: Play): boolean {
+  const { roles = [], tasks = [], gates = [] } = play;
+  if (workOf(play) !== undefined) return false;
+  return roles.length === 0 && gates.length === 0 && typeof tasks !== 'function' && tasks.length === 0;
+}
+
+function validateTogether(
+  use: RoleUse,
+  { hosts, views }: PlannedPlay,
+  vars: ReadonlyMap<string, CheckedVars>,
+  context: ValidateContext,
+): void {
+  if (vars.size === 0) return;
+  try {
+    use.validate(hostsOf({ hosts, views }, vars), context);
+  } catch (error) {
+    if (error instanceof PlayError)
+      throw new PlayError({ ...error.at({ role: use.name }).toTrouble(), kind: 'input' });
+    throw asPlayError(error, 'input', { role: use.name });
+  }
+}
+
+/** The hosts that a role applies to, with its variables. */
+export function hostsOf(
+  { hosts, views }: Pick<PlannedPlay, 'hosts' | 'views'>,
+  vars: PlannedRole['vars'],
+): readonly RoleHost<CheckedVars>[] {
+  return hosts.flatMap((host) => {
+    const own = vars.get(host.name);
+    return own === undefined ? [] : [views.withVars(host, own)];
+  });
+}
+
+function refuseUnknownRole(role: string, uses: readonly RoleUse[]): void {
+  const known = new Set(uses.map(({ name }) => name));
+  if (known.has(role)) return;
+  throw inputError(`no play has a role named "${role}"`, {
+    next: didYouMean(role, known) ?? `the playbook's roles are: ${[...known].join(', ') || 'none'}`,
+  });
+}

@@ -1,0 +1,99 @@
+import { nameTest } from '../../../inventory/names.ts';
+import type { Task } from '../../../model/task.ts';
+import { didYouMean } from '../../../util/nearest.ts';
+import type { PlannedPlay } from '../plan.ts';
+import type { Stage } from './stage.ts';
+
+/** The options of a run that omit tasks, apart from tags. */
+export interface OmitOptions {
+  /** Omit all tasks before the first one with this title. `*` is a wildcard. */
+  readonly startAtTask?: string | undefined;
+  /** How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted. */
+  readonly finished?: ((play: string, host: string, role: string) => number) | undefined;
+  /** With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes. */
+  readonly made?: ((play: string, host: string, role: string) => ReadonlySet<string> | undefined) | undefined;
+  /** Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events. */
+  readonly hashKey?: (() => string | undefined) | undefined;
+}
+
+/** The reason for tasks that the option `finished` omits. */
+export const FINISHED = 'an earlier run finished the role';
+
+/** Why a task does not run on a host; undefined if it does. */
+export type WhyOmitted = (host: string, task: Task) => string | undefined;
+
+/** The tasks of a step before the one to start at, by host. */
+interface Early {
+  readonly hasMatch: boolean;
+  readonly tasks: ReadonlyMap<string, ReadonlySet<Task>>;
+}
+
+/**
+ * Omits tasks that the user does not want or that an earlier run finished. Their steps still run: others may need the values
+ * that they hand on. Handlers are never omitted, because they may be pending from an earlier run.
+ */
+export class Omissions {
+  readonly #options: OmitOptions;
+  /** The play with the first task that runs. Each of its batches begins there. */
+  #first: PlannedPlay | undefined;
+  readonly #titles = new Set<string>();
+  /** How many uses of a role ended in this run, by play, host and role. */
+  readonly #uses = new Map<string, number>();
+
+  constructor(options: OmitOptions = {}) {
+    this.#options = options;
+  }
+
+  /** Returns a function for one batch of a play. Call it for each step, in order, with the tasks of all hosts. */
+  forBatch(play: PlannedPlay): (stage: Stage, tasks: ReadonlyMap<string, readonly Task[]>) => WhyOmitted {
+    let hasBegun = this.#options.startAtTask === undefined;
+    return (stage, tasks) => {
+      hasBegun ||= this.#first !== undefined && this.#first !== play;
+      const early = hasBegun ? undefined : this.#before(tasks);
+      if (early?.hasMatch) {
+        hasBegun = true;
+        this.#first = play;
+      }
+      const done = new Set([...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)));
+      return (host, task) => {
+        if (task.type === 'handler') return undefined;
+        if (early?.tasks.get(host)?.has(task)) return 'before --start-at-task';
+        return done.has(host) ? FINISHED : undefined;
+      };
+    };
+  }
+
+  /** Why no task was run; undefined if the task to start at was found. */
+  get mistake(): string | undefined {
+    const { startAtTask: title } = this.#options;
+    if (title === undefined || this.#first !== undefined) return undefined;
+    const advice = didYouMean(title, this.#titles) ?? '--list-tasks shows the titles';
+    return `--start-at-task: no task is called "${title}", so none was run; ${advice}`;
+  }
+
+  /** The tasks before the one to start at. A host without that task runs none of this step. */
+  #before(tasks: ReadonlyMap<string, readonly Task[]>): Early {
+    const { startAtTask: wanted = '' } = this.#options;
+    const isLike = wanted.includes('*') ? nameTest(wanted) : () => false;
+    const early = new Map<string, ReadonlySet<Task>>();
+    let hasMatch = false;
+    for (const [host, own] of tasks) {
+      for (const { title, type } of own) if (type !== 'handler') this.#titles.add(title);
+      const first = own.findIndex(
+        ({ title, type }) => type !== 'handler' && (title === wanted || isLike(title)),
+      );
+      hasMatch ||= first >= 0;
+      early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
+    }
+    return { hasMatch, tasks: early };
+  }
+
+  #isFinished(play: string, host: string, { role, last }: Stage): boolean {
+    const { finished } = this.#options;
+    if (finished === undefined) return false;
+    const key = `${play}\n${host}\n${role}`;
+    const uses = this.#uses.get(key) ?? 0;
+    if (last) this.#uses.set(key, uses + 1);
+    return uses < finished(play, host, role);
+  }
+}

@@ -1,0 +1,88 @@
+import type { Task } from '../../../model/task.ts';
+import { didYouMean } from '../../../util/nearest.ts';
+import { selectedBy } from './tags.ts';
+
+/** Tags with a special meaning. They are valid even if no task has them. */
+const SPECIAL: ReadonlySet<string> = new Set(['all', 'always', 'never', 'tagged', 'untagged']);
+
+/** The values of `--tags` and `--skip-tags`. */
+export interface TagOptions {
+  readonly tags?: readonly string[] | undefined;
+  readonly skipTags?: readonly string[] | undefined;
+}
+
+/** A requested tag that no play, role or task has. */
+export interface UnknownTag {
+  readonly option: '--tags' | '--skip-tags';
+  readonly what: string;
+  readonly next: string;
+}
+
+/** Selects tasks by their tags, and collects all tags to find unknown ones. */
+export class TagBook {
+  readonly #only: readonly string[];
+  readonly #skip: readonly string[];
+  readonly #known = new Set<string>();
+  #hasSeenTasks = false;
+
+  constructor({ tags = [], skipTags = [] }: TagOptions = {}) {
+    this.#only = tags;
+    this.#skip = skipTags;
+  }
+
+  /** Returns a function that is false for tasks that the tags exclude. `inherited` has the tags of their role and play. */
+  selectedBy(inherited: readonly string[]): (task: Task) => boolean {
+    this.add(inherited);
+    const selects = selectedBy(inherited, this.#only, this.#skip);
+    return (task) => {
+      this.#hasSeenTasks = true;
+      this.add(task.options.tags ?? []);
+      return selects(task);
+    };
+  }
+
+  /** Adds tags that exist. */
+  add(tags: readonly string[]): void {
+    for (const tag of tags) this.#known.add(tag);
+  }
+
+  /** All tags that exist, in order. */
+  get known(): readonly string[] {
+    return [...this.#known].sort();
+  }
+
+  /** The requested tags that nothing has. */
+  get unknownTags(): readonly UnknownTag[] {
+    return [
+      ...this.#missing(this.#only).map((tag) => this.#unknownTags('--tags', tag)),
+      ...this.#missing(this.#skip).map((tag) => this.#unknownTags('--skip-tags', tag)),
+    ];
+  }
+
+  /** Whether any task was checked so far. */
+  get hasSeenTasks(): boolean {
+    return this.#hasSeenTasks;
+  }
+
+  /** Whether none of the requested tags exists, so that the run did nothing for them. */
+  get isWithoutMatch(): boolean {
+    return (
+      this.#hasSeenTasks && this.#only.length > 0 && this.#missing(this.#only).length === this.#only.length
+    );
+  }
+
+  #missing(tags: readonly string[]): readonly string[] {
+    return tags.filter((tag) => !SPECIAL.has(tag) && !this.#known.has(tag));
+  }
+
+  #unknownTags(option: UnknownTag['option'], tag: string): UnknownTag {
+    const { known } = this;
+    return {
+      option,
+      what: `no play, role or task has the tag "${tag}"`,
+      next:
+        didYouMean(tag, known) ??
+        (known.length > 0 ? `the tags are: ${known.join(', ')}` : 'the playbook has no tags'),
+    };
+  }
+}

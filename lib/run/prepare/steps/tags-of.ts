@@ -1,0 +1,33 @@
+import { noExtraVars } from '../../../inventory/extra-vars.ts';
+import type { Inventory } from '../../../inventory/inventory.ts';
+import type { Playbook } from '../../../model/play.ts';
+import { type PlannedPlay, plan } from '../plan.ts';
+import { layOutOffline } from './offline-layout.ts';
+import { stagesOf } from './stage.ts';
+import { TagBook } from './tag-book.ts';
+import { addDeclaredTags } from './unknown-tags.ts';
+
+/**
+ * The tags of a playbook that are known without contacting a host. Those of tasks need an inventory in which the variables of the
+ * roles are valid.
+ */
+export async function tagsOf(playbook: Playbook, inventory: Inventory): Promise<readonly string[]> {
+  const tags = new TagBook();
+  addDeclaredTags(playbook, tags);
+  for (const planned of planOf(playbook, inventory)) {
+    for (const stage of stagesOf(planned, { options: { inventory }, extra: noExtraVars, tags })) {
+      const layout = await layOutOffline(stage, planned, {}).catch(() => undefined);
+      for (const task of layout?.tasks.flat() ?? []) stage.selected(task);
+    }
+  }
+  return tags.known;
+}
+
+function planOf(playbook: Playbook, inventory: Inventory): readonly PlannedPlay[] {
+  try {
+    return plan(playbook, inventory, noExtraVars, { designOnly: true });
+  } catch {
+    // Suggestions must work while the inventory is incomplete.
+    return [];
+  }
+}

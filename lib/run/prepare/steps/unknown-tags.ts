@@ -1,0 +1,52 @@
+import type { ExtraVars } from '../../../inventory/extra-vars.ts';
+import type { Play, Playbook } from '../../../model/play.ts';
+import { inputError } from '../../../util/errors.ts';
+import { Mistakes } from '../../../util/mistakes.ts';
+import type { RunOptions } from '../../options.ts';
+import type { PlannedPlay } from '../plan.ts';
+import { layOutOffline } from './offline-layout.ts';
+import { stagesOf } from './stage.ts';
+import { TagBook } from './tag-book.ts';
+
+/**
+ * Refuses unknown tags if all tags can be determined without contacting a host. Otherwise the run warns about them at its end.
+ * @throws PlayError `input`
+ */
+export async function refuseUnknownTags(
+  playbook: Playbook,
+  planned: readonly PlannedPlay[],
+  options: RunOptions,
+  extra: ExtraVars,
+): Promise<void> {
+  const tags = new TagBook(options);
+  addDeclaredTags(playbook, tags);
+  if (tags.unknownTags.length === 0) return;
+  // Excluded roles and plays may have these tags.
+  if ((options.roles ?? []).length > 0) return;
+  const left = new Set(planned.map(({ play }) => play));
+  if (playbook.plays.some((play) => !left.has(play) && canAddTags(play))) return;
+  for (const each of planned) {
+    for (const stage of stagesOf(each, { options, extra, tags })) {
+      const layout = await layOutOffline(stage, each, options).catch(() => undefined);
+      if (!layout?.isComplete) return;
+      for (const task of layout.tasks.flat()) stage.selected(task);
+    }
+  }
+  const mistakes = new Mistakes();
+  for (const { what, option, next } of tags.unknownTags)
+    mistakes.add(inputError(what, { where: { file: option }, next }));
+  mistakes.refuse();
+}
+
+/** Adds the tags of plays and roles, and those of tasks that don't depend on the host. */
+export function addDeclaredTags({ plays }: Playbook, tags: TagBook): void {
+  for (const { tags: own = [], roles = [], tasks } of plays) {
+    tags.add(own);
+    for (const role of roles) tags.add(role.tags);
+    if (Array.isArray(tasks)) for (const task of tasks) tags.add(task.options.tags ?? []);
+  }
+}
+
+function canAddTags({ roles = [], tasks }: Play): boolean {
+  return roles.length > 0 || typeof tasks === 'function';
+}

@@ -1,0 +1,101 @@
+import { type ExtraVars, extraVarPlace } from '../../../inventory/extra-vars.ts';
+import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
+import type { RoleUse } from '../../../model/role.ts';
+import type { SettingOf, VarsSchema } from '../../../model/schema.ts';
+import type { Place } from '../../../util/errors.ts';
+import { Secret } from '../../../util/secret.ts';
+import { roleVar } from './vars.ts';
+
+/** The hosts of an inventory as roles see them, with the variables that the playbook gives to their roles. */
+export class HostViews {
+  readonly #inventory: Inventory;
+  readonly #extra: ExtraVars;
+  /** All roles that the playbook has for a host, in order. */
+  readonly #uses = new Map<string, RoleUse[]>();
+  readonly #known = new Map<InventoryHost, HostView>();
+  /** By schema, then by variable and host. Roles read the same settings of all hosts in many steps. */
+  readonly #settings = new Map<VarsSchema, Map<string, unknown>>();
+
+  constructor(inventory: Inventory, extra: ExtraVars) {
+    this.#inventory = inventory;
+    this.#extra = extra;
+  }
+
+  /** Adds the roles that a play has for these hosts, also those that `--role` or `--limit` exclude. */
+  add(roles: readonly RoleUse[], hosts: readonly { readonly name: string }[]): void {
+    for (const { name } of hosts) this.#uses.set(name, [...(this.#uses.get(name) ?? []), ...roles]);
+    this.#settings.clear();
+  }
+
+  of(host: InventoryHost): HostView {
+    const known = this.#known.get(host) ?? this.#view(host);
+    this.#known.set(host, known);
+    return known;
+  }
+
+  /** A host with its variables for one role. */
+  withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
+    return { ...this.of(host), vars };
+  }
+
+  /** All hosts of a group. Empty for an unknown group. */
+  group(name: string): readonly HostView[] {
+    return (this.#inventory.groups.get(name) ?? []).flatMap((host) => {
+      const known = this.#inventory.hosts.get(host);
+      return known ? [this.of(known)] : [];
+    });
+  }
+
+  /** Where a host's variable is set. */
+  place(host: string, variable: string, playbook: string): Place {
+    const uses = this.#uses.get(host) ?? [];
+    const former = uses.flatMap(({ schema }) => schema.properties[variable]?.formerly ?? []);
+    const names = [variable, ...former];
+    const written = (vars: object) => names.find((name) => Object.hasOwn(vars, name));
+    const extraName = written(this.#extra.vars);
+    if (extraName !== undefined) return extraVarPlace(this.#extra, extraName);
+    if (uses.some((use) => use.given[variable] !== undefined)) return { file: playbook };
+    const known = this.#inventory.hosts.get(host);
+    return known?.place(written(known.vars) ?? variable) ?? {};
+  }
+
+  #view(host: InventoryHost): HostView {
+    const read = <S extends VarsSchema, K extends keyof S['properties'] & string>(
+      of: RoleSettings<S>,
+      name: K,
+    ): SettingOf<S, K> => this.#setting(host, of, name);
+    return {
+      name: host.name,
+      // A getter, so that an address with a template is an error only if it is used.
+      get address() {
+        const { ansible_host: given } = host.vars;
+        const address = given instanceof Secret ? given.reveal() : given;
+        return typeof address === 'string' && address !== '' ? address : host.name;
+      },
+      groups: host.groups,
+      inventoryVars: host.vars,
+      setting: read,
+    };
+  }
+
+  #setting<S extends VarsSchema, K extends keyof S['properties'] & string>(
+    host: InventoryHost,
+    of: RoleSettings<S>,
+    name: K,
+  ): SettingOf<S, K> {
+    const known = this.#settings.get(of.vars) ?? new Map<string, unknown>();
+    this.#settings.set(of.vars, known);
+    const key = `${name} ${host.name}`;
+    if (!known.has(key)) known.set(key, this.#read(host, of, name));
+    // The schema check guarantees the type.
+    return known.get(key) as SettingOf<S, K>;
+  }
+
+  #read(host: InventoryHost, { vars: schema, ...role }: RoleSettings<VarsSchema>, name: string): unknown {
+    const uses = this.#uses.get(host.name) ?? [];
+    const use = uses.findLast((each) => each.schema === schema && each.given[name] !== undefined);
+    const unused: RoleUse = { ...role, schema, given: {}, tags: [], steps: [], validate: () => {} };
+    return roleVar(use ?? unused, host, this.#extra, name);
+  }
+}

@@ -1,0 +1,70 @@
+import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import { limitHosts } from '../../../inventory/patterns.ts';
+import { hasTemplates, withoutTemplates } from '../../../inventory/templates.ts';
+import type { Playbook } from '../../../model/play.ts';
+import type { VarsSchema } from '../../../model/schema.ts';
+import { deferredSecrets, hasDeferredSecrets } from '../../../util/deferred-secret.ts';
+import { PlayError } from '../../../util/errors.ts';
+import { VaultedSecret } from '../../../vault/current.ts';
+import { playHosts } from '../hosts-of.ts';
+import type { Selection } from '../plan.ts';
+import { refuseMalformed } from '../well-formed.ts';
+import { formerNames } from './vars.ts';
+
+/**
+ * Reads the secrets that the plays use on their hosts, all at the same time. Reading each one when it is first used would
+ * also work, but it would take longer: decrypting one takes milliseconds, and a command may take seconds.
+ */
+export async function loadUsedSecrets(
+  playbook: Playbook,
+  inventory: Inventory,
+  selection: Selection,
+): Promise<void> {
+  if (!hasDeferredSecrets()) return;
+  refuseMalformed(playbook);
+  const used: unknown[] = [];
+  const wanted = selection.roles ?? [];
+  for (const play of playbook.plays) {
+    const uses = (play.roles ?? []).filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+    const schemas = [...uses.map(({ schema }) => schema), ...(play.vars === undefined ? [] : [play.vars])];
+    const names = new Set(schemas.flatMap(namesIn));
+    used.push(...uses.map(({ given }) => given));
+    for (const host of hostsOf(play.hosts, inventory, selection)) used.push(...usedOn(host, names));
+  }
+  await Promise.all([...deferredSecrets(used)].map((secret) => secret.load()));
+}
+
+function namesIn({ properties }: VarsSchema): readonly string[] {
+  return Object.entries(properties).flatMap(([name, schema]) => [name, ...formerNames(schema)]);
+}
+
+/** The planning reports mistakes; here they only mean that there is nothing to load. */
+function hostsOf(pattern: string, inventory: Inventory, { limit }: Selection): readonly InventoryHost[] {
+  try {
+    const { hosts } = playHosts('', pattern, inventory, () => {});
+    if (limit === undefined) return hosts;
+    const names = new Set(
+      limitHosts(
+        hosts.map(({ name }) => name),
+        limit,
+        inventory,
+        undefined,
+        () => {},
+      ),
+    );
+    return hosts.filter(({ name }) => names.has(name));
+  } catch (error) {
+    if (error instanceof PlayError) return [];
+    throw error;
+  }
+}
+
+/** The values of these variables and of those of the connection. A template may use any encrypted value. */
+function usedOn({ vars }: InventoryHost, names: ReadonlySet<string>): readonly unknown[] {
+  const mayUseAll = hasTemplates(vars);
+  return Object.entries(withoutTemplates(vars)).flatMap(([name, value]) =>
+    names.has(name) || name.startsWith('ansible_') || (mayUseAll && value instanceof VaultedSecret)
+      ? [value]
+      : [],
+  );
+}

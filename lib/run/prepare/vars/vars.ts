@@ -1,0 +1,247 @@
+import { type ExtraVars, extraVarPlace } from '../../../inventory/extra-vars.ts';
+import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
+import { hasTemplates, overlay } from '../../../inventory/templates.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { RoleUse } from '../../../model/role.ts';
+import type { Schema, VarsSchema } from '../../../model/schema.ts';
+import { checkValues, type ValueProblem } from '../../../model/values.ts';
+import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
+import { Mistakes } from '../../../util/mistakes.ts';
+import { didYouMean, isTypo } from '../../../util/nearest.ts';
+
+/**
+ * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the inventory, the default.
+ * @throws PlayError `input` with the place of an invalid value
+ */
+export function roleVars(role: RoleUse, host: InventoryHost, extra: ExtraVars): CheckedVars {
+  const mistakes = new Mistakes();
+  const given: Record<string, unknown> = {};
+  for (const [name, schema] of Object.entries(role.schema.properties)) {
+    mistakes.attempt(() => {
+      given[name] = givenValue(name, schema, role, host, extra);
+    });
+  }
+  const { values = {}, problems = [] } = mistakes.attempt(() => checkValues(role.schema, given)) ?? {};
+  // A variable whose template has failed is not missing.
+  const isUnread = (name: string) => name in role.schema.properties && !(name in given);
+  for (const problem of problems)
+    if (!isUnread(problem.name)) mistakes.add(variableError(role, host, extra, problem));
+  mistakes.refuse();
+  return values;
+}
+
+/**
+ * One of a host's variables for a role; undefined if it is not set. The others are not checked.
+ * @throws PlayError `input` with the place of an invalid value
+ */
+export function roleVar(role: RoleUse, host: InventoryHost, extra: ExtraVars, name: string): unknown {
+  const { [name]: property } = role.schema.properties;
+  if (property === undefined) return undefined;
+  const schema = { type: 'object', additionalProperties: false, properties: { [name]: property } } as const;
+  return roleVars({ ...role, schema }, host, extra)[name];
+}
+
+/**
+ * Refuses unknown variables that have the prefix of a role, and variables that were replaced by a parameter of an operation.
+ * @param taken those that the playbook has taken as parameters
+ * @throws PlayError `input`
+ */
+export function refuseUnknownVars(
+  roles: readonly RoleUse[],
+  hosts: readonly InventoryHost[],
+  extra: ExtraVars,
+  taken: readonly string[] = [],
+): void {
+  const known = new Set(roles.flatMap(({ schema }) => Object.keys(schema.properties)));
+  const former = new Set(
+    roles.flatMap(({ schema }) => Object.values(schema.properties).flatMap(formerNames)),
+  );
+  const mistakes = new Mistakes();
+  // Most hosts have the same variables.
+  const checked = new Set(taken);
+  const check = (name: string, place: () => Place) => {
+    if (checked.has(name)) return;
+    checked.add(name);
+    mistakes.attempt(() => refuseUnknown(name, place));
+  };
+  const refuseUnknown = (name: string, place: () => Place) => {
+    const parameter = roles.flatMap((role) => parameterOf(role, name) ?? [])[0];
+    if (parameter !== undefined) {
+      throw inputError(`${name} is no longer a variable: it was replaced by ${parameter}`, {
+        where: place(),
+        next: 'set the parameter in the playbook, or as an option on the command line if the playbook has it: see --help',
+      });
+    }
+    if (known.has(name) || former.has(name)) return;
+    const owner = roles.find((role) => isOwn(role, name)) ?? roles.find((role) => isMisspelt(name, role));
+    if (owner === undefined) return;
+    throw inputError(`unknown variable ${name} for role ${owner.name}`, {
+      where: place(),
+      next:
+        didYouMean(name, known) ??
+        didYouMean(name, former) ??
+        `the role's variables are: ${Object.keys(owner.schema.properties).join(', ')}`,
+    });
+  };
+  for (const name of Object.keys(extra.vars)) check(name, () => extraVarPlace(extra, name));
+  for (const host of hosts) {
+    for (const name of Object.keys(host.vars)) check(name, () => ({ host: host.name, ...host.place(name) }));
+  }
+  for (const role of roles) {
+    for (const name of Object.keys(role.given)) {
+      if (!(name in role.schema.properties) && !isFormer(name, role.schema)) {
+        mistakes.add(
+          inputError(`unknown variable ${name} for role ${role.name}`, {
+            where: { file: 'the playbook' },
+            next: didYouMean(name, Object.keys(role.schema.properties)),
+          }),
+        );
+      }
+    }
+  }
+  mistakes.refuse();
+}
+
+/** The parameter of this operation that replaced a variable, for messages. */
+function parameterOf({ name: operation, params }: RoleUse, name: string): string | undefined {
+  const [parameter] =
+    Object.entries(params?.properties ?? {}).find(([, schema]) => formerNames(schema).includes(name)) ?? [];
+  return parameter && `the parameter ${parameter} of the operation ${operation}`;
+}
+
+/** Whether the name has the role's prefix, but not a longer prefix that belongs to another role. */
+function isOwn({ prefix, otherPrefixes = [] }: RoleUse, name: string): boolean {
+  return prefix !== '' && name.startsWith(prefix) && !otherPrefixes.some((longer) => name.startsWith(longer));
+}
+
+/** Whether the name is probably a misspelt former name of a variable. Former names may not have the role's prefix. */
+function isMisspelt(name: string, { schema }: RoleUse): boolean {
+  return Object.values(schema.properties)
+    .flatMap(formerNames)
+    .some((former) => isTypo(name, former));
+}
+
+function isFormer(name: string, { properties }: VarsSchema): boolean {
+  return Object.values(properties).flatMap(formerNames).includes(name);
+}
+
+export function formerNames({ formerly = [] }: { readonly formerly?: readonly string[] }): readonly string[] {
+  return formerly;
+}
+
+/** A warning for each variable that is set by a former name, with its place. */
+export function renamedVars(
+  roles: readonly RoleUse[],
+  hosts: readonly InventoryHost[],
+  extra: ExtraVars,
+): readonly string[] {
+  const schemas = [...new Set(roles.map(({ schema }) => schema))];
+  const texts = schemas.flatMap(({ properties }) =>
+    Object.entries(properties).flatMap(([name, schema]) =>
+      formerNames(schema).flatMap((former) => {
+        const places = [
+          ...(Object.hasOwn(extra.vars, former) ? [extraVarPlace(extra, former)] : []),
+          ...(roles.some(({ given }) => given[former] !== undefined) ? [{ file: 'the playbook' }] : []),
+          ...hosts.flatMap((host) => (Object.hasOwn(host.vars, former) ? [host.place(former)] : [])),
+        ];
+        const written = [...new Set(places.map((place) => filePlace(place)))].filter(Boolean).join(', ');
+        return places.length === 0
+          ? []
+          : [`${former} is now called ${name}${written && ` (${written})`}: rename it`];
+      }),
+    ),
+  );
+  return [...new Set(texts)];
+}
+
+/**
+ * The value of a variable in `-e`, by its name or a former name; undefined if it is not set there.
+ * @param host whose variables a template in the value can use
+ */
+export function extraVar(
+  extra: ExtraVars,
+  name: string,
+  schema: Schema & { readonly formerly?: readonly string[] },
+  host?: InventoryHost,
+): Value | undefined {
+  const written = writtenName(extra.vars, name, schema);
+  if (written === undefined) return undefined;
+  const vars = host !== undefined && hasTemplates(extra.vars) ? overlay(host.vars, extra.vars) : extra.vars;
+  const { [written]: value } = vars;
+  return extra.loose.has(written) && typeof value === 'string' ? fromText(value, schema) : value;
+}
+
+function givenValue(
+  name: string,
+  schema: Schema & { readonly formerly?: readonly string[] },
+  role: RoleUse,
+  host: InventoryHost,
+  extra: ExtraVars,
+): unknown {
+  const fromExtra = extraVar(extra, name, schema, host);
+  if (fromExtra !== undefined) return fromExtra;
+  if (role.given[name] !== undefined) return role.given[name];
+  const own = writtenName(host.vars, name, schema);
+  if (own === undefined) return undefined;
+  return withSchema(host.vars[own], host.textOf?.(own), schema);
+}
+
+/** A value from INI has no type of its own: `true` is a string there, and the version `3.10` is a number. */
+export function withSchema(
+  value: Value | undefined,
+  text: string | undefined,
+  schema: Schema,
+): Value | undefined {
+  if (text === undefined) return value;
+  if (typeof value === 'string') return fromText(value, schema);
+  return schema.type === 'string' && typeof value !== 'object' ? text : value;
+}
+
+/** The name under which a variable is set: its own or a former one. */
+function writtenName(
+  vars: Vars,
+  name: string,
+  schema: { readonly formerly?: readonly string[] },
+): string | undefined {
+  return [name, ...formerNames(schema)].find((each) => Object.hasOwn(vars, each));
+}
+
+/** Values of `-e name=value` are strings. For other types they are parsed as JSON, so that `false` becomes a boolean. */
+export function fromText(text: string, schema: Schema): Value {
+  if (schema.type === 'string') return text;
+  try {
+    return JSON.parse(text) as Value;
+  } catch {
+    return text;
+  }
+}
+
+function variableError(
+  role: RoleUse,
+  host: InventoryHost,
+  extra: ExtraVars,
+  problem: ValueProblem,
+): PlayError {
+  const { name, missing } = problem;
+  const kind = role.kind ?? 'role';
+  if (missing) {
+    return inputError(`${kind} ${role.name} needs the variable ${name}`, {
+      where: { host: host.name },
+      why: role.schema.properties[name]?.description,
+      next: `set ${name} in the inventory${role.kind === 'play' ? '' : ', in the playbook'} or with -e ${name}=…`,
+    });
+  }
+  return inputError(`variable ${problem.path} of ${kind} ${role.name} ${problem.rule}`, {
+    where: { host: host.name, ...placeOf(name, role, host, extra) },
+    why: problem.why,
+    next: problem.next,
+  });
+}
+
+function placeOf(name: string, role: RoleUse, host: InventoryHost, extra: ExtraVars): Place {
+  const schema = role.schema.properties[name] ?? {};
+  const written = writtenName(extra.vars, name, schema);
+  if (written !== undefined) return extraVarPlace(extra, written);
+  if (role.given[name] !== undefined) return { file: 'the playbook' };
+  return host.place(writtenName(host.vars, name, schema) ?? name);
+}

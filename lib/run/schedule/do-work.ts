@@ -1,0 +1,99 @@
+import type { HostSession } from '../../host/session.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { withoutTemplates } from '../../inventory/templates.ts';
+import type { TaskRef } from '../../model/events.ts';
+import { DeferredSecret } from '../../util/deferred-secret.ts';
+import { asPlayError, type PlayError } from '../../util/errors.ts';
+import { Secret } from '../../util/secret.ts';
+import { eventError } from '../emit.ts';
+import type { HostWork, WorkHost, WorkResult } from '../prepare/work.ts';
+import { adviseBecome } from './hosts/permission.ts';
+import type { PlayHosts } from './play-hosts.ts';
+import type { Running } from './running.ts';
+
+/**
+ * The default for the maximum number of hosts in parallel. It is higher than for playbooks: an ad hoc command mostly
+ * waits for the network.
+ */
+export const AD_HOC_FORKS = 100;
+
+interface WorkPlace {
+  readonly hosts: PlayHosts;
+  readonly running: Running;
+  session(host: InventoryHost): Promise<HostSession>;
+  /** Whether `-b` would let the work run as another user. */
+  canBecome(host: InventoryHost): boolean;
+}
+
+/** Does ad hoc work on all hosts. Each one begins as soon as it is connected. */
+export async function doWork(
+  work: HostWork,
+  play: string,
+  { hosts, running, session, canBecome }: WorkPlace,
+): Promise<void> {
+  await hosts.connectAll(async (host) => {
+    running.ids.last += 1;
+    const ref = { id: `${play}/${running.ids.last}`, play, role: 'tasks', host: host.name, task: work.title };
+    running.redactor.add(...secretsIn(withoutTemplates(host.vars)));
+    let opening: Promise<HostSession> | undefined;
+    const open = async () => {
+      opening = session(host);
+      const opened = await opening;
+      running.emit({ type: 'applying', ...ref });
+      return opened;
+    };
+    try {
+      const advise = (error: PlayError, output: string) =>
+        canBecome(host) ? adviseBecome(error, output) : error;
+      const isOk = await reportWork(work, { host, session: () => opening ?? open() }, ref, running, advise);
+      if (!isOk) hosts.leave(host.name);
+    } finally {
+      // Frees the connection now: a run on many hosts would otherwise hold all of them until its end.
+      await opening?.then(
+        (opened) => opened.close(),
+        () => {},
+      );
+    }
+  });
+}
+
+/** @returns false if the work failed */
+async function reportWork(
+  work: HostWork,
+  { host, session }: Pick<WorkHost, 'host' | 'session'>,
+  ref: TaskRef,
+  { emit }: Running,
+  advise: (error: PlayError, output: string) => PlayError,
+): Promise<boolean> {
+  const started = performance.now();
+  /** The last line that the host printed to stderr. */
+  let complaint = '';
+  const print = (stream: 'stdout' | 'stderr', line: string) => {
+    if (stream === 'stderr') complaint = line;
+    emit({ type: 'output', stream, line, ...ref });
+  };
+  const { status, changes, code, error } = await work
+    .run({ host, session, print })
+    .catch((thrown: unknown): WorkResult => {
+      const failure = asPlayError(thrown, 'failed', { host: host.name });
+      if (failure.kind !== 'failed') throw failure;
+      return { status: 'failed', error: failure };
+    });
+  emit({
+    type: 'task',
+    ...ref,
+    status,
+    changes: changes ?? [],
+    durationMs: Math.round(performance.now() - started),
+    ...(code === undefined ? {} : { code }),
+    ...(error === undefined ? {} : { error: eventError(advise(error, complaint)) }),
+  });
+  return status !== 'failed';
+}
+
+/** The secrets that are known already. One that must be read first is hidden as soon as something uses it. */
+function secretsIn(value: unknown): readonly Secret[] {
+  if (value instanceof DeferredSecret) return [];
+  if (value instanceof Secret) return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(secretsIn) : [];
+}

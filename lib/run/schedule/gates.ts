@@ -1,0 +1,62 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Gate, GateContext } from '../../model/gate.ts';
+import { asPlayError } from '../../util/errors.ts';
+import type { Running } from './running.ts';
+
+/** Seconds between two checks of a gate. */
+const INTERVAL = 2;
+
+/**
+ * Checks a play's gates in parallel, each one until it holds or its time limit ends.
+ * @returns whether all gates hold; the events have the reasons
+ * @throws PlayError `aborted`
+ */
+export async function checkGates(
+  play: string,
+  gates: readonly Gate[],
+  context: GateContext,
+  { emit, options }: Pick<Running, 'emit' | 'options'>,
+): Promise<boolean> {
+  const { moment } = context;
+  const current = gates.filter(({ at }) => at?.includes(moment) ?? moment !== 'preflight');
+  const results = await Promise.all(
+    current.map(async (gate) => {
+      const started = performance.now();
+      const reasons = await reasonsOf(gate, context, options.signal);
+      const durationMs = Math.round(performance.now() - started);
+      emit({ type: 'gate', play, gate: gate.name, moment: context.moment, reasons, durationMs });
+      return reasons.length === 0;
+    }),
+  );
+  return results.every(Boolean);
+}
+
+async function reasonsOf(
+  { name, within = 0, check }: Gate,
+  context: GateContext,
+  signal: AbortSignal | undefined,
+): Promise<readonly string[]> {
+  const until = performance.now() + within * 1000;
+  for (;;) {
+    signal?.throwIfAborted();
+    const reasons = await attempt(name, () => check(context));
+    // Check mode doesn't wait, because it changes nothing that could make the gate hold.
+    if (reasons.length === 0 || context.check || performance.now() >= until) return reasons;
+    await sleep(INTERVAL * 1000);
+  }
+}
+
+/** A gate that throws does not hold. */
+async function attempt(
+  name: string,
+  ask: () => Promise<readonly string[]> | readonly string[],
+): Promise<readonly string[]> {
+  try {
+    return await ask();
+  } catch (thrown) {
+    const error = asPlayError(thrown, 'failed', { task: name });
+    if (error.kind === 'aborted') throw error;
+    const reason = [error.what, error.why].filter(Boolean).join(': ');
+    return [error.next === undefined ? reason : `${reason}; ${error.next}`];
+  }
+}

@@ -1,0 +1,219 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import PQueue from 'p-queue';
+import type { Underway } from '../../../host/apply-record.ts';
+import type { Held } from '../../../host/commands.ts';
+import { holderIn, holdScript, RECORD_END } from '../../../host/lock-script.ts';
+import type { HostSession } from '../../../host/session.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { isInProcessPlay } from '../../../model/in-process.ts';
+import { allEnded } from '../../../util/all-ended.ts';
+import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { becomeUser } from '../../prepare/become.ts';
+import type { PlannedPlay } from '../../prepare/plan.ts';
+import { FORKS } from '../play-hosts.ts';
+import type { Running } from '../running.ts';
+import { connectingAhead } from './connect-ahead.ts';
+import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
+
+/** The time between two attempts to take a lock that another run holds, in milliseconds. */
+const RETRY_MS = 2000;
+
+/** A playbook's lock, and the hosts where it is held. */
+interface Lock {
+  readonly name: string;
+  readonly hosts: readonly InventoryHost[];
+}
+
+/**
+ * Calls `work` while the lock is held on its hosts. On each host a process holds it, and that process ends with our
+ * connection. So there are no stale locks: after a crash the lock is free as soon as the last script of that run has ended.
+ * If another run holds the lock, or a script of an earlier run with this lock is still running on a host of this run, `work`
+ * is not called. A `gate` event has the reason: who, from where and since when.
+ * @throws PlayError `aborted`
+ */
+export async function withLock(
+  lock: Lock | undefined,
+  plays: readonly PlannedPlay[],
+  running: Running,
+  work: () => Promise<void>,
+): Promise<void> {
+  // Check mode changes nothing, so it needs no lock.
+  if (lock === undefined || running.options.check) return work();
+  const releases: (() => void)[] = [];
+  try {
+    const { forks = FORKS, wait, follow } = running.options;
+    // A script can continue after its run has ended, on any host of the run's plays.
+    const others = plays
+      .filter(({ play }) => !isInProcessPlay(play))
+      .flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
+    const otherHosts = new Map(
+      others
+        .filter(({ host }) => !lock.hosts.some(({ name }) => name === host.name))
+        .map((of) => [of.host.name, of]),
+    );
+    const queue = new PQueue({ concurrency: forks });
+    // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
+    const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
+    const sorted = lock.hosts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const attempts = Promise.allSettled([
+      ...sorted.map((host) => queue.add(() => lockHost(lock, host, order, running))),
+      ...[...otherHosts.values()].map(({ host, become }) =>
+        queue.add(() => checkHost(host, become, running)),
+      ),
+    ]);
+    const hosts = [...lock.hosts, ...[...otherHosts.values()].map(({ host }) => host)];
+    const results = await connectingAhead(hosts, running.pool, forks, attempts);
+    for (const result of results) {
+      if (result.status === 'fulfilled' && result.value !== undefined) releases.push(result.value);
+    }
+    const refused = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+    if (refused.length > 0) return refuse(lock, refused, running);
+    await work();
+  } finally {
+    for (const release of releases) release();
+  }
+}
+
+function refuse({ name }: Lock, refused: readonly unknown[], { emit }: Running): void {
+  const errors = refused.map((reason) => asPlayError(reason, 'failed'));
+  const aborted = errors.find(({ kind }) => kind === 'aborted');
+  if (aborted) throw aborted;
+  const reasons = [...new Set(errors.map(({ what, why }) => [what, why].filter(Boolean).join(': ')))];
+  emit({ type: 'gate', play: 'all', gate: `the lock "${name}"`, moment: 'before', reasons, durationMs: 0 });
+}
+
+/** Takes the lock on one host. @returns a function that releases it; undefined for an unreachable host */
+async function lockHost(
+  lock: Lock,
+  host: InventoryHost,
+  order: PQueue,
+  running: Running,
+): Promise<(() => void) | undefined> {
+  const opening = sessionOn(host, true, running);
+  const [session, taken] = await Promise.all([
+    opening,
+    order.add(() => opening.then((opened) => opened && takeOn(opened, lock, running))),
+  ]);
+  if (session === undefined || taken === undefined) return undefined;
+  const { line: said, release } = taken;
+  if (said.startsWith('held ')) return keep(session, lock, taken, running);
+  release();
+  const busy = holderIn(said);
+  throw new PlayError({
+    kind: 'failed',
+    what: busy
+      ? `${busy}; the lock is released when that run ends`
+      : `${host.name}: ${said || 'the host gave no answer'}`,
+  });
+}
+
+/**
+ * Takes the lock again when its connection was lost. If another run has it then, this run is stopped.
+ * @returns a function that releases it
+ */
+function keep(session: HostSession, { name }: Lock, taken: Held, running: Running): () => void {
+  let current = taken;
+  let isReleased = false;
+  const watch = async () => {
+    for (let refusals = 0; !isReleased; ) {
+      const lost = await current.ended;
+      // If the host restarts as planned, its task connects again first, and gives it more time.
+      await sleep(RETRY_MS, undefined, { ref: false });
+      if (isReleased) return;
+      if (lost !== undefined) await session.recover(lost);
+      current = await session.hold(holdScript(name, session.name, running.author));
+      if (isReleased) return current.release();
+      const holder = holderIn(current.line);
+      // A run that finds the lease of this one gives the lock back at once.
+      refusals = holder === undefined ? 0 : refusals + 1;
+      if (holder !== undefined && refusals > 1) throw lockLost(session.name, name, holder);
+    }
+  };
+  watch().catch((thrown: unknown) => {
+    const error = asPlayError(thrown, 'failed');
+    // Nobody can take a lock on an unreachable host. The play that needs the host reports the error.
+    if (error.kind === 'failed') running.stop(error);
+  });
+  return () => {
+    isReleased = true;
+    current.release();
+  };
+}
+
+function lockLost(host: string, name: string, holder: string): PlayError {
+  return new PlayError({
+    kind: 'failed',
+    what: `another run has taken the lock "${name}" while the connection was lost`,
+    why: holder,
+    next: 'run the playbook again when that run has ended, or with --wait',
+    where: { host },
+  });
+}
+
+/** Tries to take the lock, again and again if this run may wait for another one. */
+async function takeOn(session: HostSession, { name, hosts }: Lock, running: Running): Promise<Held> {
+  const { wait, follow, signal } = running.options;
+  for (let tries = 0; ; tries += 1) {
+    const taken = await session.hold(holdScript(name, session.name, running.author));
+    const others = othersBeside(taken, running) ?? [];
+    if (others.length > 0) {
+      // Their run needs the lock if it connects again.
+      taken.release();
+      await awaitOthers(session, others, running);
+      continue;
+    }
+    const holder = holderIn(taken.line);
+    if (!(wait || follow) || holder === undefined) return taken;
+    taken.release();
+    if (tries === 0)
+      running.emit({
+        type: 'warning',
+        host: session.name,
+        text: `waiting: ${holder}`,
+      });
+    if (follow) await followHolder(hosts, running);
+    await sleep(RETRY_MS * (0.5 + Math.random()), undefined, signal ? { signal } : {});
+  }
+}
+
+/** Shows what the holder of the lock is doing now, on the hosts that this run has contacted. */
+async function followHolder(hosts: readonly InventoryHost[], running: Running): Promise<void> {
+  const contacted = hosts.filter((host) => running.pool.isContacted(host));
+  await allEnded(
+    contacted.map(async (host) => {
+      const session = await sessionOn(host, true, running);
+      if (session !== undefined) await followOthers(session, await othersOn(session, running), running);
+    }),
+  );
+}
+
+/** Checks a host without the lock for running scripts of earlier runs with this lock. @throws PlayError `failed` for one */
+async function checkHost(
+  host: InventoryHost,
+  become: boolean | string | undefined,
+  running: Running,
+): Promise<undefined> {
+  const session = await sessionOn(host, become, running);
+  if (session !== undefined) await awaitOthers(session, await othersOn(session, running), running);
+}
+
+/** Undefined for an unreachable host. The play that needs the host reports the error. */
+async function sessionOn(
+  host: InventoryHost,
+  become: boolean | string | undefined,
+  { options, pool, connections }: Running,
+): Promise<HostSession | undefined> {
+  try {
+    return await pool.session(host, becomeUser(host, become, options.become, connections, options));
+  } catch (thrown) {
+    const error = asPlayError(thrown, 'failed');
+    if (error.kind === 'aborted') throw error;
+    return undefined;
+  }
+}
+
+/** What earlier runs with this lock still have on the host. Undefined if the lock was not taken. */
+function othersBeside({ line }: Held, running: Running): readonly Underway[] | undefined {
+  const held = /^held (.*)$/s.exec(line)?.[1];
+  return held === undefined ? undefined : othersIn(held.replaceAll(RECORD_END, '\n'), running);
+}

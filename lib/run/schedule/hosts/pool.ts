@@ -1,0 +1,186 @@
+import type { Connection } from '../../../connection/connection.ts';
+import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
+import { localConnection } from '../../../connection/types/local.ts';
+import type { Epoch } from '../../../host/answer-cache.ts';
+import type { Author } from '../../../host/apply-record.ts';
+import type { OnScript } from '../../../host/batches.ts';
+import type { BecomeUser } from '../../../host/become-user.ts';
+import { newShared, type Shared } from '../../../host/changes.ts';
+import { HostSession } from '../../../host/session.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { asPlayError, type PlayError } from '../../../util/errors.ts';
+import type { Redactor } from '../../../util/redact.ts';
+import type { Secret } from '../../../util/secret.ts';
+import type { Emit } from '../../emit.ts';
+import type { RunOptions } from '../../options.ts';
+
+/**
+ * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
+ * shells, the lock and uploads need the others.
+ */
+const BRANCH_SHELLS = 4;
+
+/** Opens a connection to a host of the inventory. */
+export type Connect = (host: InventoryHost, signal: AbortSignal | undefined) => Promise<Connection>;
+
+export interface PoolOptions {
+  readonly connect: Connect;
+  readonly emit: Emit;
+  readonly redactor: Redactor;
+  readonly author: Author;
+  readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
+  readonly run: Pick<RunOptions, 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow'>;
+}
+
+/** The connections of a run: one for each host, opened when first needed, with one session for each user. */
+export class Pool {
+  readonly #options: PoolOptions;
+  readonly #connections = new Map<string, Promise<RenewableConnection>>();
+  readonly #sessions = new Map<string, Promise<HostSession>>();
+  readonly #opened = new Map<string, readonly HostSession[]>();
+  /** The hosts that have a session, or are getting one, and what their sessions share. */
+  readonly #used = new Map<string, Shared>();
+  /** The branches that have needed a shell, by host. */
+  readonly #branches = new Map<string, string[]>();
+  readonly #attempts = { pending: 0, succeeded: 0 };
+  readonly #epoch: Epoch = { value: 0 };
+
+  constructor(options: PoolOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * @param branch a branch of `parallel` that needs its own shell
+   * @throws PlayError `unreachable`
+   */
+  session(host: InventoryHost, become: BecomeUser | undefined, branch = ''): Promise<HostSession> {
+    const key = `${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}\n${host.name}`;
+    const known = this.#sessions.get(key);
+    if (known) return known;
+    const opening = this.#open(host, become);
+    this.#sessions.set(key, opening);
+    return opening;
+  }
+
+  /** How many hosts are being connected, and how many were connected so far. */
+  get attempts(): { readonly pending: number; readonly succeeded: number } {
+    return this.#attempts;
+  }
+
+  /** Increases whenever the answers of the hosts become invalid. */
+  get epoch(): number {
+    return this.#epoch.value;
+  }
+
+  isContacted({ name }: InventoryHost): boolean {
+    return this.#connections.has(name);
+  }
+
+  /** Begins to connect to a host. If that fails, its first session gets the error. */
+  connectEarly(host: InventoryHost): void {
+    this.#connection(host).catch(() => {});
+  }
+
+  /** The number of round trips to a host so far. */
+  roundTrips(host: string): number {
+    return (this.#opened.get(host) ?? []).reduce((sum, { roundTrips }) => sum + roundTrips, 0);
+  }
+
+  /** Counter of changes on a host in all its shells; it increases when a change begins and when it ends. */
+  changes(host: string): number {
+    return (this.#opened.get(host) ?? []).reduce((sum, { changes }) => sum + changes, 0);
+  }
+
+  async close(): Promise<void> {
+    // A session removes its files from the host before its connection is closed.
+    await Promise.allSettled([...this.#opened.values()].flat().map((session) => session.end()));
+    await Promise.allSettled(
+      [...this.#connections.values()].map((connection) => connection.then((c) => c.close())),
+    );
+  }
+
+  #shellNumber({ name }: InventoryHost, branch: string): number {
+    const known = this.#branches.get(name) ?? [];
+    this.#branches.set(name, known);
+    if (!known.includes(branch)) known.push(branch);
+    return known.indexOf(branch) % BRANCH_SHELLS;
+  }
+
+  /** A host counts as connected when its first shell is open, so that the duration includes everything. */
+  async #open(host: InventoryHost, become: BecomeUser | undefined): Promise<HostSession> {
+    const { emit, redactor, author, sudoPassword, run } = this.#options;
+    const first = !this.#used.has(host.name);
+    const shared = this.#used.get(host.name) ?? newShared();
+    this.#used.set(host.name, shared);
+    const started = performance.now();
+    if (first) emit({ type: 'connecting', host: host.name });
+    const connection = await this.#connection(host);
+    const session = new HostSession(host.name, connection, redactor, {
+      become,
+      sudoPassword: () => sudoPassword?.(host),
+      epoch: this.#epoch,
+      shared,
+      signal: run.signal,
+      author,
+      onScript: run.scripts ? this.#scriptListener(host.name) : undefined,
+      renew: (lost, seconds) => connection.renew(lost, seconds),
+      reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
+      patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
+      onWait: (text) => emit({ type: 'warning', host: host.name, text }),
+    });
+    this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
+    await session.open();
+    const durationMs = Math.round(performance.now() - started);
+    if (first) emit({ type: 'connected', host: host.name, durationMs });
+    return session;
+  }
+
+  #scriptListener(host: string): OnScript {
+    return ({ script, as }, reply) =>
+      this.#options.emit({
+        type: 'script',
+        host,
+        ...(as === undefined ? {} : { as }),
+        script: script.toString(),
+        code: reply?.code,
+        stdout: reply?.stdout ?? '',
+        stderr: reply?.stderr ?? '',
+      });
+  }
+
+  #connection(host: InventoryHost): Promise<RenewableConnection> {
+    const known = this.#connections.get(host.name);
+    if (known) return known;
+    const { connect, emit, run } = this.#options;
+    const open = (signal = run.signal) =>
+      connect(host, signal).catch((error: unknown) => {
+        throw asPlayError(error, 'unreachable', { host: host.name });
+      });
+    const onLoss = ({ what }: PlayError) => {
+      // Something else may have changed the host meanwhile.
+      this.#epoch.value += 1;
+      emit({ type: 'warning', host: host.name, text: `${what}; connecting again` });
+    };
+    this.#attempts.pending += 1;
+    const opening = open()
+      .then((first) => {
+        this.#attempts.succeeded += 1;
+        return new RenewableConnection(first, {
+          open,
+          onLoss,
+          signal: run.signal,
+          seconds: run.reconnectSeconds,
+        });
+      })
+      .finally(() => {
+        this.#attempts.pending -= 1;
+      });
+    this.#connections.set(host.name, opening);
+    return opening;
+  }
+}
+
+/** Specs run roles on this machine, side by side. They take turns instead of refusing each other. */
+function isLocal({ vars }: InventoryHost): boolean {
+  return localConnection.names.includes(String(vars['ansible_connection']));
+}

@@ -1,0 +1,115 @@
+import type { HostSession } from '../../../host/session.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { Task } from '../../../model/task.ts';
+import type { Target } from '../../predict/basis.ts';
+import { becomeUser, canBecome } from '../../prepare/become.ts';
+import { namedHost } from '../../prepare/hosts-of.ts';
+import type { PlannedPlay } from '../../prepare/plan.ts';
+import type { Running } from '../running.ts';
+
+/** What steps and tasks use of a host's session. */
+export type Shell = Pick<HostSession, 'ask' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
+
+/** The shells of the hosts, as one play uses them. */
+export class Shells {
+  readonly #planned: PlannedPlay;
+  readonly #running: Running;
+  #hosts: ReadonlyMap<string, InventoryHost> | undefined;
+
+  constructor(planned: PlannedPlay, running: Running) {
+    this.#planned = planned;
+    this.#running = running;
+  }
+
+  /** The shells for a branch of the play's roles. */
+  forBranch(key: string): Shells {
+    if (key === '') return this;
+    return new Shells(this.#planned, { ...this.#running, branch: `${this.#running.branch}/roles${key}` });
+  }
+
+  /** The host's common shell. @throws PlayError `unreachable` */
+  common(host: InventoryHost): Promise<HostSession> {
+    return this.#open(host);
+  }
+
+  /** @throws PlayError `unreachable` */
+  async of(name: string): Promise<Shell> {
+    const host = this.#host(name);
+    const common = await this.common(host);
+    const { branch } = this.#running;
+    return branch === '' ? common : new BranchShell(common, () => this.#open(host, branch));
+  }
+
+  /** The shells of a host and of the hosts that its tasks name in `on`. */
+  async forTasks(host: string, tasks: readonly Task[]): Promise<(on: string | undefined) => Shell> {
+    const names = new Set([host, ...tasks.flatMap(({ options }) => options.on ?? [])]);
+    const shells = new Map(
+      await Promise.all([...names].map(async (name) => [name, await this.of(name)] as const)),
+    );
+    return (on = host) => {
+      const shell = shells.get(on);
+      if (shell === undefined) throw new RangeError(`no session for ${on}`);
+      return shell;
+    };
+  }
+
+  /** Where a host's task runs, and as whom. */
+  targetOf(name: string, { options: { on = name, as } }: Task): Target {
+    const { options, connections } = this.#running;
+    const host = this.#host(on);
+    const become = becomeUser(host, this.#planned.play.become, options.become, connections, options);
+    return { host, user: as ?? become?.user ?? connections.route(host).user };
+  }
+
+  /** Whether `-b` would let the tasks run as another user. */
+  canBecome(host: InventoryHost): boolean {
+    const { options, connections } = this.#running;
+    return canBecome(host, this.#planned.play.become, options.become, connections);
+  }
+
+  #open(host: InventoryHost, branch?: string): Promise<HostSession> {
+    const { options, pool, connections } = this.#running;
+    const become = becomeUser(host, this.#planned.play.become, options.become, connections, options);
+    return pool.session(host, become, branch);
+  }
+
+  #host(name: string): InventoryHost {
+    this.#hosts ??= new Map(this.#planned.hosts.map((host) => [host.name, host]));
+    return this.#hosts.get(name) ?? namedHost(name, this.#running.options.inventory);
+  }
+}
+
+/**
+ * The shell of a host in a branch of `parallel`. A host may be in several branches, and a shell does one thing at a time. So
+ * this branch makes its changes in a shell of its own. Until the common shell changes something, it also reads for this
+ * branch, because it may already know the answers: a run without changes opens no further shell.
+ */
+class BranchShell implements Shell {
+  readonly #common: HostSession;
+  readonly #own: () => Promise<HostSession>;
+
+  constructor(common: HostSession, own: () => Promise<HostSession>) {
+    this.#common = common;
+    this.#own = own;
+  }
+
+  get lookSeconds(): number {
+    return this.#common.lookSeconds;
+  }
+
+  async ask(...given: Parameters<Shell['ask']>): ReturnType<Shell['ask']> {
+    return (this.#common.changes > 0 ? await this.#own() : this.#common).ask(...given);
+  }
+
+  async apply(...given: Parameters<Shell['apply']>): ReturnType<Shell['apply']> {
+    return (await this.#own()).apply(...given);
+  }
+
+  async download(...given: Parameters<Shell['download']>): ReturnType<Shell['download']> {
+    return (await this.#own()).download(...given);
+  }
+
+  outdate(): void {
+    this.#common.outdate();
+  }
+}

@@ -1,0 +1,76 @@
+import { isRescue } from '../../model/block.ts';
+import { identifyChange } from '../../model/change-identity.ts';
+import type { TaskRef } from '../../model/events.ts';
+import type { Apply, Task } from '../../model/task.ts';
+import { asPlayError } from '../../util/errors.ts';
+import type { Shells } from './hosts/shells.ts';
+import type { Running } from './running.ts';
+
+type RoleOnHost = Pick<TaskRef, 'play' | 'role' | 'host'>;
+
+/** The changes that the roles of a play make, by identity. A run that resumes this one compares what it skips with them. */
+export class MadeChanges {
+  readonly #identities = new Map<string, Set<string>>();
+  readonly #shells: Shells;
+  readonly #running: Running;
+
+  constructor(shells: Shells, running: Running) {
+    this.#shells = shells;
+    this.#running = running;
+  }
+
+  add(of: RoleOnHost, task: Task, apply: Apply): void {
+    if (this.#running.options.hashKey) this.#of(of).add(this.#identify(of, task, apply));
+  }
+
+  /** For the event `role-end`. */
+  summary(of: RoleOnHost): { readonly made?: readonly string[] } {
+    return this.#running.options.hashKey ? { made: [...this.#of(of)] } : {};
+  }
+
+  /** Probes tasks that are skipped as finished, and warns of those that need a change which the earlier run did not make. */
+  async compare(of: RoleOnHost, skipped: readonly Task[]): Promise<void> {
+    const { options, emit } = this.#running;
+    if (options.made === undefined) return;
+    const earlier = options.made(of.play, of.host, of.role);
+    for (const identity of earlier ?? []) this.#of(of).add(identity);
+    const tasks = skipped.filter((task) => task.wait === undefined && !isRescue(task));
+    // A shell sends probes that wait at the same time together.
+    const done = await Promise.all(tasks.map((task) => this.#isDone(of, task, earlier !== undefined)));
+    const titles = tasks.filter((_, index) => !done[index]).map(({ title }) => `"${title}"`);
+    if (titles.length === 0) return;
+    const list = titles.slice(0, 3).join(', ') + (titles.length > 3 ? ` and ${titles.length - 3} more` : '');
+    const text = `skipped as finished, but the task or the host has changed since: ${list}; run the playbook again instead of resuming it`;
+    emit({ type: 'warning', host: of.host, text });
+  }
+
+  /** @param isRecorded false for a journal without identities: then tasks that run every time count as done */
+  async #isDone(of: RoleOnHost, task: Task, isRecorded: boolean): Promise<boolean> {
+    try {
+      const shell = await this.#shells.of(task.options.on ?? of.host);
+      const [answer] = await shell.ask([task.probe]);
+      if (typeof answer !== 'object') return false;
+      const assessment = task.assess(answer, []);
+      if (assessment.changes.length === 0) return true;
+      const identity = this.#identify(of, task, assessment.apply());
+      if (!isRecorded && task.always) this.#of(of).add(identity);
+      return this.#of(of).has(identity);
+    } catch (thrown) {
+      if (asPlayError(thrown, 'failed').kind === 'aborted') throw thrown;
+      // The earlier run could read this state.
+      return false;
+    }
+  }
+
+  #of({ role, host }: RoleOnHost): Set<string> {
+    const key = `${role}\n${host}`;
+    const identities = this.#identities.get(key) ?? new Set();
+    this.#identities.set(key, identities);
+    return identities;
+  }
+
+  #identify({ host }: RoleOnHost, task: Task, apply: Apply): string {
+    const key = apply.script.secrets.length > 0 ? this.#running.options.hashKey?.() : undefined;
+    return identifyChange({ ...apply, user: this.#shells.targetOf(host, task).user }, key);
+  }
+}

@@ -1,0 +1,62 @@
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Gate, GateMoment } from '../../model/gate.ts';
+import type { PlannedPlay } from '../prepare/plan.ts';
+import { checkGates } from './gates.ts';
+import { PlayRun } from './play-run.ts';
+import type { Running } from './running.ts';
+
+/**
+ * Checks the gates of a play and of its roles.
+ * @param next the hosts of the next batch
+ * @param waits false after a failure: nothing is left that could make a gate hold, so each one is checked once
+ * @returns whether all of them hold; the events have the reasons
+ */
+export async function checkPlayGates(
+  planned: PlannedPlay,
+  running: Running,
+  moment: GateMoment,
+  next: readonly InventoryHost[],
+  waits = true,
+): Promise<boolean> {
+  const gates = gatesOf(planned).map((gate) => (waits ? gate : { ...gate, within: 0 }));
+  const check = running.options.check ?? false;
+  // Check mode changes nothing, so a gate can't judge the state after a batch. Only the first checks are useful.
+  if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
+  const { name, roles, views, allHosts } = planned;
+  const context = {
+    ...new PlayRun(planned, [], running).gateFunctions(),
+    moment,
+    next: next.map((host) => views.of(host)),
+    roles: roles.map(({ use }) => use.name),
+    check,
+    playHosts: allHosts,
+    group: (group: string) => views.group(group),
+  };
+  return checkGates(name, gates, context, running);
+}
+
+/**
+ * Checks the preflight gates of all plays in parallel, before the run changes anything on any host. So a play never starts a
+ * change that a later play would refuse to finish. These gates contact the hosts anyway, so the plays look ahead at the same time:
+ * their answers are valid until the first change, and a run that changes nothing needs few further round trips.
+ */
+export async function preflight(plays: readonly PlannedPlay[], running: Running): Promise<boolean> {
+  const holds = await Promise.all(
+    plays.map(async (planned) => {
+      if (!gatesOf(planned).some(({ at }) => at?.includes('preflight'))) return true;
+      const own = { ...running, handoffs: running.handoffs.forPlay() };
+      running.lookedAhead.set(planned.play, running.pool.epoch);
+      const [holds] = await Promise.all([
+        checkPlayGates(planned, own, 'preflight', planned.hosts),
+        new PlayRun(planned, planned.batches[0] ?? [], own).lookAhead(),
+      ]);
+      return holds;
+    }),
+  );
+  return holds.every(Boolean);
+}
+
+/** A gate that several roles bring is checked once. */
+function gatesOf({ play, roles }: PlannedPlay): readonly Gate[] {
+  return [...new Set([...(play.gates ?? []), ...roles.flatMap(({ use }) => use.gates ?? [])])];
+}

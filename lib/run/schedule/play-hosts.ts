@@ -1,0 +1,103 @@
+import PQueue from 'p-queue';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { allEnded } from '../../util/all-ended.ts';
+import { asPlayError, PlayError } from '../../util/errors.ts';
+import { eventError } from '../emit.ts';
+import { connectingAhead } from './hosts/connect-ahead.ts';
+import type { Running } from './running.ts';
+
+/** The default for the maximum number of hosts in parallel. */
+export const FORKS = 20;
+
+/** The hosts of a play. Runs functions on them in parallel and removes those that fail. */
+export class PlayHosts {
+  readonly #play: string;
+  readonly #running: Pick<Running, 'emit' | 'options' | 'forks' | 'pool'>;
+  readonly #left: Map<string, InventoryHost>;
+  readonly #failed: string[] = [];
+  readonly #queue: PQueue;
+
+  /** @param forks the maximum number of the play's hosts in parallel */
+  constructor(
+    play: string,
+    hosts: readonly InventoryHost[],
+    running: Pick<Running, 'emit' | 'options' | 'forks' | 'pool'>,
+    forks: number,
+  ) {
+    this.#play = play;
+    this.#running = running;
+    this.#left = new Map(hosts.map((host) => [host.name, host]));
+    this.#queue = new PQueue({ concurrency: forks });
+  }
+
+  /** The hosts that have not failed, in the play's order. */
+  get left(): readonly InventoryHost[] {
+    return [...this.#left.values()];
+  }
+
+  /** Whether the host belongs to the play and has not failed. */
+  has(name: string): boolean {
+    return this.#left.has(name);
+  }
+
+  /** The names of the hosts that failed or lost their connection. */
+  get failed(): readonly string[] {
+    return this.#failed;
+  }
+
+  /** Calls `work` for every host that has not failed. If it throws, the host is removed from the play. */
+  async onAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
+    const { signal } = this.#running.options;
+    await allEnded(
+      this.left.map((host) =>
+        this.inTurn(async () => {
+          signal?.throwIfAborted();
+          try {
+            await work(host);
+          } catch (thrown) {
+            const error = asPlayError(thrown, 'failed', { host: host.name });
+            if (error.kind === 'aborted' || signal?.aborted) throw error;
+            this.drop(host.name, error);
+          }
+        }),
+      ),
+    );
+  }
+
+  /** Like {@link PlayHosts.onAll}, for work that connects to the hosts. */
+  connectAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
+    return connectingAhead(this.left, this.#running.pool, this.#queue.concurrency, this.onAll(work));
+  }
+
+  /** Calls `work` as soon as the maximum number of hosts in parallel allows it. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#queue.add(() => this.#running.forks.add(work));
+  }
+
+  /** Removes a host from the play and reports the error, once: further queries of a failed step may end after the run. */
+  drop(name: string, error: PlayError): void {
+    if (!this.has(name)) return;
+    const { emit } = this.#running;
+    const report = eventError(error);
+    if (error.kind === 'unreachable') emit({ type: 'unreachable', host: name, error: report });
+    else emit({ type: 'host-failed', play: this.#play, host: name, error: report });
+    this.leave(name);
+  }
+
+  /** Removes all hosts, because the step failed. If one host caused it, only that one is reported as unreachable. */
+  dropAll(error: PlayError): void {
+    const { host: failedHost } = error.where;
+    for (const { name } of this.left) {
+      const own = failedHost === undefined || failedHost === name;
+      this.drop(
+        name,
+        own ? error.at({ host: name }) : new PlayError({ ...error.toTrouble(), kind: 'failed' }),
+      );
+    }
+  }
+
+  /** Removes a host from the play. The reason was already reported. */
+  leave(name: string): void {
+    if (this.#left.delete(name)) this.#failed.push(name);
+  }
+}

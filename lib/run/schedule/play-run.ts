@@ -1,0 +1,291 @@
+import { orAborted } from '../../connection/abort.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isRescue } from '../../model/block.ts';
+import type { HandoffContext } from '../../model/handoff.ts';
+import type { CheckedVars } from '../../model/host-view.ts';
+import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import type { Layout, StepContext } from '../../model/step.ts';
+import type { Task } from '../../model/task.ts';
+import { allEnded } from '../../util/all-ended.ts';
+import { asPlayError } from '../../util/errors.ts';
+import { type ConvergeOptions, converge } from '../converge/converge.ts';
+import { convergeInProcess } from '../converge/in-process.ts';
+import { defaultCacheDir } from '../options.ts';
+import { type BasisOf, basisOfChange } from '../predict/basis.ts';
+import { ClaimBook } from '../predict/claims.ts';
+import { PendingChanges } from '../predict/pending-changes.ts';
+import type { PlannedPlay } from '../prepare/plan.ts';
+import { FINISHED, type Omissions, type WhyOmitted } from '../prepare/steps/omissions.ts';
+import { joined, type Stage, stagesOf } from '../prepare/steps/stage.ts';
+import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
+import { workOf } from '../prepare/work.ts';
+import { type Section, sectionsOf } from './branches.ts';
+import { AD_HOC_FORKS, doWork } from './do-work.ts';
+import { Shells } from './hosts/shells.ts';
+import { type Ask, lookAhead } from './look-ahead.ts';
+import { MadeChanges } from './made-changes.ts';
+import { FORKS, PlayHosts } from './play-hosts.ts';
+import { realMode } from './real-mode.ts';
+import type { Running } from './running.ts';
+import { shownTitle, taskEvents } from './task-events.ts';
+
+/** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
+const AHEAD_SECONDS = 2;
+
+export interface BatchOptions {
+  /** True for all batches but the first: tasks with `once` have already run. */
+  readonly later?: boolean;
+  /** How many hosts may fail. If there are more, no further step starts. */
+  readonly mayFail?: number | undefined;
+}
+
+/** A step, and the tasks that it returned for each host. */
+interface LaidOutStage {
+  readonly stage: Stage;
+  readonly shells: Shells;
+  readonly tasks: ReadonlyMap<string, readonly Task[]>;
+  readonly whyOmitted: WhyOmitted;
+}
+
+/** Runs one play, or one batch of it: step by step, on all hosts in parallel. */
+export class PlayRun {
+  readonly #play: PlannedPlay;
+  readonly #running: Running;
+  readonly #hosts: PlayHosts;
+  readonly #shells: Shells;
+  readonly #made: MadeChanges;
+  readonly #later: boolean;
+  readonly #mayFail: number;
+  readonly #omits: ReturnType<Omissions['forBatch']>;
+  readonly #unfinished = new Set<string>();
+  readonly #claims = new Map<string, ClaimBook>();
+
+  constructor(
+    play: PlannedPlay,
+    hosts: readonly InventoryHost[],
+    running: Running,
+    { later = false, mayFail = Number.POSITIVE_INFINITY }: BatchOptions = {},
+  ) {
+    this.#play = play;
+    this.#running = running;
+    this.#omits = running.omissions.forBatch(play);
+    this.#later = later;
+    this.#mayFail = mayFail;
+    const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
+    this.#shells = new Shells(play, running);
+    this.#made = new MadeChanges(this.#shells, running);
+    this.#hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
+  }
+
+  /** @returns the hosts that failed or lost their connection */
+  async run(): Promise<readonly string[]> {
+    const work = workOf(this.#play.play);
+    if (work !== undefined) {
+      const session = (host: InventoryHost) => this.#shells.common(host);
+      const canBecome = (host: InventoryHost) => this.#shells.canBecome(host);
+      await doWork(work, this.#play.name, { hosts: this.#hosts, running: this.#running, session, canBecome });
+      return this.#hosts.failed;
+    }
+    const { refuse } = this.#running.options;
+    await this.#hosts.connectAll(async (host) => {
+      const refusal = refuse?.(host.name);
+      if (refusal) throw refusal;
+      if (!isInProcessPlay(this.#play.play)) await this.#shells.common(host);
+    });
+    const stages = stagesOf(this.#play, this.#running);
+    const { lookedAhead, pool } = this.#running;
+    if (this.#later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
+    await this.#runSections(
+      sectionsOf(stages, ({ branches }) => branches, this.#running.options),
+      this.#shells,
+    );
+    return this.#hosts.failed;
+  }
+
+  /** The hosts that have not failed, but did not run all steps because too many others failed. */
+  get unfinished(): readonly string[] {
+    return [...this.#unfinished];
+  }
+
+  get #isStopped(): boolean {
+    return this.#hosts.failed.length > this.#mayFail;
+  }
+
+  /** The functions that gates use to read hosts. A host that can't be read is only missing from the result. */
+  gateFunctions(): Pick<StepContext<CheckedVars>, 'query'> & HandoffContext {
+    const { query, handOff, received } = this.#mode('gates', this.#shells, () => false);
+    return { query, handOff, received };
+  }
+
+  /** Reads what the steps will need, in as few round trips as possible. Hosts that can't be reached are skipped. */
+  async lookAhead(stages = stagesOf(this.#play, this.#running)): Promise<void> {
+    // A single step has no other steps to share round trips with.
+    if (stages.length < 2 || isInProcessPlay(this.#play.play)) return;
+    const steps = stages.map((stage) => ({
+      step: stage.step,
+      view: this.#view(stage),
+      probes: (layout: Layout<CheckedVars>) =>
+        new Map(
+          this.#hosts.left.map((host) => {
+            const tasks = stage.layOut(host, layout, this.#first(stage)).filter(stage.selected);
+            return [
+              host.name,
+              tasks
+                .filter((task) => task.options.on === undefined && !isRescue(task))
+                .map(({ probe }) => probe),
+            ];
+          }),
+        ),
+    }));
+    const ask: Ask = (name, probes) =>
+      this.#hosts.inTurn(async () => {
+        const shell = await this.#shells.of(name);
+        return shell.ask(probes, { seconds: AHEAD_SECONDS });
+      });
+    await lookAhead(steps, ask, this.#running.handoffs);
+  }
+
+  async #runSections(sections: readonly Section<Stage>[], shells: Shells): Promise<void> {
+    for (const section of sections) {
+      if ('branches' in section) {
+        await allEnded(
+          section.branches.map((each) => this.#runSections(each.sections, shells.forBranch(each.key))),
+        );
+        continue;
+      }
+      for (const together of joined(section.items, this.#play.play.strategy)) {
+        if (this.#hosts.left.length === 0) return;
+        if (this.#isStopped) for (const { name } of this.#hosts.left) this.#unfinished.add(name);
+        else await this.#runTogether(together, shells);
+      }
+    }
+  }
+
+  async #runTogether(stages: readonly Stage[], shells: Shells): Promise<void> {
+    const laidOut: LaidOutStage[] = [];
+    for (const stage of stages) {
+      const tasks = await this.#layOut(stage, shells);
+      laidOut.push({ stage, shells, tasks, whyOmitted: this.#omits(stage, tasks) });
+    }
+    await this.#hosts.onAll(async (host) => {
+      for (const laid of laidOut) {
+        // It can also fail in another branch.
+        if (!this.#hosts.has(host.name)) return;
+        if (this.#isStopped) this.#unfinished.add(host.name);
+        else await this.#converge(host, laid);
+      }
+    });
+  }
+
+  /** The tasks of each host. Without any if the step failed. */
+  async #layOut(stage: Stage, shells: Shells): Promise<LaidOutStage['tasks']> {
+    const { options } = this.#running;
+    const tasks = new Map<string, readonly Task[]>();
+    try {
+      const layout = await orAborted(stage.step(this.#context(stage, shells)), options.signal);
+      // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
+      const first = this.#first(stage);
+      await this.#hosts.onAll(async (host) => void tasks.set(host.name, stage.layOut(host, layout, first)));
+    } catch (thrown) {
+      const error = asPlayError(thrown, 'failed', { role: stage.role });
+      if (error.kind === 'aborted' || options.signal?.aborted) throw error;
+      this.#hosts.dropAll(error);
+    }
+    return tasks;
+  }
+
+  async #converge(
+    host: InventoryHost,
+    { stage, shells, tasks: all, whyOmitted }: LaidOutStage,
+  ): Promise<void> {
+    const tasks = all.get(host.name) ?? [];
+    const { options, emit } = this.#running;
+    const { confirm = async () => true, basisOf } = options;
+    const of = { play: this.#play.name, role: stage.role, host: host.name };
+    const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
+    const selected = tasks.filter(isSelected);
+    for (const task of selected)
+      if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
+    const isInProcess = isInProcessPlay(this.#play.play) && tasks.every(isInProcessTask);
+    const shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
+    const progress = taskEvents(tasks, of, this.#running, () => this.#shells.canBecome(host));
+    emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
+    const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
+    if (finished.length > 0) await this.#made.compare(of, finished);
+    const basis: BasisOf = (assessment, task) =>
+      basisOf?.({ host, role: stage.role, task, assessment }) ??
+      basisOfChange(assessment, shells.targetOf(host.name, task), options.hashKey);
+    const how: Omit<ConvergeOptions, 'shell'> = {
+      host: host.name,
+      changes: (on) => this.#running.pool.changes(on ?? host.name),
+      check: options.check ?? false,
+      turns: this.#running.turns,
+      pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),
+      selected: isSelected,
+      isEarlierPlan: options.earlierPlan !== undefined,
+      whyOmitted: (task) => whyOmitted(host.name, task),
+      basis: options.basis ? basis : undefined,
+      onApply: (task, apply) => this.#made.add(of, task, apply),
+      confirm: (task, changes) =>
+        confirm({ ...of, task: shownTitle(task), changes, isRescue: isRescue(task) }),
+      progress,
+      signal: options.signal,
+    };
+    const ok = await (shell
+      ? converge(tasks, { ...how, shell })
+      : convergeInProcess(tasks.filter(isInProcessTask), how));
+    if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });
+    if (!ok) this.#hosts.leave(host.name);
+  }
+
+  /** The host that runs the tasks with `once`. */
+  #first(stage: Stage): string | undefined {
+    return this.#later ? undefined : this.#hosts.left.find((host) => stage.includes(host))?.name;
+  }
+
+  #context(stage: Stage, shells: Shells): StepContext<CheckedVars> {
+    const mode = this.#mode(stage.role, shells, (name) => this.#hosts.has(name));
+    return stepContext(this.#view(stage), mode);
+  }
+
+  #view(stage: Stage): StepView {
+    const { options } = this.#running;
+    return {
+      check: options.check ?? false,
+      earlierPlan: options.earlierPlan,
+      cacheDir: options.cacheDir ?? defaultCacheDir(),
+      hosts: () =>
+        this.#hosts.left
+          .filter((host) => stage.includes(host))
+          .map((host) => this.#play.views.withVars(host, stage.vars(host))),
+      playHosts: this.#play.allHosts,
+      pending: (name) => this.#pendingChangesOf(name).pending,
+      group: (name) => this.#play.views.group(name),
+    };
+  }
+
+  #mode(role: string, shells: Shells, isInPlay: (host: string) => boolean): StepMode {
+    const { emit, handoffs } = this.#running;
+    return realMode({
+      isInPlay,
+      handoffs,
+      shell: (name) => shells.of(name),
+      drop: (name, error) => this.#hosts.drop(name, error.at({ role })),
+      warn: (text) => emit({ type: 'warning', text }),
+      report: (report) => emit({ type: 'report', play: this.#play.name, role, ...report }),
+    });
+  }
+
+  #pendingChangesOf(name: string): PendingChanges {
+    const { pendingChanges } = this.#running;
+    const known = pendingChanges.get(name) ?? new PendingChanges();
+    pendingChanges.set(name, known);
+    return known;
+  }
+
+  #claimsOf(name: string): ClaimBook {
+    const book = this.#claims.get(name) ?? new ClaimBook();
+    this.#claims.set(name, book);
+    return book;
+  }
+}

@@ -1,0 +1,59 @@
+import type { Fact } from '../../model/fact.ts';
+import type { Report } from '../../model/step.ts';
+import { asPlayError, PlayError } from '../../util/errors.ts';
+import { type Handoffs, handoffContext } from '../prepare/steps/handoffs.ts';
+import type { StepMode } from '../prepare/steps/step-context.ts';
+import type { Shell } from './hosts/shells.ts';
+
+/** What the run provides to a step. */
+export interface RunAccess {
+  /** Whether the host belongs to the play and has not failed. */
+  isInPlay(host: string): boolean;
+  /** @throws PlayError `unreachable` */
+  shell(host: string): Promise<Shell>;
+  /** Removes a host of the play that could not be read. */
+  drop(host: string, error: PlayError): void;
+  readonly handoffs: Handoffs;
+  warn(text: string): void;
+  report(report: Report): void;
+}
+
+/** The mode for steps in a run, also in check mode: queries read the hosts, and handoffs reach later steps. */
+export function realMode(access: RunAccess): StepMode {
+  return {
+    ...handoffContext(access.handoffs),
+    warn: (text) => access.warn(text),
+    report: (report) => access.report(report),
+    async query(hosts, fact) {
+      const answers = await Promise.all(
+        hosts.map(({ name }) => answerOf(access, name, fact, access.isInPlay(name))),
+      );
+      return new Map(answers.filter((answer) => answer !== undefined));
+    },
+    async download(host, path, to) {
+      return (await access.shell(host.name)).download(path, to);
+    },
+  };
+}
+
+async function answerOf<T>(
+  access: RunAccess,
+  host: string,
+  fact: Fact<T>,
+  required: boolean,
+): Promise<readonly [string, T] | undefined> {
+  try {
+    const shell = await access.shell(host);
+    const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false });
+    if (reply === undefined || typeof reply === 'string') {
+      const how = reply === 'died' ? 'killed the shell on the host' : 'timed out';
+      throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
+    }
+    return [host, fact.parse(reply)];
+  } catch (thrown) {
+    const error = asPlayError(thrown, 'failed', { host, task: fact.name });
+    if (error.kind === 'aborted') throw error;
+    if (required) access.drop(host, error);
+    return undefined;
+  }
+}

@@ -1,0 +1,47 @@
+import type { Connections } from '../../connection/registry.ts';
+import type { Author } from '../../host/apply-record.ts';
+import type { ExtraVars } from '../../inventory/extra-vars.ts';
+import type { Listener } from '../../model/events.ts';
+import type { Play } from '../../model/play.ts';
+import type { PlayError } from '../../util/errors.ts';
+import type { Redactor } from '../../util/redact.ts';
+import type { Turns } from '../converge/turns.ts';
+import type { RunOptions } from '../options.ts';
+import type { PendingChanges } from '../predict/pending-changes.ts';
+import type { Handoffs } from '../prepare/steps/handoffs.ts';
+import type { Omissions } from '../prepare/steps/omissions.ts';
+import type { TagBook } from '../prepare/steps/tag-book.ts';
+import type { Pool } from './hosts/pool.ts';
+import type { SecretFiles } from './hosts/secret-files.ts';
+
+/** The state that all plays of a run share. */
+export interface Running {
+  readonly options: RunOptions;
+  readonly extra: ExtraVars;
+  readonly emit: Listener;
+  readonly connections: Connections;
+  readonly pool: Pool;
+  readonly redactor: Redactor;
+  /** Only in a run with diffs. */
+  readonly secretFiles?: SecretFiles | undefined;
+  /** Selects tasks by their tags. */
+  readonly tags: TagBook;
+  readonly omissions: Omissions;
+  readonly author: Author;
+  /** Ends the whole run with an error, like an interrupt. */
+  readonly stop: (error: PlayError) => void;
+  /** The last number that was used in the id of a task. */
+  readonly ids: { last: number };
+  /** The changes that check mode predicted, by host. */
+  readonly pendingChanges: Map<string, PendingChanges>;
+  /** The values that steps and gates handed on. Each play has its own store. */
+  readonly handoffs: Handoffs;
+  /** Limits how many hosts work at the same time in all plays together, with `--forks`. */
+  readonly forks: { add<T>(work: () => Promise<T>): Promise<T> };
+  /** The turns of tasks with `oneAtATime`, in all plays. */
+  readonly turns: Turns;
+  /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
+  readonly lookedAhead: Map<Play, number>;
+  /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
+  readonly branch: string;
+}

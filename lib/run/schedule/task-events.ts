@@ -1,0 +1,78 @@
+import type { TaskRef } from '../../model/events.ts';
+import type { Task } from '../../model/task.ts';
+import { maskedDiff } from '../../util/masked-diff.ts';
+import type { TaskOutcome } from '../converge/outcome.ts';
+import type { Progress } from '../converge/progress.ts';
+import { eventError } from '../emit.ts';
+import { adviseBecome } from './hosts/permission.ts';
+import type { Running } from './running.ts';
+
+/**
+ * Converts the progress of one host's tasks to events.
+ * @param canBecome whether `-b` would let the tasks run as another user
+ */
+export function taskEvents(
+  tasks: readonly Task[],
+  of: Pick<TaskRef, 'play' | 'role' | 'host'>,
+  {
+    emit,
+    ids,
+    redactor,
+    secretFiles,
+    options: { check = false },
+  }: Pick<Running, 'redactor' | 'secretFiles' | 'emit' | 'ids' | 'options'>,
+  canBecome: () => boolean,
+): Progress {
+  const refs = tasks.map((task): TaskRef => {
+    ids.last += 1;
+    return { id: `${of.play}/${ids.last}`, ...of, task: shownTitle(task) };
+  });
+  const at = (index: number): TaskRef => {
+    const ref = refs[index];
+    if (ref === undefined) throw new RangeError(`no task ${index}`);
+    return ref;
+  };
+  const hasSecret = (line: string) => redactor.clean(line) !== line;
+  const diffOf = (index: number, { changes }: TaskOutcome) =>
+    changes
+      .flatMap(({ text }) =>
+        text && secretFiles
+          ? maskedDiff(text, { isSecretFile: secretFiles.has(tasks[index], text.path), hasSecret })
+          : [],
+      )
+      .join('\n');
+  return {
+    applying: (index) => emit({ type: 'applying', ...at(index) }),
+    applied: (index) => emit({ type: 'applied', ...at(index) }),
+    warn: (text) => emit({ type: 'warning', host: of.host, text }),
+    line: (index, stream, line) => emit({ type: 'output', stream, line, ...at(index) }),
+    done(index, outcome) {
+      const { error } = outcome;
+      const { as, on } = tasks[index]?.options ?? {};
+      const isAdvised = error && as === undefined && on === undefined && canBecome();
+      const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
+      emit({ type: 'task', ...at(index), ...taskResult(shown, diffOf(index, outcome), check) });
+    },
+  };
+}
+
+/** The title of a task in events. */
+export function shownTitle({ title, options: { on } }: Task): string {
+  return on === undefined ? title : `${title} (on ${on})`;
+}
+
+function taskResult(
+  { status, changes, error, reason, basis, durationMs }: TaskOutcome,
+  diff: string,
+  check: boolean,
+) {
+  return {
+    status: check && status === 'changed' ? ('would change' as const) : status,
+    changes: changes.map(({ what, from, to }) => ({ what, from, to })),
+    durationMs,
+    ...(diff ? { diff } : {}),
+    ...(error ? { error: eventError(error) } : {}),
+    ...(reason === undefined ? {} : { reason }),
+    ...(basis === undefined ? {} : { basis }),
+  };
+}
