@@ -31,13 +31,13 @@ export {
   type InventoryGroup,
   type InventoryVars,
 } from './inventory/define-inventory.ts';
-export type { ExtraVars } from './inventory/extra-vars.ts';
+export { type HostMove, type InventoryEdit, moveHost } from './inventory/edit/move-host.ts';
 export type { Inventory, InventoryHost, Value, VarDefinition, Vars } from './inventory/inventory.ts';
 export { type LoadOptions, loadInventory, parseInventory } from './inventory/load.ts';
-export type { LoadModule } from './inventory/module.ts';
-export { type HostMove, type InventoryEdit, moveHost } from './inventory/move-host.ts';
-export { selectHosts, type Warn } from './inventory/patterns.ts';
-export { readableVars } from './inventory/templates.ts';
+export { selectHosts, type Warn } from './inventory/patterns/patterns.ts';
+export type { LoadModule } from './inventory/sources/module.ts';
+export type { ExtraVars } from './inventory/vars/extra-vars.ts';
+export { readableVars } from './inventory/vars/templates.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
 export { type Block, block } from './model/block.ts';
 export type { BranchPart } from './model/branch.ts';

@@ -1,5 +1,5 @@
-import { type ExtraVars, noExtraVars } from '../lib/inventory/extra-vars.ts';
 import type { InventoryHost, Vars } from '../lib/inventory/inventory.ts';
+import { type ExtraVars, noExtraVars } from '../lib/inventory/vars/extra-vars.ts';
 import type { HostView } from '../lib/model/host-view.ts';
 import type { RoleUse } from '../lib/model/role.ts';
 import { HostViews } from '../lib/run/prepare/vars/host-views.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Writable } from 'node:stream';
 import { SshConfig } from '../lib/connection/ssh/config.ts';
 import { loadInventory, PlayError } from '../lib/index.ts';
-import { selectHosts } from '../lib/inventory/patterns.ts';
+import { selectHosts } from '../lib/inventory/patterns/patterns.ts';
 import { eventLine, headLine } from '../lib/journal/format.ts';
 import { Progress } from '../lib/journal/progress.ts';
 import { readRun } from '../lib/journal/read.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { Ajv } from 'ajv';
-import { inventorySchema } from '../lib/inventory/schema.ts';
+import { inventorySchema } from '../lib/inventory/yaml/schema.ts';
 import { erlangCookie } from '../roles/erlang-cookie/index.ts';
 import { haPolicy } from '../roles/ha-policy/index.ts';
 import { haproxyBuild } from '../roles/haproxy-build/index.ts';

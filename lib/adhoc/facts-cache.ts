@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InventoryHost } from '../inventory/inventory.ts';
-import { withoutTemplates } from '../inventory/templates.ts';
+import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { HostFacts } from './fact-types.ts';
 
 /** Increases when the facts change, so that older files are not used. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { InventoryEdit } from '../inventory/move-host.ts';
+import type { InventoryEdit } from '../inventory/edit/move-host.ts';
 import type { InProcessPlay, InProcessTask } from '../model/in-process.ts';
 import { playSteps } from '../model/operation.ts';
 import type { Play } from '../model/play.ts';

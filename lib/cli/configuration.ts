@@ -1,8 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, extname, join, relative, resolve } from 'node:path';
-import { isHostList } from '../inventory/host-list.ts';
-import { readInput } from '../inventory/read-input.ts';
-import { readYaml } from '../inventory/yaml-file.ts';
+import { isHostList } from '../inventory/sources/host-list.ts';
+import { readInput } from '../inventory/sources/read-input.ts';
+import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
 import { expandHome } from '../util/home.ts';

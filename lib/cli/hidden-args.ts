@@ -1,5 +1,5 @@
-import type { ExtraVars } from '../inventory/extra-vars.ts';
-import { withoutTemplates } from '../inventory/templates.ts';
+import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
+import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { Redactor, withoutSecrets } from '../util/redact.ts';
 

@@ -1,5 +1,5 @@
-import { type ExtraVars, noExtraVars } from '../inventory/extra-vars.ts';
-import type { Warn } from '../inventory/patterns.ts';
+import type { Warn } from '../inventory/patterns/patterns.ts';
+import { type ExtraVars, noExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
 import type { RunOptions } from '../run/options.ts';

@@ -1,5 +1,5 @@
 import { type Command, CommanderError } from 'commander';
-import type { ExtraVars } from '../inventory/extra-vars.ts';
+import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { EXIT } from '../model/exit-code.ts';
 import type { Output } from '../report/options.ts';
 import { printable } from '../report/printable.ts';

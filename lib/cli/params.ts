@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ExtraVars } from '../inventory/extra-vars.ts';
 import type { Value } from '../inventory/inventory.ts';
-import { overlay } from '../inventory/templates.ts';
+import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
+import { overlay } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook } from '../model/play.ts';
 import type { Schema, VarsSchema } from '../model/schema.ts';
 import { fromText } from '../run/prepare/vars/vars.ts';

@@ -1,6 +1,6 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
-import { type ExtraVars, parseExtraVars } from '../inventory/extra-vars.ts';
-import { inPlaybook } from '../inventory/templates.ts';
+import { type ExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
+import { inPlaybook } from '../inventory/vars/templates.ts';
 import { hashKey } from '../journal/key.ts';
 import { EXIT } from '../model/exit-code.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';

@@ -17,8 +17,8 @@ import {
   type Layer,
   merged,
   type VarsFolders,
-} from './precedence.ts';
-import { bindTemplates, guardVars } from './templates.ts';
+} from './vars/precedence.ts';
+import { bindTemplates, guardVars } from './vars/templates.ts';
 
 /** Builds the inventory from a draft: completes `all` and `ungrouped`, and merges each host's variables. */
 export function buildInventory(

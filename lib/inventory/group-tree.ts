@@ -1,6 +1,6 @@
 import type { Draft } from './draft.ts';
 import type { GroupNode } from './inventory.ts';
-import { groupLayers, merged, type VarsFolders } from './precedence.ts';
+import { groupLayers, merged, type VarsFolders } from './vars/precedence.ts';
 
 /** The groups as they are written: each with its own hosts, children and variables. */
 export function treeOf(draft: Draft, folders: VarsFolders): ReadonlyMap<string, GroupNode> {

@@ -2,17 +2,17 @@ import { stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
-import { dataPart, type Part, refuse, textPart } from './formats.ts';
-import { hostListPart } from './host-list.ts';
 import type { Inventory } from './inventory.ts';
-import { callModule, type LoadModule } from './module.ts';
 import { draftOf, inventoryOf } from './parts.ts';
-import { plainFile, toData } from './plain-data.ts';
-import { readInput } from './read-input.ts';
-import { runScript } from './script.ts';
-import { readScriptGroups, scriptHosts } from './script-groups.ts';
-import { findSource, type Source } from './sources.ts';
-import { readFolders } from './vars-folders.ts';
+import { dataPart, type Part, refuse, textPart } from './sources/formats.ts';
+import { hostListPart } from './sources/host-list.ts';
+import { callModule, type LoadModule } from './sources/module.ts';
+import { plainFile, toData } from './sources/plain-data.ts';
+import { readInput } from './sources/read-input.ts';
+import { runScript } from './sources/script.ts';
+import { readScriptGroups, scriptHosts } from './sources/script-groups.ts';
+import { findSource, type Source } from './sources/sources.ts';
+import { readFolders } from './vars/vars-folders.ts';
 
 /** How long an inventory script or function may take, in seconds. */
 const SECONDS = 60;

@@ -2,9 +2,9 @@ import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
 import { buildInventory } from './build.ts';
 import { Draft } from './draft.ts';
-import type { Part } from './formats.ts';
 import type { Inventory } from './inventory.ts';
-import type { VarsFolders } from './precedence.ts';
+import type { Part } from './sources/formats.ts';
+import type { VarsFolders } from './vars/precedence.ts';
 
 /** Everything that an inventory was made from. */
 export interface Parts {

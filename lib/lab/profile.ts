@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Value } from '../inventory/inventory.ts';
-import { readYaml } from '../inventory/yaml-file.ts';
+import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import { inputError, type Place } from '../util/errors.ts';
 import { didYouMean } from '../util/nearest.ts';
 

@@ -1,5 +1,5 @@
-import { noExtraVars, withExtraVars } from '../inventory/extra-vars.ts';
-import { limitHosts } from '../inventory/patterns.ts';
+import { limitHosts } from '../inventory/patterns/patterns.ts';
+import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
 import { type Finding, type Spot, settled } from '../model/finding.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';

@@ -1,6 +1,6 @@
 import PQueue from 'p-queue';
 import { makeAuthor } from '../host/apply-record.ts';
-import { noExtraVars, withExtraVars } from '../inventory/extra-vars.ts';
+import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { HostRecap, RunEvent, TaskRef } from '../model/events.ts';
 import { EXIT, exitCodeOf } from '../model/exit-code.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';

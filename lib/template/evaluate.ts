@@ -1,24 +1,24 @@
 import { inputError } from '../util/errors.ts';
-import { calculate } from './arithmetic.ts';
 import { counted, lettersOf } from './budget.ts';
-import { compares } from './compare.ts';
-import { dataFilters, mapFilters } from './data-filters.ts';
 import { undefinedError } from './errors.ts';
-import { formatFilters } from './format-filters.ts';
+import { dataFilters, mapFilters } from './filters/data-filters.ts';
+import { formatFilters } from './filters/format-filters.ts';
+import { itemFilters } from './filters/item-filters.ts';
+import { layoutFilters } from './filters/layout-filters.ts';
+import { listFilters } from './filters/list-filters.ts';
+import { numberFilters } from './filters/number-filters.ts';
+import { member } from './filters/paths.ts';
+import { textFilters } from './filters/text-filters.ts';
+import { urlFilters } from './filters/url-filters.ts';
 import { callFunction } from './functions.ts';
-import { itemFilters } from './item-filters.ts';
-import { layoutFilters } from './layout-filters.ts';
-import { listFilters } from './list-filters.ts';
-import { callMethod } from './methods.ts';
-import { numberFilters } from './number-filters.ts';
 import { type Arguments, type Operations, run } from './operations.ts';
-import { member } from './paths.ts';
+import { calculate } from './python/arithmetic.ts';
+import { compares } from './python/compare.ts';
+import { callMethod } from './python/methods.ts';
 import type { Scope } from './scope.ts';
-import type { Args, Node } from './syntax.ts';
+import type { Args, Node } from './syntax/syntax.ts';
 import { tests } from './tests.ts';
-import { textFilters } from './text-filters.ts';
 import { unsupported } from './unsupported.ts';
-import { urlFilters } from './url-filters.ts';
 import { isTrue, numberOf, plain, Undefined } from './values.ts';
 
 const filters = {

@@ -2,7 +2,7 @@ import { copied, ITEM, iterated, joinTexts, spend } from './budget.ts';
 import { within } from './errors.ts';
 import { evaluate } from './evaluate.ts';
 import { type Scope, withLocals } from './scope.ts';
-import type { Part } from './syntax.ts';
+import type { Part } from './syntax/syntax.ts';
 import { finished, isTrue, itemsOf, text } from './values.ts';
 
 /** The value of a template: of a single piece its own value, otherwise the text of all. In a text, `none` is empty. */

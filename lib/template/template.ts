@@ -1,9 +1,9 @@
 import { Secret } from '../util/secret.ts';
 import { budgeted } from './budget.ts';
-import { parseTemplate } from './parse.ts';
 import { render } from './render.ts';
 import type { Scope } from './scope.ts';
-import type { Part } from './syntax.ts';
+import { parseTemplate } from './syntax/parse.ts';
+import type { Part } from './syntax/syntax.ts';
 import { finished, watchSecrets } from './values.ts';
 
 /** Parsed templates by their text: a group's variable has the same one on each host. */

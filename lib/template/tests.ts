@@ -1,8 +1,8 @@
 import { inputError } from '../util/errors.ts';
 import { Secret } from '../util/secret.ts';
-import { compares, contains, isEqual } from './compare.ts';
 import type { Operation } from './operations.ts';
-import { isMatch } from './regex.ts';
+import { compares, contains, isEqual } from './python/compare.ts';
+import { isMatch } from './python/regex.ts';
 import { isFloat, isMap, isTrue, itemsOf, kindOf, numberOf, text, Undefined } from './values.ts';
 
 const isText = (value: unknown) => typeof value === 'string' || value instanceof Secret;

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, Inventory, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
-import { noExtraVars } from '../inventory/extra-vars.ts';
+import { noExtraVars } from '../inventory/vars/extra-vars.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 

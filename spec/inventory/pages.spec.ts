@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { selectHosts } from '../../lib/inventory/patterns.ts';
+import { selectHosts } from '../../lib/inventory/patterns/patterns.ts';
 import { supported } from '../../lib/template/evaluate.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';

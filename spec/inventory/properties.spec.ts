@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Inventory } from '../../lib/inventory/inventory.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { selectHosts } from '../../lib/inventory/patterns.ts';
-import { expandHosts } from '../../lib/inventory/ranges.ts';
+import { selectHosts } from '../../lib/inventory/patterns/patterns.ts';
+import { expandHosts } from '../../lib/inventory/sources/ranges.ts';
 import {
   type MadeInventory,
   makeInventory,

@@ -1,5 +1,5 @@
-import { parseExtraVars } from '../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import { parseExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
 import type { Finding } from '../../lib/model/finding.ts';
 import type { Play } from '../../lib/model/play.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { type ExtraVars, parseExtraVars } from '../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import { type ExtraVars, parseExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { defineOperation, playSteps } from '../../lib/model/operation.ts';
 import { plan } from '../../lib/run/prepare/plan.ts';
 import { PlayError } from '../../lib/util/errors.ts';

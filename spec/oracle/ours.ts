@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { parseExtraVars, withExtraVars } from '../../lib/inventory/extra-vars.ts';
 import type { Inventory } from '../../lib/inventory/inventory.ts';
 import { loadInventory } from '../../lib/inventory/load.ts';
-import { limitHosts, selectHosts } from '../../lib/inventory/patterns.ts';
+import { limitHosts, selectHosts } from '../../lib/inventory/patterns/patterns.ts';
+import { parseExtraVars, withExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { formatError, PlayError } from '../../lib/util/errors.ts';
 import { absolute } from './ansible.ts';
 import type { Answer, Attempt, Case, Selection } from './case.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Fact, GateContext, HostView, Play, Role, VarsSchema } from '../../lib/index.ts';
-import { noExtraVars } from '../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import { noExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { plan } from '../../lib/run/prepare/plan.ts';
 import { statsPageOf } from '../../roles/domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../../roles/domain/keepalived/instances.ts';

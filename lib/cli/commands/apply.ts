@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import type { ExtraVars } from '../../inventory/extra-vars.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { useVaultPasswords } from '../../vault/current.ts';
 import type { CommandContext } from '../commands.ts';
 import { failedCommand } from '../failed.ts';

@@ -1,5 +1,5 @@
-import { extraVarPlace, withExtraVars } from '../../inventory/extra-vars.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withSecrets } from '../../model/values.ts';
 import { Secret } from '../../util/secret.ts';
 import type { VarSchema } from '../project/role-vars.ts';

@@ -1,6 +1,6 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { limitHosts } from '../../inventory/patterns.ts';
-import { isTemplate } from '../../inventory/templates.ts';
+import { limitHosts } from '../../inventory/patterns/patterns.ts';
+import { isTemplate } from '../../inventory/vars/templates.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/nearest.ts';

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import type { ExtraVars } from '../../inventory/extra-vars.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { inputError } from '../../util/errors.ts';
 import { Secret } from '../../util/secret.ts';
 import type { RunFlags } from '../run-command.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { type ExtraVars, parseExtraVars } from '../../inventory/extra-vars.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
+import { type ExtraVars, parseExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { withSettings } from '../configuration.ts';
 import { playbookFolder } from '../find-playbook.ts';

@@ -1,4 +1,4 @@
-import { inventorySchema } from '../../inventory/schema.ts';
+import { inventorySchema } from '../../inventory/yaml/schema.ts';
 import type { RoleVars } from '../project/role-vars.ts';
 import { connectionVars } from './connection-vars.ts';
 import { type JsonSchema, valueSchema } from './value-schema.ts';

@@ -1,4 +1,4 @@
-import { parseTerms } from '../../inventory/terms.ts';
+import { parseTerms } from '../../inventory/patterns/terms.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { inputError } from '../../util/errors.ts';
 import { findPlaybook } from '../find-playbook.ts';

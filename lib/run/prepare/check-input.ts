@@ -1,7 +1,7 @@
 import { builtinConnections } from '../../connection/builtin.ts';
 import { Connections } from '../../connection/registry.ts';
-import { noExtraVars } from '../../inventory/extra-vars.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Playbook } from '../../model/play.ts';
 import type { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';

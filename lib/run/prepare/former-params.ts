@@ -1,7 +1,7 @@
 // Some parameters of playbooks were variables in the first release. Their `formerly` has these names.
 import { isDeepStrictEqual } from 'node:util';
-import type { ExtraVars } from '../../inventory/extra-vars.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { VarsSchema } from '../../model/schema.ts';
 import { formerNames, withSchema } from './vars/vars.ts';
 

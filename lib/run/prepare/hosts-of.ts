@@ -1,7 +1,7 @@
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
-import { selectHosts, type Warn } from '../../inventory/patterns.ts';
-import { bindHost } from '../../inventory/templates.ts';
-import { parseTerms } from '../../inventory/terms.ts';
+import { selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
+import { parseTerms } from '../../inventory/patterns/terms.ts';
+import { bindHost } from '../../inventory/vars/templates.ts';
 import type { Lock } from '../../model/play.ts';
 import { asPlayError, filePlace, inputError, type PlayError } from '../../util/errors.ts';
 

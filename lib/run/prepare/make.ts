@@ -1,4 +1,4 @@
-import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/extra-vars.ts';
+import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { checkValues, type ValueProblem } from '../../model/values.ts';

@@ -1,5 +1,5 @@
-import type { ExtraVars } from '../../inventory/extra-vars.ts';
 import type { Inventory } from '../../inventory/inventory.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { missingValues } from '../../model/values.ts';
 import { PlayError } from '../../util/errors.ts';

@@ -1,7 +1,7 @@
-import type { ExtraVars } from '../../inventory/extra-vars.ts';
 import type { Inventory, InventoryHost, Vars } from '../../inventory/inventory.ts';
-import { limitHosts, type Warn } from '../../inventory/patterns.ts';
-import { numberWarnings, overlay } from '../../inventory/templates.ts';
+import { limitHosts, type Warn } from '../../inventory/patterns/patterns.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { numberWarnings, overlay } from '../../inventory/vars/templates.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { RoleUse, ValidateContext } from '../../model/role.ts';

@@ -1,6 +1,6 @@
 import type { HostSession } from '../../host/session.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { withoutTemplates } from '../../inventory/templates.ts';
+import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import type { TaskRef } from '../../model/events.ts';
 import { DeferredSecret } from '../../util/deferred-secret.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';

@@ -1,6 +1,6 @@
 import type { Connections } from '../../connection/registry.ts';
 import type { Author } from '../../host/apply-record.ts';
-import type { ExtraVars } from '../../inventory/extra-vars.ts';
+import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Listener } from '../../model/events.ts';
 import type { Play } from '../../model/play.ts';
 import type { PlayError } from '../../util/errors.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { parseExtraVars } from '../../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
+import { parseExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { defineParametricPlaybook } from '../../../lib/model/play.ts';
 import { makePlaybook } from '../../../lib/run/prepare/make.ts';
 import { run } from '../../../lib/run/run.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { ExtraVars } from '../../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
-import { guardVars } from '../../../lib/inventory/templates.ts';
+import type { ExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
+import { guardVars } from '../../../lib/inventory/vars/templates.ts';
 import type { Play, PlayHost } from '../../../lib/model/play.ts';
 import { defineRole, type RoleUse } from '../../../lib/model/role.ts';
 import { type PlannedPlay, plan, type Selection } from '../../../lib/run/prepare/plan.ts';

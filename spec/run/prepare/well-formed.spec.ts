@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { noExtraVars } from '../../../lib/inventory/extra-vars.ts';
+import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { parallel } from '../../../lib/model/parallel.ts';
 import { plan } from '../../../lib/run/prepare/plan.ts';
 import { PlayError } from '../../../lib/util/errors.ts';

@@ -1,4 +1,4 @@
-import { nameTest } from '../../../inventory/names.ts';
+import { nameTest } from '../../../inventory/patterns/names.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/nearest.ts';
 import type { PlannedPlay } from '../plan.ts';

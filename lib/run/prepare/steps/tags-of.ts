@@ -1,5 +1,5 @@
-import { noExtraVars } from '../../../inventory/extra-vars.ts';
 import type { Inventory } from '../../../inventory/inventory.ts';
+import { noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { Playbook } from '../../../model/play.ts';
 import { type PlannedPlay, plan } from '../plan.ts';
 import { layOutOffline } from './offline-layout.ts';

@@ -1,4 +1,4 @@
-import type { ExtraVars } from '../../../inventory/extra-vars.ts';
+import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';

@@ -1,5 +1,5 @@
-import { type ExtraVars, extraVarPlace } from '../../../inventory/extra-vars.ts';
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { SettingOf, VarsSchema } from '../../../model/schema.ts';

@@ -1,6 +1,6 @@
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
-import { limitHosts } from '../../../inventory/patterns.ts';
-import { hasTemplates, withoutTemplates } from '../../../inventory/templates.ts';
+import { limitHosts } from '../../../inventory/patterns/patterns.ts';
+import { hasTemplates, withoutTemplates } from '../../../inventory/vars/templates.ts';
 import type { Playbook } from '../../../model/play.ts';
 import type { VarsSchema } from '../../../model/schema.ts';
 import { deferredSecrets, hasDeferredSecrets } from '../../../util/deferred-secret.ts';

@@ -1,5 +1,5 @@
-import { type ExtraVars, extraVarPlace } from '../../../inventory/extra-vars.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';

@@ -1,6 +1,6 @@
-import type { ExtraVars } from '../../../inventory/extra-vars.ts';
 import type { Vars } from '../../../inventory/inventory.ts';
-import { hasTemplates, isTemplateRefusal } from '../../../inventory/templates.ts';
+import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
+import { hasTemplates, isTemplateRefusal } from '../../../inventory/vars/templates.ts';
 import { deferredSecrets, isSecretRefusal } from '../../../util/deferred-secret.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';

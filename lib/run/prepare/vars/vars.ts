@@ -1,6 +1,6 @@
-import { type ExtraVars, extraVarPlace } from '../../../inventory/extra-vars.ts';
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
-import { hasTemplates, overlay } from '../../../inventory/templates.ts';
+import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
+import { hasTemplates, overlay } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Schema, VarsSchema } from '../../../model/schema.ts';

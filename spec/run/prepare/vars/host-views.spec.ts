@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { defineRole, type RoleSettings } from '../../../../lib/index.ts';
-import { noExtraVars, parseExtraVars } from '../../../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../../../lib/inventory/load.ts';
+import { noExtraVars, parseExtraVars } from '../../../../lib/inventory/vars/extra-vars.ts';
 import { plan } from '../../../../lib/run/prepare/plan.ts';
 
 const vars = {

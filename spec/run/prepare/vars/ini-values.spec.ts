@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { defineRole } from '../../../../lib/index.ts';
-import { noExtraVars } from '../../../../lib/inventory/extra-vars.ts';
 import { parseInventory } from '../../../../lib/inventory/load.ts';
+import { noExtraVars } from '../../../../lib/inventory/vars/extra-vars.ts';
 import { plan } from '../../../../lib/run/prepare/plan.ts';
 
 describe('a value from an inventory in INI', () => {

@@ -1,0 +1,143 @@
+import { readFileSync } from 'node:fs';
+import { unifiedDiff } from '../../util/diff.ts';
+import { inputError } from '../../util/errors.ts';
+import { didYouMean } from '../../util/nearest.ts';
+import { isVaultText } from '../../vault/envelope.ts';
+import type { Draft } from '../draft.ts';
+import type { Inventory } from '../inventory.ts';
+import { draftOf, inventoryOf, type Parts, partsOf, withPart } from '../parts.ts';
+import { type Part, textPart } from '../sources/formats.ts';
+import { inPlaybook } from '../vars/templates.ts';
+import { movedInIni } from './move-in-ini.ts';
+import { movedInYaml } from './move-in-yaml.ts';
+
+/** A change to an inventory file that is not written yet. */
+export interface InventoryEdit {
+  readonly file: string;
+  /** The complete new text; comments and order are kept. */
+  readonly text: string;
+  /** In the format of `diff -u`; empty when nothing changes. */
+  readonly patch: string;
+  /** The inventory after the change. */
+  readonly inventory: Inventory;
+  /** Changes that `inventory` has and `text` lacks: the user must make them. Only with the option `orByHand`. */
+  readonly byHand?: readonly string[];
+}
+
+/** Between which groups {@link moveHost} moves a host. */
+export interface HostMove {
+  readonly from: string;
+  readonly to?: string | undefined;
+  /** If no file can be edited, move the host for this run, and leave the file to the user. */
+  readonly orByHand?: boolean;
+}
+
+/**
+ * Moves a host with its variables from one group's own hosts to the end of another's, in YAML or INI; without `to` it only
+ * removes the host. A host that is in the right group already changes nothing, in any kind of inventory. Given an edit, it
+ * continues from its text, and the patch covers both changes.
+ * @throws PlayError `input` when the host is in neither group, or no file can be edited
+ */
+export function moveHost(given: Inventory | InventoryEdit, host: string, move: HostMove): InventoryEdit {
+  const inventory = 'text' in given ? given.inventory : given;
+  const made = partsOf(inventory);
+  const files = made?.parts.filter(({ kind }) => kind !== 'hosts') ?? [];
+  const place = inventory.hosts.get(host)?.place('');
+  const home = files.find(({ file }) => file === place?.file) ?? files[0];
+  if (made === undefined || home === undefined) {
+    throw inputError(`can't move ${host} between groups: the inventory is a list of hosts, not a file`, {
+      next: 'write an inventory file, and name it with -i',
+    });
+  }
+  refuseStranger(inventory, host, move);
+  const start = 'text' in given ? given : unedited(home.file, inventory);
+  if (isMoved(inventory, host, move)) return start;
+  // An edit is that of one file.
+  for (const part of files.filter(({ file }) => start.patch === '' || file === start.file)) {
+    const edit = edited(part, start, made, host, move);
+    if (edit !== undefined && isMoved(edit.inventory, host, move)) return edit;
+  }
+  const { from, to } = move;
+  const listing = groupsListing(inventory, host, move);
+  const source = listing.join(' and ') || from;
+  const advice =
+    to === undefined
+      ? `remove ${host} from the group ${source}`
+      : `move ${host} from the group ${source} to the group ${to}`;
+  if (!move.orByHand) {
+    throw inputError(`can't move ${host} between groups: ${whyNot(home, move)}`, {
+      where: place,
+      next: `${advice} yourself, then run the same command again`,
+    });
+  }
+  const addTo = (draft: Draft) => {
+    for (const group of listing) draft.group(group).hosts.delete(host);
+    if (to !== undefined) draft.group(to).hosts.add(host);
+  };
+  const parts: readonly Part[] = [...made.parts, { kind: 'hosts', file: '', isEmpty: false, addTo }];
+  const after = inventoryOf(draftOf(parts), { ...made, parts });
+  return { ...start, inventory: inFolderOf(inventory, after), byHand: [...(start.byHand ?? []), advice] };
+}
+
+function unedited(file: string, inventory: Inventory): InventoryEdit {
+  return { file, text: readFileSync(file, 'utf8'), patch: '', inventory };
+}
+
+/** Undefined if this part can't be edited, or does not list the host. */
+function edited(
+  { kind, file }: Part,
+  start: InventoryEdit,
+  made: Parts,
+  host: string,
+  { from, to }: HostMove,
+): InventoryEdit | undefined {
+  if (kind !== 'YAML' && kind !== 'INI') return undefined;
+  const before = readFileSync(file, 'utf8');
+  if (isVaultText(before)) return undefined;
+  const text = (kind === 'YAML' ? movedInYaml : movedInIni)(
+    file === start.file ? start.text : before,
+    host,
+    from,
+    to,
+  );
+  if (text === undefined) return undefined;
+  const patch = text === before ? '' : unifiedDiff({ before, after: text, path: file });
+  const inventory = inFolderOf(start.inventory, withPart(made, textPart(text, file)));
+  return { ...start, file, text, patch, inventory };
+}
+
+function inFolderOf({ playbookFolder }: Inventory, after: Inventory): Inventory {
+  return playbookFolder === undefined ? after : inPlaybook(after, playbookFolder);
+}
+
+function refuseStranger({ groups, hosts }: Inventory, host: string, { from, to }: HostMove): void {
+  const named = to === undefined ? [from] : [from, to];
+  if (named.some((group) => groups.get(group)?.includes(host))) return;
+  // It was removed already.
+  if (to === undefined && hosts.has(host)) return;
+  const near = hosts.has(host) ? undefined : didYouMean(host, hosts.keys());
+  throw inputError(`${host} is in neither group ${named.join(' nor group ')}`, {
+    where: hosts.get(host)?.place(''),
+    next: `add it to the group ${to ?? from} in the inventory${near ? `; or ${near}` : ''}`,
+  });
+}
+
+function isMoved(inventory: Inventory, host: string, move: HostMove): boolean {
+  const hasArrived = move.to === undefined || inventory.groups.get(move.to)?.includes(host) === true;
+  return hasArrived && groupsListing(inventory, host, move).length === 0;
+}
+
+/** The groups by which the host is in `from`: that group itself, and those below it. No host can leave `all`. */
+function groupsListing({ tree }: Inventory, host: string, { from, to }: HostMove): readonly string[] {
+  const below = new Set([from]);
+  if (from !== 'all')
+    for (const group of below)
+      for (const child of tree?.get(group)?.children ?? []) if (child !== to) below.add(child);
+  return [...below].filter((group) => group !== to && tree?.get(group)?.hosts.includes(host));
+}
+
+function whyNot({ kind, file }: Part, { from, to }: HostMove): string {
+  if (kind === 'script' || kind === 'module') return 'the inventory is generated';
+  if (isVaultText(readFileSync(file, 'utf8'))) return 'the inventory is encrypted as a whole';
+  return `no file has a line of its own for it in the group ${from}${to === undefined ? '' : `, and the hosts of ${to}`}`;
+}

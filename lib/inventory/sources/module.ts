@@ -1,0 +1,58 @@
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import type { createJiti as CreateJiti } from 'jiti';
+import { asPlayError, inputError, messageOf, PlayError } from '../../util/errors.ts';
+
+/** Loads a TypeScript or JavaScript file. @returns its default export */
+export type LoadModule = (file: string) => Promise<unknown>;
+
+/**
+ * What the function that an inventory file exports returns.
+ * @param seconds how long the function may take
+ * @throws PlayError `input`
+ */
+export async function callModule(file: string, seconds: number, load?: LoadModule): Promise<unknown> {
+  const made = await (load ?? importFile)(file);
+  if (typeof made !== 'function') {
+    throw inputError('the inventory file exports no function', {
+      where: { file },
+      next: 'end it with: export default defineInventory(() => ({ all: { hosts: { web1: null } } }))',
+    });
+  }
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<never>((_, failed) => {
+    timer = setTimeout(() => {
+      const next = `TS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`;
+      failed(inputError(`the inventory did not end within ${seconds} s`, { where: { file }, next }));
+    }, seconds * 1000);
+  });
+  try {
+    return await Promise.race([(made as () => unknown)(), late]);
+  } catch (thrown) {
+    const { what, ...rest } = asPlayError(thrown, 'input', {}).toTrouble();
+    if (thrown instanceof PlayError) throw new PlayError({ ...rest, what, kind: 'input' }).at({ file });
+    throw inputError('the inventory threw an error', {
+      where: rest.where?.file === undefined ? { file } : rest.where,
+      why: what,
+      cause: rest.cause,
+    });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** For programs without a loader of their own: Node.js 20 does not read TypeScript itself. */
+async function importFile(file: string): Promise<unknown> {
+  try {
+    // Only when it is needed: it takes time to load.
+    const { createJiti } = createRequire(import.meta.url)('jiti') as { createJiti: typeof CreateJiti };
+    const jiti = createJiti(import.meta.url, { fsCache: false, interopDefault: false });
+    return (await jiti.import<{ readonly default?: unknown }>(resolve(file))).default;
+  } catch (error) {
+    throw inputError('the inventory file can’t be loaded', {
+      where: { file },
+      why: messageOf(error),
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,148 @@
+import { spawn } from 'node:child_process';
+import { resolve } from 'node:path';
+import { inputError, PlayError } from '../../util/errors.ts';
+import { refuseDeepData } from '../../util/limits.ts';
+import { hostVarsIn } from './script-groups.ts';
+
+/** How many lines of a failed script's output an error shows. */
+const SHOWN_LINES = 15;
+/** How many hosts a script is asked about at the same time. */
+const AT_ONCE = 8;
+
+/** The output of a script as JSON, and what it wrote to stderr. */
+interface Answer {
+  readonly data: unknown;
+  readonly stderr: string;
+}
+
+/** What an inventory script returned. */
+export interface ScriptData {
+  /** The output of `--list`. */
+  readonly list: unknown;
+  /** The variables of a host; undefined if the script has none. */
+  readonly varsOf: (host: string) => unknown;
+  readonly stderr: string;
+}
+
+/**
+ * Runs an inventory script with `--list`, and with `--host NAME` for each host if its output has no `_meta.hostvars`.
+ * @param seconds how long each start may take
+ * @param hostsIn the names of the hosts in the output
+ * @throws PlayError `input`
+ */
+export async function runScript(
+  file: string,
+  seconds: number,
+  hostsIn: (list: unknown) => readonly string[],
+): Promise<ScriptData> {
+  const { data: list, stderr } = await answer(file, ['--list'], seconds);
+  const known = hostVarsIn(list, { file });
+  if (known !== undefined) return { list, varsOf: (host) => known.get(host), stderr };
+  const hosts = hostsIn(list);
+  const vars = new Map<string, unknown>();
+  const waiting = hosts.values();
+  await Promise.all(
+    Array.from({ length: AT_ONCE }, async () => {
+      for (const host of waiting) vars.set(host, (await answer(file, ['--host', host], seconds)).data);
+    }),
+  );
+  return { list, varsOf: (host) => vars.get(host), stderr };
+}
+
+async function answer(file: string, args: readonly string[], seconds: number): Promise<Answer> {
+  const { stdout, stderr } = await output(file, args, seconds);
+  // An older script prints nothing for a host without variables.
+  if (args[0] === '--host' && stdout.trim() === '') return { data: {}, stderr };
+  try {
+    // Only long numbers can be too large; the check of all values takes time.
+    const data: unknown = /\d{16}/.test(stdout) ? JSON.parse(stdout, exact) : JSON.parse(stdout);
+    refuseDeepData(data, 'the output of the inventory script');
+    return { data, stderr };
+  } catch (error) {
+    if (error instanceof PlayError) throw error.at({ file });
+    throw inputError(`the output of the inventory script is not JSON`, {
+      where: { file },
+      why: [whyNotJson(stdout, error), lastLines(stderr)].filter(Boolean).join('\n'),
+      next: `see what it prints: ${commandOf(file, args)}`,
+      cause: error,
+    });
+  }
+}
+
+/** The parser's own message quotes the output, which may contain secrets. */
+function whyNotJson(text: string, error: unknown): string {
+  const begins = text.trimStart().replace(/\n.*/s, '');
+  if (begins === '') return 'it is empty';
+  if (!/^[[{]/.test(begins)) return `it begins with: ${begins.slice(0, 80)}`;
+  const offset = / at position (\d+)/.exec(String(error))?.[1];
+  if (offset === undefined) return /end of JSON/.test(String(error)) ? 'it ends too early' : '';
+  const before = text.slice(0, Number(offset)).split('\n');
+  return `the mistake is in line ${before.length}, column ${(before.at(-1) ?? '').length + 1} of the output`;
+}
+
+/** Refuses a whole number that JavaScript would round. */
+function exact(key: string, value: unknown): unknown {
+  if (typeof value !== 'number' || !Number.isInteger(value) || Number.isSafeInteger(value)) return value;
+  throw inputError(`the number "${key}" of the inventory script is too large to be represented exactly`, {
+    next: 'print it as a string',
+  });
+}
+
+function output(
+  file: string,
+  args: readonly string[],
+  seconds: number,
+): Promise<{ readonly stdout: string; readonly stderr: string }> {
+  return new Promise((done, failed) => {
+    const chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
+    const text = (of: keyof typeof chunks) => Buffer.concat(chunks[of]).toString();
+    const where = { file };
+    const child = spawn(resolve(file), args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const timer = setTimeout(() => {
+      child.kill('SIGKILL');
+      // Processes that the script started may keep its output open.
+      child.stdout.destroy();
+      child.stderr.destroy();
+      failed(
+        inputError(`the inventory script did not end within ${seconds} s`, {
+          where,
+          why: lastLines(text('stderr')) || undefined,
+          next: `try it: ${commandOf(file, args)}\nTS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`,
+        }),
+      );
+    }, seconds * 1000);
+    child.stdout.on('data', (chunk: Buffer) => chunks.stdout.push(chunk));
+    child.stderr.on('data', (chunk: Buffer) => chunks.stderr.push(chunk));
+    child.on('error', (error: NodeJS.ErrnoException) => {
+      clearTimeout(timer);
+      failed(
+        inputError(`the inventory script can't be started`, {
+          where,
+          why: error.code === 'ENOENT' ? 'the program in its first line does not exist' : error.message,
+          cause: error,
+        }),
+      );
+    });
+    child.on('close', (code, signal) => {
+      clearTimeout(timer);
+      if (code === 0) done({ stdout: text('stdout'), stderr: text('stderr') });
+      else {
+        failed(
+          inputError(
+            `the inventory script failed with ${signal === null ? `exit code ${code}` : `the signal ${signal}`}`,
+            { where, why: lastLines(text('stderr')) || undefined, next: `try it: ${commandOf(file, args)}` },
+          ),
+        );
+      }
+    });
+  });
+}
+
+function commandOf(file: string, args: readonly string[]): string {
+  return [file.includes('/') ? file : `./${file}`, ...args].join(' ');
+}
+
+/** The end of a script's messages: a traceback has its reason there. */
+function lastLines(text: string): string {
+  return text.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n');
+}

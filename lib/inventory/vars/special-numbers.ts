@@ -1,0 +1,41 @@
+import { toFloat, type WholeFloat } from '../../template/values.ts';
+import { filePlace, type Place } from '../../util/errors.ts';
+
+/** How numbers were written that have another value or another text in Ansible; by their place. */
+const sources = new WeakMap<Place, string>();
+const LEADING_ZERO = /^[-+]?0[\d_]+$/;
+/** Such as the hash of a commit, `1234e56`. */
+const EXPONENT = /^[-+]?\d+e\d+$/i;
+
+/**
+ * Whether it matters how a number was written: `2.0`, whose text keeps its fraction, and `0644`, which Ansible reads as an
+ * octal number.
+ */
+export function isSpecialNumber(value: number, source: string, isFloat: boolean): boolean {
+  return (
+    Number.isInteger(value) &&
+    (isFloat || LEADING_ZERO.test(source) || /^[-+]?(?!0x)[\d_]*[.e]/i.test(source))
+  );
+}
+
+/** Remembers how the number at this place was written; without a source, it is the same float in Ansible. */
+export function markNumber(place: Place, source = '.0'): Place {
+  sources.set(place, source);
+  return place;
+}
+
+/** The number as templates see it. */
+export function specialNumber(value: number, place: Place): number | WholeFloat {
+  const source = sources.get(place);
+  return source === undefined || LEADING_ZERO.test(source) ? value : toFloat(value);
+}
+
+/** A warning for a number for which Ansible has another value: with a leading zero, or with an exponent. */
+export function numberWarning(name: string, value: number, place: Place): string | undefined {
+  const source = sources.get(place);
+  if (source !== undefined && EXPONENT.test(source))
+    return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is a string: quote a text; write a number without the exponent`;
+  const octal = Number.parseInt(source ?? '', 8);
+  if (source === undefined || !LEADING_ZERO.test(source) || octal === value) return undefined;
+  return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is ${/[89]/.test(source) ? 'a string' : `the octal number ${octal}`}: quote a file mode or another text; write other numbers without the 0`;
+}

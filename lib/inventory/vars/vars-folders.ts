@@ -1,0 +1,125 @@
+import { readdir, stat } from 'node:fs/promises';
+import { extname, join, resolve } from 'node:path';
+import { codeOf, inputError } from '../../util/errors.ts';
+import { readAll } from '../../util/mistakes.ts';
+import { type Definition, type Draft, define } from '../draft.ts';
+import { readInput } from '../sources/read-input.ts';
+import { readVars } from './extra-vars.ts';
+import type { FolderVars, Layer, VarsFolders } from './precedence.ts';
+
+/** The suffixes of a variables file, in the order in which Ansible looks for them. */
+const SUFFIXES = ['', '.yml', '.yaml', '.json'];
+/** How many files are read at the same time: each needs a file descriptor. */
+const AT_ONCE = 100;
+
+/**
+ * Reads `group_vars` and `host_vars` in the folders of an inventory's sources and of the playbook, for the groups and hosts
+ * that exist. @throws PlayError `input` with the place of a mistake
+ */
+export async function readFolders(
+  draft: Draft,
+  sources: readonly string[],
+  playbook: string | undefined,
+): Promise<VarsFolders> {
+  // The playbook is often next to the inventory.
+  const known = new Map<string, Promise<FolderVars>>();
+  const read = (folder: string) => {
+    const path = resolve(folder);
+    const vars = known.get(path) ?? readFolder(folder, draft);
+    known.set(path, vars);
+    return vars;
+  };
+  const [inventory, ofPlaybook] = await readAll([
+    readAll(sources.map(read)),
+    readAll(playbook === undefined ? [] : [read(playbook)]),
+  ]);
+  return { inventory, playbook: ofPlaybook };
+}
+
+async function readFolder(folder: string, draft: Draft): Promise<FolderVars> {
+  const [groups, hosts] = await readAll([
+    readKind(folder, 'group_vars', draft.groups.keys(), draft),
+    readKind(folder, 'host_vars', draft.hosts.keys(), draft),
+  ]);
+  return { groups, hosts };
+}
+
+async function readKind(
+  folder: string,
+  kind: 'group_vars' | 'host_vars',
+  names: Iterable<string>,
+  draft: Draft,
+): Promise<ReadonlyMap<string, readonly Layer[]>> {
+  const entries = new Set(await entriesOf(join(folder, kind)));
+  const found = new Map<string, readonly Layer[]>();
+  if (entries.size === 0) return found;
+  const files = await Promise.all(
+    [...names].map(async (name) => {
+      const [first, ...ignored] = SUFFIXES.map((suffix) => name + suffix).filter((each) => entries.has(each));
+      if (first === undefined) return [];
+      for (const each of ignored) {
+        draft.warnings.push(
+          `${join(folder, kind, each)} is ignored, as in Ansible, because ${join(folder, kind, first)} exists`,
+        );
+      }
+      return (await filesAt(join(kind, first), folder)).map((path) => ({ name, path }));
+    }),
+  ).then((each) => each.flat());
+  for (let start = 0; start < files.length; start += AT_ONCE) {
+    const layers = files
+      .slice(start, start + AT_ONCE)
+      .map(async ({ name, path }) => ({ name, layer: await readLayer(folder, path, draft) }));
+    for (const { name, layer } of await readAll(layers)) {
+      found.set(name, [...(found.get(name) ?? []), layer]);
+    }
+  }
+  return found;
+}
+
+/** The names in a folder of variables. Empty if it does not exist. */
+async function entriesOf(path: string): Promise<readonly string[]> {
+  try {
+    return await readdir(path);
+  } catch (error) {
+    const code = codeOf(error);
+    if (code === 'ENOENT') return [];
+    const what = code === 'ENOTDIR' ? `${path} must be a folder` : `the folder ${path} can't be read`;
+    throw inputError(what, { where: { file: path }, why: String(code ?? error), cause: error });
+  }
+}
+
+/** A file itself, or the variables files in a folder and its subfolders, by name; hidden files and backups are ignored. */
+async function filesAt(path: string, folder: string): Promise<readonly string[]> {
+  const full = join(folder, path);
+  // Reading a broken link gives the better error.
+  const isFolder = await stat(full).then(
+    (stats) => stats.isDirectory(),
+    () => false,
+  );
+  if (!isFolder) return [path];
+  const names = (await readdir(full)).filter(
+    (name) => !/^\.|~$/.test(name) && SUFFIXES.includes(extname(name)),
+  );
+  const within = await Promise.all(names.sort().map((name) => filesAt(join(path, name), folder)));
+  return within.flat();
+}
+
+async function readLayer(folder: string, path: string, draft: Draft): Promise<Layer> {
+  const file = join(folder, path);
+  const text = await readInput(file, 'variables');
+  const vars = new Map<string, Definition>();
+  if (isEmpty(text)) return { from: path, vars };
+  for (const { key, value, place, template } of readVars(text, file)) {
+    define(vars, key, { value, place, template });
+    if (key === 'ansible_group_priority') {
+      draft.warnings.push(
+        `ansible_group_priority (${file}:${place.line}) has no effect: set it in the inventory itself`,
+      );
+    }
+  }
+  return { from: path, vars };
+}
+
+function isEmpty(text: string): boolean {
+  return text.split('\n').every((line) => /^\s*(?:#.*|---|\.\.\.|\{\})?\s*$/.test(line));
+}

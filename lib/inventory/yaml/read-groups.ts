@@ -1,0 +1,111 @@
+import { inputError, PlayError } from '../../util/errors.ts';
+import { addChild, type Definition, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
+import type { Entry } from '../entry.ts';
+import type { Value } from '../inventory.ts';
+import { expandHosts, type NamedHosts } from '../sources/ranges.ts';
+import { isTemplate } from '../vars/templates.ts';
+import type { YamlFile } from './yaml-file.ts';
+
+/** Adds the groups and hosts of a file to the draft and returns the mistakes; values of the wrong shape are skipped. */
+export function readGroups(yaml: YamlFile, draft: Draft): PlayError[] {
+  const reader = new GroupReader(yaml, draft);
+  for (const entry of yaml.entries(yaml.data)) reader.group(entry);
+  return reader.mistakes;
+}
+
+class GroupReader {
+  readonly mistakes: PlayError[] = [];
+  readonly #yaml: YamlFile;
+  readonly #draft: Draft;
+
+  constructor(yaml: YamlFile, draft: Draft) {
+    this.#yaml = yaml;
+    this.#draft = draft;
+  }
+
+  /** Sections are read in the order of the file: a later value replaces an earlier one. */
+  group(entry: Entry): DraftGroup {
+    this.#requireString(entry, 'the group name');
+    const group = this.#draft.group(entry.key, entry.place);
+    for (const section of this.#yaml.entries(entry.value)) {
+      if (section.key === 'vars') this.#groupVars(section, group);
+      if (section.key === 'hosts' && isEmptyObject(section.value)) group.isEmpty = true;
+      for (const member of this.#members(section)) {
+        if (section.key === 'hosts') this.#hosts(member, group);
+        if (section.key === 'children') this.#child(member, group);
+      }
+    }
+    return group;
+  }
+
+  /** A plain string is one name with nothing below it. */
+  #members(section: Entry): readonly Entry[] {
+    if (typeof section.value !== 'string') return this.#yaml.entries(section.value);
+    return [{ key: section.value, isString: true, value: null, place: section.place }];
+  }
+
+  #groupVars(section: Entry, group: DraftGroup): void {
+    for (const entry of this.#yaml.entries(section.value)) {
+      if (entry.key === 'ansible_group_priority') this.#priority(entry, group);
+      else this.#variable(entry, group.vars);
+    }
+  }
+
+  #priority({ value, place }: Entry, group: DraftGroup): void {
+    const wrong = setPriority(group, value);
+    if (wrong !== undefined) this.mistakes.push(wrong.at(place));
+  }
+
+  #hosts(entry: Entry, group: DraftGroup): void {
+    this.#requireString(entry, 'the host name');
+    const { names, port } = this.#expand(entry);
+    for (const name of names) {
+      const host = this.#draft.host(name, group, entry.place, port);
+      for (const variable of this.#yaml.entries(entry.value)) this.#variable(variable, host.vars);
+    }
+  }
+
+  #expand(entry: Entry): NamedHosts {
+    try {
+      return expandHosts(entry.key);
+    } catch (error) {
+      if (!(error instanceof PlayError)) throw error;
+      this.mistakes.push(error.at(entry.place));
+      return { names: [], port: undefined };
+    }
+  }
+
+  #child(entry: Entry, parent: DraftGroup): void {
+    const wrong = addChild(this.#draft, parent, this.group(entry));
+    if (wrong !== undefined) this.mistakes.push(wrong.at(entry.place));
+  }
+
+  #variable(entry: Entry, vars: Map<string, Definition>): void {
+    this.#requireString(entry, 'the variable name');
+    define(vars, entry.key, { value: entry.value, place: entry.place, template: entry.template });
+  }
+
+  #requireString({ key, isString, place }: Entry, subject: string): void {
+    if (isTemplate(key)) {
+      this.mistakes.push(
+        inputError(`${subject} contains a template, but only values can have one`, {
+          where: place,
+          next: 'write the name itself',
+        }),
+      );
+    }
+    if (isString) return;
+    // The variables of a range are visited once for each of its hosts, but are one mistake.
+    if (this.mistakes.some(({ where }) => where.line === place.line && where.column === place.column)) return;
+    this.mistakes.push(
+      inputError(key === '' ? `${subject} is missing` : `${subject} ${key} is not a string`, {
+        where: place,
+        next: key === '' ? undefined : `quote it: "${key}"`,
+      }),
+    );
+  }
+}
+
+function isEmptyObject(value: Value): boolean {
+  return typeof value === 'object' && value !== null && Object.keys(value).length === 0;
+}

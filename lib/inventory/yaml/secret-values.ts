@@ -1,0 +1,36 @@
+import { isScalar, type Node, type Scalar } from 'yaml';
+import { inputError, type Place } from '../../util/errors.ts';
+import type { Secret } from '../../util/secret.ts';
+import { taggedSecret } from '../../vault/tags.ts';
+import { isTemplate } from '../vars/templates.ts';
+
+/** Keys of a group whose value may be the name of a host or group, which is no secret. */
+const NAMES: ReadonlySet<string> = new Set(['hosts', 'children']);
+
+/**
+ * The secret that a YAML node with a tag such as `!vault` means.
+ * @param isRoot the node is the whole document
+ * @throws PlayError `input` if it can't be one
+ */
+export function secretValue(node: Node, tag: string, where: Place, isRoot: boolean): Secret {
+  const text = isScalar(node) ? node.value : undefined;
+  if (isRoot) {
+    throw inputError(`the file contains only one value with the tag ${tag}`, {
+      where,
+      next: 'to encrypt the whole file: ts-play vault encrypt FILE',
+    });
+  }
+  if (tag === '!secret' && typeof text === 'string' && isTemplate(text)) {
+    throw inputError('a value with the tag !secret contains a template', {
+      where,
+      next: 'remove the tag: what a template makes of secrets is secret, too',
+    });
+  }
+  return taggedSecret(tag, text, where);
+}
+
+/** In an encrypted inventory, the value of `hosts: web1`, which is a name. */
+export function nameIn(key: Scalar | null, value: Node | null): { readonly value?: string } {
+  const isName = typeof key?.value === 'string' && NAMES.has(key.value);
+  return isName && isScalar(value) && typeof value.value === 'string' ? { value: value.value } : {};
+}

@@ -1,0 +1,46 @@
+import { LineCounter, parseDocument } from 'yaml';
+import { inputError, type Place, type PlayError } from '../../util/errors.ts';
+import { wasEncrypted } from '../../vault/current.ts';
+import type { Entry } from '../entry.ts';
+import type { Value } from '../inventory.ts';
+import { combineMistakes } from '../mistakes.ts';
+import { TOO_DEEP, YAML_OPTIONS, yamlSlips } from './yaml-slips.ts';
+import { YamlValues } from './yaml-values.ts';
+
+/** A YAML file as plain JSON values, with the place of each key. */
+export interface YamlFile {
+  /** `undefined` when the file contains nothing but comments. */
+  readonly data: Value | undefined;
+  /** Where the data begins. */
+  readonly place: Place;
+  /** Mistakes in values and keys of a file whose syntax is correct. */
+  readonly mistakes: readonly PlayError[];
+  /** The keys of a map within `data`; empty for any other value. */
+  entries(map: Value | undefined): readonly Entry[];
+}
+
+/**
+ * Reads YAML 1.2 (and so JSON) with anchors and merge keys.
+ * @throws PlayError of kind `input`, with its place, when the text isn't YAML.
+ */
+export function readYaml(text: string, file: string): YamlFile {
+  const lines = new LineCounter();
+  const at = (offset: number): Place => {
+    const { line, col } = lines.linePos(offset);
+    return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
+  };
+  try {
+    const doc = parseDocument(text, { ...YAML_OPTIONS, lineCounter: lines });
+    if (doc.errors.length > 0) throw combineMistakes(yamlSlips(text, file));
+    const values = new YamlValues(doc.contents, at, wasEncrypted(text));
+    return {
+      data: doc.contents === null ? undefined : values.read(doc.contents),
+      place: at(doc.contents?.range[0] ?? 0),
+      mistakes: values.mistakes,
+      entries: (map) => (map !== null && typeof map === 'object' ? (values.entries.get(map) ?? []) : []),
+    };
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw inputError(TOO_DEEP, { where: { file }, cause: error });
+  }
+}

@@ -1,0 +1,253 @@
+import {
+  type Alias,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  type Node,
+  type Scalar,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
+import { inputError, type Place, PlayError } from '../../util/errors.ts';
+import { LIMITS } from '../../util/limits.ts';
+import { didYouMean } from '../../util/nearest.ts';
+import { type Secret, secret } from '../../util/secret.ts';
+import { isSecretTag } from '../../vault/tags.ts';
+import type { Entry } from '../entry.ts';
+import type { Value } from '../inventory.ts';
+import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
+import { isTemplate, markTemplates } from '../vars/templates.ts';
+import { nameIn, secretValue } from './secret-values.ts';
+
+/** Nested aliases can expand a small file to gigabytes; no real inventory has this many values. */
+export const MAX_VALUES = 1_000_000;
+
+/** Converts YAML nodes to plain values; collects mistakes instead of stopping at the first. */
+export class YamlValues {
+  readonly mistakes: PlayError[] = [];
+  /** The keys of each map that was created, in the order of the file; merged keys (`<<`) last. */
+  readonly entries = new WeakMap<object, readonly Entry[]>();
+  readonly #at: (offset: number) => Place;
+  readonly #targets: ReadonlyMap<Alias, Node>;
+  readonly #anchors: ReadonlySet<string>;
+  readonly #open = new Set<Node>();
+  #count = 0;
+  /** The first template in the value that is being read. */
+  #template: Place | undefined;
+  /** Whether the value that is being read is marked `!unsafe`, Ansible's tag for literal text. */
+  #literal = false;
+  readonly #root: Node | null;
+  readonly #isSecret: boolean;
+  readonly #secrets = new Map<Node, Secret>();
+
+  /** @param isSecret the file was encrypted as a whole: all strings in it are secrets */
+  constructor(root: Node | null, at: (offset: number) => Place, isSecret = false) {
+    this.#at = at;
+    this.#root = root;
+    this.#isSecret = isSecret;
+    const anchors = new Map<string, Node>();
+    const targets = new Map<Alias, Node>();
+    // An alias refers to the last anchor of its name before it.
+    visit(root, {
+      Node(_, node) {
+        if (isAlias(node)) {
+          const target = anchors.get(node.source);
+          if (target !== undefined) targets.set(node, target);
+        } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      },
+    });
+    this.#targets = targets;
+    this.#anchors = new Set(anchors.keys());
+  }
+
+  /** The value of a node; null where a mistake was found. */
+  read(node: Node | null | undefined): Value {
+    this.#count += 1;
+    if (this.#count > MAX_VALUES) {
+      throw inputError(`the file expands to more than ${MAX_VALUES} values`, {
+        where: this.#place(node),
+        why: 'its aliases refer to values that contain further aliases',
+      });
+    }
+    if (node === null || node === undefined) return null;
+    if (isAlias(node)) return this.#alias(node);
+    if (isSecretTag(node.tag)) return this.#secret(node, node.tag);
+    if (node.tag !== undefined && !/^(?:!|!unsafe|tag:yaml\.org,2002:\w+)$/.test(node.tag)) {
+      return this.#mistake(node, `unknown tag ${node.tag}`, {
+        next: 'remove it; the supported tags are !unsafe and those of YAML, such as !!str',
+      });
+    }
+    const within = this.#literal;
+    if (node.tag === '!unsafe') this.#literal = true;
+    try {
+      return isScalar(node) ? this.#scalar(node) : this.#collection(node);
+    } finally {
+      this.#literal = within;
+    }
+  }
+
+  /** An alias of a secret is the same secret: it is decrypted once. */
+  #secret(node: Node, tag: string): Secret | null {
+    try {
+      const made = this.#secrets.get(node) ?? secretValue(node, tag, this.#place(node), node === this.#root);
+      this.#secrets.set(node, made);
+      return made;
+    } catch (error) {
+      if (!(error instanceof PlayError)) throw error;
+      this.mistakes.push(error);
+      return null;
+    }
+  }
+
+  #collection(node: YAMLMap | YAMLSeq): Value {
+    if (this.#open.has(node)) return this.#mistake(node, 'a value contains itself through an alias');
+    if (this.#open.size >= LIMITS.nesting)
+      return this.#mistake(node, `the YAML is nested too deeply: more than ${LIMITS.nesting} levels`);
+    this.#open.add(node);
+    try {
+      return isMap(node) ? this.#map(node) : this.#list(node);
+    } finally {
+      this.#open.delete(node);
+    }
+  }
+
+  #list(node: YAMLSeq): Value {
+    const items = node.items.map((item) => this.#readWithTemplate(item as Node | null));
+    return markTemplates(
+      items.map(({ value }) => value),
+      items,
+    );
+  }
+
+  /** A value, and where the first template in it is. */
+  #readWithTemplate(node: Node | null): Pick<Entry, 'value' | 'template'> {
+    const before = this.#template;
+    this.#template = undefined;
+    const value = this.read(node);
+    const template = this.#template;
+    this.#template = before ?? template;
+    return { value, template };
+  }
+
+  #alias(alias: Alias): Value {
+    const target = this.#targets.get(alias);
+    if (target !== undefined) return this.read(target);
+    return this.#mistake(alias, `no anchor &${alias.source} before the alias *${alias.source}`, {
+      next: didYouMean(alias.source, this.#anchors) ?? 'write a value that begins with * in quotes',
+    });
+  }
+
+  #scalar(node: Scalar): Value {
+    const { source = '' } = node;
+    // The parser accepts !!float only for numbers with a point.
+    const isFloat = node.tag === 'tag:yaml.org,2002:float' && /^[-+]?\d+$/.test(source);
+    const value = isFloat ? Number(source) : node.value;
+    if (typeof value === 'number' && isSpecialNumber(value, source, isFloat))
+      this.#template ??= markNumber(this.#place(node), source);
+    else if (typeof value === 'string' && !this.#literal && isTemplate(value))
+      this.#template ??= this.#place(node);
+    if (typeof value === 'string' && value !== '' && this.#isSecret) return secret(value);
+    if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
+    if (typeof value !== 'number') return source;
+    if (!Number.isFinite(value)) {
+      return this.#mistake(node, `${source} can't be represented in JSON`, { next: 'quote it' });
+    }
+    if (Number.isInteger(value) && !Number.isSafeInteger(value) && /^[-+]?\d+$/.test(source)) {
+      return this.#mistake(node, 'a whole number is too large to be represented exactly', {
+        next: 'quote it',
+      });
+    }
+    return value;
+  }
+
+  #map(node: YAMLMap): Value {
+    const entries = new Map<string, Entry>();
+    const merged: Node[] = [];
+    for (const pair of node.items) {
+      const key = this.#resolve(pair.key as Node | null);
+      const value = pair.value as Node | null;
+      if (isScalar(key) && isMergeKey(key)) {
+        if (value !== null) merged.push(value);
+        continue;
+      }
+      if (key !== null && !isScalar(key)) {
+        const isTemplate = isMap(key) && node.flow === true;
+        if (isTemplate) {
+          this.#mistake(node, 'a value that begins with {{ is not in quotes', {
+            next: 'write the whole value in quotes: name: "{{ … }}"',
+          });
+        } else this.#mistake(key, 'a key is a map or a list', { next: 'write a name before the colon' });
+        continue;
+      }
+      const entry = {
+        ...keyText(key),
+        ...this.#readWithTemplate(value),
+        ...(this.#isSecret ? nameIn(key, value) : {}),
+        place: this.#place(pair.key as Node | null),
+      };
+      const first = entries.get(entry.key);
+      if (first === undefined) entries.set(entry.key, entry);
+      else this.#duplicate(entry, first);
+    }
+    for (const source of merged) this.#merge(source, entries);
+    const map = Object.fromEntries([...entries.values()].map(({ key, value }) => [key, value]));
+    const all = [...entries.values()];
+    this.entries.set(map, all);
+    return markTemplates(map, all);
+  }
+
+  #duplicate(entry: Entry, first: Entry): void {
+    this.mistakes.push(
+      inputError(`the key "${entry.key}" appears twice in one map`, {
+        where: entry.place,
+        why: `it first appears in line ${first.place.line}`,
+        next: 'keep one of them',
+      }),
+    );
+  }
+
+  /** A key of the map itself overrides a merged one, and the first of several merged maps overrides the later ones. */
+  #merge(source: Node, into: Map<string, Entry>): void {
+    const node = this.#resolve(source);
+    for (const part of isSeq(node) ? node.items : [source]) {
+      const before = this.#template;
+      const mistakes = this.mistakes.length;
+      const value = this.read(part as Node | null);
+      // Only the templates of entries that are not replaced count.
+      this.#template = before;
+      const entries = value !== null && typeof value === 'object' ? this.entries.get(value) : undefined;
+      if (entries === undefined && this.mistakes.length === mistakes) {
+        this.#mistake(source, 'the merge key << takes a map, an alias of a map, or a list of those');
+      }
+      for (const entry of entries ?? []) {
+        if (into.has(entry.key)) continue;
+        into.set(entry.key, entry);
+        this.#template ??= entry.template;
+      }
+    }
+  }
+
+  #resolve(node: Node | null): Node | null {
+    return isAlias(node) ? (this.#targets.get(node) ?? node) : node;
+  }
+
+  #place(node: Node | null | undefined): Place {
+    return this.#at(node?.range?.[0] ?? 0);
+  }
+
+  #mistake(node: Node, what: string, rest: { why?: string; next?: string | undefined } = {}): null {
+    this.mistakes.push(inputError(what, { where: this.#place(node), ...rest }));
+    return null;
+  }
+}
+
+function isMergeKey(key: Scalar): boolean {
+  return typeof key.value === 'symbol' && key.value.description === '<<';
+}
+
+function keyText(key: Scalar | null): { key: string; isString: boolean } {
+  if (typeof key?.value === 'string') return { key: key.value, isString: true };
+  return { key: key?.source ?? '', isString: false };
+}

@@ -1,0 +1,98 @@
+import { inputError } from '../../util/errors.ts';
+import { joinTexts, lettersOf, reserve } from '../budget.ts';
+import type { Operation } from '../operations.ts';
+import { isTrue, numberOf, text } from '../values.ts';
+
+/** Filters for the layout of texts, by name. */
+export const layoutFilters: Readonly<Record<string, Operation>> = {
+  indent: [
+    'width first blank',
+    (value, width = 4, isFirst = false, isBlank = false) =>
+      indent(
+        text(value),
+        typeof width === 'string' ? width : ' '.repeat(numberOf(width)),
+        isTrue(isFirst),
+        isTrue(isBlank),
+      ),
+  ],
+  center: ['width', (value, width = 80) => center(text(value), numberOf(width))],
+  truncate: [
+    'length killwords end leeway',
+    (value, length = 255, isHard = false, end = '...', leeway = 5) =>
+      truncate(text(value), numberOf(length), {
+        isHard: isTrue(isHard),
+        end: text(end),
+        leeway: numberOf(leeway),
+      }),
+  ],
+  wordcount: ['', (value) => (text(value).match(/[\p{L}\p{N}_]+/gu) ?? []).length],
+  comment: [
+    'style decoration beginning end prefix postfix prefix_count postfix_count newline',
+    (value, style = 'plain', ...others) => comment(text(value), text(style), others),
+  ],
+};
+
+function indent(value: string, by: string, isFirst: boolean, isBlank: boolean): string {
+  const lines = value.split('\n');
+  reserve(lines.length * by.length);
+  return lines.map((line, i) => ((i === 0 ? isFirst : isBlank || line !== '') ? by + line : line)).join('\n');
+}
+
+function center(value: string, width: number): string {
+  reserve(width);
+  const missing = Math.max(0, width - lettersOf(value).length);
+  // As in Python, the space that is left over is on the left if the width is odd.
+  const left = Math.floor(missing / 2) + (missing & width & 1);
+  return ' '.repeat(left) + value + ' '.repeat(missing - left);
+}
+
+function truncate(
+  value: string,
+  length: number,
+  { isHard, end, leeway }: { readonly isHard: boolean; readonly end: string; readonly leeway: number },
+): string {
+  const letters = lettersOf(value);
+  if (letters.length <= length + leeway) return value;
+  if (length < end.length) throw inputError(`"truncate" needs a length of at least ${end.length}`);
+  const kept = letters.slice(0, length - end.length).join('');
+  return (isHard ? kept : kept.replace(/ [^ ]*$/, '')) + end;
+}
+
+/** What is before each line of a comment, and around all lines. */
+const STYLES: Readonly<
+  Record<string, { readonly decoration: string; readonly around?: readonly [string, string] }>
+> = {
+  plain: { decoration: '# ' },
+  erlang: { decoration: '% ' },
+  c: { decoration: '// ' },
+  cblock: { decoration: ' * ', around: ['/*', ' */'] },
+  xml: { decoration: ' - ', around: ['<!--', '-->'] },
+};
+
+function comment(value: string, name: string, given: readonly unknown[]): string {
+  const style = Object.hasOwn(STYLES, name) ? STYLES[name] : undefined;
+  if (style === undefined)
+    throw inputError(`"comment" has no style "${name}"`, { next: `use ${Object.keys(STYLES).join(', ')}` });
+  const option = (index: number, otherwise: string | number) => text(given[index] ?? otherwise);
+  const decoration = option(0, style.decoration);
+  const [first, last] = style.around ?? ['', ''];
+  const [beginning, end] = [option(1, first), option(2, last)];
+  const edge = (given[0] === undefined ? style.decoration : decoration).trimEnd();
+  const [prefix, postfix] = [option(3, edge), option(4, edge)];
+  const newline = option(7, '\n');
+  reserve(value.split(newline).length * decoration.length);
+  const lines = (decoration + value.replaceAll(newline, newline + decoration)).replaceAll(
+    decoration + newline,
+    decoration.trimEnd() + newline,
+  );
+  return joinTexts(
+    [
+      beginning && beginning + newline,
+      (prefix && (prefix === newline ? newline : prefix + newline)).repeat(Number(option(5, 1))),
+      lines,
+      (newline + postfix).repeat(Number(option(6, 1))),
+      end && newline + end,
+    ],
+    '',
+  );
+}

@@ -1,0 +1,224 @@
+import { inputError } from '../../util/errors.ts';
+import { CONTAINER, ITEM, joinTexts, lettersOf, reserve } from '../budget.ts';
+import { undefinedError } from '../errors.ts';
+import type { Operation } from '../operations.ts';
+import { calculate } from '../python/arithmetic.ts';
+import { isEqual, order } from '../python/compare.ts';
+import { PythonRandom, withoutSeed } from '../python/python-random.ts';
+import { isTrue, itemsOf, numberOf, plain, text, Undefined } from '../values.ts';
+import { attribute, member } from './paths.ts';
+
+/** Filters for lists, by name. */
+export const listFilters: Readonly<Record<string, Operation>> = {
+  list: ['', (value) => itemsOf(value)],
+  length: ['', (value) => itemsOf(value).length],
+  count: ['', (value) => itemsOf(value).length],
+  first: ['', (value) => itemAt(value, 0, 'first')],
+  last: ['', (value) => itemAt(value, -1, 'last')],
+  join: [
+    'd attribute',
+    (value, separator = '', path) =>
+      joinTexts(
+        itemsOf(value).map((item) => text(path === undefined ? item : attribute(item, path))),
+        text(separator),
+      ),
+  ],
+  reverse: [
+    '',
+    (value) =>
+      typeof plain(value) === 'string'
+        ? lettersOf(text(value)).reverse().join('')
+        : [...itemsOf(value)].reverse(),
+  ],
+  sort: [
+    'reverse case_sensitive attribute',
+    (value, reverse = false, isSensitive = false, path) =>
+      sorted(itemsOf(value), isTrue(reverse), isTrue(isSensitive), path),
+  ],
+  unique: [
+    'case_sensitive attribute',
+    (value, isSensitive = false, path) => unique(itemsOf(value), isTrue(isSensitive), path),
+  ],
+  min: [
+    'case_sensitive attribute',
+    (value, isSensitive = false, path) => extreme(value, 'min', isSensitive, path),
+  ],
+  max: [
+    'case_sensitive attribute',
+    (value, isSensitive = false, path) => extreme(value, 'max', isSensitive, path),
+  ],
+  sum: [
+    'attribute start',
+    (value, path, start = 0) =>
+      itemsOf(value).reduce(
+        (sum, item) =>
+          calculate('+', sum, path === undefined || path === null ? item : attribute(item, path)),
+        start,
+      ),
+  ],
+  groupby: ['attribute default', (value, path, otherwise) => groupBy(itemsOf(value), path, otherwise)],
+  product: [
+    'a b',
+    (value, ...others) => product([value, ...others.filter((other) => other !== undefined)].map(itemsOf)),
+  ],
+  flatten: [
+    'levels skip_nulls',
+    (value, levels, skip = true) => flatten(itemsOf(value), levels, isTrue(skip)),
+  ],
+  union: ['other', (value, other) => unique([...itemsOf(value), ...itemsOf(other)], true)],
+  intersect: ['other', (value, other) => unique(itemsOf(value).filter(isIn(other)), true)],
+  difference: [
+    'other',
+    (value, other) =>
+      unique(
+        itemsOf(value).filter((item) => !isIn(other)(item)),
+        true,
+      ),
+  ],
+  symmetric_difference: [
+    'other',
+    (value, other) =>
+      unique(
+        [
+          ...itemsOf(value).filter((item) => !isIn(other)(item)),
+          ...itemsOf(other).filter((item) => !isIn(value)(item)),
+        ],
+        true,
+      ),
+  ],
+  batch: [
+    'linecount fill_with',
+    (value, size, filler) => batches(itemsOf(value), numberOf(size), filler ?? undefined),
+  ],
+  zip: [
+    'a b c d',
+    (value, ...others) => {
+      const lists = [value, ...others.filter((other) => other !== undefined)].map(itemsOf);
+      const length = Math.min(...lists.map((list) => list.length));
+      return Array.from({ length }, (_, i) => lists.map((list) => list[i]));
+    },
+  ],
+  zip_longest: [
+    'a b c d fillvalue',
+    (value, a, b, c, d, filler = null) => {
+      const lists = [value, ...[a, b, c, d].filter((other) => other !== undefined)].map(itemsOf);
+      const length = Math.max(...lists.map((list) => list.length));
+      return Array.from({ length }, (_, i) => lists.map((list) => (i < list.length ? list[i] : filler)));
+    },
+  ],
+  shuffle: ['seed', shuffle],
+  extract: [
+    'container morekeys',
+    (value, container, more) => {
+      const keys = [
+        value,
+        ...(more === undefined || more === null ? [] : Array.isArray(more) ? more : [more]),
+      ];
+      return keys.reduce<unknown>((found, key) => member(found, key, `the key "${text(key)}"`), container);
+    },
+  ],
+};
+
+function product(lists: readonly (readonly unknown[])[]): readonly unknown[] {
+  return lists.reduce<readonly (readonly unknown[])[]>(
+    (rows, list) => {
+      reserve(rows.length * list.length * CONTAINER);
+      return rows.flatMap((row) => list.map((item) => row.concat([item])));
+    },
+    [[]],
+  );
+}
+
+/** Lists of `size` items; with a filler, the last one is as long as the others. */
+function batches(items: readonly unknown[], size: number, filler: unknown): readonly unknown[] {
+  if (size < 1) throw inputError('"batch" needs a number greater than 0');
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, i) => {
+    const batch = items.slice(i * size, (i + 1) * size);
+    if (filler === undefined) return batch;
+    reserve(size * ITEM);
+    return [...batch, ...Array.from({ length: size - batch.length }, () => filler)];
+  });
+}
+
+/** @throws PlayError `input` without a seed */
+function shuffle(value: unknown, seed: unknown): readonly unknown[] {
+  if (seed !== undefined && seed !== null) return new PythonRandom(plain(seed)).shuffled(itemsOf(value));
+  throw withoutSeed('shuffle', '{{ servers | shuffle(seed=inventory_hostname) }}');
+}
+
+function itemAt(value: unknown, index: number, which: string): unknown {
+  const item = itemsOf(value).at(index);
+  return item === undefined ? missing(which) : item;
+}
+
+function missing(which: string): Undefined {
+  return new Undefined(undefinedError(`the ${which} item of an empty list is not defined`));
+}
+
+function isIn(list: unknown): (item: unknown) => boolean {
+  const items = itemsOf(list);
+  return (item) => items.some((each) => isEqual(each, item));
+}
+
+/** The value to compare by: an attribute, and without regard to case. */
+function keyOf(item: unknown, isSensitive: boolean, path: unknown): unknown {
+  const key = plain(path === undefined || path === null ? item : attribute(item, path));
+  return typeof key === 'string' && !isSensitive ? key.toLowerCase() : key;
+}
+
+function comparer(isSensitive: boolean, path: unknown): (a: unknown, b: unknown) => number {
+  return (a, b) => order(keyOf(a, isSensitive, path), keyOf(b, isSensitive, path));
+}
+
+/** The items in order: by an attribute, or by themselves. */
+export function sorted(
+  items: readonly unknown[],
+  isReverse: boolean,
+  isSensitive: boolean,
+  path: unknown,
+): readonly unknown[] {
+  const compare = comparer(isSensitive, path);
+  return [...items].sort(isReverse ? (a, b) => compare(b, a) : compare);
+}
+
+/** Pairs of a value and the items that have it, in the order of the values. */
+function groupBy(items: readonly unknown[], path: unknown, otherwise: unknown): readonly unknown[] {
+  const keyed = items.map((item) => {
+    const found = attribute(item, path);
+    return { item, value: found instanceof Undefined && otherwise !== undefined ? otherwise : found };
+  });
+  const groups: { readonly value: unknown; readonly items: unknown[] }[] = [];
+  for (const { item, value } of keyed.sort((a, b) => comparer(false, undefined)(a.value, b.value))) {
+    const last = groups.at(-1);
+    if (last !== undefined && isEqual(keyOf(last.value, false, undefined), keyOf(value, false, undefined))) {
+      last.items.push(item);
+    } else groups.push({ value, items: [item] });
+  }
+  return groups.map((group) => [group.value, group.items]);
+}
+
+function unique(items: readonly unknown[], isSensitive: boolean, path?: unknown): readonly unknown[] {
+  const seen = new Set<unknown>();
+  const deep: unknown[] = [];
+  return items.filter((item) => {
+    const key = keyOf(item, isSensitive, path);
+    if (typeof key !== 'object' || key === null) return !seen.has(key) && seen.add(key);
+    return !deep.some((other) => isEqual(other, key)) && deep.push(key);
+  });
+}
+
+function extreme(value: unknown, which: 'min' | 'max', isSensitive: unknown, path: unknown): unknown {
+  const compare = comparer(isTrue(isSensitive), path);
+  const [first, ...others] = itemsOf(value);
+  if (first === undefined) return missing(which);
+  const better = which === 'min' ? -1 : 1;
+  return others.reduce((best, item) => (compare(item, best) * better > 0 ? item : best), first);
+}
+
+function flatten(items: readonly unknown[], levels: unknown, skip: boolean): readonly unknown[] {
+  const depth = levels === undefined || levels === null ? Number.POSITIVE_INFINITY : numberOf(levels);
+  return items.flatMap((item) => {
+    if (skip && (item === null || item === 'None' || item === 'null')) return [];
+    return Array.isArray(item) && depth >= 1 ? flatten(item, depth - 1, skip) : [item];
+  });
+}

@@ -1,0 +1,56 @@
+import { inputError } from '../../util/errors.ts';
+import { spend } from '../budget.ts';
+import { entriesOf, isMap, plain, text, WholeFloat } from '../values.ts';
+
+interface Layout {
+  /** Spaces for each level; without it everything is on one line. */
+  readonly indent?: number | undefined;
+  readonly isSorted?: boolean;
+  readonly isAscii?: boolean;
+}
+
+/** JSON with the spaces of Python's `json.dumps`: `{"a": 1, "b": [1, 2]}`. */
+export function toJson(value: unknown, layout: Layout = {}): string {
+  return written(value, layout, '');
+}
+
+function written(given: unknown, layout: Layout, before: string): string {
+  spend(before.length);
+  if (given instanceof WholeFloat) return String(given);
+  const value = plain(given);
+  if (typeof value === 'string') return quoted(value, layout.isAscii ?? true);
+  const isList = Array.isArray(value);
+  if (!isList && !isMap(value)) return JSON.stringify(value) ?? 'null';
+  const inner = before + ' '.repeat(layout.indent ?? 0);
+  const items = isList
+    ? value.map((item) => written(item, layout, inner))
+    : sorted(entriesOf(value), layout).map(
+        ([key, item]) => `${quoted(key, layout.isAscii ?? true)}: ${written(item, layout, inner)}`,
+      );
+  const [open, close] = isList ? ['[', ']'] : ['{', '}'];
+  if (items.length === 0 || layout.indent === undefined) return `${open}${items.join(', ')}${close}`;
+  return `${open}\n${inner}${items.join(`,\n${inner}`)}\n${before}${close}`;
+}
+
+function sorted(entries: readonly (readonly [string, unknown])[], { isSorted }: Layout) {
+  return isSorted ? [...entries].sort(([a], [b]) => (a < b ? -1 : 1)) : entries;
+}
+
+function quoted(value: string, isAscii: boolean): string {
+  const json = JSON.stringify(value);
+  if (!isAscii) return json;
+  return json.replace(/[\x7f-\uffff]/g, (char) =>
+    char === '\x7f' ? char : `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}
+
+/** @throws PlayError `input` if the text is not JSON */
+export function fromJson(value: unknown): unknown {
+  try {
+    return JSON.parse(text(value));
+  } catch (error) {
+    // The message would quote the text, which may be secret.
+    if (!(error instanceof SyntaxError)) throw error;
+    throw inputError('the text is not JSON');
+  }
+}

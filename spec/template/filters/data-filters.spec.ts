@@ -1,0 +1,53 @@
+import { evaluates, refuses } from '../support.ts';
+
+describe('filters for numbers and maps', () => {
+  evaluates([
+    ['-2.0 | abs ~ ""', '2.0'],
+    ['2 | round ~ ""', '2'],
+    ['2 | round(0, "ceil") ~ ""', '2.0'],
+    ['2.55 | round(1, "floor")', 2.5],
+    ['"12" | int(0, 8)', 10],
+    ['"zz" | int(7, 16)', 7],
+    ['words | int(3)', 3],
+    ['on | int', 1],
+    ['1.0 | bool', true],
+    ['{"a": 1} | combine([{"b": 2}, {"c": 3}])', { a: 1, b: 2, c: 3 }],
+    ['{"a": 1} | combine(none)', { a: 1 }],
+    ['{"a": [1, 2]} | combine({"a": [2, 3]}, list_merge="append_rp")', { a: [1, 2, 3] }],
+    ['{"a": [1, 2]} | combine({"a": [2, 3]}, list_merge="keep")', { a: [1, 2] }],
+    ['27 | root(3)', 3],
+    ['10 | log', Math.LN10],
+    ['8 | log(2) | round(3)', 3],
+    ['1536 | human_readable(true)', '1.50 Kb'],
+    ['"10" | human_to_bytes("M")', 10485760],
+    ['"10Mb" | human_to_bytes(isbits=true)', 10485760],
+    ['1 | filesizeformat', '1 Byte'],
+    ['60 | random(seed=5000000000)', 5],
+    ['port | mandatory("set a port")', 80],
+    ['{"x": {"l": [1, 2]}} | subelements("l") | map("last") | list', [1, 2]],
+    ['[{"a": {"l": [7]}}] | subelements(["a", "l"]) | map("last") | list', [7]],
+    ['{"x": {"n": "k"}} | rekey_on_member("n")', { k: { n: 'k' } }],
+    ['[{"n": "k", "i": 1}, {"n": "k", "i": 2}] | rekey_on_member("n", "overwrite")', { k: { n: 'k', i: 2 } }],
+    ['{"a": {"b": {"c": 1}}} | to_nice_yaml(indent=1)', 'a:\n  b:\n    c: 1\n'],
+    ['("x" ~ " y" * 60) | to_yaml(width=-1)', `x${' y'.repeat(60)}\n`],
+    ['("x y" ~ " z" * 40) | to_yaml(width=3) | length', 86],
+    ['{"a": "b\u0081c"} | to_yaml', '{a: "b\\x81c"}\n'],
+    ['{"a": "b\u{1f600}c"} | to_yaml', '{a: "b\\U0001F600c"}\n'],
+  ]);
+
+  refuses([
+    ['2.5 | round(0, "up")', /"round" has no method "up"\n.*\nuse common, ceil or floor/],
+    ['{"a": 1} | combine({"b": 1}, deep=true)', /"combine" has no argument "deep"/],
+    ['{"a": [1]} | combine({"a": [2]}, list_merge="both")', /"combine" has no list_merge "both"/],
+    ['[{"k": 1}] | items2dict', /an item of "items2dict" has no key "key"/],
+    ['words | dict2items', /expected a map, not a list/],
+    ['"abc" | abs', /expected a number, not a string/],
+    ['0 | log', /"log" needs a number greater than 0/],
+    ['60 | random(seed=1.5)', /the seed of "random" must be a string or a whole number/],
+    ['0 | random(seed="a")', /"random" needs a limit from 1/],
+    ['nope | mandatory', /"nope" is not defined/],
+    ['db | dictsort(by="both")', /"dictsort" sorts by key or by value/],
+    ['[{"n": "k"}, {"n": "k"}] | rekey_on_member("n")', /two items have the n "k"/],
+    ['on | ternary("a")', /"ternary" needs two values/],
+  ]);
+});
