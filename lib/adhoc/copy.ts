@@ -2,9 +2,9 @@ import { lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { basename, join, posix, resolve } from 'node:path';
 import type { Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
-import { directory } from '../tasks/directory.ts';
-import { type Attributes, file } from '../tasks/file.ts';
-import { link } from '../tasks/link.ts';
+import { directory } from '../tasks/files/directory.ts';
+import { type Attributes, file } from '../tasks/files/file.ts';
+import { link } from '../tasks/files/link.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 
 /** More entries of a folder are refused: each one is a task. */

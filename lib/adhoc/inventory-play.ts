@@ -5,7 +5,7 @@ import type { InProcessPlay, InProcessTask } from '../model/in-process.ts';
 import { playSteps } from '../model/operation.ts';
 import type { Play } from '../model/play.ts';
 import type { RoleUse } from '../model/role.ts';
-import { file } from '../tasks/file.ts';
+import { file } from '../tasks/files/file.ts';
 import { PlayError } from '../util/errors.ts';
 import { writeBytes } from '../util/file-bytes.ts';
 

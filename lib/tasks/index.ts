@@ -1,25 +1,30 @@
-export { type ActionWant, action } from './action.ts';
-export { type ArchiveWant, archive } from './archive.ts';
-export { type CheckWant, check } from './check.ts';
-export { type CommandWant, command } from './command.ts';
-export { type DirectoryWant, directory } from './directory.ts';
-export { type DownloadWant, download } from './download.ts';
-export { type Attributes, type Backup, type FileWant, file, type Validate } from './file.ts';
-export { flushHandlers } from './flush-handlers.ts';
-export { type GroupWant, group } from './group.ts';
-export { daemonReload, reload, restart } from './handlers.ts';
-export { type LineWant, line } from './line.ts';
-export { type LinkWant, link } from './link.ts';
-export { type PackageWant, packages } from './package.ts';
-export { type PackageFilesWant, type PackageFileWant, packageFiles, packageOf } from './package-files.ts';
-export { type PackageListsWant, packageLists } from './package-lists.ts';
-export { packagePlan } from './package-plan.ts';
-export { type PackageRepositoryWant, packageRepository } from './package-repository.ts';
-export { type PackageUpgradeWant, packageUpgrade } from './package-upgrade.ts';
-export { type PermissionsWant, permissions } from './permissions.ts';
-export { type RebootWant, reboot, requireReboot } from './reboot.ts';
-export { type ServiceWant, service, type UnitState, unitFact } from './service.ts';
-export { type SysctlWant, sysctl } from './sysctl.ts';
-export { type TouchWant, touch } from './touch.ts';
-export { type UntilWant, until } from './until.ts';
-export { type UserWant, user } from './user.ts';
+export { type GroupWant, group } from './accounts/group.ts';
+export { type UserWant, user } from './accounts/user.ts';
+export { type ActionWant, action } from './commands/action.ts';
+export { type CheckWant, check } from './commands/check.ts';
+export { type CommandWant, command } from './commands/command.ts';
+export { flushHandlers } from './commands/flush-handlers.ts';
+export { type UntilWant, until } from './commands/until.ts';
+export { type LineWant, line } from './edits/line.ts';
+export { type DirectoryWant, directory } from './files/directory.ts';
+export { type Attributes, type Backup, type FileWant, file, type Validate } from './files/file.ts';
+export { type LinkWant, link } from './files/link.ts';
+export { type PermissionsWant, permissions } from './files/permissions.ts';
+export { type TouchWant, touch } from './files/touch.ts';
+export { type PackageWant, packages } from './packages/package.ts';
+export {
+  type PackageFilesWant,
+  type PackageFileWant,
+  packageFiles,
+  packageOf,
+} from './packages/package-files.ts';
+export { type PackageListsWant, packageLists } from './packages/package-lists.ts';
+export { packagePlan } from './packages/package-plan.ts';
+export { type PackageRepositoryWant, packageRepository } from './packages/package-repository.ts';
+export { type PackageUpgradeWant, packageUpgrade } from './packages/package-upgrade.ts';
+export { daemonReload, reload, restart } from './services/handlers.ts';
+export { type ServiceWant, service, type UnitState, unitFact } from './services/service.ts';
+export { type RebootWant, reboot, requireReboot } from './system/reboot.ts';
+export { type SysctlWant, sysctl } from './system/sysctl.ts';
+export { type ArchiveWant, archive } from './transfers/archive.ts';
+export { type DownloadWant, download } from './transfers/download.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { file } from '../../lib/tasks/file.ts';
+import { file } from '../../lib/tasks/files/file.ts';
 import { Secret, secret } from '../../lib/util/secret.ts';
 
 describe('a secret in the arguments of a task', () => {

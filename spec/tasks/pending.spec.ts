@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Pending, Task } from '../../lib/model/task.ts';
+import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
 import { archive, directory, file, group, line, link, service, user } from '../../lib/tasks/index.ts';
-import { sha256Of } from '../../lib/tasks/support/checksum.ts';
 
 /** What a task would change after earlier tasks, given what its probe prints. */
 function changes(task: Task, stdout: string, ...claims: readonly Pending['claims'][]): readonly string[] {

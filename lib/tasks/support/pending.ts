@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { pendingSummary } from '../../model/pending-summary.ts';
 import type { Pending } from '../../model/task.ts';
-import type { Entry } from './entry.ts';
+import type { Entry } from '../files/support/entry.ts';
 
 /** By claim: its last value, and the position of the last claim that removes it, creates it, or creates something below it. */
 const pathsOf = pendingSummary(

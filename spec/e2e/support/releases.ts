@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { localFile } from '../../../lib/tasks/support/checksum.ts';
+import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import { command, LAB, lab, on } from './lab.ts';
 
 /** Where Erlang is installed on the hosts. */

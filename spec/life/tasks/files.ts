@@ -15,7 +15,7 @@ import {
   sh,
   until,
 } from '../../../lib/index.ts';
-import { localFile } from '../../../lib/tasks/support/checksum.ts';
+import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
 import { folder, ROOT, SERVER, withAcl } from './world.ts';
 

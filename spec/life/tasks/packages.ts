@@ -8,7 +8,7 @@ import {
   packageUpgrade,
   sh,
 } from '../../../lib/index.ts';
-import { localFile } from '../../../lib/tasks/support/checksum.ts';
+import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
 import { folder, ROOT, SERVER } from './world.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Handler, Task, TaskOptions } from '../../../lib/model/task.ts';
-import { check } from '../../../lib/tasks/check.ts';
-import { flushHandlers } from '../../../lib/tasks/flush-handlers.ts';
-import { until } from '../../../lib/tasks/until.ts';
+import { check } from '../../../lib/tasks/commands/check.ts';
+import { flushHandlers } from '../../../lib/tasks/commands/flush-handlers.ts';
+import { until } from '../../../lib/tasks/commands/until.ts';
 import type { ScriptAnswer } from '../../../lib/testing/scripted-host.ts';
 import type { SentPart } from '../../../lib/testing/sent-batch.ts';
 import { sh } from '../../../lib/util/sh.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { check } from '../../../lib/tasks/check.ts';
+import { check } from '../../../lib/tasks/commands/check.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { Site } from '../site.ts';
 import { action, convergeOn, ThingHost, thing } from '../things.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { until } from '../../../lib/tasks/until.ts';
+import { until } from '../../../lib/tasks/commands/until.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { convergeOn, ThingHost, thing } from '../things.ts';
 

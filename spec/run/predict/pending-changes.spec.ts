@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { PendingChanges } from '../../../lib/run/predict/pending-changes.ts';
 import { directory } from '../../../lib/tasks/index.ts';
-import { packages } from '../../../lib/tasks/package.ts';
+import { packages } from '../../../lib/tasks/packages/package.ts';
 
 describe('PendingChanges', () => {
   const folder = directory({ path: '/opt/x' });

@@ -8,7 +8,7 @@ import { defineHandoff } from '../../../lib/model/handoff.ts';
 import { parallel } from '../../../lib/model/parallel.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import { run } from '../../../lib/run/run.ts';
-import { action as shellAction } from '../../../lib/tasks/action.ts';
+import { action as shellAction } from '../../../lib/tasks/commands/action.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';

@@ -5,7 +5,7 @@ import { parseInventory } from '../../../../lib/inventory/load.ts';
 import type { Playbook } from '../../../../lib/model/play.ts';
 import type { RunOptions } from '../../../../lib/run/options.ts';
 import { run } from '../../../../lib/run/run.ts';
-import { action } from '../../../../lib/tasks/action.ts';
+import { action } from '../../../../lib/tasks/commands/action.ts';
 import { ScriptedHost } from '../../../../lib/testing/scripted-host.ts';
 import { sh } from '../../../../lib/util/sh.ts';
 

@@ -1,0 +1,95 @@
+import { primaryUsers, willHaveAccount } from '../../model/accounts.ts';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import { ACCOUNT, validateName } from '../support/names.ts';
+
+/** A group of users. */
+export interface GroupWant {
+  /** Also one of a directory, as in `domain users`. */
+  readonly name: string;
+  /** Its number. Default: unchanged, or the next free one. */
+  readonly gid?: number | undefined;
+  /** For a new group: take a gid from the system's range. */
+  readonly system?: boolean | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+}
+
+/** The group's gid; undefined if the group does not exist. */
+export interface GroupState {
+  readonly gid?: number | undefined;
+  /** Only for `absent`: the local users whose primary group it is. */
+  readonly users?: readonly string[];
+}
+
+export const groupType: TaskType<GroupWant, GroupState> = {
+  name: 'group',
+  title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
+  claims: ({ name, state = 'present', gid = '' }) => ({ [`group ${name}`]: `${state} ${gid}`.trim() }),
+  validate: ({ name }) => validateName('group', name, ACCOUNT),
+  fact: ({ name, state }) =>
+    defineFact({
+      name: `group ${name}`,
+      script: state === 'absent' ? absenceProbe(name) : sh`getent group ${name} || echo absent`,
+      parse: (reply) => parse(reply, name),
+    }),
+  diff,
+  after: ({ gid }, want) => (want.state === 'absent' ? {} : { gid: want.gid ?? gid }),
+  apply,
+};
+
+/**
+ * A group, present or absent.
+ * @example
+ * group({ name: 'app', system: true })
+ */
+export const group = defineTask(groupType);
+
+function absenceProbe(name: string): Script {
+  return sh`if g=$(getent group ${name}); then
+  printf '%s\n' "$g"
+  g=\${g%:*}
+  while IFS=: read -r user _ _ gid _; do
+    if [ "$gid" = "\${g##*:}" ]; then printf '%s\n' "$user"; fi
+  done </etc/passwd
+else echo absent; fi`;
+}
+
+function parse({ stdout }: Reply, name: string): GroupState {
+  if (stdout === 'absent') return {};
+  const gid = /^[^:]+:[^:]*:(\d+):/.exec(stdout)?.[1];
+  if (gid === undefined) throw new Error(`unexpected output for group ${name}: '${stdout}'`);
+  return { gid: Number(gid), users: stdout.split('\n').slice(1) };
+}
+
+function diff(
+  { gid, users = [] }: GroupState,
+  want: GroupWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  const exists = willHaveAccount(pending, `group ${want.name}`) ?? gid !== undefined;
+  if (want.state === 'absent') {
+    if (!exists) return [];
+    const [user] = primaryUsers(pending, want.name, users);
+    if (user === undefined) return [{ what: 'group', from: 'present', to: 'absent' }];
+    throw new Error(
+      `${want.name} is the primary group of ${user}: remove the user or change its group first`,
+    );
+  }
+  if (!exists) return [{ what: 'group', from: 'absent', to: 'present' }];
+  if (want.gid === undefined || want.gid === gid) return [];
+  if (gid === undefined) throw new Error(`the gid of group ${want.name} is known only after it is created`);
+  return [{ what: 'gid', from: String(gid), to: String(want.gid) }];
+}
+
+function apply(
+  { name, gid, system, state }: GroupWant,
+  _changes: readonly Change[],
+  now: GroupState,
+): Script {
+  if (state === 'absent') return sh`groupdel ${name}`;
+  const number = gid === undefined ? [] : ['-g', gid];
+  if (now.gid !== undefined) return sh`groupmod ${number} ${name}`;
+  return sh`groupadd ${[...(system ? ['-r'] : []), ...number, name]}`;
+}

@@ -1,0 +1,250 @@
+import { willHaveAccount } from '../../model/accounts.ts';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Secret } from '../../util/secret.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { listMounts, refuseMounts } from '../files/support/mounts.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { ACCOUNT, validateName } from '../support/names.ts';
+import { hostPath } from '../support/paths.ts';
+import { makeHome, passwordProbe, setPassword, validatePasswordHash } from './account.ts';
+
+/** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
+export interface UserWant {
+  /** Also one of a directory, as in `ann@example.org`. */
+  readonly name: string;
+  /** Its number. Default: unchanged. */
+  readonly uid?: number | undefined;
+  /** Name of the primary group, which must exist. Default: unchanged. */
+  readonly group?: string | undefined;
+  /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */
+  readonly groups?: readonly string[] | undefined;
+  /** Leave the supplementary groups that are not in `groups`. */
+  readonly onlyGroups?: boolean | undefined;
+  /** Absolute path. The files of an old home are not moved. Default: unchanged. */
+  readonly home?: string | undefined;
+  /** Create the home directory if it is missing. Default: only for a new user that is not a system user. */
+  readonly createHome?: boolean | undefined;
+  /** The login shell. Default: unchanged. */
+  readonly shell?: string | undefined;
+  /** The full name. Default: unchanged. */
+  readonly comment?: string | undefined;
+  /** As in /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default: unchanged. */
+  readonly passwordHash?: string | Secret | undefined;
+  /** For a new user: take a uid from the system's range, without password aging. */
+  readonly system?: boolean | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** With `state: 'absent'`: also remove the home directory. */
+  readonly removeHome?: boolean | undefined;
+}
+
+export interface Account {
+  readonly uid: number;
+  readonly comment: string;
+  readonly home: string;
+  readonly shell: string;
+  /** Name of the primary group. */
+  readonly group: string;
+  /** Names of all groups, including the primary one. */
+  readonly groups: readonly string[];
+  /** Whether the wanted home directory exists; without a wanted one, the current one. */
+  readonly hasHome: boolean;
+}
+
+/** `account` is undefined if the user does not exist. */
+export type UserState = {
+  readonly account?: Account | undefined;
+  /** Wanted groups that do not exist. */
+  readonly missing: readonly string[];
+  /** Wanted groups that `id` prints under another name: in another case, or that of a group with the same gid. */
+  readonly aliases?: ReadonlyMap<string, string>;
+  /** The mount points in a home directory that is to be removed. */
+  readonly mounts?: readonly string[];
+  readonly hasOtherPassword?: boolean;
+};
+
+export const userType: TaskType<UserWant, UserState> = {
+  name: 'user',
+  title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
+  claims: ({ name, state, passwordHash, ...rest }) => ({
+    [`user ${name}`]:
+      state === 'absent'
+        ? 'absent'
+        : JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) }),
+  }),
+  validate,
+  fact: (want) => {
+    const { name } = want;
+    const home = (want.state === 'absent' ? undefined : want.home) ?? sh`"\${h##*:}"`;
+    return defineFact({
+      name: `user ${name}`,
+      script: sh`ids=
+if u=$(getent passwd ${name}); then
+  printf '%s\n' "$u"
+  ids=$(id ${name})
+  printf '%s\n' "$ids"
+  h=\${u%:*}
+  if [ -d ${home} ]; then echo home; else echo homeless; fi
+  ${want.state === 'absent' && want.removeHome ? listMounts(sh`${home}`) : sh`:`}
+  ${want.passwordHash === undefined ? sh`:` : passwordProbe(name, want.passwordHash)}
+else echo absent; fi
+for g in ${groupsOf(want)}; do
+  case $ids in *"($g)"*) ;; *) 
+    if row=$(getent group "$g"); then row=\${row%:*}; printf 'gid %s %s\n' "\${row##*:}" "$g"
+    else printf 'missing %s\n' "$g"; fi ;;
+  esac
+done`,
+      parse: (reply) => parse(reply, name),
+    });
+  },
+  diff,
+  apply,
+};
+
+/**
+ * A user, present or absent.
+ * @example
+ * user({ name: 'deploy', groups: ['adm'], shell: '/bin/bash' })
+ */
+export const user = defineTask(userType);
+
+function validate(want: UserWant): void {
+  validateName('user', want.name, ACCOUNT);
+  for (const name of groupsOf(want)) validateName('group', name, ACCOUNT);
+  if (want.passwordHash !== undefined) validatePasswordHash(want.name, want.passwordHash);
+  if (want.home !== undefined) hostPath(want.home);
+  for (const text of [want.home, want.shell, want.comment]) {
+    if (text !== undefined && /[:\n]/.test(text))
+      throw new Error(`user ${want.name}: '${text}' contains a colon or a newline`);
+  }
+}
+
+function groupsOf({ group, groups = [], state }: UserWant): readonly string[] {
+  return state === 'absent' ? [] : [...groups, ...(group === undefined ? [] : [group])];
+}
+
+function parse({ stdout }: Reply, name: string): UserState {
+  const rows = stdout.split('\n');
+  const missing = rows.flatMap((line) => /^missing (.+)$/.exec(line)?.[1] ?? []);
+  const [passwd = '', id = '', home = ''] = rows;
+  if (passwd === 'absent') return { missing };
+  if (rows.includes('password unreadable'))
+    throw new Error(`can't read the password of ${name}: that needs root and a local user`);
+  const fields = passwd.split(':');
+  const groups = [...id.replace(/^.*? groups=/, '').matchAll(/\d+\(([^)]*)\)/g)].map(
+    ([, group = '']) => group,
+  );
+  const primary = / gid=\d+\(([^)]*)\)/.exec(id)?.[1];
+  if (fields.length !== 7 || !/^home(less)?$/.test(home)) {
+    throw new Error(`unexpected output for user ${name}: '${stdout}'`);
+  }
+  const [, , uid = '', gid = '', comment = '', dir = '', shell = ''] = fields;
+  const names = new Map(
+    [...id.replace(/^.*? gid=/, '').matchAll(/(\d+)\(([^)]*)\)/g)].map(([, number, group]) => [
+      number,
+      group,
+    ]),
+  );
+  const aliases = new Map(
+    [...stdout.matchAll(/^gid (\d+) (.+)$/gm)].flatMap(([, number, wanted = '']) => {
+      const printed = names.get(number);
+      return printed === undefined ? [] : [[wanted, printed] as const];
+    }),
+  );
+  const mounts = rows.filter((row) => row.startsWith('.'));
+  const hasHome = home === 'home';
+  return {
+    account: { uid: Number(uid), comment, home: dir, shell, group: primary ?? gid, groups, hasHome },
+    missing,
+    ...(aliases.size > 0 && { aliases }),
+    ...(mounts.length > 0 && { mounts }),
+    ...(rows.includes('password other') && { hasOtherPassword: true }),
+  };
+}
+
+function diff(
+  { account, missing, aliases, mounts, hasOtherPassword }: UserState,
+  want: UserWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  if (account) refuseMounts(account.home, mounts);
+  if (want.state === 'absent') return account ? [{ what: 'user', from: 'present', to: 'absent' }] : [];
+  const group = groupsOf(want).find(
+    (name) => !(willHaveAccount(pending, `group ${name}`) ?? !missing.includes(name)),
+  );
+  if (group !== undefined)
+    throw new Error(`the host has no group ${group}: add group({ name: '${group}' }) before it`);
+  if (!account) return [{ what: 'user', from: 'absent', to: 'present' }];
+  const changes: Change[] = [];
+  const compare = (what: string, from: string | number, to: string | number | undefined) => {
+    if (to !== undefined && to !== from) changes.push({ what, from: String(from), to: String(to) });
+  };
+  compare('uid', account.uid, want.uid);
+  const printed = (name: string) => aliases?.get(name) ?? name;
+  const primary = printed(want.group ?? account.group);
+  compare('group', account.group, primary);
+  if (want.groups) {
+    const others = account.groups.filter(
+      (name) =>
+        name !== primary && name !== account.group && willHaveAccount(pending, `group ${name}`) !== false,
+    );
+    const wanted = [...new Set(want.groups.map(printed))].filter((name) => name !== primary);
+    const goal = want.onlyGroups ? wanted : [...new Set([...others, ...wanted])];
+    compare('groups', others.toSorted().join(','), goal.toSorted().join(','));
+  }
+  compare('home', account.home, want.home);
+  compare('shell', account.shell, want.shell);
+  compare('comment', account.comment, want.comment);
+  if (hasOtherPassword) changes.push({ what: 'password' });
+  if (want.createHome && !account.hasHome)
+    changes.push({ what: 'home directory', from: 'absent', to: 'present' });
+  return changes;
+}
+
+function apply(want: UserWant, changes: readonly Change[], { account }: UserState): Script {
+  const { name } = want;
+  // Without a home directory, `userdel -r` removes the user and fails.
+  if (want.state === 'absent')
+    return sh`userdel ${[...(want.removeHome && account?.hasHome ? ['-r'] : []), name]}`;
+  const password = want.passwordHash !== undefined && setPassword(name, want.passwordHash);
+  if (!account) return lines(create(want), password);
+  const flags: Readonly<Record<string, string>> = {
+    uid: '-u',
+    group: '-g',
+    home: '-d',
+    shell: '-s',
+    comment: '-c',
+  };
+  const args = changes.flatMap(({ what, to = '' }) => (flags[what] ? [flags[what], to] : []));
+  // `id` also lists the groups of a directory, and does not say whether the primary group is a supplementary one, too.
+  if (want.groups && changes.some(({ what }) => what === 'groups' || what === 'group')) {
+    const added = want.groups.filter((each) => each === account.group || !account.groups.includes(each));
+    if (want.onlyGroups) args.push('-G', want.groups.join(','));
+    else if (added.length > 0) args.push('-a', '-G', added.join(','));
+  }
+  const missing = changes.some(({ what }) => what === 'home directory');
+  return lines(
+    args.length > 0 && sh`usermod ${args} ${name}`,
+    changes.some(({ what }) => what === 'password') && password,
+    missing && makeHome(name, want.home ?? account.home),
+  );
+}
+
+function create(want: UserWant): Script {
+  const { name, uid, group, groups, home, shell, comment, system } = want;
+  const args = [
+    system ? ['-r'] : [],
+    (want.createHome ?? !system) ? ['-m'] : ['-M'],
+    uid === undefined ? [] : ['-u', uid],
+    group === undefined ? [] : ['-g', group],
+    groups?.length ? ['-G', groups.join(',')] : [],
+    home === undefined ? [] : ['-d', home],
+    shell === undefined ? [] : ['-s', shell],
+    comment === undefined ? [] : ['-c', comment],
+  ].flat();
+  if (group !== undefined) return sh`useradd ${args} ${name}`;
+  // useradd refuses to create the user's own group if a group of that name exists.
+  return sh`if getent group ${name} >/dev/null; then set -- -g ${name}; else set --; fi
+useradd "$@" ${args} ${name}`;
+}

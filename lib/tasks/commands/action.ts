@@ -1,0 +1,35 @@
+import { defineFact } from '../../model/fact.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import { inContext, type ScriptContext, validateContext } from './script-context.ts';
+
+/** A task without a state of its own: it runs, and counts as changed, in every run. */
+export interface ActionWant extends ScriptContext {
+  /** What it does, for the report. */
+  readonly title: string;
+  /** Runs with `set -eu`. */
+  readonly run: Script;
+}
+
+/** An action has no state to read. */
+const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null });
+
+export const actionType: TaskType<ActionWant, null> = {
+  name: 'action',
+  always: true,
+  title: ({ title }) => title,
+  validate({ title, ...context }) {
+    validateContext(context);
+    if (title.trim() === '') throw new Error('action needs a title');
+  },
+  fact: () => nothing,
+  diff: () => [{ what: 'run' }],
+  apply: (want) => inContext(want.run, want),
+};
+
+/**
+ * A script that runs every time and always counts as changed. Prefer `command` with a guard.
+ * @example
+ * action({ title: 'empty the cache', run: sh`bin/console cache:clear`, cwd: '/srv/app' })
+ */
+export const action = defineTask(actionType);

@@ -1,0 +1,41 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import { PlayError } from '../../util/errors.ts';
+import type { Script } from '../../util/sh.ts';
+
+/** A condition that must hold before the next task; never changes anything. */
+export interface CheckWant {
+  /** The condition, as in `the clock is synchronised`. */
+  readonly that: string;
+  /** A read-only script. */
+  readonly probe: Script;
+  /** Checks the output: returns true, or the reason why the condition is false. */
+  readonly holds: (reply: Reply) => true | string;
+  /** What the user can do about it. */
+  readonly next?: string | undefined;
+}
+
+export const requirementType: TaskType<CheckWant, Reply> = {
+  name: 'requirement',
+  title: ({ that }) => `check that ${that}`,
+  fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
+  diff(reply, { that, holds, next }) {
+    const verdict = holds(reply);
+    if (verdict === true) return [];
+    throw new PlayError({ kind: 'failed', what: `the condition is false: ${that}`, why: verdict, next });
+  },
+  apply() {
+    throw new Error('a check changes nothing');
+  },
+};
+
+/**
+ * A condition that must hold. If it does not, the task fails with the reason; it never changes anything.
+ * @example
+ * check({
+ *   that: 'the data volume is mounted',
+ *   probe: sh`mountpoint -q /data`,
+ *   holds: ({ code }) => code === 0 || '/data is not a mount point',
+ * })
+ */
+export const check = defineTask(requirementType);

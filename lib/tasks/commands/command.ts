@@ -1,0 +1,110 @@
+import { defineFact } from '../../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { hostPath } from '../support/paths.ts';
+import { willExist } from '../support/pending.ts';
+import { inContext, type ScriptContext, validateContext } from './script-context.ts';
+
+interface CommandBase extends ScriptContext {
+  /** Runs with `set -eu`. */
+  readonly run: Script;
+}
+
+interface Guards {
+  /** Already done if this read-only script succeeds. It has `cwd` and `env`, too. */
+  readonly unless: Script;
+  /** Already done if this path exists. */
+  readonly creates: string;
+  /** Already done if this path does not exist. */
+  readonly removes: string;
+}
+
+/**
+ * A command with guards that tell when it is already done; all guards must hold. If one does not hold after the command
+ * ran, the task fails. For a command without a guard, use `action`.
+ */
+export type CommandWant = CommandBase &
+  (Pick<Guards, 'unless'> | Pick<Guards, 'creates'> | Pick<Guards, 'removes'>) &
+  Partial<Guards>;
+
+/** The names of the guards that don't hold. */
+export interface CommandState {
+  readonly open: readonly string[];
+}
+
+export const commandType: TaskType<CommandWant, CommandState> = {
+  name: 'command',
+  title: ({ run }) => `command ${firstLine(run)}`,
+  validate(want) {
+    validateContext(want);
+    if (!want.unless && want.creates === undefined && want.removes === undefined) {
+      throw new Error(
+        'command needs unless, creates or removes; for a command without a guard, use action()',
+      );
+    }
+    for (const path of [want.creates, want.removes]) if (path !== undefined) hostPath(path);
+  },
+  fact: ({ run, unless, creates, removes, cwd, env }) =>
+    defineFact({
+      name: `guard of command ${firstLine(run)}`,
+      script: lines(
+        creates !== undefined && sh`[ -e ${creates} ] || [ -L ${creates} ] || echo creates`,
+        removes !== undefined && sh`if [ -e ${removes} ] || [ -L ${removes} ]; then echo removes; fi`,
+        unless && unlessProbe(inContext(unless, { cwd, env })),
+        sh`echo asked`,
+      ),
+      parse({ stdout, stderr }) {
+        const open = stdout.split('\n');
+        if (open.pop() !== 'asked') throw new Error(`the guard failed: ${stderr}`);
+        return { open };
+      },
+    }),
+  diff: ({ open }, want, pending): readonly Change[] => {
+    const goals: Readonly<Record<string, string>> = {
+      creates: `${want.creates} exists`,
+      removes: `${want.removes} does not exist`,
+      unless: 'its guard holds',
+    };
+    return openAfter(open, want, pending).map((guard) => ({
+      what: guard,
+      from: 'not done',
+      to: goals[guard] ?? guard,
+    }));
+  },
+  after: () => ({ open: [] }),
+  apply: (want) => inContext(want.run, want),
+};
+
+/**
+ * A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done.
+ * @example
+ * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
+ */
+export const command = defineTask(commandType);
+
+/** The guards that don't hold after the earlier tasks of check mode, as far as these manage the paths. */
+function openAfter(
+  open: readonly string[],
+  { creates, removes }: Partial<Guards>,
+  pending: readonly Pending[],
+): readonly string[] {
+  const exists = (path: string, now: boolean) => willExist(pending, hostPath(path), now);
+  return [
+    ...(creates !== undefined && !exists(creates, !open.includes('creates')) ? ['creates'] : []),
+    ...(removes !== undefined && exists(removes, open.includes('removes')) ? ['removes'] : []),
+    ...open.filter((guard) => guard === 'unless'),
+  ];
+}
+
+/** Runs the guard in a subshell: it may call `exit`, and its output does not matter. */
+function unlessProbe(unless: Script): Script {
+  return sh`if ! (
+${unless}
+) </dev/null >/dev/null; then echo unless; fi`;
+}
+
+/** The first line of a script, shortened, with secrets as `***`. */
+function firstLine(script: Script): string {
+  const [first = ''] = script.toString().trim().split('\n');
+  return first.length > 60 ? `${first.slice(0, 59)}…` : first;
+}

@@ -1,0 +1,21 @@
+import type { Task, TaskOptions } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+
+// Skipped by its tags, it runs no handlers. Like Ansible's `meta: flush_handlers`.
+/**
+ * Runs the host's pending handlers now, not at the end of the step: those of earlier tasks and of earlier runs.
+ * @example
+ * flushHandlers()
+ */
+export function flushHandlers(options: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
+  return {
+    type: 'flush handlers',
+    flushesHandlers: true,
+    title: options.title ?? 'flush handlers',
+    always: false,
+    options,
+    claims: {},
+    probe: { script: sh`:` },
+    assess: () => ({ state: undefined, changes: [], apply: () => ({ script: sh`:` }) }),
+  };
+}

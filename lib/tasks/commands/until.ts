@@ -1,0 +1,49 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import type { Script } from '../../util/sh.ts';
+
+/** A condition that becomes true without our help. */
+export interface UntilWant {
+  /** The condition, as in `the queue is synchronised`. */
+  readonly that: string;
+  /** A read-only script. */
+  readonly probe: Script;
+  /** Checks the output: returns true, or what is still missing. */
+  readonly holds: (reply: Reply) => true | string;
+  /** Time limit in seconds. */
+  readonly within: number;
+  /** Seconds between two checks. Default 1. */
+  readonly every?: number | undefined;
+  /** What the user can do after a timeout. */
+  readonly next?: string | undefined;
+}
+
+export const untilType: TaskType<UntilWant, Reply> = {
+  name: 'until',
+  title: ({ that }) => `wait until ${that}`,
+  validate({ that, within, every = 1 }) {
+    if (!(within > 0 && every > 0))
+      throw new Error(`"wait until ${that}" needs more than 0 seconds for within and every`);
+  },
+  wait: ({ within, every = 1, next }) => ({ within, every, next }),
+  fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
+  diff(reply, { holds }) {
+    const verdict = holds(reply);
+    return verdict === true ? [] : [{ what: verdict }];
+  },
+  apply() {
+    throw new Error('a wait changes nothing');
+  },
+};
+
+/**
+ * Waits for a condition, up to a time limit. Runs the pending handlers first; never changes anything.
+ * @example
+ * until({
+ *   that: 'port 8080 is open',
+ *   probe: sh`ss -Hltn sport = :8080`,
+ *   holds: ({ stdout }) => stdout !== '' || 'nobody listens',
+ *   within: 60,
+ * })
+ */
+export const until = defineTask(untilType);

@@ -1,0 +1,143 @@
+import { posix } from 'node:path';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { hostPath } from '../support/paths.ts';
+import { isParent, isRemovedWithParent } from '../support/pending.ts';
+import {
+  type Attributes,
+  accountsOf,
+  attributeChanges,
+  setAttributes,
+  validateAttributes,
+  withOctalMode,
+} from './support/attributes.ts';
+import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
+import { jointEntry } from './support/joint-paths.ts';
+import { directoryMode } from './support/mode.ts';
+import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
+import { relabel } from './support/replace.ts';
+import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
+
+/** A directory; missing parents are created with mode 0755. A symbolic link to a directory counts as a directory. */
+export interface DirectoryWant extends Attributes {
+  /** Absolute path. */
+  readonly path: string;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** Owner, group and mode are also those of all contents. With `state: 'absent'`: also remove the contents. */
+  readonly recurse?: boolean | undefined;
+}
+
+/** What exists at the path. For `absent` also: `full` is a directory with contents, `link` a symbolic link. */
+export type DirectoryState =
+  | (Entry & { readonly contents?: readonly Existing[] })
+  | { readonly kind: 'full' | 'empty' | 'link'; readonly mounts?: readonly string[] };
+
+export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
+  name: 'directory',
+  title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
+  claims: ({ path, state, owner = '', group = '', mode = '', recurse }) => ({
+    ...(recurse &&
+      state !== 'absent' && { [`attributes in ${hostPath(path)}`]: `${owner}:${group} ${mode}` }),
+    [`file ${hostPath(path)}`]:
+      state === 'absent'
+        ? 'absent'
+        : ['directory', owner && `owner ${owner}`, group && `group ${group}`, mode].filter(Boolean).join(' '),
+  }),
+  validate(want) {
+    const path = hostPath(want.path);
+    validateAttributes(want);
+    if (want.recurse && want.state !== 'absent' && (want.owner ?? want.group ?? want.mode) === undefined)
+      throw new Error(`recurse needs state: 'absent', or an owner, group or mode`);
+    if (want.state === 'absent' && posix.dirname(path) === '/') throw new Error(`refusing to remove ${path}`);
+  },
+  fact: (want) => {
+    const path = hostPath(want.path);
+    const absent = want.state === 'absent';
+    return defineFact({
+      name: `directory ${path}`,
+      script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
+      joint: absent || want.recurse ? undefined : jointEntry(path),
+      parse: (reply) => parse(reply, want),
+    });
+  },
+  accounts: accountsOf,
+  diff,
+  apply,
+};
+
+/**
+ * A directory and its attributes, or its absence.
+ * @example
+ * directory({ path: '/srv/app', owner: 'app', mode: 'u=rwX,go=rX', recurse: true })
+ */
+export const directory = defineTask(directoryType);
+
+function absenceProbe(path: string): Script {
+  return sh`p=${path}
+if [ -L "$p" ]; then echo link
+elif [ -d "$p" ]; then
+  answer=empty
+  for f in "$p"/* "$p"/.[!.]* "$p"/..?*; do
+    if [ -e "$f" ] || [ -L "$f" ]; then answer=full; break; fi
+  done
+  echo "$answer"
+  ${listMounts(sh`"$p"`)}
+elif [ -e "$p" ]; then echo other
+else echo absent; fi`;
+}
+
+function parse({ stdout }: Reply, { path, state }: DirectoryWant): DirectoryState {
+  if (state !== 'absent') {
+    const [first, ...rows] = stdout.split('\n');
+    return { ...parseEntry(first, path), ...(rows.length > 0 && { contents: parseTree(rows, path) }) };
+  }
+  const [kind, ...mounts] = stdout.split('\n');
+  if (kind === 'full' || kind === 'empty' || kind === 'link')
+    return { kind, ...(mounts.length > 0 && { mounts }) };
+  if (stdout === 'other') throw new Error(`${path} is not a directory: use file({ state: 'absent' })`);
+  return parseEntry(stdout, path);
+}
+
+function diff(read: DirectoryState, want: DirectoryWant, pending: readonly Pending[]): readonly Change[] {
+  const { path, state, recurse } = want;
+  const now: DirectoryState = isRemovedWithParent(pending, hostPath(path)) ? { kind: 'absent' } : read;
+  if (state === 'absent') {
+    if (now.kind === 'absent') return [];
+    if (now.kind === 'link')
+      throw new Error(`${path} is a symbolic link: use file({ state: 'absent' }) to remove it`);
+    if ('mounts' in now) refuseMounts(hostPath(path), now.mounts);
+    if (now.kind === 'full' && !recurse)
+      throw new Error(`${path} is not empty: set recurse: true to remove it with all its contents`);
+    return [{ what: 'directory', from: 'present', to: 'absent' }];
+  }
+  if (now.kind === 'dangling' || now.kind === 'broken')
+    throw new Error(`${path} is a dangling symbolic link`);
+  if (recurse && isParent(pending, hostPath(path)))
+    throw new Error(`the contents of ${path} are not known yet`);
+  // An earlier task creates it as a parent directory, with default attributes.
+  if (!('mode' in now) && isParent(pending, hostPath(path)))
+    return attributeChanges(newEntry('directory', 0o755), want);
+  if (!('mode' in now)) return [{ what: 'directory', from: 'absent', to: 'present' }];
+  if (now.kind !== 'directory') throw new Error(`${path} exists and is not a directory`);
+  return [...attributeChanges(now, want), ...treeChanges(now.contents ?? [], want)];
+}
+
+function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryState): Script {
+  const path = hostPath(want.path);
+  if (want.state === 'absent')
+    return want.recurse
+      ? lines(requireNoMounts(sh`${path}`), sh`rm -rf -- ${path}`)
+      : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
+  if ('contents' in now) return setTreeAttributes(sh`${path}`, want);
+  const mode = want.mode && directoryMode(withOctalMode(want, 'mode' in now ? now.mode : 0o755, true).mode);
+  if ('mode' in now && exists(now)) return setAttributes(sh`${path}`, { ...want, mode }) ?? sh`:`;
+  // Nobody else can open it until it has its owner and mode.
+  return lines(
+    sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
+[ -d ${path} ] || mkdir -m 0700 -- ${path}`,
+    setAttributes(sh`${path}`, { ...want, mode: mode ?? '0755' }),
+    relabel(sh`${path}`),
+  );
+}

@@ -1,0 +1,56 @@
+import { defineFact } from '../../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+import { hostPath } from '../support/paths.ts';
+import { willExist } from '../support/pending.ts';
+import {
+  type Attributes,
+  accountsOf,
+  attributeChanges,
+  attributeClaims,
+  setChanged,
+  validateAttributes,
+} from './support/attributes.ts';
+import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
+import { jointEntry } from './support/joint-paths.ts';
+
+/** The path must exist. For all contents of a directory, use `directory` with `recurse`. */
+export interface PermissionsWant extends Attributes {
+  /** Absolute path; a symbolic link is followed. */
+  readonly path: string;
+}
+
+export const permissionsType: TaskType<PermissionsWant, Entry> = {
+  name: 'permissions',
+  title: ({ path }) => `permissions of ${path}`,
+  claims: (want) => attributeClaims(hostPath(want.path), want),
+  validate(want) {
+    hostPath(want.path);
+    validateAttributes(want);
+    if ((want.owner ?? want.group ?? want.mode) === undefined)
+      throw new Error(`permissions of ${want.path} needs owner, group or mode`);
+  },
+  fact: ({ path }) =>
+    defineFact({
+      name: `permissions of ${path}`,
+      script: entryProbe(hostPath(path)),
+      joint: jointEntry(hostPath(path)),
+      parse: ({ stdout }) => parseEntry(stdout, path),
+    }),
+  accounts: accountsOf,
+  diff,
+  apply: (want, changes) => setChanged(sh`${hostPath(want.path)}`, want, changes),
+};
+
+/**
+ * Only the owner, group and mode of a path, whatever it contains.
+ * @example
+ * permissions({ path: '/etc/crontab', owner: 'root', mode: 'go=' })
+ */
+export const permissions = defineTask(permissionsType);
+
+function diff(entry: Entry, want: PermissionsWant, pending: readonly Pending[]): readonly Change[] {
+  if (!exists(entry) || !willExist(pending, hostPath(want.path), true))
+    throw new Error(`${want.path} doesn't exist: create it with file(), touch() or directory()`);
+  return attributeChanges(entry, want);
+}

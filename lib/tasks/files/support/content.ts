@@ -1,0 +1,81 @@
+import { readFileSync } from 'node:fs';
+import { type Upload, uploadedPath } from '../../../model/task.ts';
+import { reveal, Secret } from '../../../util/secret.ts';
+import { type Script, sh } from '../../../util/sh.ts';
+import { bytesOf, escapeBytes } from './bytes.ts';
+import { type LocalFile, localFile, sha256Of } from './checksum.ts';
+
+/** Larger local files (in bytes) are sent over their own channel. */
+export const INLINE_LIMIT = 256 * 1024;
+/** Larger texts (in bytes) are not fetched or shown as a diff. */
+export const DIFF_LIMIT = 64 * 1024;
+export const CONTENT_LIMIT = 1024 * 1024;
+
+/** The wanted content of a file, and how it is sent to the host. */
+export interface Content {
+  readonly sha256: string;
+  /** Bytes. */
+  readonly size: number;
+  readonly secret: boolean;
+  /** The text, for a diff; undefined if it is secret, binary or large. */
+  readonly text?: string | undefined;
+  /** Sent as part of the script. */
+  readonly inline?: string | Secret | undefined;
+  /** Sent separately from the script. */
+  readonly upload?: Upload | undefined;
+}
+
+/** Content given as a string. Throws if it is too large for a script. */
+export function textContent(given: string | Secret, isSecret = false): Content {
+  const text = reveal(given);
+  const bytes = bytesOf(text);
+  const size = bytes.length;
+  if (size > CONTENT_LIMIT)
+    throw new Error(`content of ${size} bytes is too large: put it in a file and set source`);
+  const hidden = isSecret || given instanceof Secret;
+  const inline = hidden && !(given instanceof Secret) ? new Secret(text) : given;
+  const shown = hidden || size > DIFF_LIMIT || text.includes('\0') ? undefined : text;
+  return { sha256: sha256Of(bytes), size, secret: hidden, text: shown, inline };
+}
+
+/** The content of a file on the controller. A short text is sent as part of the script, anything else separately. */
+export function localContent(path: string, isSecret = false): Content {
+  const file: LocalFile = localFile(path);
+  const text = file.size <= INLINE_LIMIT ? utf8(readFileSync(file.path)) : undefined;
+  if (text !== undefined && !text.includes('\0')) return textContent(text, isSecret);
+  const upload = { from: file.path, sha256: file.sha256 };
+  return { sha256: file.sha256, size: file.size, secret: isSecret, upload };
+}
+
+/** The bytes as a string; undefined if they are not valid UTF-8. */
+export function utf8(bytes: Uint8Array): string | undefined {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Writes the content to `target`, a quoted shell word, and verifies its checksum. Only shell builtins see the content,
+ * because every user of the host can read the arguments of other programs.
+ */
+export function writeContent(content: Content, target: Script): Script {
+  // The checksum of a guessable secret would reveal it.
+  const sum = content.secret ? new Secret(content.sha256) : content.sha256;
+  return sh`${copy(content, target)}
+written=$(sha256sum <${target})
+[ "\${written%% *}" = ${sum} ] || { echo "the content was not written completely: is the disk full?" >&2; exit 1; }`;
+}
+
+function copy({ inline = '', upload }: Content, target: Script): Script {
+  if (upload) return sh`cat <${uploadedPath(upload)} >${target}`;
+  // Unlike the printf of dash, cat says why it can't write: no space is left, for example.
+  const text = reveal(inline);
+  if (!text.includes('\0') && escapeBytes(text) === text) return sh`printf %s ${inline} | cat >${target}`;
+  const escaped = escapeBytes(
+    text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0000'),
+    (byte) => `\\0${byte.toString(8)}`,
+  );
+  return sh`printf %b ${inline instanceof Secret ? new Secret(escaped) : escaped} | cat >${target}`;
+}

@@ -1,0 +1,114 @@
+import type { Joint, JointProbe, Reply } from '../../../model/fact.ts';
+import { lines, sh } from '../../../util/sh.ts';
+import { DIFF_LIMIT } from './content.ts';
+import { STAT_FORMAT } from './entry.ts';
+
+/** How many paths are read at once: a shell's work grows with the square of its arguments, and a program takes only so many. */
+const AT_ONCE = 200;
+
+/** The entry at a path, as `entryProbe` reads it for one path. */
+export function jointEntry(path: string): Joint {
+  return { probe: entries, item: [path] };
+}
+
+/**
+ * A file with its checksum, and with its text unless it has the checksum `shown`; `shown` is '' if the text is not
+ * needed.
+ */
+export function jointFile(path: string, shown: string): Joint {
+  return { probe: files, item: [path, shown] };
+}
+
+const entries = jointPaths('entries', false);
+const files = jointPaths('files', true);
+
+/** The results for paths without an entry, by their letter in the script. */
+const ABSENT: ReadonlyMap<string, string> = new Map([
+  ['l', 'dangling'],
+  ['b', 'broken'],
+  ['a', 'absent'],
+  ['n', 'denied'],
+  ['o', 'orphan'],
+]);
+
+/**
+ * Reads many paths with one `stat` and one `sha256sum` for each portion.
+ * Their output follows the order of the paths. If a path appears
+ * or disappears in between, the counts differ and the output is discarded.
+ */
+function jointPaths(name: string, sums: boolean): JointProbe {
+  return {
+    name,
+    // The functions take pairs of arguments: a path, and the checksum for which its text is not needed. `found`
+    // lists arguments by number, because `set --` would copy all of them for each path.
+    script: (items) => sh`there() {
+  n=0 kinds= found=
+  for p; do
+    n=$((n + 1)); [ $((n % 2)) = 1 ] || continue
+    if [ -e "$p" ]; then
+      found=$found' "\${'$n'}"'
+      if [ -f "$p" ] && [ -r "$p" ]; then k=f; else k=e; fi
+    elif [ -L "$p" ]; then if readlink -f -- "$p" >/dev/null; then k=l; else k=b; fi
+    elif [ -x "\${p%/*}/" ]; then k=a
+    else d=\${p%/*}; while ! [ -d "$d/" ]; do d=\${d%/*}; done
+      if ! [ -x "$d/" ]; then k=n; else k=o; fi; fi
+    kinds=$kinds$k
+  done
+  printf '%s\n' "$kinds"
+  eval "set -- $found"
+  if [ $# -gt 0 ]; then stat -L -c ${STAT_FORMAT} -- "$@"; fi
+}
+sums() {
+  n=0 found=
+  for p; do
+    n=$((n + 1))
+    if [ $((n % 2)) = 1 ] && [ -f "$p" ] && [ -r "$p" ]; then found=$found' "\${'$n'}"'; fi
+  done
+  eval "set -- $found"
+  if [ $# -gt 0 ]; then sums=$(sha256sum -- "$@"); printf '%s\n' "$sums"; fi
+}
+texts() {
+  n=0 i=0 IFS='
+'
+  set -f; for sum in $sums; do i=$((i + 1)); eval "sum$i=\$sum"; done; set +f; unset IFS; i=0
+  while [ $# -gt 0 ]; do
+    if [ -f "$1" ] && [ -r "$1" ]; then
+      i=$((i + 1)); eval "sum=\$sum$i"
+      if [ -n "$2" ] && [ "$sum" != "$2  $1" ] && [ "$(wc -c <"$1")" -le ${DIFF_LIMIT} ]; then
+        printf 'text %s\n' "$n"; base64 <"$1"
+      fi
+    fi
+    shift 2; n=$((n + 1))
+  done
+}
+look() { there "$@"; ${sums ? sh`sums= && sums "$@" && texts "$@"` : sh`:`}; }
+${lines(...portions(items).map((some) => sh`echo @; look ${some.flatMap(([path = '', shown = '']) => [path, shown])}`))}`,
+    split: ({ stdout }, items) => {
+      const outputs = stdout.replace(/^@\n/, '').split('\n@\n');
+      const replies = portions(items).flatMap((some, i) => split(outputs[i] ?? '', some.length, sums) ?? []);
+      return replies.length === items.length ? replies : undefined;
+    },
+  };
+}
+
+function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+  return Array.from({ length: Math.ceil(items.length / AT_ONCE) }, (_, i) =>
+    items.slice(i * AT_ONCE, (i + 1) * AT_ONCE),
+  );
+}
+
+function split(stdout: string, count: number, sums: boolean): readonly Reply[] | undefined {
+  const [facts = '', ...texts] = stdout.split(/\ntext (?=\d+(?:\n|$))/);
+  const textOf = new Map(texts.map((text) => [Number.parseInt(text, 10), text.split('\n').slice(1)]));
+  const [kinds = '', ...rest] = facts.split('\n');
+  const stats = rest.filter((line) => /^\d+:[0-9a-f]+:/.test(line));
+  const digests = rest.flatMap((line) => /^\\?([0-9a-f]{64}) /.exec(line)?.[1] ?? []);
+  const there = [...kinds].filter((kind) => !ABSENT.has(kind)).length;
+  const readable = sums ? kinds.split('f').length - 1 : 0;
+  if (kinds.length !== count || stats.length !== there || digests.length !== readable) return undefined;
+  return [...kinds].map((kind, i) => {
+    const first = ABSENT.get(kind) ?? stats.shift() ?? '';
+    const digest = sums && kind === 'f' ? [digests.shift() ?? ''] : [];
+    return { code: 0, stdout: [first, ...digest, ...(textOf.get(i) ?? [])].join('\n'), stderr: '' };
+  });
+}

@@ -1,0 +1,153 @@
+import { Secret } from '../../../util/secret.ts';
+import { lines, Script, sh } from '../../../util/sh.ts';
+import { besideName } from '../../support/paths.ts';
+import { type Attributes, setAttributes, withOctalMode } from './attributes.ts';
+import { type Content, writeContent } from './content.ts';
+import { chmodWord } from './mode.ts';
+import { listMounts } from './mounts.ts';
+import { isAsWritten, remember } from './written.ts';
+
+/** A command that checks a file before it replaces the old one; `candidate` is its path as a quoted shell word. */
+export type Validate = (candidate: Script) => Script;
+
+/** `'foreign'` keeps only what ts-play did not write, or what somebody has changed since. */
+export type Backup = boolean | 'foreign';
+
+export interface Replacement {
+  readonly path: string;
+  /** The content, or a script that writes it to `"$candidate"`. */
+  readonly content: Content | Script;
+  /** Only those that the task names. An existing file keeps the others; a new one has mode 0644, or 0600 if it is secret. */
+  readonly attributes: Attributes;
+  readonly validate?: Validate | undefined;
+  /** Keep a copy of the old file next to it, as `PATH.YYYYmmdd-HHMMSS~`. */
+  readonly backup?: Backup | undefined;
+  /** The expected sha256 of the old file, or `absent`. Fails if it changed in the meantime. */
+  readonly expect?: string | undefined;
+}
+
+/**
+ * Replaces a whole file; every task type does it this way. The new content is written to a private temporary file, checked,
+ * given its attributes, synced and renamed, so readers see either the old or the new file. A symbolic link stays, and its
+ * target is replaced. A mount point and a file with several hard links are overwritten instead.
+ */
+export function replaceFile({ path, content, attributes, validate, backup, expect }: Replacement): Script {
+  const beside = besideName(path);
+  const candidate = sh`"$candidate"`;
+  const known = content instanceof Script ? undefined : content;
+  return lines(
+    // In a subshell, which has its own trap. First removes what an interrupted run left.
+    sh`(
+umask 077
+path=${path}
+candidate= stage= private= links=1
+if [ -L "$path" ]; then
+  path=$(readlink -f -- "$path") || { printf '%s is a dangling symbolic link\n' ${path} >&2; exit 1; }
+fi
+dir=\${path%/*}/
+if [ ! -d "$dir" ]; then printf "the directory %s doesn't exist\n" "$dir" >&2; exit 1; fi
+if [ -d "$path" ]; then printf '%s is a directory\n' "$path" >&2; exit 1; fi`,
+    expect !== undefined && guard(expect, known?.secret ?? false),
+    sh`is_mounted() { [ -n "$(${listMounts(sh`"$path"`)})" ]; }
+if [ ! -w "$dir" ] && is_mounted; then dir=/tmp/ links=mounted
+else rm -rf -- "$dir"${beside}?????? "$dir"${beside}??????n; fi
+trap 'code=$?; if [ "$code" != 0 ] && [ -n "$stage" ]; then printf "%s\n" "$stage" >&2; fi
+[ -z "$candidate$private" ] || rm -rf -- \${candidate:+"$candidate"} \${private:+"$private"}; exit "$code"' EXIT
+trap 'exit 143' HUP INT TERM
+if [ -e "$path" ]; then
+  private=$(mktemp -d "$dir"${`${beside}XXXXXX`})
+  candidate=$private/new
+else candidate=$(mktemp "$dir"${`${beside}XXXXXX`}); fi`,
+    content instanceof Script ? content : writeContent(content, candidate),
+    sh`if [ -n "$private" ]; then`,
+    inherit(attributes),
+    sh`else`,
+    setAttributes(candidate, withOctalMode(attributes, known?.secret ? 0o600 : 0o644)),
+    sh`fi`,
+    // Next to the file, so that the check finds what the content includes by a relative path.
+    validate &&
+      sh`if [ -n "$private" ]; then mv -fT -- "$candidate" "$private"n; candidate=$private'n'; fi
+stage="the new content of $path failed its check: the file was not changed"
+(
+${validate(candidate)}
+) </dev/null
+stage=`,
+    backup && keepOld(backup, path, sh`"$path"`),
+    sh`sync "$candidate" 2>/dev/null || :
+${defineOverwrite(beside, attributes)}
+if [ "$links" != 1 ] && (: >>"$path") 2>/dev/null; then overwrite
+elif error=$(mv -f -- "$candidate" "$path" 2>&1); then candidate=
+elif is_mounted; then overwrite
+else printf '%s\n' "$error" >&2; exit 1; fi
+sync "$dir" 2>/dev/null || :
+if [ -z "$private" ]; then
+${relabel(sh`"$path"`)}
+fi`,
+    backup === 'foreign' && known && remember(path, known.secret ? new Secret(known.sha256) : known.sha256),
+    sh`)`,
+  );
+}
+
+/**
+ * Gives the candidate all that the old file has and the task does not name. For a moment it has the old permissions, which
+ * is why it is in a private directory. Only `cp` can copy an ACL and extended attributes on every host with coreutils.
+ */
+function inherit({ owner, group, mode }: Attributes): Script {
+  return sh`kept=$(stat -c '%u %g %a %h' -- "$path")
+set -- $kept
+[ "$links" != 1 ] || links=$4
+chown ${owner ?? sh`"$1"`}:${group ?? sh`"$2"`} "$candidate"
+cp --attributes-only --preserve=mode,xattr -- "$path" "$candidate" 2>/dev/null ||
+  cp --attributes-only --preserve=mode -- "$path" "$candidate" 2>/dev/null || :
+chmod "$3" "$candidate"
+${mode === undefined ? sh`:` : sh`chmod ${chmodWord(mode)} "$candidate"`}
+if command -v selinuxenabled >/dev/null && selinuxenabled; then
+  chcon --reference="$path" -- "$candidate" || :
+fi`;
+}
+
+/** Defines `overwrite`. That is not one step, so a copy of the old content exists until the new one is complete. */
+function defineOverwrite(beside: string, attributes: Attributes): Script {
+  return lines(
+    sh`overwrite() {
+: >>"$path"
+saved=$(mktemp "$dir"${`${beside}old.XXXXXX`})
+cat <"$path" >"$saved" || { rm -f -- "$saved"; exit 1; }
+sync "$saved" 2>/dev/null || :
+trap '' HUP INT TERM
+stage="the old content of $path is in $saved"`,
+    setAttributes(sh`"$path"`, attributes),
+    sh`cat <"$candidate" >"$path" || { cat <"$saved" >"$path"; exit 1; }
+sync "$path" 2>/dev/null || :
+stage=
+rm -f -- "$saved"
+}`,
+  );
+}
+
+/**
+ * Copies an existing file to `PATH.YYYYmmdd-HHMMSS~`. With `foreign`, only if its content is not what ts-play wrote.
+ * @param file the file itself, if `path` is a symbolic link
+ */
+export function keepOld(backup: Backup, path: string, file = sh`${path}`): Script {
+  // A second change within one second must not overwrite the copy of the original.
+  const copy = sh`copy=${file}.$(date +%Y%m%d-%H%M%S)~
+while [ -e "$copy" ]; do copy=$copy~; done
+cp -p -- ${file} "$copy"`;
+  if (backup !== 'foreign') return sh`if [ -f ${file} ]; then ${copy}; fi`;
+  return sh`if [ -f ${file} ] && ! { ${isAsWritten(path)}; }; then ${copy}; fi`;
+}
+
+/** Sets the default SELinux label of a new path, on hosts with SELinux. */
+export function relabel(path: Script): Script {
+  return sh`if command -v selinuxenabled >/dev/null && selinuxenabled && command -v restorecon >/dev/null; then
+  restorecon ${path}
+fi`;
+}
+
+function guard(expect: string, isSecret: boolean): Script {
+  const changed = sh`{ printf '%s was changed by someone else in the meantime: run again\n' "$path" >&2; exit 1; }`;
+  if (expect === 'absent') return sh`[ ! -e "$path" ] || ${changed}`;
+  return sh`now=$(sha256sum <"$path")
+[ "\${now%% *}" = ${isSecret ? new Secret(expect) : expect} ] || ${changed}`;
+}

@@ -1,0 +1,74 @@
+import {
+  type Change,
+  defineTask,
+  type Pending,
+  type Task,
+  type TaskOptions,
+  type TaskType,
+} from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
+import { hostPath } from '../support/paths.ts';
+import { requireParent, willExist } from '../support/pending.ts';
+import { permissionsType } from './permissions.ts';
+import {
+  type Attributes,
+  accountsOf,
+  attributeChanges,
+  attributeClaims,
+  setAttributes,
+  setChanged,
+  validateAttributes,
+  withOctalMode,
+} from './support/attributes.ts';
+import { type Entry, exists } from './support/entry.ts';
+
+/** A new file is empty and has mode 0644. */
+export interface TouchWant extends Attributes {
+  /** Absolute path; a symbolic link is followed. */
+  readonly path: string;
+  /** Also set its times to now. That counts as a change in every run. */
+  readonly updateTimes?: boolean | undefined;
+}
+
+const touchType: TaskType<TouchWant, Entry> = {
+  name: 'touch',
+  title: ({ path }) => `touch ${path}`,
+  // The same claim as `line`: neither decides the whole content.
+  claims: (want) => ({
+    [`file ${hostPath(want.path)}`]: 'lines',
+    ...attributeClaims(hostPath(want.path), want),
+  }),
+  validate(want) {
+    hostPath(want.path);
+    validateAttributes(want);
+  },
+  fact: permissionsType.fact,
+  accounts: accountsOf,
+  diff,
+  apply(want, changes, entry) {
+    const path = sh`${hostPath(want.path)}`;
+    if (!exists(entry))
+      return lines(sh`(umask 077; touch -- ${path})`, setAttributes(path, withOctalMode(want, 0o644)));
+    return lines(setChanged(path, want, changes), want.updateTimes && sh`touch -- ${path}`);
+  },
+};
+
+const once = defineTask(touchType);
+const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true, claims: () => ({}) });
+
+/**
+ * A file that exists, whatever it contains.
+ * @example
+ * touch({ path: '/var/log/app.log', owner: 'app', mode: '0640' })
+ */
+export function touch(want: TouchWant, options?: TaskOptions): Task {
+  return (want.updateTimes ? everyTime : once)(want, options);
+}
+
+function diff(entry: Entry, want: TouchWant, pending: readonly Pending[]): readonly Change[] {
+  const path = hostPath(want.path);
+  requireParent(entry, path, pending);
+  if (!willExist(pending, path, exists(entry))) return [{ what: 'file', from: 'absent', to: 'present' }];
+  if (!exists(entry)) throw new Error(`${path} doesn't exist yet`);
+  return [...attributeChanges(entry, want), ...(want.updateTimes ? [{ what: 'times', to: 'now' }] : [])];
+}

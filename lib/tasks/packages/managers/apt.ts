@@ -1,0 +1,161 @@
+import type { Change } from '../../../model/task.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
+import {
+  ANY_VERSION,
+  areKnown,
+  chooseVersion,
+  defineInterrupted,
+  definePatient,
+  prepareApt,
+  setReading,
+  updateLists,
+} from './apt-get.ts';
+import { stageAptLists } from './apt-repository.ts';
+import {
+  changedHolds,
+  changedNames,
+  IMPOSSIBLE,
+  type Manager,
+  type PackageState,
+  type Packages,
+  removedNames,
+} from './manager.ts';
+
+/** apt and dpkg. Always reads dpkg's own database. */
+export const apt: Manager = { probe, parse, apply, installFiles, simulate, removals };
+
+function probe({ names, state, updateCache }: Packages): Script {
+  return lines(
+    sh`found=$(dpkg-query -W -f '\${Package}|\${Architecture}|\${db:Status-Status}|\${db:Status-Eflag}|\${Version}|dpkg|\${db:Status-Want}|\${Multi-Arch}\n' ${names} dpkg 2>/dev/null)
+printf '%s\n' "$found"`,
+    state !== 'absent' &&
+      sh`grep -sxF -A 2 ${names.flatMap((name) => ['-e', `Package: ${name.replace(/:.*/, '')}`])} /var/lib/apt/extended_states`,
+    // Reads the provided names of all packages only if a wanted package is not installed itself.
+    state !== 'absent' &&
+      sh`missing= rows="
+$found"
+for name in ${names}; do
+  row=\${rows#*"
+\${name%%:*}|"}
+  case \${row%%"
+"*} in *"|installed|ok|"*) ;; *) missing=1 ;; esac
+done
+if [ -n "$missing" ]; then
+  dpkg-query -W -f 'provides|\${db:Status-Status}|\${Provides}\n' | grep -F ${names.flatMap((name) => ['-e', name])}
+fi`,
+    state === 'latest' && sh`apt-cache policy ${names} 2>/dev/null </dev/null`,
+    state === 'latest' &&
+      updateCache &&
+      sh`if [ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -60 2>/dev/null)" ]; then echo 'lists|stale'; fi`,
+  );
+}
+
+function parse(rows: readonly string[], { names }: Packages): PackageState {
+  const installed = new Map<string, string>();
+  const broken = new Set<string>();
+  const newer = new Map<string, string>();
+  const held = new Set<string>();
+  const wanted = (name: string, arch: string) =>
+    names.filter((each) => each === name || each === `${name}:${arch}`);
+  const native = rows.find((row) => row.startsWith('dpkg|'))?.split('|')[1];
+  const marks = rows.join('\n');
+  const automatic = new Set<string>();
+  let block = '';
+  let current = '';
+  for (const row of rows) {
+    const [name = '', arch = '', status = '', flag = '', version = '', end, selected, multi] = row.split('|');
+    if (end === 'dpkg') {
+      for (const each of wanted(name, arch)) {
+        // A library for another architecture is another package.
+        if (each === name && multi === 'same' && arch !== native) continue;
+        if (
+          marks.includes(
+            `Package: ${name}\nArchitecture: ${arch === 'all' ? native : arch}\nAuto-Installed: 1`,
+          )
+        )
+          automatic.add(each);
+        if (status === 'installed' && flag === 'ok') installed.set(each, version);
+        else if (!/^(not-installed|config-files)$/.test(status)) broken.add(each);
+        if (selected === 'hold') held.add(each);
+      }
+      continue;
+    }
+    if (name === 'provides' && arch === 'installed') {
+      for (const given of status.split(',').map((text) => text.trim().replace(/[\s:(].*$/, ''))) {
+        for (const each of wanted(given, '')) if (!installed.has(each)) installed.set(each, '');
+      }
+      continue;
+    }
+    block = /^(\S+):$/.exec(row)?.[1] ?? block;
+    current = /^ {2}Installed: (.*)$/.exec(row)?.[1] ?? current;
+    const candidate = /^ {2}Candidate: (.*)$/.exec(row)?.[1];
+    if (candidate && candidate !== current && candidate !== '(none)' && installed.get(block))
+      newer.set(block, candidate);
+  }
+  for (const name of installed.keys()) broken.delete(name);
+  return { manager: 'apt', installed, broken, newer, held, stale: rows.includes('lists|stale'), automatic };
+}
+
+function apply(want: Packages, changes: readonly Change[]): Script {
+  const changed = changedNames(want, changes);
+  const holds = changedHolds(want, changes);
+  const marks = want.names.filter((name) => changes.some(({ what }) => what === `mark of ${name}`));
+  return lines(
+    changed.length > 0 ? lines(prepareApt(removedNames(changes)), change(want, changed)) : definePatient,
+    holds.length > 0 && sh`patient apt-mark ${want.hold ? 'hold' : 'unhold'} ${holds} >/dev/null`,
+    marks.length > 0 && sh`patient apt-mark manual ${marks} >/dev/null`,
+  );
+}
+
+function installFiles(files: Script): Script {
+  return sh`${prepareApt([])}
+get_held -- ${files}`;
+}
+
+function change(want: Packages, names: readonly string[]): Script {
+  const get = request(want, names);
+  if (want.state === 'absent') return get;
+  if (want.updateCache) return lines(updateLists, sh`${get} || exit`);
+  // The lists may be missing, too old to know a name, or refer to files that no longer exist.
+  return sh`${get} || {
+  echo 'trying again with fresh package lists' >&2
+  ${updateLists}
+  ${get} || exit
+}`;
+}
+
+/** The call of `get` or `get_held`, which is the same for a change and for its simulation. */
+function request({ state, version, recommends }: Packages, names: readonly string[]): Script {
+  // apt-get refuses to remove a held package without this option.
+  if (state === 'absent') return sh`get remove --allow-change-held-packages -- ${names}`;
+  const options = recommends === undefined ? [] : [`--${recommends ? '' : 'no-'}install-recommends`];
+  if (version === undefined) return sh`{ ${areKnown(names)} && get install ${options} -- ${names}; }`;
+  return sh`{ ${chooseVersion}
+${areKnown(names)} && chosen=$(choose ${version} ${names}) && get_held ${options} -- $chosen; }`;
+}
+
+/** Like the change, it tries again with fresh lists, but downloads them to a temporary folder. */
+function simulate(want: Packages, changes: readonly Change[]): Script {
+  return lines(
+    setReading,
+    sh`get() { apt-get -s -q -y $reading "$@" </dev/null; }
+get_held() { get install ${ANY_VERSION} "$@"; }
+plan() { ${request(want, changedNames(want, changes))}; }`,
+    !changes.some(({ what }) => what === 'package lists') && sh`if plan 2>/dev/null; then exit; fi`,
+    // The change repairs that first.
+    sh`${defineInterrupted}
+if interrupted; then exit; fi`,
+    want.state !== 'absent' &&
+      lines(sh`set -e`, stageAptLists([]), sh`apt-get -q update </dev/null >/dev/null 2>&1`),
+    sh`plan || exit ${IMPOSSIBLE}`,
+  );
+}
+
+function removals(output: string): ReadonlyMap<string, string> {
+  return new Map(
+    [...output.matchAll(/^(?:Remv|Purg) (\S+) \[([^\]]*)\]/gm)].map(([, name = '', version = '']) => [
+      name,
+      version,
+    ]),
+  );
+}

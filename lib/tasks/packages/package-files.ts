@@ -1,0 +1,118 @@
+import { posix } from 'node:path';
+import { defineFact } from '../../model/fact.ts';
+import { type Apply, type Change, defineTask, type TaskType, uploadedPath } from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
+import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { download, validateUrl } from '../support/download.ts';
+import type { PackageState } from './managers/manager.ts';
+import { managerOf } from './managers/managers.ts';
+import { packageType } from './package.ts';
+
+/** Packages from files, installed together, so that they can depend on each other. */
+export interface PackageFilesWant {
+  /** Each needs `path` or `url`. With apt, the task fails if another package would be removed. */
+  readonly files: readonly PackageFileWant[];
+}
+
+/**
+ * A `.deb` or `.rpm` file. Its name has the package's name and version, as in `NAME_VERSION_ARCH.deb` or
+ * `NAME-VERSION-RELEASE.ARCH.rpm`.
+ */
+export interface PackageFileWant {
+  /** Its path on the controller; a relative one is relative to the file that calls `packageFiles`. */
+  readonly path?: string | undefined;
+  /** Instead of `path`: a URL that the host downloads with curl or wget. */
+  readonly url?: string | undefined;
+  /** The file's checksum in hex; always checked. */
+  readonly sha256: string;
+}
+
+export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
+  name: 'package-files',
+  title: ({ files }) => `package ${files.map((file) => packageOf(file).name).join(', ')} from files`,
+  claims: ({ files }) =>
+    Object.fromEntries(files.map((file) => [`file of package ${packageOf(file).name}`, file.sha256])),
+  localPaths: ({ files }, absolute) => ({
+    files: files.map((file) => (file.path === undefined ? file : { ...file, path: absolute(file.path) })),
+  }),
+  validate({ files }) {
+    if (files.length === 0) throw new Error('packageFiles needs at least one file');
+    for (const file of files) {
+      validateSha256(file.sha256);
+      packageOf(file);
+      if (file.path !== undefined) requireSha256(file.path, file.sha256);
+      if (file.url !== undefined) validateUrl('a package', file.url);
+    }
+  },
+  fact({ files }) {
+    const installed = packageType.fact({ names: files.map((file) => packageOf(file).name) });
+    return defineFact({ ...installed, name: 'installed packages' });
+  },
+  diff: ({ installed }, { files }) =>
+    files.flatMap((file) => {
+      const { name, version } = packageOf(file);
+      const now = installed.get(name);
+      const what = `package ${name}`;
+      return now?.replace(/^\d+:/, '') === version ? [] : [{ what, from: now || 'absent', to: version }];
+    }),
+  apply,
+};
+
+/**
+ * Packages from `.deb` or `.rpm` files with their sha256; all files are checked before one is installed.
+ * @example
+ * packageFiles({
+ *   files: [{ path: 'app_1.4-1_amd64.deb', sha256: '0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef' }],
+ * })
+ */
+export const packageFiles = defineTask(packageFilesType);
+
+/**
+ * What the name of a package's file says; the version is without an epoch.
+ * @throws Error if the name has no version
+ */
+export function packageOf({ path, url }: PackageFileWant): {
+  readonly name: string;
+  readonly version: string;
+  readonly format: 'deb' | 'rpm';
+} {
+  if ((path === undefined) === (url === undefined))
+    throw new Error('a package file needs either path or url');
+  const base = path ?? decodeURIComponent(new URL(url ?? '').pathname);
+  const file = posix.basename(base);
+  const deb = /^([a-z0-9][a-z0-9+.-]+)_(?:\d+(?::|%3a))?([A-Za-z0-9.+~-]+)_[a-z0-9-]+\.deb$/.exec(file);
+  const rpm = /^([A-Za-z0-9][A-Za-z0-9+._-]*)-([^-]+-[^-]+)\.[a-z0-9_]+\.rpm$/.exec(file);
+  const [, name, version] = deb ?? rpm ?? [];
+  if (name === undefined || version === undefined)
+    throw new Error(
+      `the name of ${file} has no package and version: rename it to NAME_VERSION_ARCH.deb or NAME-VERSION-RELEASE.ARCH.rpm`,
+    );
+  return { name, version, format: deb ? 'deb' : 'rpm' };
+}
+
+function apply({ files }: PackageFilesWant, _changes: readonly Change[], { manager }: PackageState): Apply {
+  const format = manager === 'apt' ? 'deb' : 'rpm';
+  const other = files.map(packageOf).find((each) => each.format !== format);
+  if (other) throw new Error(`${manager} can't install ${other.name} from a .${other.format} file`);
+  const fetched = files.map((file, i) => {
+    const sha256 = file.sha256.toLowerCase();
+    const target = sh`"$dir"/${`${i}.${format}`}`;
+    return file.url === undefined
+      ? sh`cp -- ${uploadedPath({ sha256 })} ${target}`
+      : download(file.url, sha256, target, 'give the package as a path');
+  });
+  return {
+    script: lines(
+      sh`(
+dir=$(mktemp -d)
+trap 'rm -rf -- "$dir"' EXIT
+chmod 0755 "$dir"`,
+      ...fetched,
+      managerOf(manager).installFiles(sh`"$dir"/*`),
+      sh`)`,
+    ),
+    uploads: files.flatMap(({ path, sha256 }) =>
+      path === undefined ? [] : [{ from: localFile(path).path, sha256: sha256.toLowerCase() }],
+    ),
+  };
+}

@@ -1,0 +1,81 @@
+import { posix } from 'node:path';
+import { defineFact } from '../../model/fact.ts';
+import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { isPending } from '../support/pending.ts';
+import { definePatient } from './managers/apt-get.ts';
+import type { ManagerName } from './managers/manager.ts';
+import { managerIn, withManager } from './managers/managers.ts';
+
+/** The lists are also refreshed if a file of repositories is newer, or if apt's lists were deleted. */
+export interface PackageListsWant {
+  /** In seconds, at least 60; 0 refreshes them in every run. Default 3600. */
+  readonly maxAge?: number | undefined;
+}
+
+interface ListsState {
+  readonly manager: ManagerName;
+  readonly isFresh: boolean;
+}
+
+/** Empty files with the time of the last complete refresh. Ubuntu and Ansible use that of apt, too. */
+const STAMPS: Readonly<Record<ManagerName, string>> = {
+  apt: '/var/lib/apt/periodic/update-success-stamp',
+  dnf: '/var/cache/dnf/update-success-stamp',
+  yum: '/var/cache/yum/update-success-stamp',
+};
+const SOURCES = /^(?:package repository |file \/etc\/(?:apt\/sources\.list|yum\.repos\.d\/))/;
+
+const listsType: TaskType<PackageListsWant, ListsState> = {
+  name: 'package-lists',
+  title: () => 'package lists',
+  validate({ maxAge = 3600 }) {
+    if (maxAge !== 0 && !(maxAge >= 60)) throw new Error('maxAge must be 0, or at least 60 seconds');
+  },
+  fact: ({ maxAge = 3600 }) =>
+    defineFact({
+      name: 'age of the package lists',
+      script: withManager(probe),
+      parse: ({ stdout }) => ({
+        manager: managerIn(stdout),
+        isFresh: Number(/^age (\d+)$/m.exec(stdout)?.[1]) < maxAge,
+      }),
+    }),
+  diff({ isFresh }, { maxAge }, pending) {
+    const last = pending.findLastIndex(({ type }) => type === 'package-lists');
+    const hasNewSource = isPending(pending.slice(last + 1), (claim) => SOURCES.test(claim));
+    return (isFresh || last >= 0) && maxAge !== 0 && !hasNewSource
+      ? []
+      : [{ what: 'package lists', from: 'old', to: 'fresh' }];
+  },
+  apply: (_want, _changes, { manager }) =>
+    lines(
+      manager === 'apt'
+        ? lines(definePatient, sh`patient apt-get -q -y update -o APT::Update::Error-Mode=any`)
+        : sh`${manager} -q clean expire-cache </dev/null; ${manager} -q -y makecache </dev/null`,
+      sh`mkdir -p ${posix.dirname(STAMPS[manager])}; touch ${STAMPS[manager]}`,
+    ),
+};
+
+const whenOld = defineTask(listsType);
+const everyTime = defineTask<PackageListsWant, ListsState>({ ...listsType, always: true });
+
+/**
+ * Refreshes the package lists if they are older than `maxAge`.
+ * @example
+ * packageLists({ maxAge: 86_400 })
+ */
+export function packageLists(want: PackageListsWant = {}, options?: TaskOptions): Task {
+  return (want.maxAge === 0 ? everyTime : whenOld)(want, options);
+}
+
+function probe(manager: ManagerName): Script {
+  return lines(
+    sh`stamp=${STAMPS[manager]}
+for f in /etc/apt/sources.list* /etc/apt/sources.list.d/* /etc/yum.repos.d /etc/yum.repos.d/*; do
+  if [ "$f" -nt "$stamp" ]; then exit; fi
+done`,
+    manager === 'apt' && sh`set -- /var/lib/apt/lists/*_*; [ -e "$1" ] || exit 0`,
+    sh`if [ -e "$stamp" ]; then echo age $(($(date +%s) - $(stat -c %Y "$stamp"))); fi`,
+  );
+}

@@ -1,0 +1,148 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { textContent } from '../files/support/content.ts';
+import { replaceFile } from '../files/support/replace.ts';
+import { validateUrl } from '../support/download.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { validateName } from '../support/names.ts';
+import { type PinState, parsePin, pinProbe } from './managers/apt-pin.ts';
+import { aptRepository } from './managers/apt-repository.ts';
+import { dnfRepository } from './managers/dnf-repository.ts';
+import type { ManagerName } from './managers/manager.ts';
+import { MANAGERS, PROGRAMS } from './managers/managers.ts';
+import { isKey, keyText, type RepositoryFiles, repositoryOf } from './managers/repository.ts';
+
+/** A repository of packages, with the key that signs it. */
+export interface PackageRepositoryWant {
+  /** The name of its files on the host: letters, digits, `-` and `_`. */
+  readonly name: string;
+  /** An http(s) URL without a login. */
+  readonly url: string;
+  /** The armoured public key: its text, or its path on the controller. */
+  readonly key: string;
+  /** apt: the suite, such as `bookworm`. Default: a repository without suites. */
+  readonly suite?: string | undefined;
+  /** apt: the components of the suite. Default `main`. */
+  readonly components?: readonly string[] | undefined;
+  /**
+   * The packages to install from this repository; `erlang-*` is possible. It has priority for them, and provides other
+   * packages only if no other repository has them. Default: all packages, without priority.
+   */
+  readonly packages?: readonly string[] | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+}
+
+interface PackageRepositoryState {
+  readonly manager: ManagerName;
+  /** The sha256 of the existing files by path, in hex. */
+  readonly sums: ReadonlyMap<string, string>;
+  readonly pin: PinState;
+}
+
+export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepositoryState> = {
+  name: 'package-repository',
+  title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
+  claims: (want) => ({
+    [`package repository ${want.name}`]:
+      want.state === 'absent' ? 'absent' : fingerprint(JSON.stringify({ ...want, key: keyText(want.key) })),
+  }),
+  localPaths: (want, absolute) => (isKey(want.key) ? want : { ...want, key: absolute(want.key) }),
+  validate,
+  fact: (want) =>
+    defineFact({
+      name: `package repository ${want.name}`,
+      script: sh`for each in ${MANAGERS.map((name) => PROGRAMS[name])}; do
+  if command -v "$each" >/dev/null 2>&1; then echo "$each"; break; fi
+done
+for each in ${pathsOf(want)}; do
+  if [ -f "$each" ]; then sha256sum -- "$each"; fi
+done
+${pinProbe(want)}`,
+      parse,
+    }),
+  diff,
+  apply,
+};
+
+/**
+ * A repository of packages with its signing key; its lists are downloaded and verified before anything is written.
+ * @example
+ * packageRepository({ name: 'app', url: 'https://example.org/deb', suite: 'bookworm', key: 'app.asc' })
+ */
+export const packageRepository = defineTask(packageRepositoryType);
+
+function validate(want: PackageRepositoryWant): void {
+  const { name, url, suite, components = [], packages = [] } = want;
+  validateName('repository', name, /^[A-Za-z0-9][A-Za-z0-9_-]*$/);
+  validateUrl('a repository', url);
+  for (const each of [...(suite === undefined ? [] : [suite]), ...components])
+    validateName('suite or component', each, /^[A-Za-z0-9./][A-Za-z0-9./_-]*$/);
+  for (const each of packages) validateName('package', each, /^[A-Za-z0-9*][A-Za-z0-9+._*-]*$/);
+  if (want.state !== 'absent') keyText(want.key);
+}
+
+function filesOf(manager: ManagerName, want: PackageRepositoryWant, pin?: PinState): RepositoryFiles {
+  const repository = repositoryOf(want);
+  return manager === 'apt' ? aptRepository(repository, pin) : dnfRepository(manager, repository);
+}
+
+/** The files of every package manager: which one the host has is known only later. */
+function pathsOf({ name, url }: PackageRepositoryWant): readonly string[] {
+  const plain = { name, url, key: '' };
+  return [aptRepository(plain), dnfRepository('dnf', plain)].flatMap(({ files }) =>
+    files.map(({ path }) => path),
+  );
+}
+
+function parse({ stdout }: Reply): PackageRepositoryState {
+  const [tool = '', ...rows] = stdout.split('\n');
+  const manager = MANAGERS.find((name) => PROGRAMS[name] === tool);
+  if (!manager) throw new Error('the host has no package manager: apt-get, dnf or yum is missing');
+  const sums = rows.filter((row) => /^[0-9a-f]{64} /.test(row));
+  return {
+    manager,
+    sums: new Map(sums.map((row) => [row.slice(66), row.slice(0, 64)])),
+    pin: parsePin(rows),
+  };
+}
+
+function diff(
+  { manager, sums, pin }: PackageRepositoryState,
+  want: PackageRepositoryWant,
+): readonly Change[] {
+  return filesOf(manager, want, pin).files.flatMap(({ path, content }) => {
+    const sum = sums.get(path);
+    if (want.state === 'absent')
+      return sum === undefined ? [] : [{ what: path, from: 'present', to: 'absent' }];
+    const right = typeof content === 'string' ? [content] : content.right;
+    if (right.some((text) => sum === sha256Of(text))) return [];
+    return [{ what: path, from: sum === undefined ? 'absent' : 'different', to: 'present' }];
+  });
+}
+
+function apply(
+  want: PackageRepositoryWant,
+  changes: readonly Change[],
+  { manager }: PackageRepositoryState,
+): Script {
+  const { files, check } = filesOf(manager, want);
+  // The pin of another source may be another one.
+  const changed = files.filter(
+    ({ path, content }) => typeof content !== 'string' || changes.some(({ what }) => what === path),
+  );
+  if (want.state === 'absent') return sh`rm -f -- ${changed.map(({ path }) => path)}`;
+  return lines(
+    check,
+    ...changed.flatMap(({ path, content }) => [
+      sh`mkdir -p -- ${path.slice(0, path.lastIndexOf('/'))}`,
+      replaceFile({
+        path,
+        content: typeof content === 'string' ? textContent(content) : content.write,
+        attributes: { mode: '0644' },
+      }),
+    ]),
+  );
+}

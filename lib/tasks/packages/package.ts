@@ -1,0 +1,171 @@
+import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Script } from '../../util/sh.ts';
+import { PACKAGE, VERSION, validateName } from '../support/names.ts';
+import {
+  changedNames,
+  IMPOSSIBLE,
+  isVersion,
+  type ManagerName,
+  type PackageState,
+  type Packages,
+} from './managers/manager.ts';
+import { managerIn, managerOf, withManager } from './managers/managers.ts';
+
+/** Packages of the host's package manager: apt, dnf or yum. */
+export interface PackageWant {
+  /** Names as the manager knows them. A name that another package provides counts as installed. */
+  readonly names: string | readonly string[];
+  /** `latest` is the newest version in the host's package lists. Default `present`. */
+  readonly state?: 'present' | 'absent' | 'latest' | undefined;
+  /**
+   * The version of all these packages: of the package, as in `1:4.1.2-1`, or without epoch and revision, as in `4.1.2`.
+   * Another installed version is replaced by it. Default: an installed version stays.
+   */
+  readonly version?: string | undefined;
+  /**
+   * True: a later upgrade of the host leaves these packages as they are. Default: unchanged. apt marks them as held; dnf and
+   * yum have them in the list of excluded packages of dnf.conf or yum.conf.
+   */
+  readonly hold?: boolean | undefined;
+  /** The package manager that the host must have. Default: the one that is found. */
+  readonly manager?: ManagerName | undefined;
+  /** Refresh the package lists before installing; with `latest`, also if they are older than an hour. */
+  readonly updateCache?: boolean | undefined;
+  /** Also install recommended packages. Default: the manager's configuration. */
+  readonly recommends?: boolean | undefined;
+  /** apt: mark a package that was installed as a dependency as manually installed, like `apt install`, so that `apt autoremove` keeps it. Default `true`. */
+  readonly markManual?: boolean | undefined;
+}
+
+export const packageType: TaskType<PackageWant, PackageState> = {
+  name: 'package',
+  title: (want) =>
+    ['package', namesOf(want).join(', '), want.version, want.state === 'present' ? undefined : want.state]
+      .filter(Boolean)
+      .join(' '),
+  claims: (want) =>
+    Object.fromEntries(
+      namesOf(want).flatMap((name) => [
+        [`package ${name}`, want.state ?? 'present'],
+        ...(want.version === undefined ? [] : [[`version of package ${name}`, want.version]]),
+        ...(want.hold === undefined ? [] : [[`hold of package ${name}`, want.hold ? 'on' : 'off']]),
+      ]),
+    ),
+  validate(want) {
+    const names = namesOf(want);
+    if (names.length === 0) throw new Error('package needs at least one name');
+    for (const name of names) validateName('package', name, PACKAGE);
+    if (want.version !== undefined) validateName('version', want.version, VERSION);
+    if ((want.version !== undefined || want.hold !== undefined) && (want.state ?? 'present') !== 'present')
+      throw new Error(`version and hold need the state present, not ${want.state}`);
+  },
+  fact: (want) =>
+    defineFact({
+      name: `packages ${namesOf(want).join(', ')}`,
+      script: probe(want),
+      joint:
+        (want.state ?? 'present') === 'present'
+          ? { probe: joint(want.manager), item: namesOf(want) }
+          : undefined,
+      parse: (reply) => parse(reply, want),
+    }),
+  diff,
+  consequences,
+  apply(want, changes, state) {
+    return managerOf(state.manager).apply(packagesOf(want), changes, state);
+  },
+};
+
+/**
+ * Packages of apt, dnf or yum; all missing packages are installed with one command.
+ * @example
+ * packages({ names: ['nginx', 'curl'], recommends: false })
+ */
+export const packages = defineTask(packageType);
+
+function namesOf({ names }: PackageWant): readonly string[] {
+  return typeof names === 'string' ? [names] : names;
+}
+
+function packagesOf(want: PackageWant): Packages {
+  return { ...want, names: namesOf(want), state: want.state ?? 'present' };
+}
+
+function probe(want: PackageWant): Script {
+  return withManager((name) => managerOf(name).probe(packagesOf(want)), want.manager);
+}
+
+/** Reads all packages at once; each task finds its own in the output. */
+function joint(manager: ManagerName | undefined): JointProbe {
+  return {
+    name: `packages ${manager ?? ''}`,
+    script: (items) => probe({ names: [...new Set(items.flat())], ...(manager ? { manager } : {}) }),
+    split: (reply, items) => items.map(() => reply),
+  };
+}
+
+function parse({ stdout }: Reply, want: PackageWant): PackageState {
+  return managerOf(managerIn(stdout, want.manager)).parse(stdout.split('\n').slice(1), packagesOf(want));
+}
+
+function diff(state: PackageState, want: PackageWant): readonly Change[] {
+  const { installed, broken, newer, held, stale, automatic } = state;
+  const changes: Change[] = [];
+  if (want.updateCache && want.state === 'latest' && stale)
+    changes.push({ what: 'package lists', from: 'old', to: 'fresh' });
+  for (const name of namesOf(want)) {
+    const version = installed.get(name);
+    const what = `package ${name}`;
+    if (want.state === 'absent') {
+      if (version !== undefined || broken.has(name))
+        changes.push({ what, from: version || 'half installed', to: 'absent' });
+    } else if (version === undefined) {
+      changes.push({
+        what,
+        from: broken.has(name) ? 'half installed' : 'absent',
+        to: want.version ?? 'present',
+      });
+    } else if (want.version !== undefined && !isVersion(version, want.version)) {
+      changes.push({ what, from: version || 'provided by another package', to: want.version });
+    } else if (want.state === 'latest' && newer.has(name)) {
+      changes.push({ what, from: version, to: newer.get(name) });
+    }
+    // apt never removes a held package by itself.
+    if (version && automatic?.has(name) && want.markManual !== false && !(want.hold ?? held.has(name)))
+      changes.push({ what: `mark of ${name}`, from: 'automatic', to: 'manual' });
+    if (want.hold !== undefined && want.hold !== held.has(name)) {
+      const [from, to] = want.hold ? ['off', 'on'] : ['on', 'off'];
+      changes.push({ what: `hold of ${name}`, from, to });
+    }
+  }
+  return changes;
+}
+
+/** The other packages that the manager would remove. */
+function consequences(
+  want: PackageWant,
+  changes: readonly Change[],
+  state: PackageState,
+  pending: readonly Pending[],
+): Fact<readonly Change[]> | undefined {
+  const wanted = packagesOf(want);
+  if (changedNames(wanted, changes).length === 0) return undefined;
+  const manager = managerOf(state.manager);
+  const isKnown = (name: string) =>
+    (want.state === 'absent' &&
+      wanted.names.some((each) => [each, each.replace(/[:.][a-z]\w*$/, '')].includes(name))) ||
+    pending.findLast(({ claims }) => `package ${name}` in claims)?.claims[`package ${name}`] === 'absent';
+  return defineFact({
+    name: `simulation for ${wanted.names.join(', ')}`,
+    script: manager.simulate(wanted, changes, state),
+    parse({ code, stdout, stderr }) {
+      // An earlier task may add the repository.
+      if (code === IMPOSSIBLE && pending.length === 0)
+        throw new Error(`${state.manager} refuses the change: ${stderr}`);
+      return [...manager.removals(stdout)]
+        .filter(([name]) => !isKnown(name))
+        .map(([name, from]) => ({ what: `package ${name}`, from, to: 'absent' }));
+    },
+  });
+}

@@ -1,0 +1,45 @@
+import type { Handler } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import { UNIT, validateName } from '../support/names.ts';
+import { restartOf, shortName, unitFunctions } from './unit.ts';
+
+/** Restarts a service after changes, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
+export function restart(name: string): Handler {
+  const restarted = handler('restart', name, sh`launch restart`);
+  return { ...restarted, claims: { [restartOf(name)]: 'run' } };
+}
+
+/**
+ * Makes a running service reload its configuration, or restarts it if it can't reload. Does not start a stopped
+ * service.
+ */
+export function reload(name: string): Handler {
+  return handler(
+    'reload',
+    name,
+    sh`case $(state) in
+  ActiveState=inactive | ActiveState=failed)
+    systemctl --no-ask-password try-reload-or-restart -- "$unit" </dev/null || { show_status; exit 1; } ;;
+  *) launch try-reload-or-restart ;;
+esac`,
+  );
+}
+
+/** Makes systemd read all unit files again. A service task does this itself. */
+export const daemonReload: Handler = {
+  name: 'daemon-reload',
+  script: sh`systemctl daemon-reload </dev/null`,
+};
+
+function handler(verb: string, name: string, script: Script): Handler {
+  validateName('unit', name, UNIT);
+  return {
+    name: `${verb} ${shortName(name)}`,
+    script: sh`(
+set -eu
+${unitFunctions(name)}
+reload_if_changed
+${script}
+)`,
+  };
+}

@@ -1,0 +1,198 @@
+import {
+  type Change,
+  defineTask,
+  type Pending,
+  type Task,
+  type TaskOptions,
+  type TaskType,
+} from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { UNIT, validateName } from '../support/names.ts';
+import { willExist } from '../support/pending.ts';
+import { installPending, restartOf, shortName, unitFunctions, unitName, unitPending } from './unit.ts';
+import { type UnitState, unitFact } from './unit-state.ts';
+
+export { type UnitState, unitFact } from './unit-state.ts';
+
+/**
+ * A systemd unit or an init script; one of `state`, `enabled` and `masked` is required. `enabled` does nothing for a static
+ * unit. A start fails if the service ends within 0.3 seconds, or is restarted again and again.
+ */
+export interface ServiceWant {
+  /** The suffix `.service` may be omitted; other types of units need theirs. */
+  readonly name: string;
+  /** `restarted` and `reloaded` run, and count as changed, every time: prefer a handler. Default: unchanged. */
+  readonly state?: 'started' | 'stopped' | 'restarted' | 'reloaded' | undefined;
+  /** Whether the unit starts at boot. Default: unchanged. */
+  readonly enabled?: boolean | undefined;
+  /** Whether the unit is masked: nothing can start it. Default: unchanged. */
+  readonly masked?: boolean | undefined;
+}
+
+export const serviceType: TaskType<ServiceWant, UnitState> = {
+  name: 'service',
+  title: ({ name, state }) => `service ${shortName(name)}${state ? ` ${state}` : ''}`,
+  claims: ({ name, state, enabled, masked }) => ({
+    [`service ${shortName(name)}`]: [
+      state,
+      enabled === undefined ? '' : enabled ? 'enabled' : 'disabled',
+      masked === undefined ? '' : masked ? 'masked' : 'unmasked',
+    ]
+      .filter(Boolean)
+      .join(' '),
+  }),
+  validate({ name, state, enabled, masked }) {
+    validateName('unit', name, UNIT);
+    if (masked && (enabled || (state !== undefined && state !== 'stopped'))) {
+      throw new Error(`service ${name} can't be masked and also started or enabled`);
+    }
+    if (state === undefined && enabled === undefined && masked === undefined) {
+      throw new Error(`service ${name} needs state, enabled or masked`);
+    }
+  },
+  fact: ({ name }) => unitFact(name),
+  diff,
+  apply,
+};
+
+const lasting = defineTask(serviceType);
+const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: true });
+
+/**
+ * A systemd unit: running, enabled, masked. Reloads systemd if the unit file changed, and waits for the new state.
+ * @example
+ * service({ name: 'nginx', state: 'started', enabled: true })
+ */
+export function service(want: ServiceWant, options?: TaskOptions): Task {
+  const again = want.state === 'restarted' || want.state === 'reloaded';
+  return (again ? everyTime : lasting)(want, options);
+}
+
+function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): readonly Change[] {
+  const { name, state, enabled, masked } = want;
+  const filePending = unitPending(pending, name, true);
+  const missing = now.load === 'not-found' && !now.unread;
+  const needed = state === 'started' || state === 'restarted' || state === 'reloaded' || enabled === true;
+  if (missing && needed && !filePending) throw new Error(`the host has no unit ${unitName(name)}`);
+  if (now.load === 'masked' && needed && masked !== false) {
+    throw new Error(`${unitName(name)} is masked: set masked: false to unmask it`);
+  }
+  if (masked && now.load !== 'masked' && hasOwnFile(now, name, pending)) {
+    throw new Error(
+      `${unitName(name)} has its unit file in /etc/systemd/system, so systemd can't mask it: remove the file`,
+    );
+  }
+  const changes: Change[] = [];
+  const unread =
+    now.unread || now.needsReload || (isKept(now) && unitPending(pending, name, false, now.path));
+  if (unread) changes.push({ what: 'unit file', from: 'not read', to: 'read' });
+  const isMasked = now.load === 'masked' || now.file.startsWith('masked');
+  if (masked !== undefined && masked !== isMasked) {
+    changes.push({ what: 'masked', from: String(isMasked), to: String(masked) });
+  } else if (masked && now.file === 'masked-runtime') {
+    changes.push({ what: 'masked', from: 'until the next boot', to: 'true' });
+  }
+  return [
+    ...changes,
+    ...enabledChanges(now, want, missing, installPending(pending, name, now.path) ?? now.installable),
+    ...stateChanges(isRestarted(pending, name) ? { ...now, active: 'active', sub: 'running' } : now, want),
+  ];
+}
+
+/** Whether a handler that has not run yet restarts the service after all earlier tasks for it. That also starts a stopped one. */
+function isRestarted(pending: readonly Pending[], name: string): boolean {
+  const restart = restartOf(name);
+  const last = pending.findLast(({ claims }) => restart in claims || `service ${shortName(name)}` in claims);
+  return last !== undefined && restart in last.claims;
+}
+
+/** Whether systemd keeps the unit in memory. It reads the files of all others when it needs them. */
+function isKept({ load, active, file }: UnitState): boolean {
+  return load !== 'not-found' && load !== 'masked' && (active !== 'inactive' || file.startsWith('enabled'));
+}
+
+/** Whether the place of the link that masks a unit is taken by its unit file. */
+function hasOwnFile({ path }: UnitState, name: string, pending: readonly Pending[]): boolean {
+  const place = `/etc/systemd/system/${unitName(name)}`;
+  return willExist(pending, place, path === place);
+}
+
+/** @param installable whether the unit will have an `[Install]` section; undefined if no earlier task changes its file */
+function enabledChanges(
+  { file: now, enablement }: UnitState,
+  { name, enabled }: ServiceWant,
+  missing: boolean,
+  installable: boolean | undefined,
+): Change[] {
+  const file = fileState(enablement ?? now, installable);
+  if (enabled === undefined || (missing && !enabled)) return [];
+  if (!enabled && file === 'generated') {
+    throw new Error(
+      `${unitName(name)} is generated, for example from /etc/fstab, so systemd can't disable it`,
+    );
+  }
+  // A unit without an [Install] section can be neither enabled nor disabled: other units start it.
+  const fixed = ['static', 'indirect', 'generated', 'transient', 'alias'].includes(file);
+  const isEnabled = file === 'enabled';
+  // A linked unit does not start at boot, and `systemctl disable` would remove it.
+  const isDisabled = !['enabled', 'enabled-runtime', 'partly enabled'].includes(file);
+  if (fixed || (enabled ? isEnabled : isDisabled)) return [];
+  return [{ what: 'enabled', from: file || 'absent', to: enabled ? 'enabled' : 'disabled' }];
+}
+
+/** The state of the unit file in systemd's words, after the earlier tasks that are not applied yet. */
+function fileState(now: string, installable: boolean | undefined): string {
+  if (installable === false && ['', 'disabled'].includes(now)) return 'static';
+  return installable && ['', 'static'].includes(now) ? 'disabled' : now;
+}
+
+function stateChanges({ active, sub, type, remains }: UnitState, { name, state }: ServiceWant): Change[] {
+  const from = sub && sub !== active ? `${active} (${sub})` : active;
+  switch (state) {
+    case undefined:
+      return [];
+    case 'stopped':
+      return active === 'inactive' || active === 'failed' ? [] : [{ what: 'running', from, to: 'stopped' }];
+    case 'started':
+      if (type === 'oneshot' && !remains) {
+        throw new Error(
+          `${unitName(name)} is a oneshot service that exits, so it can't stay started: use action()`,
+        );
+      }
+      return active === 'active' || active === 'reloading' ? [] : [{ what: 'running', from, to: 'started' }];
+    default:
+      return [{ what: state, from, to: state }];
+  }
+}
+
+function apply({ name, enabled, masked }: ServiceWant, changes: readonly Change[]): Script {
+  const change = (what: string) => changes.some((each) => each.what === what);
+  const goal = changes.find(({ what }) => what === 'running')?.to;
+  const verb = change('restarted')
+    ? 'restart'
+    : change('reloaded')
+      ? 'reload-or-restart'
+      : goal === 'started'
+        ? 'start'
+        : undefined;
+  const run = (...verbs: readonly string[]) => sh`systemctl --no-ask-password ${verbs} -- "$unit" </dev/null`;
+  const unmasks = change('masked') && !masked;
+  // A mask hides whether the unit is enabled.
+  const enables = change('enabled') || (unmasks && enabled === false);
+  return lines(
+    sh`(
+${unitFunctions(name)}
+is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileState=$1" ]; }`,
+    change('unit file') && sh`systemctl daemon-reload </dev/null`,
+    unmasks && lines(run('unmask'), sh`if is masked-runtime; then ${run('unmask', '--runtime')}; fi`),
+    // systemctl refuses to enable an alias, and disabling removes it.
+    enables && sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
+    enables && run(enabled ? 'enable' : 'disable'),
+    enables && !enabled && sh`if is enabled-runtime; then ${run('disable', '--runtime')}; fi`,
+    verb && sh`launch ${verb}`,
+    goal === 'stopped' && sh`${run('stop')} || { show_status; exit 1; }`,
+    goal === 'stopped' && sh`settle inactive`,
+    change('masked') && masked && lines(sh`unit=${unitName(name)}`, run('mask')),
+    sh`)`,
+  );
+}

@@ -1,0 +1,170 @@
+import { posix } from 'node:path';
+import type { Claims, Pending } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import { isPending } from '../support/pending.ts';
+
+/** A unit's full name, with `.service` as the default suffix. */
+export function unitName(name: string): string {
+  return /\.(service|socket|target|timer|mount|automount|swap|path|slice|scope|device)$/.test(name)
+    ? name
+    : `${name}.service`;
+}
+
+/** The claim of a handler that restarts a unit. */
+export function restartOf(name: string): string {
+  return `restart of ${shortName(name)}`;
+}
+
+/** A unit's name without `.service`, as in claims. */
+export function shortName(name: string): string {
+  return name.replace(/\.service$/, '');
+}
+
+/** The folders for unit files that are not from packages, the highest priority first. */
+const LOCAL_FOLDERS = ['/etc/systemd/system', '/run/systemd/system', '/usr/local/lib/systemd/system'];
+const FOLDERS = [...LOCAL_FOLDERS, '/usr/lib/systemd/system', '/lib/systemd/system'];
+
+/** The paths that may define the unit; a template defines its instances. */
+export function unitFiles(name: string): readonly string[] {
+  const unit = unitName(name);
+  const template = unit.replace(/@[^@]+(\.[a-z]+)$/, '@$1');
+  return FOLDERS.flatMap((folder) => [...new Set([unit, template])].map((file) => `${folder}/${file}`));
+}
+
+/**
+ * A shell condition: an administrator's unit file is not the one that systemd has loaded. For a running unit, systemd does not
+ * notice a new file in a folder with a higher priority. Needs {@link defineOverridden}.
+ * @param shown the output of `systemctl show -p FragmentPath`
+ */
+export function isOverridden(name: string, shown: Script): Script {
+  return sh`overridden ${shown} ${LOCAL_FOLDERS.map((folder) => `${folder}/${unitName(name)}`)}`;
+}
+
+/** Defines the shell function of {@link isOverridden}. A symbolic link is an alias or a mask, with another path. */
+export function defineOverridden(): Script {
+  return sh`overridden() {
+  shown=$1; shift
+  for f; do
+    if [ -L "$f" ]; then break; fi
+    if [ -s "$f" ]; then case $shown in *"FragmentPath=$f"*) break ;; *) return 0 ;; esac; fi
+  done
+  return 1
+}`;
+}
+
+/** The folders for drop-ins of the unit. */
+export function dropInFolders(name: string): readonly string[] {
+  return unitFiles(name).map((file) => `${file}.d`);
+}
+
+/**
+ * Defines the shell function `dropins`: it calls a command with each drop-in file in these folders. systemd does not notice the
+ * first drop-in of a unit by itself, because it remembers which folders exist.
+ */
+export function defineDropIns(): Script {
+  return sh`dropins() {
+  act=$1; shift
+  for d; do if [ -d "$d" ]; then for f in "$d"/*.conf; do if [ -s "$f" ]; then "$act" "$f"; fi; done; fi; done
+}`;
+}
+
+/**
+ * Whether an earlier task that is not applied yet will create the unit's file (`whole`) or also change its drop-ins.
+ * @param path the unit file that systemd uses now
+ */
+export function unitPending(pending: readonly Pending[], name: string, whole: boolean, path = ''): boolean {
+  const all = unitFiles(name);
+  const files = readFiles(name, path);
+  return isPending(
+    pending,
+    (claim, value) =>
+      files.some((path) => claim === `file ${path}` && value !== 'absent') ||
+      (!whole && all.some((path) => claim.startsWith(`file ${path}.d/`))),
+  );
+}
+
+/** What a unit file says about enabling the unit. Check mode needs it to predict `systemctl enable`. */
+export function installClaim(path: string, content: string | undefined): Claims {
+  if (content === undefined || !FOLDERS.includes(posix.dirname(path))) return {};
+  return { [`installation by ${path}`]: /^\[Install\]/m.test(content) ? 'possible' : 'impossible' };
+}
+
+/**
+ * Whether the unit will have an `[Install]` section after the earlier tasks that are not applied yet; undefined if they don't
+ * change that.
+ * @param path the unit file that systemd uses now
+ */
+export function installPending(pending: readonly Pending[], name: string, path: string): boolean | undefined {
+  const word = readFiles(name, path)
+    .map(
+      (file) =>
+        pending.findLast(({ claims }) => `installation by ${file}` in claims)?.claims[
+          `installation by ${file}`
+        ],
+    )
+    .find((each) => each !== undefined);
+  return word === undefined ? undefined : word === 'possible';
+}
+
+/** The paths of unit files that systemd would read, given the one that it uses now: it ignores those with a lower priority. */
+function readFiles(name: string, path: string): readonly string[] {
+  const all = unitFiles(name);
+  return all.slice(0, all.indexOf(path) < 0 ? undefined : all.indexOf(path) + 1);
+}
+
+/**
+ * Shell functions: `show_status` prints the unit's state and last log lines; `settle STATE` waits for a state;
+ * `reload_if_changed` makes systemd read changed unit files; `launch VERB` starts, restarts or reloads the unit, and fails
+ * unless it keeps running. A simple service is active at once, even if it is about to fail, and `Restart=` hides a failure.
+ */
+export function unitFunctions(name: string): Script {
+  return sh`unit=${unitName(name)}
+show_status() { systemctl status --no-pager --full --lines=15 -- "$unit" >&2 </dev/null || :; }
+${defineDropIns()}
+${defineOverridden()}
+reload_if_changed() {
+  seen=$(systemctl show -p NeedDaemonReload,DropInPaths,FragmentPath -- "$unit" </dev/null)
+  unread() { case "$seen " in *"/\${1##*/}"[!a-zA-Z0-9_.-]*) ;; *) seen="$seen=yes" ;; esac; }
+  dropins unread ${dropInFolders(name)}
+  if ${isOverridden(name, sh`"$seen"`)}; then seen="$seen=yes"; fi
+  case $seen in *=yes*) systemctl daemon-reload </dev/null ;; esac
+}
+state() { systemctl show -p ActiveState -- "$unit" </dev/null; }
+settle() {
+  tries=0
+  while :; do
+    case "$1 $(state)" in
+      'active ActiveState=active' | 'inactive ActiveState=inactive' | 'inactive ActiveState=failed') return 0 ;;
+      'active ActiveState=failed' | 'active ActiveState=inactive') break ;;
+    esac
+    tries=$((tries + 1))
+    if [ "$tries" -ge 450 ]; then break; fi
+    sleep 0.2 2>/dev/null || sleep 1
+  done
+  printf '%s is not %s\n' "$unit" "$1" >&2
+  show_status
+  return 1
+}
+restarts() { systemctl show -p NRestarts -- "$unit" </dev/null; }
+launch() {
+  # After too many failures systemd does not start a unit again until they are reset.
+  if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi
+  systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }
+  kind=$(systemctl show -p Type,ConditionResult,ActiveState -- "$unit" </dev/null)
+  case $kind in *ConditionResult=no*) case $kind in *=inactive*) show_status; return 0 ;; esac ;; esac
+  case $kind in
+    *Type=oneshot*) return 0 ;;
+    *Type=simple* | *Type=exec* | *Type=idle* | *Type=forking*) ;;
+    *) settle active; return ;;
+  esac
+  for _ in 1 2 3; do
+    count=$(restarts)
+    sleep 0.3 2>/dev/null || sleep 1
+    settle active
+    if [ "$(restarts)" = "$count" ]; then return 0; fi
+  done
+  printf '%s fails and is restarted again and again\n' "$unit" >&2
+  show_status
+  return 1
+}`;
+}

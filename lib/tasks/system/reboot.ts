@@ -1,0 +1,107 @@
+import { defineFact } from '../../model/fact.ts';
+import type { Change, Handler, Pending, Task, TaskOptions } from '../../model/task.ts';
+import { type Apply, defineTask, type TaskType } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+import { newerKernel } from './kernels.ts';
+
+/** When a host restarts, and how long that may take. */
+export interface RebootWant {
+  /**
+   * `needed`: only if the host runs an older kernel than the newest one of its flavour, or if `/run/reboot-required`
+   * exists. Packages of Debian and Ubuntu create it, and so does the handler {@link requireReboot}. `always`: in every
+   * run. Default `'needed'`.
+   */
+  readonly when?: 'needed' | 'always';
+  /** How long the host may take until it accepts connections again, in seconds. Default 600. */
+  readonly within?: number;
+}
+
+/** Why a host needs a restart, for people. Empty if it needs none. */
+interface RebootState {
+  readonly reasons: readonly string[];
+}
+
+const DEFAULT_SECONDS = 600;
+const MARKED = '/run/reboot-required exists';
+/** The claim of {@link requireReboot}. */
+const REQUIRED = 'handler that requires a reboot';
+
+const rebootFact = defineFact<RebootState>({
+  name: 'reboot required',
+  script: sh`if [ -e /run/reboot-required ]; then echo ${MARKED}; fi
+echo "running $(uname -r)"
+for image in /boot/vmlinuz-*; do
+  if [ -e "$image" ] && [ -d "/lib/modules/\${image#*vmlinuz-}" ]; then echo "installed \${image#*vmlinuz-}"; fi
+done`,
+  parse({ stdout }) {
+    const running = /^running (.*)$/m.exec(stdout)?.[1] ?? '';
+    const installed = [...stdout.matchAll(/^installed (.*)$/gm)].map(([, name = '']) => name);
+    // A container, or a host that boots a kernel from elsewhere, would get the same one again.
+    const newer = installed.includes(running) ? newerKernel(running, installed) : undefined;
+    return {
+      reasons: [
+        ...(stdout.includes(MARKED) ? [MARKED] : []),
+        ...(newer ? [`kernel ${running} is running, ${newer} is installed`] : []),
+      ],
+    };
+  },
+});
+
+function restart({ within = DEFAULT_SECONDS }: RebootWant): Apply {
+  return {
+    script: sh`if [ -d /run/systemd/system ]; then systemctl reboot; else reboot; fi`,
+    restartSeconds: within,
+  };
+}
+
+function validate({ within = DEFAULT_SECONDS }: RebootWant): void {
+  if (!(within > 0)) throw new Error('within must be a number of seconds above 0');
+}
+
+/** In check mode, an earlier reboot removes all reasons, and a handler after it adds one. */
+function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pending[]): readonly Change[] {
+  const last = pending.findLastIndex(({ type }) => type === 'reboot');
+  const isMarked = pending.slice(last + 1).some(({ claims }) => REQUIRED in claims);
+  const all = new Set([...(isMarked ? [MARKED] : []), ...(last < 0 ? reasons : [])]);
+  return [...all].map((reason) => ({ what: 'reboot', to: reason }));
+}
+
+const whenNeeded: TaskType<RebootWant, RebootState> = {
+  name: 'reboot',
+  title: () => 'reboot if needed',
+  validate,
+  fact: () => rebootFact,
+  diff,
+  apply: restart,
+};
+
+const inEveryRun: TaskType<RebootWant, RebootState> = {
+  ...whenNeeded,
+  always: true,
+  title: () => 'reboot',
+  diff: () => [{ what: 'reboot' }],
+};
+
+const needed = defineTask(whenNeeded);
+const always = defineTask(inEveryRun);
+
+/**
+ * Restarts the host if it needs that, or always, and waits until it accepts commands again.
+ * @example
+ * reboot({ within: 900 })
+ */
+export function reboot(want: RebootWant = {}, options: TaskOptions = {}): Task {
+  const make = want.when === 'always' ? always : needed;
+  // A handler may require the reboot, or prepare it.
+  return { ...make(want, options), flushesHandlers: true };
+}
+
+/**
+ * A handler that marks the host for the next {@link reboot}. The mark is gone after the restart.
+ * @example sysctl({ name: 'vm.nr_hugepages', value: '1024' }, { notify: requireReboot })
+ */
+export const requireReboot: Handler = {
+  name: 'require a reboot',
+  script: sh`: >/run/reboot-required`,
+  claims: { [REQUIRED]: 'run' },
+};

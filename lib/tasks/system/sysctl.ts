@@ -1,0 +1,142 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { textContent } from '../files/support/content.ts';
+import { replaceFile } from '../files/support/replace.ts';
+import { validateName } from '../support/names.ts';
+import {
+  type Assignment,
+  assignmentPattern,
+  assignmentsProbe,
+  isLater,
+  isSetTo,
+  MAIN_FILE,
+  parseAssignments,
+  plain,
+} from './sysctl-values.ts';
+
+/**
+ * A kernel setting, persisted in `/etc/sysctl.d/60-ts-play-NAME.conf`. If a later file has another value, it is also written
+ * to `zz-ts-play-NAME.conf`. Another value in `/etc/sysctl.conf` is commented out. Both are reported as `value at boot`.
+ */
+export interface SysctlWant {
+  /** As in `net.ipv4.ip_forward`; with slashes if a part contains a dot: `net/ipv4/conf/eth0.1/rp_filter`. */
+  readonly name: string;
+  /** Differences in white space are ignored. */
+  readonly value: string | number;
+  /** False: set it only in the running kernel. Default `true`. */
+  readonly persist?: boolean | undefined;
+}
+
+export interface SysctlState {
+  /** The value in the running kernel; undefined if it has no such setting. */
+  readonly running?: string | undefined;
+  /** The value in the file; undefined if there is no file. */
+  readonly persisted?: string | undefined;
+  /** The lines that a boot applies after that file, in order. */
+  readonly later?: readonly Assignment[];
+}
+
+export const sysctlType: TaskType<SysctlWant, SysctlState> = {
+  name: 'sysctl',
+  title: ({ name, value }) => `sysctl ${name} = ${value}`,
+  claims,
+  validate({ name, value }) {
+    validateName('kernel setting', name, /^[A-Za-z0-9_][A-Za-z0-9_:*@./-]*$/);
+    if (/(^|[./])([./]|$)/.test(name)) throw new Error(`'${name}' is not the name of a kernel setting`);
+    if (plain(value) === '' || /[\0\n]/.test(String(value))) throw new Error(`sysctl ${name} needs a value`);
+  },
+  fact: ({ name }) =>
+    defineFact({
+      name: `kernel setting ${name}`,
+      script: sh`printf 'running: '
+cat ${running(name)} 2>/dev/null || echo absent
+echo 'persisted:'
+${assignmentsProbe(name)}`,
+      parse: (reply) => parse(reply, name),
+    }),
+  diff,
+  apply,
+};
+
+/**
+ * A kernel setting, in the running kernel and after a reboot.
+ * @example
+ * sysctl({ name: 'vm.swappiness', value: 10 })
+ */
+export const sysctl = defineTask(sysctlType);
+
+function claims({ name, value, persist = true }: SysctlWant): Claims {
+  const own = { [`sysctl ${dotted(name)}`]: plain(value) };
+  return persist ? { ...own, [`file ${persisted(name)}`]: `sysctl ${plain(value)}` } : own;
+}
+
+function parse({ stdout }: Reply, name: string): SysctlState {
+  const [, now, kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
+  if (now === undefined) throw new Error(`unexpected output for ${name}: '${stdout}'`);
+  const all = parseAssignments(kept);
+  const later = all.filter(({ path }) => isLater(path, persisted(name)));
+  return {
+    running: now === 'absent' ? undefined : plain(now),
+    persisted: all.findLast(({ path }) => path.endsWith(persisted(name)))?.value,
+    ...(later.length > 0 && { later }),
+  };
+}
+
+function diff(state: SysctlState, { name, value, persist = true }: SysctlWant): readonly Change[] {
+  if (state.running === undefined) throw new Error(`the kernel has no setting ${name}`);
+  const to = plain(value);
+  const changes: Change[] = [];
+  if (!isSetTo(name, state.running, to)) changes.push({ what: 'running value', from: state.running, to });
+  if (persist && state.persisted !== to)
+    changes.push({ what: 'persisted value', from: state.persisted ?? 'absent', to });
+  for (const rival of persist ? rivals(state, to) : []) {
+    if (rival.path !== MAIN_FILE && isLater(rival.path, persisted(name, 'zz')))
+      throw new Error(`${rival.path} sets ${name} to ${rival.value} at boot: remove that line`);
+    changes.push({ what: 'value at boot', from: `${rival.value} (${rival.path})`, to });
+  }
+  return changes;
+}
+
+/** The lines that would win with another value. Not every host reads the main file at boot, so the folders count, too. */
+function rivals({ later = [] }: SysctlState, value: string): readonly Assignment[] {
+  return [
+    later.findLast(({ path }) => path !== MAIN_FILE),
+    later.findLast(({ path }) => path === MAIN_FILE),
+  ].flatMap((last) => (last && last.value !== value ? [last] : []));
+}
+
+function apply({ name, value }: SysctlWant, changes: readonly Change[], state: SysctlState): Script {
+  const has = (what: string) => changes.some((change) => change.what === what);
+  const write = (path: string) =>
+    replaceFile({ path, content: textContent(`${name} = ${value}\n`), attributes: {} });
+  // No file can win against the main one.
+  const commented = sh`sed -E ${`\\,${assignmentPattern(name)},s/^/# /`} <${MAIN_FILE} >"$candidate"`;
+  return lines(
+    has('running value') && sh`printf '%s\n' ${String(value)} >${running(name)}`,
+    has('persisted value') && write(persisted(name)),
+    ...(has('value at boot') ? rivals(state, plain(value)) : []).map(({ path }) =>
+      path === MAIN_FILE
+        ? replaceFile({ path, content: commented, attributes: {} })
+        : write(persisted(name, 'zz')),
+    ),
+  );
+}
+
+function running(name: string): string {
+  return `/proc/sys/${slashed(name)}`;
+}
+
+function persisted(name: string, order: '60' | 'zz' = '60'): string {
+  return `/etc/sysctl.d/${order}-ts-play-${name.replaceAll('/', '.').replaceAll('*', '_')}.conf`;
+}
+
+/** Like sysctl, takes the first separator in a name as the real one, and exchanges the two. */
+function slashed(name: string): string {
+  const first = /[./]/.exec(name)?.[0];
+  return first === '/' ? name : name.replace(/[./]/g, (c) => (c === '.' ? '/' : '.'));
+}
+
+function dotted(name: string): string {
+  return slashed(name).replace(/[./]/g, (c) => (c === '.' ? '/' : '.'));
+}

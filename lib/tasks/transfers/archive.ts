@@ -1,0 +1,201 @@
+import { posix } from 'node:path';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import {
+  accountsOf,
+  attributeChanges,
+  setAttributes,
+  validateAttributes,
+} from '../files/support/attributes.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { directoryMode } from '../files/support/mode.ts';
+import { listMounts, refuseMounts } from '../files/support/mounts.ts';
+import { setTreeAttributes } from '../files/support/tree.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { besideName, hostPath } from '../support/paths.ts';
+import { isParent } from '../support/pending.ts';
+import { replaceTree, STAMP } from './replace-tree.ts';
+import {
+  absoluteSource,
+  knownSum,
+  obtain,
+  parseSource,
+  type Sourced,
+  type SourceState,
+  sourceName,
+  sourceProbe,
+  sourceSum,
+  validateSource,
+} from './source.ts';
+
+/**
+ * tar may be compressed with gzip, bzip2, xz or zstd; zip needs `unzip` on the host. A URL without `sha256` is downloaded
+ * again when the URL changes. A directory with a mount below it is not replaced.
+ */
+export interface ArchiveWant extends Sourced {
+  /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
+  readonly to: string;
+  /** Number of leading path components to remove from the members' names. Default 0. */
+  readonly strip?: number | undefined;
+  /** The owner of everything that is unpacked. Default: the user who applies. */
+  readonly owner?: string | undefined;
+  /** Its group. Default: that of the user who applies. */
+  readonly group?: string | undefined;
+  /** Mode of the directory itself. Default: unchanged, or 0755. */
+  readonly mode?: string | undefined;
+  /** Replace a directory that was not unpacked by this task, with all its contents. */
+  readonly force?: boolean | undefined;
+}
+
+export interface ArchiveState {
+  readonly entry: Entry;
+  /** The content of the stamp file; undefined if there is none. */
+  readonly stamp?: string | undefined;
+  /** True if the directory is not empty. */
+  readonly full: boolean;
+  /** The mount points in a directory that has another archive, as in `./data`. */
+  readonly mounts?: readonly string[];
+  readonly source?: SourceState;
+}
+
+export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
+  name: 'archive',
+  title: (want) => `archive ${sourceName(want)} in ${want.to}`,
+  claims: (want) => ({
+    [`file ${hostPath(want.to)}`]: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
+  }),
+  localPaths: absoluteSource,
+  validate,
+  fact: (want) =>
+    defineFact({
+      name: `archive in ${want.to}`,
+      script: lines(
+        sourceProbe(want),
+        entryProbe(hostPath(want.to)),
+        sh`if [ -d "$p" ]; then
+  stamp=; full=empty
+  if [ -f "$p"/${STAMP} ]; then IFS= read -r stamp <"$p"/${STAMP}; fi
+  for f in "$p"/* "$p"/.[!.]* "$p"/..?*; do
+    case \${f##*/} in ${besideName(hostPath(want.to))}*) continue ;; lost+found) [ -n "$(ls -A -- "$f" 2>/dev/null)" ] || continue ;; esac
+    if [ -e "$f" ] || [ -L "$f" ]; then full=full; break; fi
+  done
+  printf '%s\n%s\n' "$full" "$stamp"
+  if [ "$stamp" != ${stampOf(want)} ]; then ${listMounts(sh`"$p"`)}; fi
+fi`,
+      ),
+      parse: (reply) => parse(reply, want.to),
+    }),
+  accounts: accountsOf,
+  diff,
+  apply,
+};
+
+/**
+ * A tar or zip archive from a URL, the controller or the host, unpacked into a directory of its own.
+ * @example
+ * archive({ source: { url: 'https://example.org/app-1.4.tar.gz' }, to: '/opt/app', strip: 1 })
+ */
+export const archive = defineTask(archiveType);
+
+function validate(want: ArchiveWant): void {
+  const { to, strip } = want;
+  if (posix.dirname(hostPath(to)) === hostPath(to)) throw new Error(`an archive can't be unpacked as '/'`);
+  validateAttributes(want);
+  if (strip !== undefined && (!Number.isInteger(strip) || strip < 0))
+    throw new Error('strip must be a whole number, 0 or more');
+  validateSource('an archive', want);
+}
+
+function parse({ stdout }: Reply, to: string): ArchiveState {
+  const {
+    rows: [first, full, stamp, ...mounts],
+    ...source
+  } = parseSource(stdout);
+  return {
+    entry: parseEntry(first, to),
+    full: full === 'full',
+    stamp: stamp || undefined,
+    ...(mounts.length > 0 && { mounts }),
+    ...source,
+  };
+}
+
+function diff(
+  { entry, stamp, full: isFull, mounts, source }: ArchiveState,
+  want: ArchiveWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  const full = isFull || isParent(pending, hostPath(want.to));
+  const wanted = stamp === stampOf(want) ? stamp : stampOf(want, sourceSum(want, source, pending));
+  if (entry.kind === 'dangling' || entry.kind === 'broken')
+    throw new Error(`${want.to} is a dangling symbolic link`);
+  if (exists(entry) && entry.kind !== 'directory')
+    throw new Error(`${want.to} exists and is not a directory`);
+  if (exists(entry) && stamp === wanted) return attributeChanges(entry, want);
+  refuseMounts(
+    hostPath(want.to),
+    mounts?.filter((point) => point !== '.'),
+  );
+  if (full && stamp === undefined && !want.force) {
+    throw new Error(
+      `${want.to} contains files that no archive task unpacked: set force: true to replace them`,
+    );
+  }
+  return [{ what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) }];
+}
+
+function apply(
+  want: ArchiveWant,
+  changes: readonly Change[],
+  { mounts = [], source }: ArchiveState,
+): Script | Apply {
+  const { owner, group, mode } = want;
+  const path = hostPath(want.to);
+  if (!changes.some(({ what }) => what === 'archive')) {
+    const whole = sh`"$path"`;
+    return lines(
+      sh`path=${path}`,
+      setTreeAttributes(whole, { owner, group }),
+      setAttributes(whole, { mode: directoryMode(mode) }),
+    );
+  }
+  const sha256 = sourceSum(want, source, []);
+  const { script, uploads } = obtain(want, sha256, sh`"$file"`);
+  const fill = lines(script, unpack(want), sh`printf '%s\n' ${stampOf(want, sha256)} >"$new"/${STAMP}`);
+  return {
+    script: replaceTree({ path, fill, attributes: want, isMountPoint: mounts.includes('.') }),
+    uploads,
+  };
+}
+
+/**
+ * Unpacks `$from` in `$new`. Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
+ * unzip can't strip names, so a zip archive becomes a tar archive first, whose names begin with `./`.
+ */
+function unpack({ strip = 0 }: ArchiveWant): Script {
+  return sh`packed= strip=${strip || ''}
+case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
+  1f8b*) packed=-z ;;
+  425a68*) packed=-j ;;
+  fd377a585a00) packed=-J ;;
+  28b52ffd*) packed=--zstd ;;
+  504b0304* | 504b0506*)
+    command -v unzip >/dev/null || { echo "a zip archive needs unzip: add packages({ names: 'unzip' }) before it" >&2; exit 1; }
+    ln -s -- "$from" "$new/packed.zip"
+    (cd "$new"; LC_ALL=C.UTF-8 unzip -q packed.zip -d tree </dev/null; cd tree; tar -c -f - . >"$file")
+    rm -rf -- "$new/packed.zip" "$new/tree"
+    from=$file strip=${strip + 1} ;;
+esac
+(cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} <"$from")
+if [ -z "$(ls -A -- "$new")" ]; then
+  printf '%s: %s was not changed\n' ${strip ? `strip: ${strip} leaves nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
+fi`;
+}
+
+/** Without a checksum, that of the source's address identifies the archive. */
+function stampOf(want: ArchiveWant, sha256 = knownSum(want)): string {
+  const { source, strip } = want;
+  return [sha256 ?? sha256Of(JSON.stringify(source)), ...(strip ? [`strip=${strip}`] : [])].join(' ');
+}

@@ -1,0 +1,115 @@
+import { posix } from 'node:path';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
+import {
+  type Attributes,
+  accountsOf,
+  attributeChanges,
+  attributeClaims,
+  setChanged,
+  validateAttributes,
+  withOctalMode,
+} from '../files/support/attributes.ts';
+import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { replaceFile } from '../files/support/replace.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { hostPath } from '../support/paths.ts';
+import {
+  absoluteSource,
+  knownSum,
+  obtain,
+  parseSource,
+  type Sourced,
+  type SourceState,
+  sourceProbe,
+  sourceSum,
+  validateSource,
+} from './source.ts';
+
+/**
+ * A new file gets mode 0644, or that of a source on the host. A URL without `sha256` is downloaded only if `to` does not
+ * exist, so put the version in that name.
+ */
+export interface DownloadWant extends Sourced, Attributes {
+  /** Absolute path on the host; missing parents are created. */
+  readonly to: string;
+}
+
+interface DownloadState {
+  readonly entry: Entry;
+  /** Empty if there is no file. */
+  readonly sha256: string;
+  readonly source?: SourceState;
+}
+
+export const downloadType: TaskType<DownloadWant, DownloadState> = {
+  name: 'download',
+  title: ({ to }) => `download ${to}`,
+  claims: (want) => ({
+    [`file ${hostPath(want.to)}`]: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
+    ...attributeClaims(hostPath(want.to), want),
+  }),
+  localPaths: absoluteSource,
+  validate(want) {
+    hostPath(want.to);
+    validateAttributes(want);
+    validateSource('a download', want);
+  },
+  fact: (want) =>
+    defineFact({
+      name: `checksum of ${want.to}`,
+      script: lines(
+        sourceProbe(want),
+        entryProbe(hostPath(want.to)),
+        sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`,
+      ),
+      parse: (reply) => parse(reply, want.to),
+    }),
+  accounts: accountsOf,
+  diff,
+  apply,
+};
+
+/**
+ * A copy of a file from a URL, the controller or the host; for large files, whose content is not shown.
+ * @example
+ * download({ source: { url: 'https://example.org/tool-1.4' }, to: '/opt/tool-1.4', mode: '0755' })
+ */
+export const download = defineTask(downloadType);
+
+function parse({ stdout }: Reply, to: string): DownloadState {
+  const {
+    rows: [first, sum = ''],
+    ...source
+  } = parseSource(stdout);
+  const entry = parseEntry(first, to);
+  if (entry.kind === 'directory') throw new Error(`${to} is a directory: add the name of the file`);
+  if (entry.kind === 'other') throw new Error(`${to} is not a regular file`);
+  if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
+  return { entry, sha256: sum.slice(0, 64), ...source };
+}
+
+function diff(
+  { entry, sha256, source }: DownloadState,
+  want: DownloadWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  const wanted = sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending);
+  const to = wanted?.slice(0, 12) ?? 'present';
+  if (!exists(entry)) return [{ what: 'file', from: 'absent', to }];
+  const content = (wanted ?? sha256) === sha256 ? [] : [{ what: 'file', from: sha256.slice(0, 12), to }];
+  return [...content, ...attributeChanges(entry, want)];
+}
+
+function apply(want: DownloadWant, changes: readonly Change[], { entry, source }: DownloadState): Apply {
+  const path = hostPath(want.to);
+  if (!changes.some(({ what }) => what === 'file')) return { script: setChanged(sh`${path}`, want, changes) };
+  const { script, uploads } = obtain(want, sourceSum(want, source, []), sh`"$candidate"`);
+  const content = lines(script, sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`);
+  const attributes = source && !exists(entry) ? withOctalMode(want, source.mode & 0o777) : want;
+  return {
+    script: lines(sh`mkdir -p -- ${posix.dirname(path)}`, replaceFile({ path, content, attributes })),
+    uploads,
+  };
+}

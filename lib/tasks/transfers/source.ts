@@ -1,0 +1,107 @@
+import { posix } from 'node:path';
+import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { download, validateUrl, verify } from '../support/download.ts';
+import { hostPath } from '../support/paths.ts';
+import { willExist } from '../support/pending.ts';
+
+/** Where a file comes from. */
+export interface Sourced {
+  /** A path on the controller, a URL that the host downloads with curl or wget, or an absolute path on the host. */
+  readonly source: { readonly path: string } | { readonly url: string } | { readonly onHost: string };
+  /** The checksum in hex. Without it, what a URL returns is not verified, and new content at the URL is not noticed. */
+  readonly sha256?: string;
+}
+
+/** A source on the host. */
+export interface SourceState {
+  readonly sha256: string;
+  readonly mode: number;
+}
+
+/** Makes a path on the controller absolute. */
+export function absoluteSource<W extends Sourced>(want: W, absolute: (path: string) => string): W {
+  return 'path' in want.source ? { ...want, source: { path: absolute(want.source.path) } } : want;
+}
+
+/** Throws for a wrong checksum or source. @param what the thing at the source, as in `an archive` */
+export function validateSource(what: string, want: Sourced): void {
+  const { source, sha256 } = want;
+  // Neither an unset variable nor another name for the checksum must turn the check off.
+  const other = Object.keys(want).find((key) => /^(?:sha|md5|checksum)/i.test(key));
+  if ('sha256' in want) validateSha256(String(sha256));
+  else if (other) throw new Error(`${what} has no argument ${other}: use sha256`);
+  if ('path' in source) requireSha256(source.path, sha256 ?? localFile(source.path).sha256);
+  else if ('url' in source) validateUrl(what, source.url);
+  else if ('onHost' in source) hostPath(source.onHost);
+  else throw new Error(`the source of ${what} needs path, url or onHost`);
+}
+
+/** The name of the file, without its directory. */
+export function sourceName({ source }: Sourced): string {
+  if ('url' in source) return posix.basename(new URL(source.url).pathname);
+  return posix.basename('path' in source ? source.path : source.onHost);
+}
+
+/** The checksum, if the controller knows it. */
+export function knownSum({ source, sha256 }: Sourced): string | undefined {
+  return sha256?.toLowerCase() ?? ('path' in source ? localFile(source.path).sha256 : undefined);
+}
+
+/** Prints the first row of a probe, if the source is a readable file on the host. */
+export function sourceProbe({ source }: Sourced): Script | undefined {
+  if (!('onHost' in source)) return undefined;
+  return sh`p=${hostPath(source.onHost)}
+if [ -f "$p" ] && h=$(sha256sum <"$p"); then echo "source \${h%% *} $(stat -L -c %a -- "$p")"; fi`;
+}
+
+/** Separates the row of {@link sourceProbe} from the others. */
+export function parseSource(stdout: string): {
+  readonly source?: SourceState;
+  readonly rows: readonly string[];
+} {
+  const rows = stdout.split('\n');
+  const [, sha256, mode = ''] = /^source (\w{64}) (\d+)/.exec(stdout) ?? [];
+  return sha256 === undefined
+    ? { rows }
+    : { source: { sha256, mode: Number.parseInt(mode, 8) }, rows: rows.slice(1) };
+}
+
+/** The checksum of the source; undefined for a URL without one. Throws if a source on the host can't be used. */
+export function sourceSum(
+  want: Sourced,
+  found: SourceState | undefined,
+  pending: readonly Pending[],
+): string | undefined {
+  const known = knownSum(want);
+  if (!('onHost' in want.source)) return known;
+  const path = hostPath(want.source.onHost);
+  if (willExist(pending, path, false)) throw new Error(`the content of ${path} is not known yet`);
+  if (!found || !willExist(pending, path, true))
+    throw new Error(`${path} is not a readable file on the host`);
+  if (known !== undefined && known !== found.sha256)
+    throw new Error(`${path} has sha256 ${found.sha256}, not ${known}`);
+  return found.sha256;
+}
+
+/**
+ * Sets `$from` to the path of a file with the verified content.
+ * @param spare where to download it, as a quoted shell word
+ */
+export function obtain(
+  { source }: Sourced,
+  sha256: string | undefined,
+  spare: Script,
+): { readonly script: Script; readonly uploads: readonly Upload[] } {
+  if ('path' in source) {
+    const local = localFile(source.path);
+    const upload = { from: local.path, sha256: sha256 ?? local.sha256 };
+    return { script: sh`from=${uploadedPath(upload)}`, uploads: [upload] };
+  }
+  const script =
+    'url' in source
+      ? lines(download(source.url, sha256, spare, 'give the source as a path'), sh`from=${spare}`)
+      : lines(sh`from=${source.onHost}`, sha256 !== undefined && verify(source.onHost, sha256, sh`"$from"`));
+  return { script, uploads: [] };
+}

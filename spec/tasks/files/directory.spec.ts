@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { directory } from '../../../lib/tasks/files/directory.ts';
+import { applyOnce, converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
+
+const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
+
+describe('directory', () => {
+  const task = directory({ path: '/srv/data/', owner: 'app', mode: '2750' });
+
+  it('compares kind, owner and mode', () => {
+    assert.deepEqual(task.assess(reply('4096:45e8:5:5:app:app'), []).changes, []);
+    assert.deepEqual(task.assess(reply('4096:41ed:0:0:root:root'), []).changes, [
+      { what: 'owner', from: 'root', to: 'app' },
+      { what: 'mode', from: '0755', to: '2750' },
+    ]);
+    for (const nothing of ['absent', 'orphan']) {
+      assert.deepEqual(task.assess(reply(nothing), []).changes, [
+        { what: 'directory', from: 'absent', to: 'present' },
+      ]);
+    }
+  });
+
+  it('refuses another type of file at the path', () => {
+    assert.throws(() => task.assess(reply('1:81a4:0:0:root:root'), []), /not a directory/);
+    assert.throws(() => task.assess(reply('dangling'), []), /dangling symbolic link/);
+  });
+
+  it('is created with mode 0700, then gets its owner and mode', () => {
+    assert.equal(
+      String(task.assess(reply('orphan'), []).apply().script)
+        .split('\n')
+        .slice(0, 4)
+        .join('\n'),
+      '(umask 022; mkdir -p -- /srv)\n[ -d /srv/data ] || mkdir -m 0700 -- /srv/data' +
+        '\nchown app /srv/data\nchmod 02750 /srv/data',
+    );
+  });
+
+  it('has the same claim as a file at that path', () => {
+    assert.deepEqual(task.claims, { 'file /srv/data': 'directory owner app 2750' });
+    const claims = ['owner', 'group', 'mode'].map((name) => directory({ path: '/a', [name]: '1234' }).claims);
+    assert.equal(new Set(claims.map((each) => each['file /a'])).size, 3);
+  });
+
+  it('refuses invalid arguments', () => {
+    assert.throws(
+      () => directory({ path: '/etc', state: 'absent', recurse: true }),
+      /refusing to remove \/etc/,
+    );
+    assert.throws(() => directory({ path: '/srv/x', recurse: true }), /needs state: 'absent'/);
+    assert.throws(() => directory({ path: 'x' }), /absolute/);
+  });
+});
+
+inEveryShell('directory', (box) => {
+  it('creates directories with any name, and their parents', async () => {
+    for (const name of HOSTILE) {
+      const path = box().path('a', name, name);
+      await converge(box(), directory({ path }));
+      assert.equal(statSync(path).mode & 0o7777, 0o755);
+      assert.deepEqual((await converge(box(), directory({ path }))).changes, []);
+      await converge(box(), directory({ path: box().path('a', name), state: 'absent', recurse: true }));
+      assert.ok(!existsSync(box().path('a', name)));
+    }
+    assert.ok(!existsSync(box().path('pwned')));
+  });
+
+  it('repairs the mode, also after an interrupted run', async () => {
+    const path = box().path('d');
+    mkdirSync(path);
+    chmodSync(path, 0o700);
+    await converge(box(), directory({ path, mode: '1777' }));
+    assert.equal(statSync(path).mode & 0o7777, 0o1777);
+  });
+
+  it('removes a set-group-id bit that the mode does not have, also an inherited one', async () => {
+    const [parent, child] = [box().path('d'), box().path('d', 'e')];
+    mkdirSync(parent);
+    chmodSync(parent, 0o2755);
+    for (const path of [child, parent]) {
+      await converge(box(), directory({ path, mode: '0755' }));
+      assert.equal(statSync(path).mode & 0o7777, 0o755);
+    }
+  });
+
+  it('accepts a link to a directory', async () => {
+    mkdirSync(box().path('real'));
+    symlinkSync('real', box().path('link'));
+    assert.deepEqual((await look(box(), directory({ path: box().path('link') }))).changes, []);
+  });
+
+  it('removes a directory with contents only with recurse, and never a link', async () => {
+    const path = box().path('d');
+    mkdirSync(path);
+    await converge(box(), directory({ path, state: 'absent' }));
+    for (const name of ['.hidden', '..x', 'plain']) {
+      mkdirSync(path);
+      writeFileSync(box().path('d', name), '');
+      await assert.rejects(look(box(), directory({ path, state: 'absent' })), /not empty/);
+      await converge(box(), directory({ path, state: 'absent', recurse: true }));
+    }
+    symlinkSync('/', path);
+    await assert.rejects(look(box(), directory({ path, state: 'absent', recurse: true })), /symbolic link/);
+    assert.ok(readdirSync('/').length > 0);
+  });
+
+  it('fails clearly if a parent is a file', async () => {
+    writeFileSync(box().path('f'), '');
+    await assert.rejects(look(box(), directory({ path: box().path('f') })), /not a directory/);
+    const { reply: result } = await applyOnce(box(), directory({ path: box().path('f', 'below') }));
+    assert.notEqual(result?.code, 0);
+    assert.match(result?.stderr ?? '', /mkdir/);
+  });
+});

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { daemonReload, reload, restart } from '../../../lib/tasks/services/handlers.ts';
+import { inEveryShell } from '../../support/sandbox.ts';
+
+inEveryShell('handlers', (box) => {
+  const systemctl = (state: string, needs = 'no', fails = ':') =>
+    box().standIn(
+      'systemctl',
+      `case "$*" in
+*NeedDaemonReload*) echo NeedDaemonReload=${needs} ;;
+*ActiveState*) echo ActiveState=${state} ;;
+*restart*) ${fails} ;;
+status*) echo last lines ;;
+esac`,
+    );
+  const acts = () =>
+    box()
+      .calls()
+      .map((call) => call.slice(1).join(' '))
+      .filter((call) => !call.startsWith('show'));
+
+  it('restart a service, and reload a changed unit file first', async () => {
+    systemctl('active', 'yes');
+    assert.equal((await box().run(restart('web').script, { setE: true })).code, 0);
+    assert.deepEqual(acts(), ['daemon-reload', '--no-ask-password restart -- web.service']);
+  });
+
+  it('make systemd read a new unit file that overrides the one of a running service', async () => {
+    box().rebase('/etc/systemd/system');
+    const own = box().path('etc/systemd/system/web.service');
+    mkdirSync(dirname(own), { recursive: true });
+    writeFileSync(own, '[Service]\n');
+    for (const loaded of ['/lib/systemd/system/web.service', own]) {
+      systemctl('active', `no; echo FragmentPath=${loaded}`);
+      await box().run(restart('web').script, { setE: true });
+      assert.equal(acts().includes('daemon-reload'), loaded !== own);
+    }
+  });
+
+  it("reload a running service, and don't start a stopped one", async () => {
+    for (const state of ['active', 'inactive']) {
+      systemctl(state);
+      assert.equal((await box().run(reload('web.service').script, { setE: true })).code, 0);
+      assert.deepEqual(acts(), ['--no-ask-password try-reload-or-restart -- web.service']);
+    }
+  });
+
+  it('fail with the last log lines of the service, also without `set -e`', async () => {
+    for (const make of [restart, reload]) {
+      systemctl('failed', 'no', 'exit 1');
+      for (const setE of [true, false]) {
+        const { code, stderr } = await box().run(make('web').script, { setE });
+        assert.deepEqual([code, stderr], [1, 'last lines']);
+      }
+    }
+    systemctl('failed');
+    const { code, stderr } = await box().run(restart('web').script);
+    assert.deepEqual([code, stderr], [1, 'web.service is not active\nlast lines']);
+  });
+
+  it('have unique names', async () => {
+    assert.deepEqual(
+      [restart('web.service').name, reload('web').name, daemonReload.name],
+      ['restart web', 'reload web', 'daemon-reload'],
+    );
+    assert.throws(() => restart('-H x'), /not the name of a unit/);
+    systemctl('active');
+    await box().run(daemonReload.script);
+    assert.deepEqual(acts(), ['daemon-reload']);
+  });
+});

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { sha256Of } from '../../../lib/tasks/files/support/checksum.ts';
+import { download } from '../../../lib/tasks/transfers/download.ts';
+import { applyOnce, converge, inEveryShell, look } from '../../support/sandbox.ts';
+
+inEveryShell('download', (box) => {
+  it('copies a file from the controller, and replaces another one', async () => {
+    const [path, to] = [box().path('source'), box().path('new folder/file')];
+    for (const text of ['one', 'two']) {
+      writeFileSync(path, text);
+      await converge(box(), download({ source: { path }, sha256: sha256Of(text), to }));
+      assert.equal(readFileSync(to, 'utf8'), text);
+      assert.equal(statSync(to).mode & 0o777, 0o644);
+    }
+    assert.throws(() => download({ source: { path }, sha256: sha256Of('three'), to }), /has sha256/);
+  });
+
+  it('refuses a directory as its target', async () => {
+    const task = download({
+      source: { url: 'https://example.com/f' },
+      sha256: sha256Of(''),
+      to: box().path('.'),
+    });
+    await assert.rejects(look(box(), task), /is a directory: add the name of the file/);
+  });
+
+  it('keeps the old file if the downloaded one has another checksum', async () => {
+    const to = box().path('file');
+    writeFileSync(to, 'old');
+    box().standIn('curl', 'while [ "$1" != -o ]; do shift; done; printf wrong >"$2"');
+    const task = download({ source: { url: 'https://example.com/f' }, sha256: sha256Of('right'), to });
+    const { reply } = await applyOnce(box(), task);
+    assert.match(reply?.stderr ?? '', /example\.com\/f has sha256/);
+    assert.equal(readFileSync(to, 'utf8'), 'old');
+    assert.equal((await look(box(), task)).changes.length, 1);
+  });
+});
