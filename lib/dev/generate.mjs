@@ -6,14 +6,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
-import { taskIndex } from './task-index.mjs';
 import { taskReference } from './task-reference.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const checkOnly = process.argv.includes('--check');
 const stale = [];
 
-put('lib/tasks/index.ts', tidy('lib/tasks/index.ts', taskIndex(root)));
 put('roles/index.ts', tidy('roles/index.ts', roleIndex(root)));
 putTable('docs/tasks.md', 'tasks', taskReference(root));
 // Schemas and descriptions are read from compiled code.

@@ -2,7 +2,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { camel } from './task-index.mjs';
 
 /** Folders with an index, as `{ name, path }`; the path is relative to the root. */
 function folders(root, under) {
@@ -75,4 +74,9 @@ export async function roleTable(root, under) {
     if (own) rows.push(`| [${name}](../${path}/README.md) | ${own.description.replaceAll('|', '\\|')} |`);
   }
   return ['| name | what it does |', '| --- | --- |', ...rows].join('\n');
+}
+
+/** Converts the kebab-case name of a folder or file to camelCase. */
+export function camel(name) {
+  return name.replace(/^.*\//, '').replace(/-(\w)/g, (_, letter) => letter.toUpperCase());
 }

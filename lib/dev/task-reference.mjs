@@ -1,6 +1,6 @@
 // @ts-check
 // The reference in docs/tasks.md, generated from the types and doc comments in lib/tasks.
-import { readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
 
@@ -17,8 +17,8 @@ const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
  */
 export function taskReference(root) {
   const folder = join(root, 'lib/tasks');
-  const tasks = readdirSync(folder)
-    .filter((name) => name.endsWith('.ts'))
+  const files = readFileSync(join(folder, 'index.ts'), 'utf8').match(/(?<= from ')[^']+/g);
+  const tasks = [...new Set(files)]
     .flatMap((name) => tasksIn(join(folder, name)))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const rows = tasks.map(({ name, summary }) => [`[\`${name}\`](#${name.toLowerCase()})`, summary]);

@@ -1,18 +1,23 @@
 // The files that `npm run new` writes, by kind and path. Each kind comes with a spec that passes.
-import { camel } from './task-index.mjs';
+import { camel } from './role-index.mjs';
 
 const pascal = (name) => camel(name).replace(/^./, (letter) => letter.toUpperCase());
 const words = (name) => name.replaceAll('-', ' ');
 
 export const templates = { task, role, playbook };
 
-function task(name) {
+/** The line of lib/tasks/index.ts for a task type at `SUBJECT/NAME`. */
+export const taskExport = (place) =>
+  `export { type ${pascal(place)}Want, ${camel(place)} } from './${place}.ts';\n`;
+
+function task(place) {
+  const name = place.split('/')[1];
   const fn = camel(name);
   const type = pascal(name);
   return {
-    [`lib/tasks/${name}.ts`]: `import { defineFact } from '../model/fact.ts';
-import { type Change, defineTask, type TaskType } from '../model/task.ts';
-import { type Script, sh } from '../util/sh.ts';
+    [`lib/tasks/${place}.ts`]: `import { defineFact } from '../../model/fact.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
 
 /** The ${words(name)} file: one line of text. */
 export interface ${type}Want {
@@ -60,10 +65,10 @@ function apply({ path, text }: ${type}Want): Script {
 mv \${path}.new \${path}\`;
 }
 `,
-    [`spec/tasks/${name}.spec.ts`]: `import assert from 'node:assert/strict';
+    [`spec/tasks/${place}.spec.ts`]: `import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { ${fn} } from '../../lib/tasks/${name}.ts';
-import { converge, HOSTILE, inEveryShell, whats } from '../support/sandbox.ts';
+import { ${fn} } from '../../../lib/tasks/${place}.ts';
+import { converge, HOSTILE, inEveryShell, whats } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
 

@@ -55,7 +55,7 @@ describe('npm run new', function () {
     ok('lib/dev/generate.mjs', '--check');
     const text = ok(
       'spec/run.mjs',
-      'spec/tasks/sample-line.spec.ts',
+      'spec/tasks/system/sample-line.spec.ts',
       'spec/roles/sample-role/role.spec.ts',
       'spec/playbooks/sample-book.spec.ts',
     );
@@ -63,9 +63,9 @@ describe('npm run new', function () {
   });
 
   it('refuses an existing name and a name that is not in kebab-case', () => {
-    const taken = node('lib/dev/new.mjs', 'task', 'file');
+    const taken = node('lib/dev/new.mjs', 'task', 'files/file');
     assert.equal(taken.status, 1);
-    assert.match(taken.text, /these files exist: lib\/tasks\/file\.ts/);
+    assert.match(taken.text, /these files exist: lib\/tasks\/files\/file\.ts/);
     assert.equal(node('lib/dev/new.mjs', 'role', 'My_Role').status, 1);
     assert.equal(node('lib/dev/new.mjs', 'plugin', 'x').status, 1);
   });
