@@ -215,13 +215,8 @@ if (only.includes('named')) {
   await specs('specs', files, 1);
 }
 if (wants('lint')) {
-  tool(
-    'lint, format, layers, floating promises',
-    '@biomejs/biome/bin/biome',
-    'check',
-    '--error-on-warnings',
-    '.',
-  );
+  tool('lint, format, floating promises', '@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.');
+  check('layers and cycles', node, [join(root, 'lib/dev/layers.mjs')]);
   tool('unused files, exports and packages', 'knip/bin/knip.js', '--no-progress', '--no-config-hints');
   check('generated files', node, [join(root, 'lib/dev/generate.mjs'), '--check']);
 }

@@ -1,0 +1,93 @@
+// @ts-check
+// Checks the imports of lib/ and roles/, those of types too: they follow the table, and form no cycle.
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseSync } from 'oxc-parser';
+
+/**
+ * What each folder of lib/ may import, besides `util`. `index` is lib/index.ts.
+ * @type {Readonly<Record<string, string>>}
+ */
+const ALLOWED = {
+  util: '',
+  template: '',
+  vault: '',
+  inventory: 'template vault',
+  lab: 'inventory',
+  connection: 'inventory lab',
+  model: 'inventory connection',
+  deprecated: 'inventory model',
+  host: 'connection model',
+  tasks: 'model',
+  report: 'model',
+  journal: 'model',
+  run: 'vault inventory connection model host',
+  lint: 'inventory model report run',
+  adhoc: 'inventory model host tasks run',
+  index: 'vault inventory connection model deprecated host tasks run lint adhoc',
+  testing: 'inventory connection model host run index',
+  cli: 'vault inventory lab connection model host report journal run lint adhoc index',
+};
+
+/** @param {string} file */
+const layerOf = (file) => /^lib\/([^/.]+)/.exec(file)?.[1];
+/** @param {string} file */
+const roleOf = (file) => /^roles\/((?:operations\/)?[^/]+)\//.exec(file)?.[1];
+
+/**
+ * Why the file must not import the target, which is a path or a package.
+ * @param {string} file
+ * @param {string} target
+ */
+function objection(file, target) {
+  if (target === 'amqplib' && !file.startsWith('roles/proof/client/')) return 'only the proof speaks AMQP';
+  if (!/^(lib|roles|playbooks|spec)\//.test(target)) return undefined;
+  const layer = layerOf(file);
+  if (layer !== undefined) {
+    const allowed = `${layer} util ${ALLOWED[layer] ?? ''}`.split(' ');
+    return allowed.includes(layerOf(target) ?? target) ? undefined : 'not in the table of lib/dev/layers.mjs';
+  }
+  const role = roleOf(file);
+  if (role === undefined || role === 'deprecated' || target === 'lib/index.ts') return undefined;
+  return [role, 'domain', 'deprecated', 'operations/support'].includes(roleOf(target) ?? '')
+    ? undefined
+    : 'a role imports only lib/index.ts and roles/domain';
+}
+
+/** @param {string} file */
+function importsOf(file) {
+  const text = readFileSync(file, 'utf8');
+  const { staticImports, staticExports, dynamicImports } = parseSync(file, text).module;
+  const requests = [...staticImports, ...staticExports.flatMap(({ entries }) => entries)];
+  const names = [
+    ...requests.flatMap(({ moduleRequest }) => moduleRequest?.value ?? []),
+    ...dynamicImports.map(({ moduleRequest: { start, end } }) => text.slice(start + 1, end - 1)),
+  ];
+  return [...new Set(names)].map((name) => (name.startsWith('.') ? join(dirname(file), name) : name));
+}
+
+/** @param {ReadonlyMap<string, readonly string[]>} imports */
+function cyclesOf(imports) {
+  const visited = new Set();
+  /** @type {(file: string, path: readonly string[]) => string[]} */
+  const visit = (file, path) => {
+    if (path.includes(file)) return [`cycle: ${[...path.slice(path.indexOf(file)), file].join(' → ')}`];
+    if (visited.has(file)) return [];
+    visited.add(file);
+    return (imports.get(file) ?? []).flatMap((target) => visit(target, [...path, file]));
+  };
+  return [...imports.keys()].flatMap((file) => visit(file, []));
+}
+
+const files = ['lib', 'roles']
+  .flatMap((top) => readdirSync(top, { recursive: true, encoding: 'utf8' }).map((file) => join(top, file)))
+  .filter((file) => file.endsWith('.ts'));
+const imports = new Map(files.map((file) => [file, importsOf(file)]));
+const problems = cyclesOf(imports);
+for (const [file, targets] of imports)
+  for (const target of targets) {
+    const reason = objection(file, target);
+    if (reason !== undefined) problems.push(`${file} imports ${target}: ${reason}`);
+  }
+for (const problem of problems) console.error(problem);
+process.exitCode = problems.length === 0 ? 0 : 1;
