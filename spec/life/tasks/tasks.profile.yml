@@ -1,10 +1,24 @@
-# The host of task-types.spec.ts.
+# The hosts of the specs of task types, of their comparison with Ansible, and of the site in docs/getting-started.md.
 packages:
+  - acl
+  - attr
+  - cron
   - curl
+  - git
+  - tzdata
   - unzip
-  # For a web server, locks and extended attributes.
+  # For a web server, locks, pip and Ansible's modules.
   - python3
+  - python3-apt
+  - python3-venv
 
-# So that the host has package lists.
 offered:
   - hello
+  - nginx
+  - firewalld
+  - iptables
+  - nftables
+  - ufw
+  - policycoreutils-python-utils
+  - selinux-policy-default
+  - setools
