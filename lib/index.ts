@@ -56,6 +56,7 @@ export type { Finding, Severity, Spot } from './model/finding.ts';
 export type { Gate, GateContext, GateMoment } from './model/gate.ts';
 export { defineHandoff, type Handoff, type HandoffContext } from './model/handoff.ts';
 export type { CheckedVars, HostView, RoleHost, RoleSettings } from './model/host-view.ts';
+export { type Keys, keysOf } from './model/keys.ts';
 export {
   defineOperation,
   type NoVars,

@@ -16,6 +16,7 @@ function task(place) {
   const type = pascal(name);
   return {
     [`lib/tasks/${place}.ts`]: `import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 
@@ -37,6 +38,7 @@ const textOf = (path: string) =>
 
 const ${fn}Type: TaskType<${type}Want, string> = {
   name: '${name}',
+  keys: keysOf<${type}Want>({ path: true, text: true }),
   title: ({ path }) => \`${words(name)} \${path}\`,
   claims: ({ path, text }) => ({ [\`file \${path}\`]: text }),
   validate,

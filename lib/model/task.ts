@@ -4,6 +4,7 @@ import { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
+import type { Keys } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
 import { type Retry, refuseInvalidLimits } from './retry.ts';
 
@@ -76,6 +77,8 @@ export interface Pending {
 export interface TaskType<Want, State> {
   /** The type's name, as in `file`. */
   readonly name: string;
+  /** The keys of its arguments, from `keysOf`. With them, a misspelt key is refused, and another unknown one gets a warning. */
+  readonly keys?: Keys;
   /** True for an action: it has no state of its own, runs every time, and counts as changed. */
   readonly always?: true;
   /** For a type that changes nothing but waits for the wanted state: how long and how often to check. */

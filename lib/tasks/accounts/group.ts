@@ -1,5 +1,6 @@
 import { primaryUsers, willHaveAccount } from '../../model/accounts.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
@@ -25,6 +26,7 @@ export interface GroupState {
 
 export const groupType: TaskType<GroupWant, GroupState> = {
   name: 'group',
+  keys: keysOf<GroupWant>({ name: true, gid: true, system: true, state: true }),
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ name, state = 'present', gid = '' }) => ({ [`group ${name}`]: `${state} ${gid}`.trim() }),
   validate: ({ name }) => validateName('group', name, ACCOUNT),

@@ -1,5 +1,6 @@
 import { willHaveAccount } from '../../model/accounts.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import type { Secret } from '../../util/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -66,6 +67,21 @@ export type UserState = {
 
 export const userType: TaskType<UserWant, UserState> = {
   name: 'user',
+  keys: keysOf<UserWant>({
+    name: true,
+    uid: true,
+    group: true,
+    groups: true,
+    onlyGroups: true,
+    home: true,
+    createHome: true,
+    shell: true,
+    comment: true,
+    passwordHash: true,
+    system: true,
+    state: true,
+    removeHome: true,
+  }),
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ name, state, passwordHash, ...rest }) => ({
     [`user ${name}`]:

@@ -1,4 +1,5 @@
 import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
@@ -16,6 +17,7 @@ const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null }
 
 export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
+  keys: keysOf<ActionWant>({ title: true, run: true, cwd: true, env: true, stdin: true }),
   always: true,
   title: ({ title }) => title,
   validate({ title, ...context }) {

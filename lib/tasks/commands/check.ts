@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
@@ -17,6 +18,7 @@ export interface CheckWant {
 
 export const requirementType: TaskType<CheckWant, Reply> = {
   name: 'requirement',
+  keys: keysOf<CheckWant>({ that: true, probe: true, holds: true, next: true }),
   title: ({ that }) => `check that ${that}`,
   fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { that, holds, next }) {

@@ -1,4 +1,5 @@
 import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { hostPath } from '../support/paths.ts';
@@ -34,6 +35,15 @@ export interface CommandState {
 
 export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
+  keys: keysOf<CommandWant>({
+    run: true,
+    cwd: true,
+    env: true,
+    stdin: true,
+    unless: true,
+    creates: true,
+    removes: true,
+  }),
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
     validateContext(want);

@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 
@@ -20,6 +21,7 @@ export interface UntilWant {
 
 export const untilType: TaskType<UntilWant, Reply> = {
   name: 'until',
+  keys: keysOf<UntilWant>({ that: true, probe: true, holds: true, within: true, every: true, next: true }),
   title: ({ that }) => `wait until ${that}`,
   validate({ that, within, every = 1 }) {
     if (!(within > 0 && every > 0))

@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, type Claims, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { reveal, Secret } from '../../util/secret.ts';
@@ -61,6 +62,22 @@ export interface LineState {
 
 export const lineType: TaskType<LineWant, LineState> = {
   name: 'line',
+  keys: keysOf<LineWant>({
+    path: true,
+    line: true,
+    match: true,
+    backrefs: true,
+    state: true,
+    insertAfter: true,
+    insertBefore: true,
+    create: true,
+    secret: true,
+    validate: true,
+    backup: true,
+    owner: true,
+    group: true,
+    mode: true,
+  }),
   title: ({ path, line, match, state, secret }) =>
     `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret ? '***' : (line ?? String(match))}`,
   claims,

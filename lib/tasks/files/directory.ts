@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { hostPath } from '../support/paths.ts';
@@ -36,6 +37,14 @@ export type DirectoryState =
 
 export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   name: 'directory',
+  keys: keysOf<DirectoryWant>({
+    path: true,
+    state: true,
+    recurse: true,
+    owner: true,
+    group: true,
+    mode: true,
+  }),
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ path, state, owner = '', group = '', mode = '', recurse }) => ({
     ...(recurse &&

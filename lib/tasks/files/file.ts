@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import type { Secret } from '../../util/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -74,6 +75,19 @@ export interface FileState {
 
 export const fileType: TaskType<FileWant, FileState> = {
   name: 'file',
+  keys: keysOf<FileWant>({
+    path: true,
+    secret: true,
+    shown: true,
+    validate: true,
+    backup: true,
+    owner: true,
+    group: true,
+    mode: true,
+    content: true,
+    state: true,
+    source: true,
+  }),
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,
   claims: (want) => ({
     [`file ${hostPath(want.path)}`]: claim(want),

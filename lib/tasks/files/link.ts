@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { besideName, hostPath } from '../support/paths.ts';
@@ -22,6 +23,7 @@ export interface LinkState {
 
 export const linkType: TaskType<LinkWant, LinkState> = {
   name: 'link',
+  keys: keysOf<LinkWant>({ path: true, to: true, force: true }),
   title: ({ path, to }) => `link ${path} → ${to}`,
   claims: ({ path, to }) => ({ [`file ${hostPath(path)}`]: `link → ${to}` }),
   validate({ path, to }) {

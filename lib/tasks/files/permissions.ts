@@ -1,4 +1,5 @@
 import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { hostPath } from '../support/paths.ts';
@@ -22,6 +23,7 @@ export interface PermissionsWant extends Attributes {
 
 export const permissionsType: TaskType<PermissionsWant, Entry> = {
   name: 'permissions',
+  keys: keysOf<PermissionsWant>({ path: true, owner: true, group: true, mode: true }),
   title: ({ path }) => `permissions of ${path}`,
   claims: (want) => attributeClaims(hostPath(want.path), want),
   validate(want) {

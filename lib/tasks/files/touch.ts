@@ -1,3 +1,4 @@
+import { keysOf } from '../../model/keys.ts';
 import {
   type Change,
   defineTask,
@@ -32,6 +33,7 @@ export interface TouchWant extends Attributes {
 
 const touchType: TaskType<TouchWant, Entry> = {
   name: 'touch',
+  keys: keysOf<TouchWant>({ path: true, updateTimes: true, owner: true, group: true, mode: true }),
   title: ({ path }) => `touch ${path}`,
   // The same claim as `line`: neither decides the whole content.
   claims: (want) => ({

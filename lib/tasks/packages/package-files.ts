@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
@@ -29,6 +30,7 @@ export interface PackageFileWant {
 
 export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   name: 'package-files',
+  keys: keysOf<PackageFilesWant>({ files: keysOf<PackageFileWant>({ sha256: true, path: true, url: true }) }),
   title: ({ files }) => `package ${files.map((file) => packageOf(file).name).join(', ')} from files`,
   claims: ({ files }) =>
     Object.fromEntries(files.map((file) => [`file of package ${packageOf(file).name}`, file.sha256])),

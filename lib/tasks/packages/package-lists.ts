@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { isPending } from '../support/pending.ts';
@@ -28,6 +29,7 @@ const SOURCES = /^(?:package repository |file \/etc\/(?:apt\/sources\.list|yum\.
 
 const listsType: TaskType<PackageListsWant, ListsState> = {
   name: 'package-lists',
+  keys: keysOf<PackageListsWant>({ maxAge: true }),
   title: () => 'package lists',
   validate({ maxAge = 3600 }) {
     if (maxAge !== 0 && !(maxAge >= 60)) throw new Error('maxAge must be 0, or at least 60 seconds');

@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
@@ -44,6 +45,15 @@ interface PackageRepositoryState {
 
 export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepositoryState> = {
   name: 'package-repository',
+  keys: keysOf<PackageRepositoryWant>({
+    name: true,
+    url: true,
+    key: true,
+    suite: true,
+    components: true,
+    packages: true,
+    state: true,
+  }),
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: (want) => ({
     [`package repository ${want.name}`]:

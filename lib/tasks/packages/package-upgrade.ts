@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { defineInterrupted, prepareApt, setReading } from './managers/apt-get.ts';
@@ -20,6 +21,7 @@ interface UpgradeState {
 
 const upgradeType: TaskType<PackageUpgradeWant, UpgradeState> = {
   name: 'package-upgrade',
+  keys: keysOf<PackageUpgradeWant>({ full: true }),
   title: () => 'upgrade of all packages',
   fact: (want) =>
     defineFact({

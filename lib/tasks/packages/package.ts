@@ -1,4 +1,5 @@
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
@@ -40,6 +41,16 @@ export interface PackageWant {
 
 export const packageType: TaskType<PackageWant, PackageState> = {
   name: 'package',
+  keys: keysOf<PackageWant>({
+    names: true,
+    state: true,
+    version: true,
+    hold: true,
+    manager: true,
+    updateCache: true,
+    recommends: true,
+    markManual: true,
+  }),
   title: (want) =>
     ['package', namesOf(want).join(', '), want.version, want.state === 'present' ? undefined : want.state]
       .filter(Boolean)

@@ -1,3 +1,4 @@
+import { keysOf } from '../../model/keys.ts';
 import {
   type Change,
   defineTask,
@@ -31,6 +32,7 @@ export interface ServiceWant {
 
 export const serviceType: TaskType<ServiceWant, UnitState> = {
   name: 'service',
+  keys: keysOf<ServiceWant>({ name: true, state: true, enabled: true, masked: true }),
   title: ({ name, state }) => `service ${shortName(name)}${state ? ` ${state}` : ''}`,
   claims: ({ name, state, enabled, masked }) => ({
     [`service ${shortName(name)}`]: [

@@ -1,4 +1,5 @@
 import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import type { Change, Handler, Pending, Task, TaskOptions } from '../../model/task.ts';
 import { type Apply, defineTask, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
@@ -68,6 +69,7 @@ function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pen
 
 const whenNeeded: TaskType<RebootWant, RebootState> = {
   name: 'reboot',
+  keys: keysOf<RebootWant>({ when: true, within: true }),
   title: () => 'reboot if needed',
   validate,
   fact: () => rebootFact,

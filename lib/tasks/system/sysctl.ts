@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
@@ -39,6 +40,7 @@ export interface SysctlState {
 
 export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   name: 'sysctl',
+  keys: keysOf<SysctlWant>({ name: true, value: true, persist: true }),
   title: ({ name, value }) => `sysctl ${name} = ${value}`,
   claims,
   validate({ name, value }) {

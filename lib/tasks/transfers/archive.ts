@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -62,6 +63,16 @@ export interface ArchiveState {
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   name: 'archive',
+  keys: keysOf<ArchiveWant>({
+    to: true,
+    source: true,
+    strip: true,
+    owner: true,
+    group: true,
+    mode: true,
+    force: true,
+    sha256: true,
+  }),
   title: (want) => `archive ${sourceName(want)} in ${want.to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,

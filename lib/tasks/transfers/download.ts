@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import {
@@ -45,6 +46,7 @@ interface DownloadState {
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
   name: 'download',
+  keys: keysOf<DownloadWant>({ to: true, source: true, sha256: true, owner: true, group: true, mode: true }),
   title: ({ to }) => `download ${to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,

@@ -1,0 +1,13 @@
+/** The keys that an object may have. For a key with an object or a list of objects, it can have their keys, too. */
+export type Keys = ReadonlyMap<string, true | Keys>;
+
+/** The keys of all members of a union. */
+type KeyOf<T> = T extends unknown ? keyof T & string : never;
+
+/**
+ * Lists the keys of a type for checks at run time: `keysOf<LinkWant>({ path: true, to: true })`. The compiler refuses a list that
+ * lacks a key or has one too many. In place of `true`, another `keysOf` describes the objects in that key.
+ */
+export function keysOf<T>(keys: NoInfer<Readonly<Record<KeyOf<T>, true | Keys>>>): Keys {
+  return new Map(Object.entries(keys));
+}
