@@ -26,7 +26,9 @@ describe('npm run new', function () {
   let clone = '';
   before(() => {
     clone = mkdtempSync(join(tmpdir(), 'ts-play-new-'));
-    for (const name of COPIED) cpSync(join(packageRoot, name), join(clone, name), { recursive: true });
+    // Compiling the existing specs would take most of the time.
+    const options = { recursive: true, filter: (path: string) => !path.endsWith('.spec.ts') };
+    for (const name of COPIED) cpSync(join(packageRoot, name), join(clone, name), options);
     symlinkSync(join(packageRoot, 'node_modules'), join(clone, 'node_modules'));
   });
   after(() => rmSync(clone, { recursive: true, force: true }));

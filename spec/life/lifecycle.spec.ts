@@ -5,12 +5,12 @@ import {
   ADMIN_CURL,
   BROKERS,
   backends,
-  client,
   freshLab,
   mainPids,
   PROXIES,
   rabbit,
   scriptsEnded,
+  underLoad,
   vipHolders,
 } from '../e2e/support/cluster.ts';
 import {
@@ -104,14 +104,15 @@ describe("a cluster's life cycle on real hosts", function () {
 
   it('restarts node by node while a client loses no message', async () => {
     const before = await mainPids('rabbitmq-server', BROKERS);
-    const publishing = client(90);
     let other: Promise<Played> | undefined;
-    const rolled = await run('restart-rolling', [], {
-      onLine(line) {
-        if (other === undefined && line.includes('"applying"')) other = site();
-      },
+    const report = await underLoad(async () => {
+      const rolled = await run('restart-rolling', [], {
+        onLine(line) {
+          if (other === undefined && line.includes('"applying"')) other = site();
+        },
+      });
+      assert.equal(rolled.code, 0, troubles(rolled));
     });
-    assert.equal(rolled.code, 0, troubles(rolled));
     const refused = await other;
     assert.equal(refused?.code, 2, 'nobody else may work on the cluster meanwhile');
     assert.match(gateReasons(refused), /runs \S+restart-rolling\.ts \(process \d+\), since 20/);
@@ -119,7 +120,6 @@ describe("a cluster's life cycle on real hosts", function () {
     const after = await mainPids('rabbitmq-server', BROKERS);
     for (const [i, host] of BROKERS.entries()) assert.notEqual(after[i], before[i], host);
     await assertAllInService();
-    const report = await publishing;
     assert.ok(report.confirmed > 100, JSON.stringify(report));
     assert.equal(report.lost, 0, JSON.stringify(report));
   });

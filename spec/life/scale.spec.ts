@@ -7,13 +7,13 @@ import {
   BROKERS,
   backends,
   type ClusterStatus,
-  client,
   curlAs,
   freshLab,
   PROXIES,
   partitionHandling,
   rabbit,
   scriptsEnded,
+  underLoad,
   VIP,
   vipHolders,
 } from '../e2e/support/cluster.ts';
@@ -80,7 +80,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
 
   const text = () => readFile(join(project.folder, 'inventory.yml'), 'utf8');
   const site = (...args: readonly string[]) => project.play('site.ts', ['-i', 'inventory.yml', ...args]);
-  const load = (seconds: number) => client(seconds, undefined, passwords.rabbit_admin_password);
+  const load = (work: () => Promise<void>) => underLoad(work, passwords.rabbit_admin_password);
   const servers = (proxy: string) => backends(proxy, curlAs(`admin:${passwords.haproxy_stats_password}`));
   const scale = (way: 'in' | 'out', node: string, args: readonly string[] = [], options: Options = {}) =>
     project.play(`scale-${way}.ts`, ['--node', node, ...args], options);
@@ -195,11 +195,12 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
   });
 
   it('adds a spare host under load, also after two killed runs', async () => {
-    const working = load(110);
-    await killed('out', SPARE, /member of the cluster/);
-    await killed('out', SPARE, /queues and streams have their members/);
-    const played = await scale('out', SPARE);
-    assert.equal(played.code, 0, troubles(played));
+    const report = await load(async () => {
+      await killed('out', SPARE, /member of the cluster/);
+      await killed('out', SPARE, /queues and streams have their members/);
+      const played = await scale('out', SPARE);
+      assert.equal(played.code, 0, troubles(played));
+    });
     assert.deepEqual(await members(), [...BROKERS, SPARE]);
     assert.deepEqual((await quorumMembers()).sort(), [
       BROKERS.join(),
@@ -209,7 +210,6 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     for (const proxy of PROXIES) assert.ok(SPARE in (await servers(proxy)), proxy);
     assert.deepEqual(await partitionHandling([...BROKERS, SPARE]), Array(4).fill('pause_minority'));
     changesNothing(await scale('out', SPARE));
-    const report = await working;
     assert.ok(report.confirmed > 200, JSON.stringify(report));
     assert.equal(report.lost + report.reconnects, 0, JSON.stringify(report));
     const moved = (await text()).split('\n');
@@ -267,19 +267,20 @@ mount --bind /root/drain ${tool}`,
   });
 
   it('removes a running node under load, also after two killed runs', async () => {
-    const working = load(110);
-    // The task takes a fraction of a second. A later kill would hit the next task.
-    await killed('in', SPARE, /no quorum queue or stream/, 20);
-    await killed('in', SPARE, /application of/);
-    const played = await scale('in', SPARE);
-    assert.equal(played.code, 0, troubles(played));
+    const report = await load(async () => {
+      // The task takes a fraction of a second. A later kill would hit the next task.
+      await killed('in', SPARE, /no quorum queue or stream/, 20);
+      await killed('in', SPARE, /application of/);
+      const played = await scale('in', SPARE);
+      assert.equal(played.code, 0, troubles(played));
+    });
     assert.deepEqual(await members(), [...BROKERS]);
     assert.deepEqual(await quorumMembers(), Array(2).fill(BROKERS.join()));
     for (const proxy of PROXIES) assert.ok(!(SPARE in (await servers(proxy))), proxy);
     const unit = 'systemctl is-active rabbitmq-server; systemctl is-enabled rabbitmq-server; true';
     assert.equal(await on(SPARE, unit), 'inactive\ndisabled');
     changesNothing(await scale('in', SPARE));
-    assert.equal((await working).lost, 0);
+    assert.equal(report.lost, 0);
     assert.deepEqual((await text()).split('\n').sort(), original.split('\n').sort());
   });
 
@@ -329,16 +330,17 @@ mount --bind /root/drain ${tool}`,
   it('moves the virtual address of a proxy before the proxy leaves', async () => {
     const [holder = ''] = await vipHolders();
     const other = PROXIES.find((host) => host !== holder) ?? '';
-    const working = load(60);
-    const played = await scale('in', holder);
-    assert.equal(played.code, 0, troubles(played));
+    const report = await load(async () => {
+      const played = await scale('in', holder);
+      assert.equal(played.code, 0, troubles(played));
+    });
     assert.deepEqual(await vipHolders(), [other]);
     assert.equal(
       await on(holder, 'systemctl is-active haproxy keepalived rabbitmq-server; true'),
       'inactive\n'.repeat(3).trim(),
     );
     assert.ok(!(await members(other)).includes(holder));
-    assert.equal((await working).lost, 0);
+    assert.equal(report.lost, 0);
     changesNothing(await scale('in', holder));
     const last = await scale('in', other);
     assert.equal(last.code, 1);

@@ -4,6 +4,7 @@ import { type ChannelModel, type ConfirmChannel, connect } from 'amqplib';
 /**
  * An AMQP client that publishes with confirms and consumes its own messages. It reconnects like real clients, and at
  * the end prints which confirmed messages were never delivered: `amqp-client.js URL SECONDS [QUEUE_TYPE]`, the password on stdin.
+ * Its first line is its process id; SIGUSR2 ends its time.
  */
 const [, , url = '', seconds = '5', type] = process.argv;
 const QUEUE = `e2e.${type ?? 'client'}`;
@@ -13,12 +14,16 @@ let reconnects = -1;
 let node = '';
 let next = 0;
 
-const end = Date.now() + Number(seconds) * 1000;
+let end = Date.now() + Number(seconds) * 1000;
+process.on('SIGUSR2', () => {
+  end = 0;
+});
+console.log(process.pid);
 const password = await readStdin();
 
 while (Date.now() < end) {
   try {
-    await session(end);
+    await session();
   } catch {
     await sleep(200);
   }
@@ -55,7 +60,7 @@ async function open(): Promise<{ connection: ChannelModel; channel: ConfirmChann
   return { connection, channel };
 }
 
-async function session(until: number): Promise<void> {
+async function session(): Promise<void> {
   const { connection, channel } = await open();
   reconnects += 1;
   node = String(connection.connection.serverProperties['cluster_name'] ?? '');
@@ -69,7 +74,7 @@ async function session(until: number): Promise<void> {
     channel.ack(message);
   });
   try {
-    while (!closed && Date.now() < until) {
+    while (!closed && Date.now() < end) {
       const id = `${process.pid}-${next}`;
       next += 1;
       await published(channel, id);

@@ -86,6 +86,7 @@ export async function client(
   seconds: number,
   type?: 'quorum',
   password = 'lab-admin-password',
+  onLine: (line: string) => void = () => {},
 ): Promise<ClientReport> {
   const script = new URL('./amqp-client.js', import.meta.url).pathname;
   const url = `amqp://admin@${VIP}:${FRONT_PORT}`;
@@ -102,10 +103,22 @@ export async function client(
       String(seconds),
       ...(type ? [type] : []),
     ],
-    { stdin: password, limit: (seconds + 60) * 1000 },
+    { stdin: password, limit: (seconds + 60) * 1000, onLine },
   );
   if (code !== 0) throw new Error(`the client ended with ${code}: ${stdout}${stderr}`);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientReport;
+}
+
+/** Runs the client for as long as the work takes. */
+export async function underLoad(work: () => Promise<void>, password?: string): Promise<ClientReport> {
+  let started: (pid: string) => void = () => {};
+  const pid = new Promise<string>((resolve) => {
+    started = resolve;
+  });
+  const report = client(1200, undefined, password, started);
+  await Promise.race([pid, report]);
+  await work().finally(async () => process.kill(Number(await pid), 'SIGUSR2'));
+  return report;
 }
 
 /**

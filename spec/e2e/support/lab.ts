@@ -82,8 +82,14 @@ export async function lab(verb: string, ...args: readonly string[]): Promise<str
   const profile = verb === 'up' ? ['--profile', PROFILE] : [];
   const { code, stdout, stderr } = await tsPlay(['lab', verb, '--name', LAB, ...profile, ...args]);
   if (code !== 0) throw new Error(`lab ${verb} ${args.join(' ')}: exit ${code}\n${stdout}${stderr}`);
+  if (verb === 'up' && process.env.TS_PLAY_TEST_CACHE)
+    await Promise.all([...new Set(stdout.match(/hadoop\d+/g))].map((host) => on(host, NO_OPTIMISER)));
   return stdout.trim();
 }
+
+/** Specs that share their builds don't test the compiler, which is three times as fast with `-O0`. */
+const NO_OPTIMISER = `folder=/usr/lib/gcc/$(uname -m)-linux-gnu
+mkdir -p "$folder" && printf '*self_spec:\\n+ -O0\\n\\n' >"$folder/specs"`;
 
 /**
  * Runs shell code inside a host, without SSH and without starting ts-play: specs poll with it. The code is no argument, because
