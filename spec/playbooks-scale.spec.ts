@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadPlaybook } from '../lib/cli/load-playbook.ts';
+import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { loadInventory } from '../lib/inventory/load.ts';
 import { parseExtraVars } from '../lib/inventory/vars/extra-vars.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';

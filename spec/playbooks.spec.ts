@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadPlaybook } from '../lib/cli/load-playbook.ts';
+import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { loadInventory } from '../lib/inventory/load.ts';
 import { parseExtraVars } from '../lib/inventory/vars/extra-vars.ts';
 import type { Gate } from '../lib/model/gate.ts';

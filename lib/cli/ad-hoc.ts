@@ -4,7 +4,7 @@ import { adHocReporter } from '../report/ad-hoc.ts';
 import type { ReporterOptions } from '../report/options.ts';
 import type { CommandContext } from './commands.ts';
 import type { RunFlags } from './run-command.ts';
-import { withOptionsOfRun } from './run-options.ts';
+import { withOptionsOfRun } from './options/run-options.ts';
 
 /** Options of a run that select or check tasks of a playbook. */
 const ONLY_PLAYBOOKS = new Set(

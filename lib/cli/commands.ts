@@ -29,27 +29,27 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'exec',
     description: () => 'runs a command on hosts: ts-play exec web -i hosts.yml -- uptime',
-    load: async () => (await import('./commands/exec.ts')).execCommand,
+    load: async () => (await import('./commands/ad-hoc/exec.ts')).execCommand,
   },
   {
     name: 'ping',
     description: () => 'checks whether hosts can be used: login, become and a shell',
-    load: async () => (await import('./commands/ping.ts')).pingCommand,
+    load: async () => (await import('./commands/ad-hoc/ping.ts')).pingCommand,
   },
   {
     name: 'facts',
     description: () => 'shows the operating system, CPU, memory, disks and network of hosts',
-    load: async () => (await import('./commands/facts.ts')).factsCommand,
+    load: async () => (await import('./commands/ad-hoc/facts.ts')).factsCommand,
   },
   {
     name: 'copy',
     description: () => 'copies a file or a folder to hosts',
-    load: async () => (await import('./commands/copy.ts')).copyCommand,
+    load: async () => (await import('./commands/ad-hoc/copy.ts')).copyCommand,
   },
   {
     name: 'fetch',
     description: () => 'copies a file of each host to this machine',
-    load: async () => (await import('./commands/fetch.ts')).fetchCommand,
+    load: async () => (await import('./commands/ad-hoc/fetch.ts')).fetchCommand,
   },
   {
     name: 'drift',
@@ -80,22 +80,22 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: 'runs',
     description: () => 'lists the last runs',
-    load: async () => (await import('./commands/runs.ts')).runsCommand,
+    load: async () => (await import('./commands/journal/runs.ts')).runsCommand,
   },
   {
     name: 'show',
     description: () => 'shows a run again, or a plan: ts-play show 42 -v',
-    load: async () => (await import('./commands/show.ts')).showCommand,
+    load: async () => (await import('./commands/journal/show.ts')).showCommand,
   },
   {
     name: 'resume',
     description: () => 'continues a run that failed or was interrupted: ts-play resume 42',
-    load: async () => (await import('./commands/resume.ts')).resumeCommand,
+    load: async () => (await import('./commands/journal/resume.ts')).resumeCommand,
   },
   {
     name: 'report',
     description: () => 'shows a run as one HTML page: ts-play report 42 -o run.html',
-    load: async () => (await import('./commands/report.ts')).reportCommand,
+    load: async () => (await import('./commands/journal/report.ts')).reportCommand,
   },
   {
     name: 'init',

@@ -3,7 +3,7 @@ import { oneLine } from '../report/text.ts';
 import type { Proposal } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/redact.ts';
-import { ask } from './ask.ts';
+import { ask } from './process/ask.ts';
 
 const CHOICES = '(N)o, (y)es, yes for this task on (a)ll hosts, (c)ontinue without questions: ';
 

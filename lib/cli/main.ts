@@ -6,9 +6,9 @@ import { printable } from '../report/printable.ts';
 import type { PlayError } from '../util/errors.ts';
 import { learnAllSecrets } from '../util/redact.ts';
 import { addCommands } from './commands.ts';
-import { failedCommand, showStacksFor } from './failed.ts';
-import { guarded } from './guard.ts';
-import { runProgram } from './program.ts';
+import { failedCommand, showStacksFor } from './process/failed.ts';
+import { guarded } from './process/guard.ts';
+import { runProgram } from './options/program.ts';
 import type { RunFlags } from './run-command.ts';
 import type { Shipped } from './shipped.ts';
 
@@ -83,7 +83,7 @@ function playbookBefore(thrown: unknown, program: Command): string | undefined {
 /** Runs a playbook whose parameters are also options of the command line. */
 async function runWithParams(given: string, args: readonly string[], shipped: Shipped): Promise<number> {
   const { loadGiven, runCommand } = await import('./run-command.ts');
-  const { addParams, withParams } = await import('./params.ts');
+  const { addParams, withParams } = await import('./options/params.ts');
   let exitCode = 0;
   try {
     const playbook = await loadGiven(given, shipped);

@@ -9,11 +9,11 @@ import type { Reporter } from '../report/options.ts';
 import { asPlayError, messageOf } from '../util/errors.ts';
 import { version } from '../util/package.ts';
 import { quote } from '../util/sh.ts';
-import { junitAt, pageAt, type RunDocument, refuseUnwritable, writeDocument } from './documents.ts';
-import { printError } from './failed.ts';
-import { appliedPlan } from './plan/file.ts';
+import { junitAt, pageAt, type RunDocument, refuseUnwritable, writeDocument } from '../report/documents.ts';
+import { printError } from './process/failed.ts';
+import { appliedPlan } from '../saved-plan/file.ts';
 import type { RunFlags } from './run-command.ts';
-import { writeErr } from './terminal.ts';
+import { writeErr } from './process/terminal.ts';
 
 /** What a run is called with. */
 interface Given {

@@ -8,10 +8,10 @@ import { forTerminal, printable } from '../report/printable.ts';
 import { createReporter, type Output, type Reporter, type ReporterOptions } from '../report/reporter.ts';
 import { Sink } from '../report/sink.ts';
 import { asPlayError } from '../util/errors.ts';
-import { lastEvents, printError } from './failed.ts';
-import { whatStopped, whileUnderWay } from './guard.ts';
-import { whileRead } from './outputs.ts';
-import { writeErr } from './terminal.ts';
+import { lastEvents, printError } from './process/failed.ts';
+import { whatStopped, whileUnderWay } from './process/guard.ts';
+import { whileRead } from './process/outputs.ts';
+import { writeErr } from './process/terminal.ts';
 
 /** The listener and the signal that a run takes. */
 export interface Reported {

@@ -7,7 +7,7 @@ import type { RecordedRun } from '../model/recorded-run.ts';
 import type { OmitOptions } from '../run/prepare/steps/omissions.ts';
 import { inputError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
-import { appliedPlan } from './plan/file.ts';
+import { appliedPlan } from '../saved-plan/file.ts';
 
 /**
  * What an earlier run finished, for the option `--resume`.

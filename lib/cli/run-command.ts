@@ -10,24 +10,24 @@ import { run } from '../run/run.ts';
 import { askSecret } from '../util/ask-secret.ts';
 import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
-import { withSettings } from './configuration.ts';
+import { withSettings } from '../load/configuration.ts';
 import { confirmer } from './confirm.ts';
-import type { RunDocument } from './documents.ts';
-import { expectedDurations } from './expected.ts';
-import { failedCommand } from './failed.ts';
-import { findPlaybook, playbookFolder, shippedPlaybook } from './find-playbook.ts';
-import { hiddenArgs } from './hidden-args.ts';
+import type { RunDocument } from '../report/documents.ts';
+import { expectedDurations } from '../journal/expected.ts';
+import { failedCommand } from './process/failed.ts';
+import { findPlaybook, playbookFolder, shippedPlaybook } from '../load/find-playbook.ts';
+import { hiddenArgs } from './options/hidden-args.ts';
 import { listHosts, listTasks } from './list.ts';
-import { withTypes } from './load-code.ts';
-import { type LoadedPlaybook, loadPlaybook } from './load-playbook.ts';
-import { misspeltVars } from './misspelt-vars.ts';
-import { noInventory, openInventory } from './open-inventory.ts';
+import { withTypes } from '../load/load-code.ts';
+import { type LoadedPlaybook, loadPlaybook } from '../load/load-playbook.ts';
+import { misspeltVars } from '../load/misspelt-vars.ts';
+import { noInventory, openInventory } from '../load/open-inventory.ts';
 import { recordsOf } from './records.ts';
 import { type ReportedOptions, reported } from './reported.ts';
 import { finishedBy } from './resume.ts';
 import type { Shipped } from './shipped.ts';
 import { syntaxCheck } from './syntax-check.ts';
-import { writeErr, writeOut } from './terminal.ts';
+import { writeErr, writeOut } from './process/terminal.ts';
 
 /** The flags of `ts-play PLAYBOOK`, as commander gives them. */
 export interface RunFlags {

@@ -5,7 +5,7 @@ import type { RunOptions } from '../run/options.ts';
 import { type RunResult, run } from '../run/run.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
 import { listTasks } from './list.ts';
-import { writeErr, writeOut } from './terminal.ts';
+import { writeErr, writeOut } from './process/terminal.ts';
 
 /** The most warnings about variables that can't be read. */
 const MOST = 10;

@@ -199,7 +199,7 @@ export default definePlaybook({
 `,
     [`spec/playbooks/${name}.spec.ts`]: `import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { loadPlaybook } from '../../lib/cli/load-playbook.ts';
+import { loadPlaybook } from '../load/load-playbook.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Command, Option } from 'commander';
-import { addParams, withParams } from '../../lib/cli/params.ts';
+import { addParams, withParams } from '../../lib/cli/options/params.ts';
 import type { ExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { defineParametricPlaybook } from '../../lib/model/play.ts';
 import { Workplace } from './command.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { loadPlaybook } from '../../lib/cli/load-playbook.ts';
+import { loadPlaybook } from '../../lib/load/load-playbook.ts';
 import { defineRole } from '../../lib/index.ts';
 import { loadInventory } from '../../lib/inventory/load.ts';
 import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';

@@ -2,14 +2,14 @@ import { Command } from 'commander';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { useVaultPasswords } from '../../vault/current.ts';
 import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../failed.ts';
-import { runOfPlan } from '../plan/apply.ts';
-import type { Migration } from '../plan/compare.ts';
-import { readPlan, refuseOtherSources } from '../plan/file.ts';
-import { applyOptions, flagsOfPlan, refuseHidden } from '../plan/options.ts';
+import { failedCommand } from '../process/failed.ts';
+import { runOfPlan } from '../../saved-plan/apply.ts';
+import type { Migration } from '../../saved-plan/compare.ts';
+import { readPlan, refuseOtherSources } from '../../saved-plan/file.ts';
+import { applyOptions, flagsOfPlan, refuseHidden } from '../options/plan-options.ts';
 import type { RunFlags } from '../run-command.ts';
-import { writeErr } from '../terminal.ts';
-import { namesPasswords, type VaultFlags, vaultOptions } from '../vault-options.ts';
+import { writeErr } from '../process/terminal.ts';
+import { namesPasswords, type VaultFlags, vaultOptions } from '../options/vault-options.ts';
 
 const HELP = `
 It has the options of the plan, unless you give others. Type it in the same folder as the plan. A host that has changed since the plan
@@ -43,7 +43,7 @@ export function applyCommand({ shipped, args, exit }: CommandContext): Command {
 }
 
 async function migrationOf(shipped: CommandContext['shipped']): Promise<Migration> {
-  const { firstBasis } = await import('../plan/first-basis/migration.ts');
+  const { firstBasis } = await import('../../saved-plan/first-basis/migration.ts');
   const migration = await firstBasis(shipped);
   writeErr(`warning: ${migration.warning}\n`);
   return migration;

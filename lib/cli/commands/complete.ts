@@ -2,8 +2,8 @@ import { Command } from 'commander';
 import type { CommandContext } from '../commands.ts';
 import { suggest } from '../completion/suggest.ts';
 import { wordsOf } from '../completion/words.ts';
-import { runProgram } from '../program.ts';
-import { writeOut } from '../terminal.ts';
+import { runProgram } from '../options/program.ts';
+import { writeOut } from '../process/terminal.ts';
 
 /**
  * `ts-play complete LINE`: the completion scripts of shells call it. It prints one word a line, with its description after a tab,

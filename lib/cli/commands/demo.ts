@@ -6,7 +6,7 @@ import { type RunResult, run } from '../../run/run.ts';
 import { PlayError } from '../../util/errors.ts';
 import { packageRoot } from '../../util/package.ts';
 import type { CommandContext } from '../commands.ts';
-import { loadPlaybook } from '../load-playbook.ts';
+import { loadPlaybook } from '../../load/load-playbook.ts';
 import { reported } from '../reported.ts';
 import type { Demo, Shipped } from '../shipped.ts';
 

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import type { CommandContext } from '../commands.ts';
 import { type InventoryFlags, showInventory } from '../inventory/show.ts';
 import { addSourceOptions } from '../project/sources.ts';
-import { writeOut } from '../terminal.ts';
+import { writeOut } from '../process/terminal.ts';
 
 /** `ts-play inventory`. */
 export function inventoryCommand({ shipped }: CommandContext): Command {

@@ -9,12 +9,12 @@ import { inputError } from '../../util/errors.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/redact.ts';
 import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../failed.ts';
-import { collect, oneInventory } from '../program.ts';
+import { failedCommand } from '../process/failed.ts';
+import { collect, oneInventory } from '../options/program.ts';
 import { loadSources } from '../project/sources.ts';
 import { loadGiven } from '../run-command.ts';
 import type { FileLinter, Shipped } from '../shipped.ts';
-import { addVaultOptions } from '../vault-options.ts';
+import { addVaultOptions } from '../options/vault-options.ts';
 
 /** The flags, as commander gives them. */
 interface LintFlags {

@@ -3,11 +3,11 @@ import { EXIT } from '../../model/exit-code.ts';
 import { run } from '../../run/run.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../failed.ts';
-import { planAt } from '../plan/file.ts';
-import { planOptions } from '../plan/options.ts';
+import { failedCommand } from '../process/failed.ts';
+import { planAt } from '../../saved-plan/file.ts';
+import { planOptions } from '../options/plan-options.ts';
 import type { RunFlags } from '../run-command.ts';
-import { writeErr } from '../terminal.ts';
+import { writeErr } from '../process/terminal.ts';
 
 const HELP = `
 Changes nothing. To look at the plan: ts-play show plan.json --diff. To make its changes: ts-play apply plan.json

@@ -3,7 +3,7 @@ import type { CommandContext } from '../commands.ts';
 import { schemaOfInventory, schemaOfVars } from '../schema/inventory-schema.ts';
 import { modeline } from '../schema/modeline.ts';
 import { usedBy } from '../schema/project-schema.ts';
-import { writeErr, writeOut } from '../terminal.ts';
+import { writeErr, writeOut } from '../process/terminal.ts';
 
 /** `ts-play schema`. */
 export function schemaCommand({ shipped }: CommandContext): Command {

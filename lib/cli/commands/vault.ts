@@ -21,10 +21,10 @@ import {
   withEnvironment,
 } from '../../vault/identities.ts';
 import { type Identity, seal, type Vault } from '../../vault/vault.ts';
-import { projectSettings } from '../configuration.ts';
-import { page } from '../page.ts';
-import { writeErr } from '../terminal.ts';
-import { namesPasswords, several, type VaultFlags, vaultOptions, withVaultFlags } from '../vault-options.ts';
+import { projectSettings } from '../../load/configuration.ts';
+import { page } from '../process/page.ts';
+import { writeErr } from '../process/terminal.ts';
+import { namesPasswords, several, type VaultFlags, vaultOptions, withVaultFlags } from '../options/vault-options.ts';
 
 interface Flags extends VaultFlags {
   readonly output?: string;

@@ -1,5 +1,5 @@
 import type { Argument, Command, Option } from 'commander';
-import { addParams } from '../params.ts';
+import { addParams } from '../options/params.ts';
 import type { Shipped } from '../shipped.ts';
 import { filesFor, playbooksFor } from './files.ts';
 import { TypedProject } from './project.ts';

@@ -4,7 +4,7 @@ import { isRoleUse, type RoleUse } from '../../model/role.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
 import type { Place } from '../../util/errors.ts';
-import type { LoadedPlaybook } from '../load-playbook.ts';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { Sources } from '../project/sources.ts';
 import type { SetValue } from './explain.ts';
 

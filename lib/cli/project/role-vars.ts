@@ -3,8 +3,8 @@ import type { RoleSettings } from '../../model/host-view.ts';
 import { isRoleUse } from '../../model/role.ts';
 import type { VarsSchema } from '../../model/schema.ts';
 import { defaultCacheDir } from '../../run/options.ts';
-import { loaderFor } from '../import-code.ts';
-import type { LoadedPlaybook } from '../load-playbook.ts';
+import { loaderFor } from '../../load/import-code.ts';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { Shipped } from '../shipped.ts';
 import { playsOf } from './plays.ts';
 

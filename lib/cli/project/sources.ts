@@ -2,13 +2,13 @@ import type { Command } from 'commander';
 import type { Inventory } from '../../inventory/inventory.ts';
 import { type ExtraVars, parseExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { readAll } from '../../util/mistakes.ts';
-import { withSettings } from '../configuration.ts';
-import { playbookFolder } from '../find-playbook.ts';
-import { noInventory, openInventory } from '../open-inventory.ts';
-import { runProgram } from '../program.ts';
+import { withSettings } from '../../load/configuration.ts';
+import { playbookFolder } from '../../load/find-playbook.ts';
+import { noInventory, openInventory } from '../../load/open-inventory.ts';
+import { runProgram } from '../options/program.ts';
 import type { RunFlags } from '../run-command.ts';
-import { writeErr } from '../terminal.ts';
-import { addVaultOptions } from '../vault-options.ts';
+import { writeErr } from '../process/terminal.ts';
+import { addVaultOptions } from '../options/vault-options.ts';
 
 /** The options of a run that select hosts and set variables. */
 const SHARED: readonly string[] = ['--inventory', '--limit', '--extra-vars'];

@@ -1,0 +1,119 @@
+import { readFile } from 'node:fs/promises';
+import { Command, InvalidArgumentError } from 'commander';
+import { hasTerminal } from '../../../util/ask-secret.ts';
+import { inputError, type PlayError } from '../../../util/errors.ts';
+import type { Script } from '../../../util/sh.ts';
+import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
+import type { CommandContext } from '../../commands.ts';
+import { failedCommand } from '../../process/failed.ts';
+
+interface ExecFlags extends AdHocFlags {
+  readonly script?: string;
+  readonly timeLimit?: number;
+}
+
+const EXAMPLES = `
+One word is code for the shell of the host. Several words are a program and its arguments.
+
+  ts-play exec web -i hosts.yml -- systemctl status nginx
+  ts-play exec web -i hosts.yml 'df -h | grep /var'
+  ts-play exec web -i hosts.yml -b --script fix.sh -- --force`;
+
+/** `ts-play exec`. */
+export function execCommand(context: CommandContext): Command {
+  const command = new Command('exec')
+    .usage('[options] <pattern> -- <command...>')
+    .argument('<pattern>', 'the hosts, as in a playbook: web, web[0:2], all:!db')
+    .argument('[command...]', 'the command, or the arguments of the script')
+    .option('--script <file>', 'run a script of this machine; - reads it from stdin')
+    .option('--time-limit <seconds>', 'end the command on a host after this time', seconds)
+    .addHelpText('after', EXAMPLES)
+    .action(async (pattern: string, words: readonly string[], flags: ExecFlags) => {
+      try {
+        refuseAmbiguous(words, context.args);
+        const { script, title } = await scriptOf(words, flags);
+        const [{ execWork }, { workPlaybook }] = await Promise.all([
+          import('../../../adhoc/exec.ts'),
+          import('../../../adhoc/play.ts'),
+        ]);
+        const work = execWork({ title, script, timeLimit: flags.timeLimit });
+        context.exit(await runAdHoc(workPlaybook('exec', pattern, work), { flags }, context));
+      } catch (thrown) {
+        context.exit(failedCommand(thrown, flags.output ?? 'plain'));
+      }
+    });
+  return withRunOptions(command);
+}
+
+async function scriptOf(
+  words: readonly string[],
+  flags: ExecFlags,
+): Promise<{ readonly script: Script; readonly title: string }> {
+  const { script: file, listHosts } = flags;
+  const { commandScript, fileScript } = await import('../../../adhoc/command-script.ts');
+  if (file !== undefined) {
+    if (file === '-') refuseTwoReaders(flags);
+    const content = await readFile(file === '-' ? '/dev/stdin' : file).catch((error: Error) => {
+      throw inputError(`can't read the script ${file}`, { why: error.message });
+    });
+    return { script: fileScript(file, content, words), title: [file, ...words].join(' ') };
+  }
+  if (words.join('').trim() === '' && !listHosts) {
+    throw inputError('no command given', { next: 'ts-play exec PATTERN -i hosts.yml -- uptime' });
+  }
+  refuseTemplates(words);
+  return { script: commandScript(words), title: words.join(' ') };
+}
+
+/** Refuses to read a script and a password from stdin. @throws PlayError `input` */
+function refuseTwoReaders({ askPass, askBecomePass }: ExecFlags): void {
+  const option = askPass ? '-k' : askBecomePass ? '-K' : undefined;
+  if (option === undefined || hasTerminal()) return;
+  throw inputError(`--script - and ${option} can't both read stdin`, {
+    why: `there is no terminal, so ${option} would read the password from stdin, where the script is`,
+    next: `save the script and type: --script FILE ${option}\nor set ${askPass ? 'ansible_password' : 'ansible_become_password'} in the inventory instead of ${option}`,
+  });
+}
+
+/**
+ * Refuses the templates that people know from Ansible. Other braces stay as they are: `docker ps --format '{{.Names}}'`.
+ * @throws PlayError `input`
+ */
+function refuseTemplates(words: readonly string[]): void {
+  const [template] =
+    /\{\{\s*(?:inventory_hostname|group_names|groups|hostvars|ansible_\w+)\b.*?\}\}/.exec(words.join(' ')) ??
+    [];
+  if (template === undefined) return;
+  throw inputError(`the command contains a template, but exec evaluates none: ${template}`, {
+    why: 'the host would get the unevaluated text, with its braces',
+    next: 'use what the host knows, as in $(hostname), or write a playbook, whose tasks can read all variables',
+  });
+}
+
+/**
+ * Without `--`, the options of the command would be taken for those of ts-play: `exec web ls -l /tmp` would limit the hosts.
+ * @throws PlayError `input`
+ */
+function refuseAmbiguous(words: readonly string[], args: readonly string[]): void {
+  const [first = ''] = words;
+  const separator = args.indexOf('--');
+  if (separator >= 0) {
+    if (words.length === args.length - separator - 1) return;
+    throw misplaced(`"${first}" is before the --, but only the pattern and options may be there`, words);
+  }
+  const isLast = args.at(-1) === first;
+  if (words.length === 0 || (words.length === 1 && (isLast || /\s/.test(first)))) return;
+  throw misplaced('it is unclear which options belong to the command', words);
+}
+
+function misplaced(what: string, words: readonly string[]): PlayError {
+  return inputError(what, {
+    next: `put -- before the command: ts-play exec PATTERN -i hosts.yml -- ${words.join(' ')} …`,
+  });
+}
+
+function seconds(value: string): number {
+  const count = Number(value);
+  if (Number.isInteger(count) && count > 0 && count <= 1_000_000) return count;
+  throw new InvalidArgumentError('It must be a number of seconds.');
+}

@@ -1,0 +1,26 @@
+import { Command, Option } from 'commander';
+import { listRuns } from '../../../journal/list.ts';
+import type { CommandContext } from '../../commands.ts';
+import { runsTable } from '../../runs/table.ts';
+import { runsFolder } from '../../runs/runs-folder.ts';
+import { writeErr, writeOut } from '../../process/terminal.ts';
+
+/** `ts-play runs`. */
+export function runsCommand(_: CommandContext): Command {
+  return new Command('runs')
+    .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
+    .addHelpText('after', '\nts-play show RUN shows one of them again.')
+    .action(async ({ output }: { readonly output: 'plain' | 'json' }) => {
+      const folder = await runsFolder();
+      const runs = await listRuns(folder);
+      if (output === 'json') {
+        writeOut(`${JSON.stringify(runs, undefined, 2)}\n`);
+        return;
+      }
+      if (runs.length === 0) {
+        writeErr(`no runs in ${folder}\n`);
+        return;
+      }
+      writeOut(`${runsTable(runs)}\n`);
+    });
+}

@@ -1,0 +1,37 @@
+import { Command, Option } from 'commander';
+import { readRun } from '../../../journal/read.ts';
+import type { Verbosity } from '../../../report/options.ts';
+import { quote } from '../../../util/sh.ts';
+import type { CommandContext } from '../../commands.ts';
+import { counted } from '../../options/program.ts';
+import { type ReplayOptions, replay } from '../../runs/replay.ts';
+import { runsFolder } from '../../runs/runs-folder.ts';
+import { writeOut } from '../../process/terminal.ts';
+
+interface ShowFlags extends Pick<ReplayOptions, 'output'> {
+  readonly verbose: number;
+  readonly diff?: boolean;
+}
+
+/** `ts-play show`. */
+export function showCommand(_: CommandContext): Command {
+  return new Command('show')
+    .argument('[run]', 'the number of a run, or the path of its journal or of a plan; default: the last run')
+    .option('-D, --diff', 'show the diffs of a plan; those of a run are shown if it had this option')
+    .option('-v, --verbose', 'more output, as for a run', counted, 0)
+    .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
+    .action(async (given: string | undefined, { output, verbose, diff = false }: ShowFlags) => {
+      const run = await readRun(given, await runsFolder());
+      const { started, folder, args } = run.start;
+      if (output === 'plain') {
+        const time = new Date(started).toLocaleString('sv');
+        writeOut(`${time} in ${folder}: ts-play ${args.map(quote).join(' ')}\n`);
+      }
+      await replay(run, {
+        output,
+        verbosity: Math.min(verbose, 3) as Verbosity,
+        // The journal of a run has diffs only if the user wanted them.
+        diff: diff || run.start.sources === undefined,
+      });
+    });
+}

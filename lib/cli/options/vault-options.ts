@@ -1,0 +1,54 @@
+import { type Command, Option } from 'commander';
+import { useVaultPasswords } from '../../vault/current.ts';
+import type { VaultOptions } from '../../vault/identities.ts';
+
+/** The flags, as commander gives them. */
+export interface VaultFlags {
+  readonly vaultId?: readonly string[];
+  readonly vaultPasswordFile?: readonly string[];
+  readonly vaultPassFile?: readonly string[];
+  readonly askVaultPass?: boolean;
+  readonly askVaultPassword?: boolean;
+}
+
+/** Adds the options that say where vault passwords come from. The command then reads encrypted inventories and variables. */
+export function addVaultOptions(command: Command): Command {
+  return withVaultFlags(command).hook('preAction', async (owner, used) => {
+    // A subcommand has options of its own.
+    if (owner === used) await useVaultPasswords(vaultOptions(owner.opts<VaultFlags>()));
+  });
+}
+
+/** The same options without their effect, for commands that need the passwords themselves. */
+export function withVaultFlags(command: Command): Command {
+  return command
+    .option('--vault-id <id@source>', 'vault password: NAME@FILE, NAME@prompt or FILE; repeatable', several)
+    .option(
+      '--vault-password-file <file>',
+      'file with the vault password, or a program that prints it',
+      several,
+    )
+    .addOption(new Option('--vault-pass-file <file>').argParser(several).hideHelp())
+    .option('-J, --ask-vault-pass', 'ask for the vault password')
+    .addOption(new Option('--ask-vault-password').hideHelp());
+}
+
+/** Where the passwords come from, as the flags say. */
+export function vaultOptions(flags: VaultFlags): VaultOptions {
+  return {
+    vaultIds: flags.vaultId ?? [],
+    passwordFiles: [...(flags.vaultPasswordFile ?? []), ...(flags.vaultPassFile ?? [])],
+    ask: flags.askVaultPass ?? flags.askVaultPassword ?? false,
+  };
+}
+
+/** Whether the flags say where vault passwords come from. */
+export function namesPasswords(flags: VaultFlags): boolean {
+  const { vaultIds = [], passwordFiles = [], ask } = vaultOptions(flags);
+  return vaultIds.length > 0 || passwordFiles.length > 0 || ask === true;
+}
+
+/** For repeatable options. */
+export function several(value: string, before: readonly string[] = []): string[] {
+  return [...before, value];
+}

@@ -1,0 +1,106 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, extname, join, relative, resolve } from 'node:path';
+import { isHostList } from '../inventory/sources/host-list.ts';
+import { readInput } from '../inventory/sources/read-input.ts';
+import { readYaml } from '../inventory/yaml/yaml-file.ts';
+import type { ProjectConfig } from '../model/config.ts';
+import { inputError } from '../util/errors.ts';
+import { expandHome } from '../util/home.ts';
+import { useVaultPasswords } from '../vault/current.ts';
+import { loadCode } from './load-code.ts';
+import { checkedSettings, settingsIn } from './settings.ts';
+import { namesPasswords } from '../cli/options/vault-options.ts';
+
+const NAMES = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `ts-play.config.${suffix}`);
+
+/**
+ * The flags of a command, completed with the settings of the project: an option overrides its environment variable, which
+ * overrides the configuration file.
+ * @param start the folder from which the configuration file is searched upwards
+ * @param names the settings that the command has
+ * @throws PlayError `input`
+ */
+export async function withSettings<F extends object>(
+  flags: F,
+  start: string,
+  names: readonly (keyof ProjectConfig)[],
+): Promise<F> {
+  const settings = await projectSettings(start);
+  const given = new Map(Object.entries(flags));
+  const isGiven = (name: string) => {
+    const value: unknown = given.get(name);
+    return value !== undefined && !(Array.isArray(value) && value.length === 0);
+  };
+  if (settings.vaultId !== undefined && !namesPasswords(flags))
+    await useVaultPasswords({ vaultIds: [settings.vaultId].flat() });
+  const added = names.filter((name) => settings[name] !== undefined && !isGiven(name));
+  return { ...flags, ...Object.fromEntries(added.map((name) => [name, settings[name]])) };
+}
+
+/** The settings for a folder: those of the environment override those of the configuration file. @throws PlayError `input` */
+export async function projectSettings(start: string): Promise<ProjectConfig> {
+  return { ...(await fileSettings(start)), ...settingsIn(process.env) };
+}
+
+async function fileSettings(start: string): Promise<ProjectConfig> {
+  const file = findConfig(resolve(start));
+  if (file === undefined) return {};
+  refuseForeign(file);
+  const settings =
+    extname(file) === '.json'
+      ? await jsonSettings(file)
+      : checkedSettings(await loadCode(file, 'configuration'), () => ({ file }));
+  return inFolder(settings, dirname(file));
+}
+
+/** JSON is YAML, whose reader knows the places. */
+async function jsonSettings(file: string): Promise<ProjectConfig> {
+  const yaml = readYaml(await readInput(file, 'configuration'), file);
+  const places = new Map(yaml.entries(yaml.data).map(({ key, place }) => [key, place]));
+  return checkedSettings(yaml.data, (name) => places.get(name) ?? yaml.place);
+}
+
+/** The nearest configuration file in the folder or above. */
+function findConfig(from: string): string | undefined {
+  const found = NAMES.map((name) => join(from, name)).find((path) => existsSync(path));
+  if (found !== undefined || dirname(from) === from) return found;
+  return findConfig(dirname(from));
+}
+
+/** In a folder such as /tmp, another user could have written the file, and its code would run. */
+function refuseForeign(file: string): void {
+  const owner = statSync(file).uid;
+  const isOpen = (statSync(dirname(file)).mode & 0o002) !== 0;
+  if (!isOpen || owner === 0 || owner === process.getuid?.()) return;
+  throw inputError('the configuration file belongs to another user', {
+    where: { file },
+    why: 'everybody can write to its folder, and its code would run with your rights',
+    next: 'remove the file, or make it yours with chown',
+  });
+}
+
+/** The settings with paths that start in the folder of the file. */
+function inFolder(settings: ProjectConfig, folder: string): ProjectConfig {
+  const path = (given: string) => {
+    const full = resolve(folder, expandHome(given));
+    const near = relative('', full);
+    return near === '' || near.startsWith('..') ? full : near;
+  };
+  const { inventory, privateKey, vaultId, journal } = settings;
+  return {
+    ...settings,
+    ...(inventory === undefined
+      ? {}
+      : { inventory: [inventory].flat().map((each) => (isHostList(each) ? each : path(each))) }),
+    ...(privateKey === undefined ? {} : { privateKey: path(privateKey) }),
+    ...(typeof journal === 'string' ? { journal: path(journal) } : {}),
+    ...(vaultId === undefined ? {} : { vaultId: [vaultId].flat().map((id) => vaultIdIn(id, path)) }),
+  };
+}
+
+/** `NAME@FILE` with the path of the file; `NAME@prompt` stays as it is. */
+function vaultIdIn(id: string, path: (given: string) => string): string {
+  const at = id.lastIndexOf('@');
+  const source = id.slice(at + 1);
+  return source === 'prompt' ? id : `${id.slice(0, at + 1)}${path(source)}`;
+}

@@ -1,0 +1,107 @@
+import { existsSync } from 'node:fs';
+import { extname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { createJiti } from 'jiti';
+import * as library from '../index.ts';
+import { inputError, type Place, PlayError } from '../util/errors.ts';
+import { packageRoot } from '../util/package.ts';
+import { ownPlace } from '../util/stack.ts';
+import { codeCache, withPrivateCode } from './code-cache.ts';
+import { whileLoading } from '../cli/process/guard.ts';
+import { missingModule } from './missing-module.ts';
+import { reasonOf } from '../cli/process/uncaught.ts';
+
+/** A file of the user's code. */
+export interface ImportedCode {
+  /** Its default export. */
+  readonly exported: unknown;
+  /** The user's files that it was loaded from, itself included. */
+  readonly files: readonly string[];
+}
+
+/** Files are loaded one after the other, so that an error in a timer belongs to one of them. */
+let last: Promise<unknown> = Promise.resolve();
+
+/**
+ * Imports a TypeScript or JavaScript file; caches the compiled code in `cacheDir`.
+ * @param what what the file is, for errors: `playbook`, `inventory` or `configuration`
+ * @param modules what it can import in addition to `ts-play`
+ * @throws PlayError `input` with the place of an error that the code throws
+ */
+export async function importCode(
+  path: string,
+  what: string,
+  cacheDir: string,
+  modules: Readonly<Record<string, object>> = {},
+): Promise<ImportedCode> {
+  const jiti = loaderFor(path, cacheDir, modules);
+  const load = last.then(() =>
+    withPrivateCode(cacheDir, () => whileLoading(path, () => jiti.import<{ default?: unknown }>(path))),
+  );
+  last = load.catch(() => {});
+  const loaded = await load.catch((thrown: unknown) => {
+    throw thrownBy(thrown, path, what, ['ts-play', ...Object.keys(modules)]);
+  });
+  const files = Object.keys(jiti.cache).filter(
+    (file) => !file.includes('/node_modules/') && existsSync(file),
+  );
+  return { exported: loaded.default, files: [...new Set([path, ...files])] };
+}
+
+/** Loads modules for a file of the user. */
+export function loaderFor(path: string, cacheDir: string, modules: Readonly<Record<string, object>>) {
+  return createJiti(pathToFileURL(path).href, {
+    fsCache: codeCache(cacheDir),
+    interopDefault: false,
+    // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
+    virtualModules: { 'ts-play': library, ...modules },
+    // From their sources, so that they use this copy too.
+    alias: { 'ts-play/playbooks': join(packageRoot, 'playbooks') },
+  });
+}
+
+function thrownBy(thrown: unknown, path: string, what: string, known: readonly string[]): PlayError {
+  if (thrown instanceof PlayError) {
+    const where = thrown.where.file === undefined ? (ownPlace(thrown) ?? { file: path }) : {};
+    return new PlayError({ ...thrown.at(where).toTrouble(), kind: 'input' });
+  }
+  const syntax = isSyntaxError(thrown);
+  // The parser repeats the place after the reason. Node.js lists the loader's own files when a module is missing.
+  const [why = ''] = reasonOf(thrown)
+    .replace(/^ParseError:\s*/, '')
+    .split(syntax ? '\n' : '\nRequire stack:');
+  const where = (thrown instanceof Error && placeIn(thrown)) || { file: path };
+  const missing = missingModule(thrown, where.file ?? path, known);
+  if (missing !== undefined)
+    return inputError(`the ${what} imports a module that does not exist`, { why, ...missing, cause: thrown });
+  return inputError(
+    syntax ? `the ${what} is not valid TypeScript` : `the ${what} could not be loaded: it threw an error`,
+    {
+      where,
+      why,
+      ...(thrown instanceof Error ? {} : { next: "throw an Error instead: throw new Error('the reason')" }),
+      cause: thrown,
+    },
+  );
+}
+
+/** Whether code could not be parsed. */
+export function isSyntaxError(error: unknown): boolean {
+  return error instanceof Error && (error.name === 'SyntaxError' || isParseError(error));
+}
+
+function isParseError(error: Error): boolean {
+  return error.message.startsWith('ParseError:');
+}
+
+function placeIn(error: Error): Place | undefined {
+  // The parser gives the place in the source, with columns from 0; a thrown error has the place of the compiled code.
+  const parsed = isParseError(error) ? /^\s*(?:file:\/\/)?(\/.+):(\d+):(\d+)$/m.exec(error.message) : null;
+  if (parsed?.[1] === undefined) return ownPlace(error);
+  return { file: parsed[1], line: Number(parsed[2]), column: Number(parsed[3]) + 1 };
+}
+
+/** Whether the types of a file can be checked. */
+export function isTypeScript(path: string): boolean {
+  return ['.ts', '.mts', '.cts'].includes(extname(path));
+}

@@ -1,0 +1,46 @@
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Inventory } from '../inventory/inventory.ts';
+import { loadInventory } from '../inventory/load.ts';
+import { ansibleSetting } from '../util/ansible-cfg.ts';
+import { inputError, type PlayError } from '../util/errors.ts';
+import { playbookFolder } from './find-playbook.ts';
+import { loadSeconds } from '../cli/process/guard.ts';
+import { loadCode } from './load-code.ts';
+import { writeErr } from '../cli/process/terminal.ts';
+
+/** Bytes of an inventory that takes seconds to read. */
+const LARGE = 1e6;
+
+/** The error of a command without an inventory. @param usage what to type */
+export function noInventory(usage: string): PlayError {
+  const known = ansibleSetting('inventory')?.split(/\s*,\s*/);
+  const names = known ?? ['inventory.yml'];
+  const setting = names.map((name) => `'${name}'`).join(', ');
+  return inputError('no inventory given', {
+    why: known && 'ansible.cfg names one, but ts-play does not use that file',
+    next: `${usage.replace('inventory.yml', names.join(' -i '))}\nor write it into ts-play.config.ts, for all playbooks: export default defineConfig({ inventory: ${names.length === 1 ? setting : `[${setting}]`} })`,
+  });
+}
+
+/**
+ * Loads what `-i` names, for any command.
+ * @param playbook its path, if the command has one: variables next to it override those next to the inventory. Without a
+ * playbook, those in the current folder do, as in Ansible
+ * @throws PlayError `input`
+ */
+export async function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
+  await Promise.all([given].flat().map(announceLarge));
+  return loadInventory(given, {
+    playbookFolder: playbookFolder(playbook),
+    loadModule: (file) => loadCode(resolve(file), 'inventory'),
+    seconds: loadSeconds(),
+  });
+}
+
+/** The parser blocks the process, so no timer could show that it is still working. */
+async function announceLarge(source: string): Promise<void> {
+  // A list of hosts is no file. The loader reports other errors.
+  const { size } = await stat(source).catch(() => ({ size: 0 }));
+  if (size >= LARGE) writeErr(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …\n`);
+}

@@ -1,0 +1,49 @@
+import { accessSync, constants, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { RecordedRun } from '../model/recorded-run.ts';
+import { inputError, messageOf, type PlayError } from '../util/errors.ts';
+import { writePrivate } from '../util/private-file.ts';
+
+/** A file that describes a whole run. Only its owner can read it: it has output and files of hosts. */
+export interface RunDocument {
+  readonly path: string;
+  text(run: RecordedRun): Promise<string>;
+}
+
+/** The HTML page of a run. */
+export function pageAt(path: string): RunDocument {
+  return { path, text: async (run) => (await import('./html/assets.ts')).htmlPage(run) };
+}
+
+/** The JUnit report of a run. */
+export function junitAt(path: string): RunDocument {
+  return { path, text: async (run) => (await import('./junit.ts')).junitReport(run) };
+}
+
+/** @throws PlayError `input` if the file can't be written */
+export async function writeDocument({ path, text }: RunDocument, run: RecordedRun): Promise<void> {
+  const content = await text(run);
+  try {
+    writePrivate(path, content);
+  } catch (thrown) {
+    throw unwritable(path, thrown);
+  }
+}
+
+/** Better before a run than after it. @throws PlayError `input` if the file can't be written */
+export function refuseUnwritable({ path }: RunDocument): void {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found?.isDirectory()) throw unwritable(path, new Error('it is a folder'));
+  try {
+    accessSync(found === undefined ? dirname(path) : path, constants.W_OK);
+  } catch (thrown) {
+    throw unwritable(path, thrown);
+  }
+}
+
+function unwritable(path: string, thrown: unknown): PlayError {
+  return inputError(`can't write ${path}`, {
+    why: messageOf(thrown),
+    next: 'name a file in an existing folder',
+  });
+}

@@ -1,0 +1,114 @@
+import type { RunEvent } from '../model/events.ts';
+import { undoName } from '../model/play.ts';
+import type { RecordedRun } from '../model/recorded-run.ts';
+import type { RunOptions } from '../run/options.ts';
+import { run } from '../run/run.ts';
+import { inputError, PlayError } from '../util/errors.ts';
+import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { withComparableSecrets } from './secrets.ts';
+
+const NEXT = 'make a new plan';
+
+/**
+ * Returns a function that runs a playbook like {@link run}, but makes only the changes of a plan. First it runs the playbook in
+ * check mode: a host whose prediction is not that of the plan fails before anything changes it.
+ * @param isLimited whether hosts of the plan may be missing
+ */
+export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Migration): typeof run {
+  const planned = plan.events.map(({ event }) => event);
+  const tasks = [...predictedBy(planned).values()].flat();
+  const earlierPlan = migration && new Map(tasks.map(({ task, changes }) => [task, changes]));
+  return async (playbook, given) => {
+    const options = { ...given, earlierPlan };
+    const now: RunEvent[] = [];
+    const check = {
+      check: true,
+      write: false,
+      basis: true,
+      diff: true,
+      scripts: false,
+      basisOf: migration?.basisOf,
+    };
+    const checked = await run(playbook, { ...options, ...check, onEvent: (event) => now.push(event) });
+    const hosts = hostsOf(now);
+    const missing = [...hostsOf(planned)].filter((host) => !hosts.has(host));
+    if (missing.length > 0 && !isLimited)
+      throw inputError(`hosts of the plan are missing: ${missing.join(', ')}`, {
+        next: `${NEXT}, or choose hosts with --limit`,
+      });
+    const before = predictedBy(migration?.events(planned, now) ?? planned);
+    const { predicted, warnings } = await withComparableSecrets(before, predictedBy(now), async () => {
+      const again: RunEvent[] = [];
+      await run(playbook, { ...options, ...check, onEvent: (event) => again.push(event) });
+      return predictedBy(again);
+    });
+    const onEvent = (event: RunEvent) => {
+      options.onEvent?.(event);
+      if (event.type === 'run') for (const text of warnings) options.onEvent?.({ type: 'warning', text });
+    };
+    const refused = refusals(before, predicted, now);
+    const isDone = refused.size === 0 && predicted.size === 0;
+    if (!isDone && !options.signal?.aborted)
+      return run(playbook, { ...options, onEvent, ...guard(before, refused, playsOf(planned)) });
+    // There is nothing to change, or the user has interrupted the run.
+    for (const event of now) options.onEvent?.(event);
+    return checked;
+  };
+}
+
+/** The hosts that are not as the plan expects them, with the reason. */
+function refusals(
+  planned: Predicted,
+  predicted: Predicted,
+  now: readonly RunEvent[],
+): ReadonlyMap<string, PlayError> {
+  const refused = new Map<string, PlayError>();
+  for (const host of hostsOf(now)) {
+    const why = differenceOf(planned.get(host) ?? [], predicted.get(host) ?? []);
+    if (why === undefined) continue;
+    const what = 'the host is not as it was when the plan was made';
+    refused.set(host, new PlayError({ kind: 'failed', what, why, next: NEXT }));
+  }
+  for (const event of now) {
+    if (event.type !== 'unreachable' && event.type !== 'host-failed') continue;
+    const { kind, what, why, next } = event.error;
+    refused.set(event.host, new PlayError({ kind, what, why, next }));
+  }
+  return refused;
+}
+
+/** Refuses changes that are not in the plan, right before they are made. */
+function guard(
+  planned: Predicted,
+  refused: ReadonlyMap<string, PlayError>,
+  plays: readonly string[],
+): Pick<RunOptions, 'refuse' | 'confirm'> {
+  const repairs = new Set(plays.map(undoName));
+  /** Hosts that needed another change. They get no further one, also if the playbook ignores the failure. */
+  const stopped = new Map<string, PlayError>();
+  return {
+    refuse: (host) => refused.get(host),
+    async confirm(proposal) {
+      const { host, play, isRescue } = proposal;
+      // What the playbook does after a failure can't be planned.
+      if (isRescue || repairs.has(play)) return true;
+      const why = unplanned(planned.get(host) ?? [], proposal);
+      const error =
+        stopped.get(host) ??
+        (why && new PlayError({ kind: 'failed', what: 'the change is not in the plan', why, next: NEXT }));
+      if (!error) return true;
+      stopped.set(host, error);
+      throw error;
+    },
+  };
+}
+
+function playsOf(events: readonly RunEvent[]): readonly string[] {
+  return events.flatMap((event) => (event.type === 'run' ? event.plays.map(({ play }) => play) : []));
+}
+
+function hostsOf(events: readonly RunEvent[]): ReadonlySet<string> {
+  return new Set(
+    events.flatMap((event) => (event.type === 'run' ? event.plays.flatMap(({ hosts }) => hosts) : [])),
+  );
+}

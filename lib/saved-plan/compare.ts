@@ -1,0 +1,128 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Basis, RunEvent, TaskRef } from '../model/events.ts';
+import type { Change } from '../model/task.ts';
+import { describeChanges } from '../report/describe.ts';
+import type { TaskEvent } from '../report/state.ts';
+import type { Proposal } from '../run/options.ts';
+import type { PredictedChange } from '../run/predict/basis.ts';
+import { unifiedDiff } from '../util/diff.ts';
+import { isMaskOf } from '../util/masked-diff.ts';
+import { withoutSecrets } from '../util/redact.ts';
+
+/** What a prediction rests on, for people. */
+const PARTS: Readonly<Record<keyof Basis, string>> = {
+  address: "the host's address",
+  state: "the host's state before the change",
+  script: 'the script or the user of the change',
+  secrets: 'a text with a secret, in the change or on the host,',
+};
+
+/** The tasks that a run in check mode did not find in their wanted state, by host. */
+export type Predicted = ReadonlyMap<string, readonly TaskEvent[]>;
+
+/** Makes the plan of an earlier version comparable. */
+export interface Migration {
+  /** Hashes a predicted change like that version. */
+  readonly basisOf: (change: PredictedChange) => Basis;
+  /** The events of the plan, in the form of today's prediction wherever they mean the same. */
+  events(planned: readonly RunEvent[], now: readonly RunEvent[]): readonly RunEvent[];
+  /** What can't be compared. */
+  readonly warning: string;
+}
+
+/** Reads the predictions from the events of a run in check mode. */
+export function predictedBy(events: readonly RunEvent[]): Predicted {
+  const hosts = new Map<string, TaskEvent[]>();
+  for (const event of events) {
+    if (event.type !== 'task' || event.status === 'ok' || event.status === 'skipped') continue;
+    const tasks = hosts.get(event.host) ?? [];
+    hosts.set(event.host, tasks);
+    tasks.push(event);
+  }
+  return hosts;
+}
+
+/** How the prediction for a host differs from the planned one; undefined if it is the same. */
+export function differenceOf(planned: readonly TaskEvent[], now: readonly TaskEvent[]): string | undefined {
+  const left = [...planned];
+  for (const task of now) {
+    const at = left.findIndex((other) => isSameTask(other, task) && isSameResult(other, task));
+    if (at >= 0) left.splice(at, 1);
+    else
+      return changeOf(
+        left.find((other) => isSameTask(other, task)),
+        task,
+      );
+  }
+  const [gone] = left;
+  return gone && `"${gone.task}": planned: ${resultOf(gone)}; now: no change`;
+}
+
+/** Why a change is not in the plan; undefined if it is. A task that was unknown may change anything. */
+export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): string | undefined {
+  const same = planned.filter((task) => isSameTask(task, proposal));
+  if (same.some((task) => task.status === 'unknown' || isWithin(proposal.changes, task))) return undefined;
+  const [task] = same;
+  return `planned: ${task ? resultOf(task) : 'no change'}; needed: ${describeChanges(proposal.changes)}`;
+}
+
+function changeOf(planned: TaskEvent | undefined, now: TaskEvent): string {
+  const before = planned ? resultOf(planned) : 'no change';
+  const after = resultOf(now);
+  if (before !== after) return `"${now.task}": planned: ${before}; now: ${after}`;
+  const { basis } = now;
+  const other =
+    basis &&
+    (Object.keys(PARTS) as (keyof Basis)[]).find(
+      (part) => !isDeepStrictEqual(planned?.basis?.[part], basis[part]),
+    );
+  return `"${now.task}": ${other === undefined ? 'the diff' : PARTS[other]} is not the same`;
+}
+
+function resultOf({ status, changes }: TaskEvent): string {
+  return status === 'would change' ? describeChanges(changes) : status;
+}
+
+export function isSameTask(one: Omit<TaskRef, 'id'>, other: Omit<TaskRef, 'id'>): boolean {
+  return (
+    one.play === other.play &&
+    one.role === other.role &&
+    withoutSecrets(one.task) === withoutSecrets(other.task)
+  );
+}
+
+function isSameResult(one: TaskEvent, other: TaskEvent): boolean {
+  return (
+    one.status === other.status &&
+    isDeepStrictEqual(one.basis, other.basis) &&
+    one.changes.length === other.changes.length &&
+    one.changes.every((change, index) => isSameChange(change, other.changes[index])) &&
+    // Either run may have known more secrets when it emitted the event.
+    (isSameDiff(one.diff, other.diff) || isSameDiff(other.diff, one.diff))
+  );
+}
+
+/**
+ * Whether the plan has all these changes. Fewer are fine: an earlier task may have made one of them, too. They may also start from
+ * another state, which earlier tasks have made.
+ */
+function isWithin(changes: readonly Change[], planned: TaskEvent): boolean {
+  const diff = changes.flatMap(({ text }) => (text ? [unifiedDiff(text)] : [])).join('\n');
+  return (
+    changes.every((change) =>
+      planned.changes.some((other) =>
+        isSameChange({ ...change, from: undefined }, { ...other, from: undefined }),
+      ),
+    ) &&
+    (diff === '' || isSameDiff(diff, planned.diff))
+  );
+}
+
+function isSameDiff(diff = '', masked = ''): boolean {
+  return isMaskOf(diff, masked) || isMaskOf(withoutSecrets(diff), withoutSecrets(masked));
+}
+
+function isSameChange(one: Change, other: Change | undefined): boolean {
+  const textOf = ({ what, from, to }: Change) => withoutSecrets(JSON.stringify([what, from, to]));
+  return other !== undefined && textOf(one) === textOf(other);
+}

@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import { runAsJson } from '../journal/format.ts';
+import { readRun } from '../journal/read.ts';
+import { EXIT } from '../model/exit-code.ts';
+import type { RecordedRun } from '../model/recorded-run.ts';
+import { inputError } from '../util/errors.ts';
+import type { RunDocument } from '../report/documents.ts';
+import type { LoadedPlaybook } from '../load/load-playbook.ts';
+
+/** Increases when a release hashes predicted changes differently. Plans with a lower one need a migration. */
+const BASIS_VERSION = 2;
+
+/** A plan: the journal of a run in check mode. Its first entry also has the hashes of the playbook's files. */
+export function planAt(path: string, playbook: LoadedPlaybook): RunDocument {
+  const sources = sourcesOf(playbook);
+  return {
+    path,
+    text: async ({ start, events }) =>
+      runAsJson({ start: { ...start, sources, basisVersion: BASIS_VERSION }, events }),
+  };
+}
+
+/** Reads a plan that can be applied. @throws PlayError `input` */
+export async function readPlan(path: string): Promise<RecordedRun> {
+  const plan = await readRun(resolve(path), '');
+  const { program, sources, basisVersion = 1 } = plan.start;
+  const next = 'make a new plan: ts-play plan PLAYBOOK -i INVENTORY -o plan.json';
+  if (sources === undefined) throw inputError(`not a plan, but the journal of a run: ${path}`, { next });
+  const last = plan.events.at(-1)?.event;
+  if (last?.type !== 'recap' || last.exitCode === EXIT.aborted)
+    throw inputError(`the plan is incomplete: ${path}`, { why: 'ts-play plan was interrupted', next });
+  if (basisVersion > BASIS_VERSION)
+    throw inputError(`the plan was made with a newer ts-play, ${program}`, { next });
+  return plan;
+}
+
+/** @throws PlayError `input` if the files of the playbook are not those of the plan */
+export function refuseOtherSources({ start }: RecordedRun, playbook: LoadedPlaybook): void {
+  const planned = start.sources ?? {};
+  const now = sourcesOf(playbook);
+  const names = new Set([...Object.keys(planned), ...Object.keys(now)]);
+  const changed = [...names].filter((name) => planned[name] !== now[name]);
+  if (changed.length === 0) return;
+  throw inputError('the playbook has changed since the plan was made', {
+    why: `different: ${changed.join(', ')}`,
+    next: 'make a new plan, or restore these files',
+  });
+}
+
+/** Whether a command line applied a plan. Such a run can't be resumed: the plan no longer fits. */
+export function appliedPlan([command]: readonly string[]): boolean {
+  return command === 'apply';
+}
+
+function sourcesOf({ path, files }: LoadedPlaybook): Readonly<Record<string, string>> {
+  const folder = dirname(resolve(path));
+  return Object.fromEntries(
+    files.map((file) => [
+      relative(folder, resolve(file)),
+      createHash('sha256').update(readFileSync(file)).digest('hex'),
+    ]),
+  );
+}

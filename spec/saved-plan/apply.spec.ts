@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { runOfPlan } from '../../lib/saved-plan/apply.ts';
+import { parseInventory } from '../../lib/inventory/load.ts';
+import { block } from '../../lib/model/block.ts';
+import type { RunEvent } from '../../lib/model/events.ts';
+import type { Play } from '../../lib/model/play.ts';
+import { run } from '../../lib/run/run.ts';
+import type { Connect } from '../../lib/run/schedule/hosts/pool.ts';
+import { type Override, Site } from '../run/site.ts';
+import { action, thing } from '../run/things.ts';
+
+/** Plans a play on simulated hosts, calls `between`, and applies the plan. */
+async function planned(
+  play: Partial<Play>,
+  override: Override = () => undefined,
+  between: (site: Site) => unknown = () => undefined,
+  applyTo = 'h1: , h2: ',
+) {
+  const site = new Site(override);
+  const playbook = { plays: [{ name: 'p', hosts: 'all', ...play }] };
+  const connect: Connect = async ({ name }) => site.host(name);
+  const options = (hosts: string, events: RunEvent[]) => ({
+    inventory: parseInventory(`all: {hosts: {${hosts}}}`, 'hosts.yml'),
+    connect,
+    reconnectSeconds: 0,
+    onEvent: (event: RunEvent) => void events.push(event),
+  });
+  const plan: RunEvent[] = [];
+  await run(playbook, { ...options('h1: , h2: ', plan), check: true, basis: true, diff: true });
+  between(site);
+  const start = { program: '', started: '', folder: '', args: [], playbook: '', inventory: [], check: true };
+  const recorded = { start, events: plan.map((event) => ({ at: 0, event })) };
+  const events: RunEvent[] = [];
+  const result = await runOfPlan(recorded, false)(playbook, options(applyTo, events));
+  const failures = events.flatMap((event) =>
+    event.type === 'host-failed' || event.type === 'unreachable' ? [`${event.host}: ${event.error.why}`] : [],
+  );
+  return { site, plan, result, failures, done: ['h1', 'h2'].map((name) => site.host(name).done.join('')) };
+}
+
+describe('applying a plan', () => {
+  it('leaves a host alone if anything that its changes rest on has moved', async () => {
+    const tasks = [action({ name: 'a' }), thing({ name: 't', value: 'new' })];
+    const { site, result, failures, done } = await planned({ tasks });
+    assert.deepEqual([result.exitCode, failures, done], [0, [], ['a', 'a']]);
+    assert.equal(site.host('h2').values.get('t'), 'new');
+
+    const moved = await planned({ tasks }, undefined, (other) => other.host('h2').values.set('t', 'other'));
+    assert.equal(moved.result.exitCode, 2);
+    assert.deepEqual(moved.failures, ['h2: "t": planned: value old → new; now: value other → new']);
+    assert.deepEqual(moved.done, ['a', '']);
+  });
+
+  it('refuses another machine with the name of a host', async () => {
+    const address = 'h1: , h2: {ansible_host: 192.0.2.9}';
+    const { failures, done } = await planned(
+      { tasks: [action({ name: 'a' })] },
+      undefined,
+      undefined,
+      address,
+    );
+    assert.match(failures.join(), /^h2: "a": the host's address/);
+    assert.deepEqual(done, ['a', '']);
+  });
+
+  it('allows any change of a task that was unknown', async () => {
+    const tasks = [thing({ name: 't1', value: 'new' }), thing({ name: 't2', value: 'new' })];
+    let site: Site | undefined;
+    const { plan, result } = await planned(
+      { tasks },
+      (name, { code }) =>
+        code.includes('get t2') && site?.host(name).values.get('t1') !== 'new' ? { code: 1 } : undefined,
+      (given) => {
+        site = given;
+      },
+    );
+    assert.deepEqual(
+      plan.flatMap((event) => (event.type === 'task' && event.host === 'h1' ? [event.status] : [])),
+      ['would change', 'unknown'],
+    );
+    assert.equal(result.exitCode, 0);
+    assert.equal(site?.host('h1').values.get('t2'), 'new');
+  });
+
+  it('stops a host at the first change that is not in the plan, also if its failure is ignored', async () => {
+    let site: Site | undefined;
+    const { result, done } = await planned(
+      {
+        tasks: [
+          action({ name: 'a' }),
+          thing({ name: 't', value: 'old' }, { ignoreFailure: true }),
+          action({ name: 'b' }),
+        ],
+      },
+      (name, { code }) => {
+        if (name === 'h2' && code.includes('do a')) site?.host(name).values.set('t', 'broken');
+        return undefined;
+      },
+      (given) => {
+        site = given;
+      },
+    );
+    assert.equal(result.exitCode, 2);
+    assert.deepEqual(done, ['ab', 'a']);
+    assert.equal(site?.host('h2').values.get('t'), 'broken');
+  });
+
+  it('lets the playbook repair what a planned change broke', async () => {
+    const tasks = block({ tasks: [action({ name: 'a' })], rescue: [action({ name: 'r' })] });
+    const { done } = await planned({ tasks }, (_, { code }) =>
+      code.includes('do a') ? { code: 1 } : undefined,
+    );
+    assert.deepEqual(done, ['r', 'r']);
+    const undone = await planned(
+      { tasks: [action({ name: 'a' })], undo: [action({ name: 'u' })], serial: 2 },
+      (_, { code }) => (code.includes('do a') ? { code: 1 } : undefined),
+    );
+    assert.deepEqual(undone.done, ['u', 'u']);
+  });
+});
