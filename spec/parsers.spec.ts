@@ -1,7 +1,7 @@
 // Damaged input for each of our own parsers. `SEED=7 ROUNDS=20000 npm run spec -- spec/parsers.spec.ts` tries other and more.
 import assert from 'node:assert/strict';
 import { Writable } from 'node:stream';
-import { SshConfig } from '../lib/connection/ssh/config.ts';
+import { SshConfig } from '../lib/connection/ssh/config/config.ts';
 import { loadInventory, PlayError } from '../lib/index.ts';
 import { selectHosts } from '../lib/inventory/patterns/patterns.ts';
 import { eventLine, headLine } from '../lib/journal/format.ts';

@@ -1,7 +1,7 @@
 import type { InventoryHost, Value } from '../inventory/inventory.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { Secret } from '../util/secret.ts';
-import { splitWords } from './ssh/words.ts';
+import { splitWords } from './ssh/config/words.ts';
 
 /**
  * Reads the connection variables of one host. Each method takes all names of a setting: the last one that is set wins,

@@ -1,10 +1,10 @@
 import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { notUp } from './endpoint.ts';
-import { requireMachine } from './machine.ts';
-import { hostNames } from './names.ts';
-import { type LabPaths, labPaths, labsFolder } from './paths.ts';
-import type { Profile } from './profile.ts';
-import type { Release } from './recipe.ts';
+import { notUp } from '../connection/lab/endpoint.ts';
+import { requireMachine } from './machine/machine.ts';
+import { hostNames } from '../connection/lab/names.ts';
+import { type LabPaths, labPaths, labsFolder } from '../connection/lab/paths.ts';
+import type { Profile } from './image/profile.ts';
+import type { Release } from './image/recipe.ts';
 
 /** The content of a lab's lab.json. */
 export interface Description {

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { appendFile, open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { endCgroup, labCgroup } from './cgroup.ts';
-import { hardwareAddress, hostAddress, hostLines, subnetPrefix } from './names.ts';
-import type { LabPaths } from './paths.ts';
+import { endCgroup, labCgroup } from './machine/cgroup.ts';
+import { hardwareAddress, hostAddress, hostLines, subnetPrefix } from '../connection/lab/names.ts';
+import type { LabPaths } from '../connection/lab/paths.ts';
 import {
   descendantsOf,
   isGone,
@@ -12,7 +12,7 @@ import {
   type ProcessRecord,
   readRecord,
   until,
-} from './process.ts';
+} from './machine/process.ts';
 
 /**
  * The host's supervisor: boots the host, and boots it again after a reboot, for which nspawn exits with 133. It writes

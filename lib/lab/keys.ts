@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import ssh2 from 'ssh2';
-import { hostAddress } from './names.ts';
-import type { LabPaths } from './paths.ts';
+import { hostAddress } from '../connection/lab/names.ts';
+import type { LabPaths } from '../connection/lab/paths.ts';
 
 export interface KeyPair {
   /** The content of a private key file in OpenSSH's format. */

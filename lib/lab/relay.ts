@@ -1,7 +1,7 @@
 // The relay's process: node relay.js SOCKET PIDFILE. `lab up` starts it in the lab's controller namespace.
 import { rmSync, writeFileSync } from 'node:fs';
-import { ownRecord } from './process.ts';
-import { createRelay } from './relay-server.ts';
+import { ownRecord } from './machine/process.ts';
+import { createRelay } from './network/relay-server.ts';
 
 const [socket, pidFile] = process.argv.slice(2);
 if (socket === undefined || pidFile === undefined) {

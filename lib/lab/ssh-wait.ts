@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import ssh2 from 'ssh2';
 import { PlayError } from '../util/errors.ts';
-import { labEndpoint } from './endpoint.ts';
+import { labEndpoint } from '../connection/lab/endpoint.ts';
 import { isOn } from './host.ts';
-import type { LabPaths } from './paths.ts';
+import type { LabPaths } from '../connection/lab/paths.ts';
 
 const bootSeconds = 120;
 

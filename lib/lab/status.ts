@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { existingLab } from './description.ts';
 import { initOf, isOn } from './host.ts';
-import { controllerAddress, hostAddress } from './names.ts';
-import type { Release } from './recipe.ts';
-import { relayDelay } from './relay-client.ts';
-import { listSources, type SourceArchive } from './sources.ts';
+import { controllerAddress, hostAddress } from '../connection/lab/names.ts';
+import type { Release } from './image/recipe.ts';
+import { relayDelay } from '../connection/lab/relay-client.ts';
+import { listSources, type SourceArchive } from './image/sources.ts';
 
 export interface HostStatus {
   readonly host: string;

@@ -5,10 +5,10 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseHierarchy } from '../../lib/lab/cgroup.ts';
-import { labEndpoint } from '../../lib/lab/endpoint.ts';
-import { labPaths } from '../../lib/lab/paths.ts';
-import { killNow, readRecord } from '../../lib/lab/process.ts';
+import { parseHierarchy } from '../../lib/lab/machine/cgroup.ts';
+import { labEndpoint } from '../../lib/connection/lab/endpoint.ts';
+import { labPaths } from '../../lib/connection/lab/paths.ts';
+import { killNow, readRecord } from '../../lib/lab/machine/process.ts';
 import type { LabStatus } from '../../lib/lab/status.ts';
 import { CONTAINER_PACKAGES, PROFILE } from './support/lab.ts';
 

@@ -6,8 +6,8 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askRelay, relayDelay } from '../../lib/lab/relay-client.ts';
-import { createRelay } from '../../lib/lab/relay-server.ts';
+import { askRelay, relayDelay } from '../../lib/connection/lab/relay-client.ts';
+import { createRelay } from '../../lib/lab/network/relay-server.ts';
 
 describe('lab relay', () => {
   let folder: string;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MAX_ENTRIES } from '../../lib/adhoc/copy.ts';
-import { MAX_DEPTH } from '../../lib/connection/ssh/config-file.ts';
+import { MAX_DEPTH } from '../../lib/connection/ssh/config/config-file.ts';
 import { MAX_OUTPUT } from '../../lib/host/shell.ts';
 import { MAX_HOSTS } from '../../lib/inventory/sources/ranges.ts';
 import { MAX_VALUES } from '../../lib/inventory/yaml/yaml-values.ts';

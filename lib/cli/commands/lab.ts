@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
-import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile } from '../../lab/profile.ts';
-import { type Release, releases } from '../../lab/recipe.ts';
+import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile } from '../../lab/image/profile.ts';
+import { type Release, releases } from '../../lab/image/recipe.ts';
 
 /** `ts-play lab …`. Each subcommand loads its own code, so that the others start fast. */
 export function labCommand(): Command {
@@ -25,7 +25,7 @@ export function labCommand(): Command {
     .action(async (options: UpFlags) => {
       const [{ labUp }, { parseHostCount }] = await Promise.all([
         import('../../lab/lab.ts'),
-        import('../../lab/names.ts'),
+        import('../../connection/lab/names.ts'),
       ]);
       const hosts = options.hosts === undefined ? undefined : parseHostCount(options.hosts);
       const profile = await profileOf(options);

@@ -1,7 +1,7 @@
 import { PlayError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { ConnectFailure } from './attempt.ts';
-import type { Login } from './login.ts';
+import type { Login } from './auth/login.ts';
 import { CONNECT_TIMEOUT_MS, endpoint, type SshTarget } from './target.ts';
 
 /** The parts of an error message. */

@@ -1,14 +1,14 @@
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { PlayError } from '../../util/errors.ts';
-import { parseSshCommand } from '../ssh-args.ts';
-import { askOpenSsh } from './ask-openssh.ts';
-import type { ProxyOption, SshOptions } from './options.ts';
-import { expandTokens } from './paths.ts';
+import { parseSshCommand } from './config/ssh-args.ts';
+import { askOpenSsh } from './config/ask-openssh.ts';
+import type { ProxyOption, SshOptions } from './config/options.ts';
+import { expandTokens } from './config/paths.ts';
 import { configOf, type SshRun } from './run-context.ts';
-import { targetOf, type Wanted } from './settings.ts';
+import { targetOf, type Wanted } from './config/settings.ts';
 import { endpoint, type SshTarget } from './target.ts';
-import { splitWords } from './words.ts';
+import { splitWords } from './config/words.ts';
 
 /** A host with SSH, and what it is reached through. */
 export interface Hop {

@@ -1,6 +1,6 @@
 import type { Secret } from '../../util/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
-import { SshConfig } from './config.ts';
+import { SshConfig } from './config/config.ts';
 
 /** What the SSH connections of one run share. */
 export interface SshRun {

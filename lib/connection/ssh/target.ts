@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Secret } from '../../util/secret.ts';
-import type { KeyOwner } from '../known-hosts-append.ts';
+import type { KeyOwner } from './host-keys/known-hosts-append.ts';
 
 /**
  * `strict`: a host key must be known. `accept-new`: the key of a new host is added to known_hosts.

@@ -1,6 +1,6 @@
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
-import { absolute } from '../ssh/paths.ts';
+import { absolute } from '../ssh/config/paths.ts';
 import { commonTarget, readSshVars } from '../ssh/vars.ts';
 
 /** A host of a lab on this machine, by SSH through the lab's relay. */
@@ -22,7 +22,7 @@ export const labConnection = defineConnection({
       warnings: vars.warnings,
       async open(signal) {
         const [{ labEndpoint }, { connectSsh }] = await Promise.all([
-          import('../../lab/endpoint.ts'),
+          import('../lab/endpoint.ts'),
           import('../ssh.ts'),
         ]);
         const lab = labEndpoint(labName);

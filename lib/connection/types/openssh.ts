@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { type ConnectionDefaults, defineConnection, type Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
-import { absolute } from '../ssh/paths.ts';
+import { absolute } from '../ssh/config/paths.ts';
 import { keyFileTrouble } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';
 

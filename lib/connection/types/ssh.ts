@@ -2,9 +2,9 @@ import { PlayError } from '../../util/errors.ts';
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { opensshInstead } from '../openssh/needed.ts';
-import type { SshConfig } from '../ssh/config.ts';
+import type { SshConfig } from '../ssh/config/config.ts';
 import { configOf, type SshRun, sshRun } from '../ssh/run-context.ts';
-import { localUser } from '../ssh/settings.ts';
+import { localUser } from '../ssh/config/settings.ts';
 import { givenOptions, ignoredOptions, missingKeys, readSshVars, refuseKeyFile } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';
 
@@ -36,7 +36,7 @@ export const sshConnection = defineConnection({
         return openSsh(wanted, run, signal);
       },
       async unlock(ask) {
-        const { unlockKeys } = await import('../ssh/unlock.ts');
+        const { unlockKeys } = await import('../ssh/auth/unlock.ts');
         await unlockKeys(wanted, run, ask);
       },
     };

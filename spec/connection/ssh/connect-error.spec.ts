@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { wireString } from '../../../lib/connection/ssh/wire.ts';
+import { wireString } from '../../../lib/connection/ssh/auth/wire.ts';
 import { connectSsh, type SshTarget } from '../../../lib/connection/ssh.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { newKey } from '../keys.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { rememberHostKey } from '../../../lib/connection/known-hosts-append.ts';
+import { rememberHostKey } from '../../../lib/connection/ssh/host-keys/known-hosts-append.ts';
 import type { Vars } from '../../../lib/inventory/inventory.ts';
 import type { PlayError } from '../../../lib/util/errors.ts';
 import { capture } from '../contract.ts';

@@ -5,8 +5,8 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { controllerAddress } from '../../../lib/lab/names.ts';
-import { labPaths, sourcesFolder } from '../../../lib/lab/paths.ts';
+import { controllerAddress } from '../../../lib/connection/lab/names.ts';
+import { labPaths, sourcesFolder } from '../../../lib/connection/lab/paths.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { CACHE, command, type Ended, LAB, type Options, type Played, playedOf } from './lab.ts';
 

@@ -1,5 +1,5 @@
 import type { Client } from 'ssh2';
-import { plainAlgorithm } from '../certificate.ts';
+import { plainAlgorithm } from '../auth/certificate.ts';
 import { type Directions, type KeyExchange, type Offer, protocolOf } from './protocol.ts';
 
 // ssh2 has no host certificates. Its key exchange works with them when it sees the plain key and its algorithm in the two

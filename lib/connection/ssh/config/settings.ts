@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import { join } from 'node:path';
+import type { Secret } from '../../../util/secret.ts';
+import type { SshOptions } from './options.ts';
+import { expandPath, type Tokens } from './paths.ts';
+import type { SshTarget } from '../target.ts';
+
+/** One host to connect to: the settings that override those of ssh_config. */
+export interface Wanted {
+  /** For messages: the name in the inventory, or that of a jump host. */
+  readonly host: string;
+  /** The name that ssh_config is asked for: the address in the inventory. */
+  readonly name: string;
+  readonly options: SshOptions;
+  readonly passphrase?: Secret | undefined;
+  readonly password?: Secret | undefined;
+  readonly isJump?: boolean;
+}
+
+let ownName: string | undefined;
+
+/** The login user if nothing sets one. Looked up once: it is needed for every host. */
+export function localUser(): string {
+  ownName ??= userInfo().username;
+  return ownName;
+}
+
+/**
+ * The target that the complete options describe.
+ * @throws Error with one sentence for a path that can't be expanded
+ */
+export function targetOf(
+  { host, name, passphrase, password, isJump }: Wanted,
+  options: SshOptions,
+): SshTarget {
+  const address = (options.hostName ?? name).replace(/%([%h])/g, (_, letter) =>
+    letter === 'h' ? name : '%',
+  );
+  const port = options.port ?? 22;
+  const user = options.user ?? localUser();
+  const tokens = { name, address, port, user, hostKeyAlias: options.hostKeyAlias };
+  const ssh = join(homedir(), '.ssh');
+  const paths = (files: readonly string[]) =>
+    files.filter((file) => file !== 'none').map((file) => expandPath(file, tokens));
+  return {
+    host,
+    address,
+    port,
+    user,
+    password,
+    passphrase,
+    isJump,
+    privateKeyFiles: options.identityFiles
+      ? [...new Set(paths(options.identityFiles))]
+      : ['id_ed25519', 'id_ecdsa', 'id_rsa'].map((file) => join(ssh, file)).filter(existsSync),
+    hasOwnKeys: options.identityFiles !== undefined,
+    certificateFiles: options.certificateFiles && paths(options.certificateFiles),
+    authentications: authenticationsOf(options),
+    identitiesOnly: options.identitiesOnly,
+    agent: agentSocket(options.identityAgent, tokens),
+    knownHostsFiles: paths([
+      ...(options.userKnownHostsFiles ?? [join(ssh, 'known_hosts')]),
+      ...(options.globalKnownHostsFiles ?? ['/etc/ssh/ssh_known_hosts']),
+    ]),
+    hostKeyAlias: options.hostKeyAlias,
+    hashesNames: options.hashKnownHosts,
+    hostKeyChecking: options.hostKeyChecking ?? 'strict',
+    connectTimeoutMs: options.connectTimeoutMs,
+    keepaliveIntervalMs: options.keepaliveIntervalMs,
+    keepaliveCountMax: options.keepaliveCountMax,
+    addressFamily: options.addressFamily,
+    settings: Object.entries(options.from ?? {}).map(([setting, place]) => `${setting} from ${place}`),
+  };
+}
+
+function authenticationsOf({ preferredAuthentications: preferred, authentications = {} }: SshOptions) {
+  const isLimited = preferred !== undefined || Object.values(authentications).includes(false);
+  const methods = preferred ?? ['publickey', 'password', 'keyboard-interactive'];
+  return isLimited ? methods.filter((method) => authentications[method] !== false) : undefined;
+}
+
+/** The socket of the ssh-agent: that of the environment, unless IdentityAgent names another one. */
+function agentSocket(named: string | undefined, tokens: Tokens): string | undefined {
+  const ofEnvironment = (variable: string) => process.env[variable] || undefined;
+  if (named === undefined || named === 'SSH_AUTH_SOCK') return ofEnvironment('SSH_AUTH_SOCK');
+  if (named === 'none') return undefined;
+  return /^\$\w+$/.test(named) ? ofEnvironment(named.slice(1)) : expandPath(named, tokens);
+}
