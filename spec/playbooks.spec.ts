@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { loadInventory } from '../lib/inventory/load.ts';
 import { parseExtraVars } from '../lib/inventory/vars/extra-vars.ts';
-import type { Gate } from '../lib/model/gate.ts';
+import type { Gate } from '../lib/model/flow/gate.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { type PlannedPlay, plan } from '../lib/run/prepare/plan.ts';

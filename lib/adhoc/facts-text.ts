@@ -1,4 +1,4 @@
-import { aligned } from '../util/aligned.ts';
+import { aligned } from '../util/text/aligned.ts';
 import type { HostFacts } from './fact-types.ts';
 
 /** The facts of hosts as text: a table, or for a single host one line for each fact. */

@@ -7,7 +7,7 @@ import type { Play } from '../model/play.ts';
 import type { RoleUse } from '../model/role.ts';
 import { file } from '../tasks/files/file.ts';
 import { PlayError } from '../util/errors.ts';
-import { writeBytes } from '../util/file-bytes.ts';
+import { writeBytes } from '../util/files/file-bytes.ts';
 
 /**
  * A play that writes an edited inventory file on the controller, without a shell. With `write: false` it only shows the patch.

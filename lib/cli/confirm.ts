@@ -1,8 +1,8 @@
-import { describeChanges } from '../report/describe.ts';
-import { oneLine } from '../report/text.ts';
+import { describeChanges } from '../report/text/describe.ts';
+import { oneLine } from '../report/text/text.ts';
 import type { Proposal } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
-import { withoutSecrets } from '../util/redact.ts';
+import { withoutSecrets } from '../util/secrets/redact.ts';
 import { ask } from './process/ask.ts';
 
 const CHOICES = '(N)o, (y)es, yes for this task on (a)ll hosts, (c)ontinue without questions: ';

@@ -1,10 +1,10 @@
 import { type Command, CommanderError } from 'commander';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
-import { EXIT } from '../model/exit-code.ts';
+import { EXIT } from '../model/results/exit-code.ts';
 import type { Output } from '../report/options.ts';
-import { printable } from '../report/printable.ts';
+import { printable } from '../report/text/printable.ts';
 import type { PlayError } from '../util/errors.ts';
-import { learnAllSecrets } from '../util/redact.ts';
+import { learnAllSecrets } from '../util/secrets/redact.ts';
 import { addCommands } from './commands.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded } from './process/guard.ts';

@@ -1,4 +1,4 @@
-import type { Finding } from '../model/finding.ts';
+import type { Finding } from '../model/results/finding.ts';
 
 /** A linter for configuration files: a repeatable option of `ts-play lint` that takes a file. */
 export interface FileLinter {

@@ -1,4 +1,4 @@
-import type { Secret } from '../util/secret.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 import type { Connection } from './connection.ts';
 import type { HostKeyChecking } from './ssh/target.ts';
 import type { VarReader } from './var-reader.ts';

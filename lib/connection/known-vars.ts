@@ -1,7 +1,7 @@
 import { distance } from 'fastest-levenshtein';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { filePlace, inputError, type PlayError } from '../util/errors.ts';
-import { Secret } from '../util/secret.ts';
+import { Secret } from '../util/secrets/secret.ts';
 
 /** Names of the supported connection variables. Of several names for the same setting the later one wins, as in Ansible. */
 export const NAMES = {

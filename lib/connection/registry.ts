@@ -1,6 +1,6 @@
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { inputError } from '../util/errors.ts';
-import { didYouMean } from '../util/nearest.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 import type { ConnectionDefaults, ConnectionType, Route } from './definition.ts';
 import { judgeNames, NAMES } from './known-vars.ts';
 import { VarReader } from './var-reader.ts';

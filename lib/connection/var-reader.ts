@@ -1,6 +1,6 @@
 import type { InventoryHost, Value } from '../inventory/inventory.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
-import { Secret } from '../util/secret.ts';
+import { Secret } from '../util/secrets/secret.ts';
 import { splitWords } from './ssh/config/words.ts';
 
 /**

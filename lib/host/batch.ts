@@ -1,12 +1,12 @@
-import type { Secret } from '../util/secret.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import { claimBatch, endBatch, relayed } from './apply-log.ts';
-import { type ApplyRecord, markShell, recordedShell } from './apply-record.ts';
-import { callAs, defineAs } from './as-user.ts';
+import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
+import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
+import { callAs, defineAs } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
-import { guard, nameChange } from './guard.ts';
-import { checkNeeds } from './needs.ts';
-import { END_AS_USER, limited } from './time-limit.ts';
+import { guard, nameChange } from './lease/guard.ts';
+import { checkNeeds } from './shell/needs.ts';
+import { END_AS_USER, limited } from './shell/time-limit.ts';
 
 /** One script of a batch, and the user to run it as, if that differs from the batch's user. */
 export interface Part {

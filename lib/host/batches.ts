@@ -3,17 +3,17 @@ import { orAborted } from '../connection/abort.ts';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import { PlayError } from '../util/errors.ts';
-import type { Redactor } from '../util/redact.ts';
-import type { Secret } from '../util/secret.ts';
-import { type Logged, leaveLog } from './apply-log.ts';
-import type { ApplyRecord } from './apply-record.ts';
+import type { Redactor } from '../util/secrets/redact.ts';
+import type { Secret } from '../util/secrets/secret.ts';
+import { type Logged, leaveLog } from './lease/apply-log.ts';
+import type { ApplyRecord } from './lease/apply-record.ts';
 import type { Part } from './batch.ts';
-import { runScript } from './become.ts';
-import { endGroup } from './end-group.ts';
-import { follow } from './follow.ts';
-import { FrameReader, type OnLine } from './frame.ts';
-import { Lease, type LeaseOptions } from './lease.ts';
-import { unsupported } from './needs.ts';
+import { runScript } from './become/become.ts';
+import { endGroup } from './shell/end-group.ts';
+import { follow } from './lease/follow.ts';
+import { FrameReader, type OnLine } from './shell/frame.ts';
+import { Lease, type LeaseOptions } from './lease/lease.ts';
+import { unsupported } from './shell/needs.ts';
 import {
   type BatchResult,
   type HostShell,
@@ -21,7 +21,7 @@ import {
   resultOf,
   type Sent,
   type ShellOptions,
-} from './shell.ts';
+} from './shell/shell.ts';
 
 /** For how many seconds beyond its time limit the result of a batch is awaited after a lost connection. */
 const FOLLOW_SECONDS = 300;

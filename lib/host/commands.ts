@@ -10,9 +10,9 @@ import { isLoss } from '../connection/renewable.ts';
 import type { Upload } from '../model/task.ts';
 import { PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
-import { runAs, scriptCommand } from './become.ts';
-import type { BecomeUser } from './become-user.ts';
-import { interrupted } from './shell.ts';
+import { runAs, scriptCommand } from './become/become.ts';
+import type { BecomeUser } from './become/become-user.ts';
+import { interrupted } from './shell/shell.ts';
 import { receiveScript } from './uploads.ts';
 
 /** For how many seconds a command may make no progress. */

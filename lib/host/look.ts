@@ -1,6 +1,6 @@
 import type { Probe, Reply } from '../model/fact.ts';
 import type { Part } from './batch.ts';
-import type { BatchResult } from './shell.ts';
+import type { BatchResult } from './shell/shell.ts';
 
 /** Why a script did not finish: its time limit, or the end of its shell. */
 export type Cut = 'timeout' | 'died';

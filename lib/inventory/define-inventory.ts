@@ -1,4 +1,4 @@
-import type { Secret } from '../util/secret.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 
 /** A value in an inventory that is written in TypeScript. Strings are literal: braces are no templates. */
 export type GivenValue =

@@ -1,5 +1,5 @@
 import type { Place } from '../util/errors.ts';
-import type { Secret } from '../util/secret.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 
 /** A value from YAML or JSON. Encrypted values and others that are marked as secret are a {@link Secret}. */
 export type Value =

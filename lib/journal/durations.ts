@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { TaskRef } from '../model/events.ts';
+import type { TaskRef } from '../model/results/events.ts';
 import { runFile } from './folder.ts';
 import { readEventLine } from './format.ts';
 import { readStart, runIds } from './read.ts';

@@ -1,5 +1,5 @@
-import type { RunEvent } from '../model/events.ts';
-import type { RecordedEvent, RecordedRun, RunStart } from '../model/recorded-run.ts';
+import type { RunEvent } from '../model/results/events.ts';
+import type { RecordedEvent, RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import { refuseDeepData } from '../util/limits.ts';
 import { flawOf } from './shape.ts';
 

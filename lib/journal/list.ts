@@ -1,5 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import type { RecordedEvent, RunStart } from '../model/recorded-run.ts';
+import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { runFile } from './folder.ts';
 import { readEventLine } from './format.ts';
 import { readStart, runIds } from './read.ts';

@@ -1,5 +1,5 @@
-import type { RunEvent } from '../model/events.ts';
-import type { RecordedEvent } from '../model/recorded-run.ts';
+import type { RunEvent } from '../model/results/events.ts';
+import type { RecordedEvent } from '../model/results/recorded-run.ts';
 import { LIMITS } from '../util/limits.ts';
 
 interface Line extends RecordedEvent {

@@ -1,4 +1,4 @@
-import type { RunEvent } from '../model/events.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import { undoName } from '../model/play.ts';
 
 /** What a run has finished, from its events. */

@@ -1,5 +1,5 @@
 import { readdir, stat } from 'node:fs/promises';
-import type { RecordedEvent, RecordedRun, RunStart } from '../model/recorded-run.ts';
+import type { RecordedEvent, RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import { inputError, messageOf } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
 import { idsIn, runFile } from './folder.ts';

@@ -1,5 +1,5 @@
 import type { ValidateFunction } from 'ajv';
-import type { RunEvent } from '../model/events.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import { quickAjv } from '../util/ajv.ts';
 
 type Fields = Readonly<Record<string, object>>;

@@ -1,6 +1,6 @@
 import { createWriteStream, mkdirSync, openSync, readdirSync, type WriteStream } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
-import type { RecordedEvent, RunStart } from '../model/recorded-run.ts';
+import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { LIMITS } from '../util/limits.ts';
 import { idsIn, retryFile, runFile } from './folder.ts';
 import { eventLine, headLine } from './format.ts';

@@ -1,6 +1,6 @@
-import type { Finding, Severity } from '../model/finding.ts';
-import type { Paint, Style } from '../report/paint.ts';
-import { clean, indent, plural } from '../report/text.ts';
+import type { Finding, Severity } from '../model/results/finding.ts';
+import type { Paint, Style } from '../report/text/paint.ts';
+import { clean, indent, plural } from '../report/text/text.ts';
 import { filePlace } from '../util/errors.ts';
 
 const STYLES: Readonly<Record<Severity, Style>> = { error: 'red', warning: 'yellow', hint: 'cyan' };

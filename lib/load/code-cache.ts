@@ -1,6 +1,6 @@
 import { chmodSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { privateFolder } from '../util/private-file.ts';
+import { privateFolder } from '../util/files/private-file.ts';
 
 /** The private folder for compiled code, which has the secrets of its source. False if there is none: code is then compiled each time. */
 export function codeCache(cacheDir: string): string | false {

@@ -5,7 +5,7 @@ import { readInput } from '../inventory/sources/read-input.ts';
 import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
-import { expandHome } from '../util/home.ts';
+import { expandHome } from '../util/files/home.ts';
 import { useVaultPasswords } from '../vault/current.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
-import { nearest } from '../util/nearest.ts';
+import { nearest } from '../util/text/nearest.ts';
 import { packageRoot } from '../util/package.ts';
 
 const CODE = /\.[cm]?[jt]sx?$/;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Place } from '../util/errors.ts';
-import { didYouMean } from '../util/nearest.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 
 /**
  * The place of an import whose module does not exist, and what to do about it; undefined for other errors.

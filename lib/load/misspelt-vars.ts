@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { isRoleUse } from '../model/role.ts';
 import type { Place } from '../util/errors.ts';
-import { didYouMean } from '../util/nearest.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 
 /** A variable that the playbook gives a role, but the role does not have. */
 export interface MisspeltVar {

@@ -1,6 +1,6 @@
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError, type Place } from '../util/errors.ts';
-import { didYouMean } from '../util/nearest.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 
 /** A kind of value: whether a value is one, how errors call it, and how to read it from a text. */
 interface Kind {

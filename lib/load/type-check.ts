@@ -5,7 +5,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { exportedTypes, packageRoot, version } from '../util/package.ts';
-import { privateFolder, writePrivate } from '../util/private-file.ts';
+import { privateFolder, writePrivate } from '../util/files/private-file.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { typeErrors } from './type-errors.ts';
 

@@ -1,5 +1,5 @@
 import type { Vars } from '../inventory/inventory.ts';
-import type { SettingOf, VarsSchema } from './schema.ts';
+import type { SettingOf, VarsSchema } from './vars/schema.ts';
 
 /** A host of the inventory. */
 export interface HostView {

@@ -1,13 +1,13 @@
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
-import { didYouMean } from '../util/nearest.ts';
-import type { Gate } from './gate.ts';
+import { didYouMean } from '../util/text/nearest.ts';
+import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
 import { asRoleUse, type RoleUse, type ValidateContext } from './role.ts';
-import type { GivenParams, VarsOf, VarsSchema } from './schema.ts';
+import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import type { Step } from './step.ts';
-import { checkValues } from './values.ts';
+import { checkValues } from './vars/values.ts';
 
 /** An operation has no variables; it has parameters instead. */
 export type NoVars = Readonly<Record<never, never>>;

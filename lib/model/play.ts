@@ -1,10 +1,10 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
-import type { BranchPart } from './branch.ts';
-import type { Gate } from './gate.ts';
+import type { BranchPart } from './flow/branch.ts';
+import type { Gate } from './flow/gate.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
-import type { VarsOf, VarsSchema } from './schema.ts';
+import type { VarsOf, VarsSchema } from './vars/schema.ts';
 import type { Task } from './task.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { inputError } from '../util/errors.ts';
-import { Secret, wasReplaced } from '../util/secret.ts';
+import { Secret, wasReplaced } from '../util/secrets/secret.ts';
 import { ownPlace } from '../util/stack.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { brand, isBranded } from '../util/brand.ts';
-import type { BranchPart } from './branch.ts';
-import type { Finding, Spot } from './finding.ts';
-import type { Gate } from './gate.ts';
+import type { BranchPart } from './flow/branch.ts';
+import type { Finding, Spot } from './results/finding.ts';
+import type { Gate } from './flow/gate.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
-import type { GivenVars, VarsOf, VarsSchema } from './schema.ts';
+import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
 import type { Step, StepContext } from './step.ts';
 
 /** What a role's `validate` can see. No host has been contacted yet. */

@@ -1,5 +1,5 @@
 import type { Fact } from './fact.ts';
-import type { HandoffContext } from './handoff.ts';
+import type { HandoffContext } from './flow/handoff.ts';
 import type { HostView, RoleHost } from './host-view.ts';
 import type { Change, Pending, Task } from './task.ts';
 

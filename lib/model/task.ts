@@ -6,7 +6,7 @@ import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
 import type { Keys } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
-import { type Retry, refuseInvalidLimits } from './retry.ts';
+import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 
 /** One difference between the actual and the wanted state. */
 export interface Change {

@@ -1,8 +1,8 @@
-import type { RunEvent } from '../model/events.ts';
-import { EXIT } from '../model/exit-code.ts';
-import type { Paint } from './paint.ts';
+import type { RunEvent } from '../model/results/events.ts';
+import { EXIT } from '../model/results/exit-code.ts';
+import type { Paint } from './text/paint.ts';
 import { type RecapEvent, taskError } from './state.ts';
-import { duration, oneLine, plural, shorten } from './text.ts';
+import { duration, oneLine, plural, shorten } from './text/text.ts';
 
 /** The most names of hosts in one line. */
 const MAX_NAMES = 20;

@@ -1,8 +1,8 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { RecordedRun } from '../model/recorded-run.ts';
+import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { inputError, messageOf, type PlayError } from '../util/errors.ts';
-import { writePrivate } from '../util/private-file.ts';
+import { writePrivate } from '../util/files/private-file.ts';
 
 /** A file that describes a whole run. Only its owner can read it: it has output and files of hosts. */
 export interface RunDocument {

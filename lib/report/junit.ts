@@ -1,4 +1,4 @@
-import type { RecordedRun } from '../model/recorded-run.ts';
+import type { RecordedRun } from '../model/results/recorded-run.ts';
 import { recordOf } from './html/record.ts';
 import { endOf, type Item, itemsOf } from './html/view/item.ts';
 

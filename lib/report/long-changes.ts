@@ -1,6 +1,6 @@
-import { describeRef } from './describe.ts';
+import { describeRef } from './text/describe.ts';
 import type { PlayState } from './state.ts';
-import { elapsed } from './text.ts';
+import { elapsed } from './text/text.ts';
 
 /** Changes that take longer are mentioned, again and again, so that nobody takes a long build for a hanging one. */
 export const LONG_MS = 30_000;

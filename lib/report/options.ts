@@ -1,5 +1,5 @@
 import type { Writable } from 'node:stream';
-import type { Listener, TaskRef } from '../model/events.ts';
+import type { Listener, TaskRef } from '../model/results/events.ts';
 
 /** Shows a run; its only input are the run's events. */
 export interface Reporter {

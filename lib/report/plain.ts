@@ -1,5 +1,5 @@
-import type { EventError, RunEvent, TaskRef } from '../model/events.ts';
-import { AlikeErrors } from './alike.ts';
+import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
+import { AlikeErrors } from './text/alike.ts';
 import {
   describeCounts,
   describeEnd,
@@ -8,15 +8,15 @@ import {
   describeScript,
   STATUS_STYLE,
   statusWord,
-} from './describe.ts';
-import { showDiff } from './diff.ts';
+} from './text/describe.ts';
+import { showDiff } from './text/diff.ts';
 import { LONG_MS, longChanges } from './long-changes.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
-import { type Paint, painter } from './paint.ts';
+import { type Paint, painter } from './text/paint.ts';
 import { recapText } from './recap.ts';
-import { Sink } from './sink.ts';
+import { Sink } from './stream/sink.ts';
 import { countTasks, type TaskEvent } from './state.ts';
-import { clean, duration, indent, oneLine, outputLine, plural, withoutBulk } from './text.ts';
+import { clean, duration, indent, oneLine, outputLine, plural, withoutBulk } from './text/text.ts';
 import { Tracker } from './track.ts';
 
 /** After this many with the same error, unreachable hosts are only in the recap. */

@@ -1,10 +1,10 @@
-import type { HostRecap } from '../model/events.ts';
-import { EXIT } from '../model/exit-code.ts';
-import { groupErrors } from './alike.ts';
-import { describeRef } from './describe.ts';
-import type { Paint, Style } from './paint.ts';
+import type { HostRecap } from '../model/results/events.ts';
+import { EXIT } from '../model/results/exit-code.ts';
+import { groupErrors } from './text/alike.ts';
+import { describeRef } from './text/describe.ts';
+import type { Paint, Style } from './text/paint.ts';
 import type { FirstError, RecapEvent } from './state.ts';
-import { duration, oneLine, plural, shorten } from './text.ts';
+import { duration, oneLine, plural, shorten } from './text/text.ts';
 
 /** Characters for an error that is repeated in the recap; the full error was printed before. */
 const MAX_ERROR = 100;

@@ -1,7 +1,7 @@
 import { jsonReporter } from './json.ts';
 import type { Output, Reporter, ReporterOptions } from './options.ts';
 import { plainReporter } from './plain.ts';
-import { forTerminal } from './printable.ts';
+import { forTerminal } from './text/printable.ts';
 
 export type { Output, Reporter, ReporterOptions } from './options.ts';
 

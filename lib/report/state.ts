@@ -1,4 +1,4 @@
-import type { EventError, RunEvent, Status, TaskRef } from '../model/events.ts';
+import type { EventError, RunEvent, Status, TaskRef } from '../model/results/events.ts';
 
 export type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 export type RecapEvent = Extract<RunEvent, { type: 'recap' }>;

@@ -1,5 +1,5 @@
-import type { EventError, RunEvent, TaskRef } from '../model/events.ts';
-import type { GateMoment } from '../model/gate.ts';
+import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
+import type { GateMoment } from '../model/flow/gate.ts';
 import {
   type FirstError,
   type HostState,
@@ -9,7 +9,7 @@ import {
   type RoleState,
   taskError,
 } from './state.ts';
-import { outputLine } from './text.ts';
+import { outputLine } from './text/text.ts';
 
 /** How many lines of a running apply's output are kept per host. */
 const TAIL_LINES = 4;

@@ -1,6 +1,6 @@
-import type { EventError, Listener, RunEvent } from '../model/events.ts';
+import type { EventError, Listener, RunEvent } from '../model/results/events.ts';
 import { filePlace, type PlayError, sourceLine } from '../util/errors.ts';
-import type { Redactor } from '../util/redact.ts';
+import type { Redactor } from '../util/secrets/redact.ts';
 
 export type Emit = Listener;
 

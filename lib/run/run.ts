@@ -1,13 +1,13 @@
 import PQueue from 'p-queue';
-import { makeAuthor } from '../host/apply-record.ts';
+import { makeAuthor } from '../host/lease/apply-record.ts';
 import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
-import type { HostRecap, RunEvent, TaskRef } from '../model/events.ts';
-import { EXIT, exitCodeOf } from '../model/exit-code.ts';
+import type { HostRecap, RunEvent, TaskRef } from '../model/results/events.ts';
+import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { asPlayError, type PlayError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
-import { type Redactor, whileLearning } from '../util/redact.ts';
-import { Secret } from '../util/secret.ts';
+import { type Redactor, whileLearning } from '../util/secrets/redact.ts';
+import { Secret } from '../util/secrets/secret.ts';
 import { Turns } from './converge/turns.ts';
 import { eventError, redacting } from './emit.ts';
 import type { RunOptions } from './options.ts';

@@ -1,5 +1,5 @@
-import type { HostRecap, Listener, RunEvent, TaskRef } from '../model/events.ts';
-import { EXIT } from '../model/exit-code.ts';
+import type { HostRecap, Listener, RunEvent, TaskRef } from '../model/results/events.ts';
+import { EXIT } from '../model/results/exit-code.ts';
 
 type Counts = { -readonly [K in Exclude<keyof HostRecap, 'roundTrips'>]: number };
 

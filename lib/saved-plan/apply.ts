@@ -1,6 +1,6 @@
-import type { RunEvent } from '../model/events.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import { undoName } from '../model/play.ts';
-import type { RecordedRun } from '../model/recorded-run.ts';
+import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunOptions } from '../run/options.ts';
 import { run } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';

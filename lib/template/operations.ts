@@ -1,5 +1,5 @@
 import { inputError } from '../util/errors.ts';
-import { didYouMean } from '../util/nearest.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 
 /** Calls filters and tests by name, for filters that apply others to each item. */
 export interface Operations {

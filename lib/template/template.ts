@@ -1,4 +1,4 @@
-import { Secret } from '../util/secret.ts';
+import { Secret } from '../util/secrets/secret.ts';
 import { budgeted } from './budget.ts';
 import { render } from './render.ts';
 import type { Scope } from './scope.ts';

@@ -1,5 +1,5 @@
 import { inputError } from '../util/errors.ts';
-import { Secret } from '../util/secret.ts';
+import { Secret } from '../util/secrets/secret.ts';
 import type { Operation } from './operations.ts';
 import { compares, contains, isEqual } from './python/compare.ts';
 import { isMatch } from './python/regex.ts';

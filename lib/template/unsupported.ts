@@ -1,5 +1,5 @@
 import { inputError, type PlayError } from '../util/errors.ts';
-import { didYouMean } from '../util/nearest.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 
 interface Reason {
   readonly names: RegExp;

@@ -1,5 +1,5 @@
 import { inputError, type PlayError } from '../util/errors.ts';
-import { Secret } from '../util/secret.ts';
+import { Secret } from '../util/secrets/secret.ts';
 import { CONTAINER, copied, lettersOf, spend } from './budget.ts';
 import { withoutValues } from './errors.ts';
 

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../connection/connection.ts';
-import { unmarked } from '../host/channel-marks.ts';
+import { unmarked } from '../host/shell/channel-marks.ts';
 import { PlayError } from '../util/errors.ts';
 import { readBatch, type SentBatch, type SentPart } from './sent-batch.ts';
 

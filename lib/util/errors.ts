@@ -1,5 +1,5 @@
 import { brandClass } from './brand.ts';
-import { CODE, excerpt } from './excerpt.ts';
+import { CODE, excerpt } from './text/excerpt.ts';
 import { ownPlace } from './stack.ts';
 
 /** Errors beyond this number are only counted: people correct the first ones first. */

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
-import { Secret } from './secret.ts';
+import { Secret } from './secrets/secret.ts';
 
 /** What `${…}` in {@link sh} accepts: values, which are quoted, and Scripts, which are inserted unchanged. */
 export type Interpolated = string | number | Secret | Script | readonly (string | number | Secret)[];

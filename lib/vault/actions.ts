@@ -1,5 +1,5 @@
 import { inputError } from '../util/errors.ts';
-import { readBytes, STREAM, writeBytes } from '../util/file-bytes.ts';
+import { readBytes, STREAM, writeBytes } from '../util/files/file-bytes.ts';
 import { editText } from './editor.ts';
 import { isVaultText } from './envelope.ts';
 import { type Identity, type Opened, seal, type Vault } from './vault.ts';

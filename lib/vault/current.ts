@@ -1,4 +1,4 @@
-import { DeferredSecret } from '../util/deferred-secret.ts';
+import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { inputError, type Place } from '../util/errors.ts';
 import { isVaultText } from './envelope.ts';
 import { openVault, type VaultOptions, vaultOfEnvironment, withEnvironment } from './identities.ts';

@@ -2,10 +2,10 @@ import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
-import { DeferredSecret } from '../util/deferred-secret.ts';
+import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
-import { expandHome } from '../util/home.ts';
-import type { Secret } from '../util/secret.ts';
+import { expandHome } from '../util/files/home.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 import { callerFolder, ownPlace } from '../util/stack.ts';
 
 /** How many commands run at the same time. */

@@ -1,4 +1,4 @@
-import { askSecret } from '../util/ask-secret.ts';
+import { askSecret } from '../util/secrets/ask-secret.ts';
 import { inputError } from '../util/errors.ts';
 import { passwordFile, readPassword } from './passwords.ts';
 import { type Identity, Vault } from './vault.ts';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, extname, resolve } from 'node:path';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
-import { expandHome } from '../util/home.ts';
+import { expandHome } from '../util/files/home.ts';
 import { isVaultText } from './envelope.ts';
 import type { Vault } from './vault.ts';
 

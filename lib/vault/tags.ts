@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { inputError, type Place } from '../util/errors.ts';
-import { type Secret, secret } from '../util/secret.ts';
+import { type Secret, secret } from '../util/secrets/secret.ts';
 import { VaultedSecret } from './current.ts';
 import { isVaultText } from './envelope.ts';
 import { fromCommand, fromEnvironment, fromFile } from './homes.ts';

@@ -4,7 +4,7 @@ import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
 import { PlayError } from '../../lib/util/errors.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { inventoryOf, runWork } from './site.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import { Workplace } from './command.ts';
 
 const SITE = `import { defineRole, definePlaybook } from 'ts-play';

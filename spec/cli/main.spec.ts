@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import { version } from '../../lib/util/package.ts';
 import { ends } from '../host/processes.ts';
 import { type CommandOutput, Workplace } from './command.ts';

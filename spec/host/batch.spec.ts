@@ -4,9 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { batchLine, batchScript, type Part } from '../../lib/host/batch.ts';
-import { FrameReader } from '../../lib/host/frame.ts';
+import { FrameReader } from '../../lib/host/shell/frame.ts';
 import type { Reply } from '../../lib/model/fact.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { HOSTILE, shells } from '../support/sandbox.ts';
 import { isAlive } from './processes.ts';

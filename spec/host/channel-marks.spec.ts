@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { MarkedStream } from '../../lib/host/channel-marks.ts';
+import { MarkedStream } from '../../lib/host/shell/channel-marks.ts';
 
 describe('a stream with marks', () => {
   it('has the same output and exit code, however it is cut into chunks', () => {

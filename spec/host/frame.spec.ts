@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { FrameReader } from '../../lib/host/frame.ts';
+import { FrameReader } from '../../lib/host/shell/frame.ts';
 
 const MARK = 'm4rk';
 

@@ -7,11 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { RenewableConnection } from '../../lib/connection/renewable.ts';
-import { type Author, askUnderway, makeAuthor, readUnderway } from '../../lib/host/apply-record.ts';
-import type { Patience } from '../../lib/host/busy.ts';
+import { type Author, askUnderway, makeAuthor, readUnderway } from '../../lib/host/lease/apply-record.ts';
+import type { Patience } from '../../lib/host/lease/busy.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { action, parseInventory, run, secret } from '../../lib/index.ts';
-import { Redactor } from '../../lib/util/redact.ts';
+import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { quote, type Script, sh } from '../../lib/util/sh.ts';
 import { APPLIES, cuttable } from './hosts.ts';
 

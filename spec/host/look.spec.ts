@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { FrameReader } from '../../lib/host/frame.ts';
+import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { Look } from '../../lib/host/look.ts';
-import type { BatchResult } from '../../lib/host/shell.ts';
+import type { BatchResult } from '../../lib/host/shell/shell.ts';
 import type { JointProbe, Probe, Reply } from '../../lib/model/fact.ts';
 import { defineTask } from '../../lib/model/task.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { lines, sh } from '../../lib/util/sh.ts';
 import { convergeOn, ThingHost, thing, thingType, thingValue } from '../run/things.ts';
 

@@ -7,7 +7,7 @@ import { connectLocal } from '../../lib/connection/local.ts';
 import { RenewableConnection } from '../../lib/connection/renewable.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import type { PlayError } from '../../lib/util/errors.ts';
-import { Redactor } from '../../lib/util/redact.ts';
+import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { cuttable } from './hosts.ts';
 

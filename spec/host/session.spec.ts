@@ -14,13 +14,13 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
 import type { Connection } from '../../lib/connection/connection.ts';
-import { makeAuthor } from '../../lib/host/apply-record.ts';
+import { makeAuthor } from '../../lib/host/lease/apply-record.ts';
 import { HostSession } from '../../lib/host/session.ts';
 import { uploadedPath } from '../../lib/model/task.ts';
 import { ScriptedHost } from '../../lib/testing/scripted-host.ts';
 import { PlayError } from '../../lib/util/errors.ts';
-import { Redactor } from '../../lib/util/redact.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { Redactor } from '../../lib/util/secrets/redact.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { rebasedLocal } from './hosts.ts';
 

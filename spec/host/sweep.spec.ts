@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, lutimesSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { sweepLogs } from '../../lib/host/apply-log.ts';
+import { sweepLogs } from '../../lib/host/lease/apply-log.ts';
 import { inEveryShell } from '../support/sandbox.ts';
 
 inEveryShell('the sweep of old logs', (box) => {

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readRun, runIds } from '../../lib/journal/read.ts';
 import { journalWriter } from '../../lib/journal/write.ts';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import { START } from '../support/recorded-run.ts';
 
 const EVENTS: readonly RunEvent[] = [

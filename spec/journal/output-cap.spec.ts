@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { OutputCap } from '../../lib/journal/output-cap.ts';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import { LIMITS } from '../../lib/util/limits.ts';
 
 /** What is recorded of tasks that print the same lines. The last task is interrupted. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Progress } from '../../lib/journal/progress.ts';
-import { parallel } from '../../lib/model/parallel.ts';
+import { parallel } from '../../lib/model/flow/parallel.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { RunOptions } from '../../lib/run/options.ts';
 import { role, Site } from '../run/site.ts';

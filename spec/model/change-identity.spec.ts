@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type Effect, identifyChange } from '../../lib/model/change-identity.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 
 describe('the identity of a change', () => {

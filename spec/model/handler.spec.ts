@@ -3,7 +3,7 @@ import { handlersOf, handlerTask, notified, withDistinctHandlers } from '../../l
 import { listPending, parsePending } from '../../lib/model/handler-marker.ts';
 import type { Handler, Task } from '../../lib/model/task.ts';
 import { StepMarkers, StepOrder } from '../../lib/run/converge/step-markers.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { lines, sh } from '../../lib/util/sh.ts';
 import { thing } from '../run/things.ts';
 import { converge, inEveryShell, look, whats } from '../support/sandbox.ts';

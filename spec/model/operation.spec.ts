@@ -4,7 +4,7 @@ import { type ExtraVars, parseExtraVars } from '../../lib/inventory/vars/extra-v
 import { defineOperation, playSteps } from '../../lib/model/operation.ts';
 import { plan } from '../../lib/run/prepare/plan.ts';
 import { PlayError } from '../../lib/util/errors.ts';
-import { Secret } from '../../lib/util/secret.ts';
+import { Secret } from '../../lib/util/secrets/secret.ts';
 import { thing } from '../run/things.ts';
 
 const seen: unknown[] = [];

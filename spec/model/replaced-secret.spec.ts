@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { file } from '../../lib/tasks/files/file.ts';
-import { Secret, secret } from '../../lib/util/secret.ts';
+import { Secret, secret } from '../../lib/util/secrets/secret.ts';
 
 describe('a secret in the arguments of a task', () => {
   const password = new Secret('hunter2');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import { adHocReporter } from '../../lib/report/ad-hoc.ts';
 import type { ReporterOptions } from '../../lib/report/options.ts';
-import { WaitingLine } from '../../lib/report/waiting-line.ts';
+import { WaitingLine } from '../../lib/report/stream/waiting-line.ts';
 import { FakeTerminal } from '../support/fake-terminal.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';
 

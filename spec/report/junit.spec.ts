@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { TaskRef } from '../../lib/model/events.ts';
+import type { TaskRef } from '../../lib/model/results/events.ts';
 import { junitReport } from '../../lib/report/junit.ts';
 import { failingRun, unreachableRun } from '../support/recorded-events.ts';
 import { recorded } from '../support/recorded-run.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import {
   checkRun,
   convergedRun,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { painter } from '../../lib/report/paint.ts';
+import { painter } from '../../lib/report/text/paint.ts';
 import { recapTable, recapText } from '../../lib/report/recap.ts';
 import type { RecapEvent } from '../../lib/report/state.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';

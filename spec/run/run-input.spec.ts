@@ -3,7 +3,7 @@ import { parseInventory } from '../../lib/inventory/load.ts';
 import { defineTask, type Task } from '../../lib/model/task.ts';
 import type { RunResult } from '../../lib/run/run.ts';
 import { PlayError } from '../../lib/util/errors.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { names, role, Site } from './site.ts';
 import { action, thing, things, thingType } from './things.ts';

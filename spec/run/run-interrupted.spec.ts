@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { PlayError } from '../../lib/util/errors.ts';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { role, Site } from './site.ts';
 import { things } from './things.ts';
 

@@ -1,6 +1,6 @@
 import type { Connection } from '../../lib/connection/connection.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import type { RunEvent } from '../../lib/model/events.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Play } from '../../lib/model/play.ts';
 import { defineRole } from '../../lib/model/role.ts';
 import type { Step } from '../../lib/model/step.ts';

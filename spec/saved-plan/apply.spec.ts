@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { block } from '../../lib/model/block.ts';
-import type { RunEvent } from '../../lib/model/events.ts';
+import { block } from '../../lib/model/flow/block.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Play } from '../../lib/model/play.ts';
 import { run } from '../../lib/run/run.ts';
 import type { Connect } from '../../lib/run/schedule/hosts/pool.ts';

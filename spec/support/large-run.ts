@@ -1,5 +1,5 @@
-import type { RunEvent, Status } from '../../lib/model/events.ts';
-import type { RecordedEvent, RecordedRun } from '../../lib/model/recorded-run.ts';
+import type { RunEvent, Status } from '../../lib/model/results/events.ts';
+import type { RecordedEvent, RecordedRun } from '../../lib/model/results/recorded-run.ts';
 import { NO_TASKS } from './recorded-events.ts';
 import { timed } from './recorded-run.ts';
 

@@ -1,4 +1,4 @@
-import type { EventError, HostRecap, RunEvent, Status, TaskRef } from '../../lib/model/events.ts';
+import type { EventError, HostRecap, RunEvent, Status, TaskRef } from '../../lib/model/results/events.ts';
 import type { Change } from '../../lib/model/task.ts';
 
 /** Recorded events of runs, for specs of everything that draws or counts events. */

@@ -1,5 +1,5 @@
-import type { RunEvent } from '../../lib/model/events.ts';
-import type { RecordedEvent, RecordedRun, RunStart } from '../../lib/model/recorded-run.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
+import type { RecordedEvent, RecordedRun, RunStart } from '../../lib/model/results/recorded-run.ts';
 
 export const START: RunStart = {
   program: '0.1.0',

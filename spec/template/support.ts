@@ -3,7 +3,7 @@ import type { Scope } from '../../lib/template/scope.ts';
 import { evaluateTemplate } from '../../lib/template/template.ts';
 import { simplified } from '../../lib/template/values.ts';
 import { PlayError } from '../../lib/util/errors.ts';
-import { Secret } from '../../lib/util/secret.ts';
+import { Secret } from '../../lib/util/secrets/secret.ts';
 
 /** The variables that the specs of templates use. */
 export const vars: Readonly<Record<string, unknown>> = {

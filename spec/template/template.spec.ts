@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { isTemplate } from '../../lib/template/template.ts';
-import { Secret } from '../../lib/util/secret.ts';
+import { Secret } from '../../lib/util/secrets/secret.ts';
 import { errorOf, resultOf } from './support.ts';
 
 describe('a template', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { inspect } from 'node:util';
-import { secret } from '../../lib/util/secret.ts';
+import { secret } from '../../lib/util/secrets/secret.ts';
 import { lines, quote, Script, sh } from '../../lib/util/sh.ts';
 import { HOSTILE } from '../support/sandbox.ts';
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadInventory } from '../../lib/inventory/load.ts';
-import { reveal } from '../../lib/util/secret.ts';
+import { reveal } from '../../lib/util/secrets/secret.ts';
 import { encryptedValue } from '../../lib/vault/actions.ts';
 import { useVaultPasswords } from '../../lib/vault/current.ts';
 import { openVault } from '../../lib/vault/identities.ts';

@@ -1,13 +1,13 @@
 import { Command, Option } from 'commander';
 import { formatFindings } from '../../lint/format.ts';
 import { lintPlaybook } from '../../lint/lint-playbook.ts';
-import { EXIT } from '../../model/exit-code.ts';
-import { type Finding, settled } from '../../model/finding.ts';
-import { painter } from '../../report/paint.ts';
-import { printable } from '../../report/printable.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { type Finding, settled } from '../../model/results/finding.ts';
+import { painter } from '../../report/text/paint.ts';
+import { printable } from '../../report/text/printable.ts';
 import { inputError } from '../../util/errors.ts';
 import { readAll } from '../../util/mistakes.ts';
-import { jsonWithoutSecrets, withoutSecrets } from '../../util/redact.ts';
+import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
 import type { CommandContext } from '../commands.ts';
 import { failedCommand } from '../process/failed.ts';
 import { collect, oneInventory } from '../options/program.ts';

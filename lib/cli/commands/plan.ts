@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { EXIT } from '../../model/exit-code.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
 import { run } from '../../run/run.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../commands.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
-import { askSecret } from '../../util/ask-secret.ts';
+import { askSecret } from '../../util/secrets/ask-secret.ts';
 import { inputError } from '../../util/errors.ts';
-import { readBytes, STREAM, writeBytes } from '../../util/file-bytes.ts';
+import { readBytes, STREAM, writeBytes } from '../../util/files/file-bytes.ts';
 import {
   decrypted,
   editFile,

@@ -1,6 +1,6 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { expandHome } from '../../util/home.ts';
+import { expandHome } from '../../util/files/home.ts';
 import { playbooksIn } from '../project/playbooks.ts';
 
 /** Files and folders whose path begins with a text. A folder ends with `/`. */

@@ -1,5 +1,5 @@
 import type { VarDefinition } from '../../inventory/inventory.ts';
-import { aligned } from '../../util/aligned.ts';
+import { aligned } from '../../util/text/aligned.ts';
 import { filePlace } from '../../util/errors.ts';
 import { shown } from './graph.ts';
 

@@ -1,6 +1,6 @@
 import type { GroupNode, Inventory } from '../../inventory/inventory.ts';
 import { inputError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import type { VarsOfHost } from './json.ts';
 
 /** The variables to show in a graph. */

@@ -1,7 +1,7 @@
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { withSecrets } from '../../model/values.ts';
-import { Secret } from '../../util/secret.ts';
+import { withSecrets } from '../../model/vars/values.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import type { VarSchema } from '../project/role-vars.ts';
 import type { Sources } from '../project/sources.ts';
 import type { SetValue } from './explain.ts';

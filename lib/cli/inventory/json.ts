@@ -1,5 +1,5 @@
 import type { GroupNode, Inventory, InventoryHost } from '../../inventory/inventory.ts';
-import { Secret } from '../../util/secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 
 /** The variables of a host, as they are shown. */
 export type VarsOfHost = (host: InventoryHost) => Readonly<Record<string, unknown>>;

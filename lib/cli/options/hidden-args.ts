@@ -1,7 +1,7 @@
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
-import { Redactor, withoutSecrets } from '../../util/redact.ts';
+import { Redactor, withoutSecrets } from '../../util/secrets/redact.ts';
 
 /** Names of variables whose values are never written to a disk, even if no schema calls them secret. */
 const SECRET_NAME = /pass|pwd|secret|token|credential|cookie|(?:^|_)(?:pw|pin|key)$|api_?key|private_?key/i;

@@ -3,7 +3,7 @@ import type { Value } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { overlay } from '../../inventory/vars/templates.ts';
 import type { ParametricPlaybook } from '../../model/play.ts';
-import type { Schema, VarsSchema } from '../../model/schema.ts';
+import type { Schema, VarsSchema } from '../../model/vars/schema.ts';
 import { fromText } from '../../run/prepare/vars/vars.ts';
 
 type Param = VarsSchema['properties'][string];

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { printable } from '../../report/printable.ts';
+import { printable } from '../../report/text/printable.ts';
 import { PlayError } from '../../util/errors.ts';
 
 /** Reads a line from the terminal. @throws PlayError `aborted` for Ctrl-C and Ctrl-D */

@@ -1,9 +1,9 @@
-import type { RunEvent } from '../../model/events.ts';
-import { exitCodeOf } from '../../model/exit-code.ts';
+import type { RunEvent } from '../../model/results/events.ts';
+import { exitCodeOf } from '../../model/results/exit-code.ts';
 import type { Output } from '../../report/options.ts';
 import { eventError } from '../../run/emit.ts';
 import { asPlayError, errorsIn, formatError, MOST_ERRORS, type PlayError } from '../../util/errors.ts';
-import { jsonWithoutSecrets, withoutSecrets } from '../../util/redact.ts';
+import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
 import { stackLines } from '../../util/stack.ts';
 import { writeErr, writeOut } from './terminal.ts';
 

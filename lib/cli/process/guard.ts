@@ -1,7 +1,7 @@
 // The code of a playbook runs in the process of the program and could end it without a message. This module prevents
 // that. Only the command line uses it: the library must not change the process of a program that imports it.
 import { syncBuiltinESMExports } from 'node:module';
-import { EXIT, exitCodeOf } from '../../model/exit-code.ts';
+import { EXIT, exitCodeOf } from '../../model/results/exit-code.ts';
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { isEngineError } from '../../util/stack.ts';
 import { watchOutputs, written } from './outputs.ts';

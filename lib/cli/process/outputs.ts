@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { cantWrite, isReaderGone } from '../../report/sink.ts';
+import { cantWrite, isReaderGone } from '../../report/stream/sink.ts';
 import type { PlayError } from '../../util/errors.ts';
 
 /** Stops the work whose output nobody reads any more. */

@@ -1,4 +1,4 @@
-import { printable } from '../../report/printable.ts';
+import { printable } from '../../report/text/printable.ts';
 
 /** Writes to stdout. Names and values in the text can't control the terminal. */
 export function writeOut(text: string): void {

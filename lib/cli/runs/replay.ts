@@ -1,8 +1,8 @@
-import type { RecordedRun } from '../../model/recorded-run.ts';
-import { describeError } from '../../report/describe.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import { describeError } from '../../report/text/describe.ts';
 import type { Output, Verbosity } from '../../report/options.ts';
-import { painter } from '../../report/paint.ts';
-import { printable } from '../../report/printable.ts';
+import { painter } from '../../report/text/paint.ts';
+import { printable } from '../../report/text/printable.ts';
 import { createReporter } from '../../report/reporter.ts';
 
 export interface ReplayOptions {

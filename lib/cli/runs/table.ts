@@ -1,7 +1,7 @@
 import type { RunSummary } from '../../journal/list.ts';
-import { EXIT } from '../../model/exit-code.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
 import type { RecapEvent } from '../../report/state.ts';
-import { duration, oneLine, plural } from '../../report/text.ts';
+import { duration, oneLine, plural } from '../../report/text/text.ts';
 
 /** Reasons for exit codes other than those of hosts. */
 const ENDS: Readonly<Record<number, string>> = {

@@ -1,4 +1,4 @@
-import type { Schema } from '../../model/schema.ts';
+import type { Schema } from '../../model/vars/schema.ts';
 
 /** A part of a JSON Schema (draft 7), with the additions of editors. */
 export interface JsonSchema {

@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import type { OpensshTarget } from './target.ts';
 
 /** How often ssh may ask: for each method, and for each attempt. */

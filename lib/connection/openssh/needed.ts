@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { expandHome } from '../../util/home.ts';
+import { expandHome } from '../../util/files/home.ts';
 import type { ConnectionDefaults, Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { prepareOpenssh } from '../types/openssh.ts';

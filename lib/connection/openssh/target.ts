@@ -1,4 +1,4 @@
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 
 /** How to reach one host with the system's `ssh`. */
 export interface OpensshTarget {

@@ -1,4 +1,4 @@
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
 import { SshConfig } from './config/config.ts';
 

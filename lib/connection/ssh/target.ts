@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import type { KeyOwner } from './host-keys/known-hosts-append.ts';
 
 /**

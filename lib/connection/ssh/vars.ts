@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { filePlace, inputError } from '../../util/errors.ts';
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { parseSshArgs } from './config/ssh-args.ts';

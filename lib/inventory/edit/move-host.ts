@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { unifiedDiff } from '../../util/diff.ts';
+import { unifiedDiff } from '../../util/text/diff.ts';
 import { inputError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import type { Draft } from '../draft.ts';
 import type { Inventory } from '../inventory.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import type { Inventory } from '../inventory.ts';
 import { isTemplate } from '../vars/templates.ts';
 import { isWild, nameTest } from './names.ts';

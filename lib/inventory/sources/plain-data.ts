@@ -1,6 +1,6 @@
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
-import { Secret } from '../../util/secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import type { Value } from '../inventory.ts';
 import { isTemplate } from '../vars/templates.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';

@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { codeOf, inputError, PlayError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { plainText } from '../../vault/current.ts';
 
 /**

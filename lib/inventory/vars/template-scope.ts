@@ -5,8 +5,8 @@ import { isUndefinedError } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
 import { LazyMap, Undefined } from '../../template/values.ts';
 import { inputError, messageOf, type Place } from '../../util/errors.ts';
-import { expandHome } from '../../util/home.ts';
-import { didYouMean } from '../../util/nearest.ts';
+import { expandHome } from '../../util/files/home.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import type { Inventory, InventoryHost, Vars } from '../inventory.ts';
 import { unavailable } from './unavailable.ts';
 

@@ -5,7 +5,7 @@ import { evaluateTemplate, isTemplate } from '../../template/template.ts';
 import { simplified } from '../../template/values.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { refuseDeep } from '../../util/limits.ts';
-import { Secret } from '../../util/secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import type { Inventory, InventoryHost, Value, Vars } from '../inventory.ts';
 import { numberWarning, specialNumber } from './special-numbers.ts';
 import { type HostScope, scopeOf } from './template-scope.ts';

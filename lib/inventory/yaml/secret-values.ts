@@ -1,6 +1,6 @@
 import { isScalar, type Node, type Scalar } from 'yaml';
 import { inputError, type Place } from '../../util/errors.ts';
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { taggedSecret } from '../../vault/tags.ts';
 import { isTemplate } from '../vars/templates.ts';
 

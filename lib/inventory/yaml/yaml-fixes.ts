@@ -1,4 +1,4 @@
-import { lineAt } from '../../util/line-at.ts';
+import { lineAt } from '../../util/text/line-at.ts';
 
 /**
  * A probable mistake in a line of YAML, and the line as it may have been meant. It is the explanation of a syntax error only

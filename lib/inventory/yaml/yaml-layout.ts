@@ -1,4 +1,4 @@
-import { lineAt } from '../../util/line-at.ts';
+import { lineAt } from '../../util/text/line-at.ts';
 import { depthOf, type Fix } from './yaml-fixes.ts';
 
 /** Quotes and brackets are closed within so many lines. */

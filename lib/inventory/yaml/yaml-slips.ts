@@ -1,6 +1,6 @@
 import { LineCounter, parseDocument } from 'yaml';
 import { inputError, type PlayError } from '../../util/errors.ts';
-import { lineAt } from '../../util/line-at.ts';
+import { lineAt } from '../../util/text/line-at.ts';
 import { type Fix, lineFixes } from './yaml-fixes.ts';
 import { layoutFixes } from './yaml-layout.ts';
 

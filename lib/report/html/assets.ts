@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RecordedRun } from '../../model/recorded-run.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
 import { packageRoot } from '../../util/package.ts';
 import { reportPage } from './page.ts';
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { RecordedRun } from '../../model/recorded-run.ts';
-import { oneLine } from '../text.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import { oneLine } from '../text/text.ts';
 import { html, json, Markup } from './markup.ts';
 import { problemsSection } from './problems.ts';
 import { recordOf } from './record.ts';

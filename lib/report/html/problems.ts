@@ -1,4 +1,4 @@
-import { plural } from '../numbers.ts';
+import { plural } from '../text/numbers.ts';
 import { html, type Markup } from './markup.ts';
 import type { Problem } from './record.ts';
 

@@ -1,5 +1,5 @@
-import type { RunEvent } from '../../model/events.ts';
-import type { RecordedRun, RunStart } from '../../model/recorded-run.ts';
+import type { RunEvent } from '../../model/results/events.ts';
+import type { RecordedRun, RunStart } from '../../model/results/recorded-run.ts';
 import type { RecapEvent } from '../state.ts';
 import type { PageData, PageError } from './page-data.ts';
 import { cleanError, Results } from './results.ts';

@@ -1,6 +1,6 @@
-import { describeCounts } from '../describe.ts';
+import { describeCounts } from '../text/describe.ts';
 import { countTasks, type HostState, hasFailed, hostTasks, isRunning, type PlayState } from '../state.ts';
-import { elapsed, oneLine, plural } from '../text.ts';
+import { elapsed, oneLine, plural } from '../text/text.ts';
 import {
   type Activity,
   activity,

@@ -1,7 +1,7 @@
-import type { EventError } from '../../model/events.ts';
-import { describeCounts, describeError } from '../describe.ts';
+import type { EventError } from '../../model/results/events.ts';
+import { describeCounts, describeError } from '../text/describe.ts';
 import type { ReporterOptions } from '../options.ts';
-import type { Paint } from '../paint.ts';
+import type { Paint } from '../text/paint.ts';
 import {
   countTasks,
   type HostState,
@@ -11,7 +11,7 @@ import {
   type RoleState,
   taskError,
 } from '../state.ts';
-import { duration, elapsed, oneLine, plural, untab } from '../text.ts';
+import { duration, elapsed, oneLine, plural, untab } from '../text/text.ts';
 import type { Tracker } from '../track.ts';
 
 /** How much is shown of a host. */

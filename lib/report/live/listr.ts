@@ -8,7 +8,7 @@ import {
   ProcessOutput,
 } from 'listr2';
 import type { Stream } from '../options.ts';
-import type { Paint, Style } from '../paint.ts';
+import type { Paint, Style } from '../text/paint.ts';
 import type { HostState, PlayState } from '../state.ts';
 import type { PlayFrame } from './frame.ts';
 

@@ -1,7 +1,7 @@
-import type { RunEvent } from '../../model/events.ts';
+import type { RunEvent } from '../../model/results/events.ts';
 import type { Reporter, ReporterOptions } from '../options.ts';
-import { painter } from '../paint.ts';
-import { Sink } from '../sink.ts';
+import { painter } from '../text/paint.ts';
+import { Sink } from '../stream/sink.ts';
 import { hasFailed } from '../state.ts';
 import { Tracker } from '../track.ts';
 import { Conditions } from './conditions.ts';

@@ -1,4 +1,4 @@
-import type { Basis, Status } from '../../model/events.ts';
+import type { Basis, Status } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 

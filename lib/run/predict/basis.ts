@@ -2,7 +2,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { identifyChange } from '../../model/change-identity.ts';
-import type { Basis } from '../../model/events.ts';
+import type { Basis } from '../../model/results/events.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
 
 /** Hashes what a predicted change rests on. */

@@ -2,7 +2,7 @@ import { willHaveAccount } from '../../model/accounts.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingSummary } from '../../model/pending-summary.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
-import { announce } from '../../util/secret.ts';
+import { announce } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
 

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Inventory } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import type { VarsSchema } from '../../model/schema.ts';
+import type { VarsSchema } from '../../model/vars/schema.ts';
 import { formerNames, withSchema } from './vars/vars.ts';
 
 /** A variable that stands for a parameter. */

@@ -1,7 +1,7 @@
 import type { Inventory } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Play, Playbook } from '../../model/play.ts';
-import { missingValues } from '../../model/values.ts';
+import { missingValues } from '../../model/vars/values.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Mistakes } from '../../util/mistakes.ts';
 

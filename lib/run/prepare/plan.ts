@@ -7,7 +7,7 @@ import type { Play, Playbook } from '../../model/play.ts';
 import type { RoleUse, ValidateContext } from '../../model/role.ts';
 import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
-import { didYouMean } from '../../util/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';

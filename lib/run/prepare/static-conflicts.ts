@@ -1,4 +1,4 @@
-import { isRescue } from '../../model/block.ts';
+import { isRescue } from '../../model/flow/block.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { RunOptions } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';

@@ -1,4 +1,4 @@
-import type { RunEvent } from '../../model/events.ts';
+import type { RunEvent } from '../../model/results/events.ts';
 
 /** Collects warnings before a run begins. The same warning for several hosts is shown once. */
 export class Warnings {

@@ -1,4 +1,4 @@
-import type { BranchPart } from '../../model/branch.ts';
+import type { BranchPart } from '../../model/flow/branch.ts';
 import { groupAdjacent } from '../../util/group-adjacent.ts';
 import type { OmitOptions } from '../prepare/steps/omissions.ts';
 

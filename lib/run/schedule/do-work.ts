@@ -1,10 +1,10 @@
 import type { HostSession } from '../../host/session.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
-import type { TaskRef } from '../../model/events.ts';
-import { DeferredSecret } from '../../util/deferred-secret.ts';
+import type { TaskRef } from '../../model/results/events.ts';
+import { DeferredSecret } from '../../util/secrets/deferred-secret.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
-import { Secret } from '../../util/secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import { eventError } from '../emit.ts';
 import type { HostWork, WorkHost, WorkResult } from '../prepare/work.ts';
 import { adviseBecome } from './hosts/permission.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Gate, GateContext } from '../../model/gate.ts';
+import type { Gate, GateContext } from '../../model/flow/gate.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { Running } from './running.ts';
 

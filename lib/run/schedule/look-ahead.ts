@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Answer } from '../../host/look.ts';
 import type { Fact, Probe } from '../../model/fact.ts';
-import type { Handoff } from '../../model/handoff.ts';
+import type { Handoff } from '../../model/flow/handoff.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { Layout, StepContext } from '../../model/step.ts';
 import { Handoffs } from '../prepare/steps/handoffs.ts';

@@ -1,6 +1,6 @@
-import { isRescue } from '../../model/block.ts';
+import { isRescue } from '../../model/flow/block.ts';
 import { identifyChange } from '../../model/change-identity.ts';
-import type { TaskRef } from '../../model/events.ts';
+import type { TaskRef } from '../../model/results/events.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { Shells } from './hosts/shells.ts';

@@ -1,5 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import type { Gate, GateMoment } from '../../model/gate.ts';
+import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { checkGates } from './gates.ts';
 import { PlayRun } from './play-run.ts';

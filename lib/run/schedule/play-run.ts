@@ -1,7 +1,7 @@
 import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { isRescue } from '../../model/block.ts';
-import type { HandoffContext } from '../../model/handoff.ts';
+import { isRescue } from '../../model/flow/block.ts';
+import type { HandoffContext } from '../../model/flow/handoff.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { Layout, StepContext } from '../../model/step.ts';

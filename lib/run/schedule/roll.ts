@@ -1,5 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import type { GateMoment } from '../../model/gate.ts';
+import type { GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import { undoName } from '../../model/play.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';

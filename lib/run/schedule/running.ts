@@ -1,10 +1,10 @@
 import type { Connections } from '../../connection/registry.ts';
-import type { Author } from '../../host/apply-record.ts';
+import type { Author } from '../../host/lease/apply-record.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import type { Listener } from '../../model/events.ts';
+import type { Listener } from '../../model/results/events.ts';
 import type { Play } from '../../model/play.ts';
 import type { PlayError } from '../../util/errors.ts';
-import type { Redactor } from '../../util/redact.ts';
+import type { Redactor } from '../../util/secrets/redact.ts';
 import type { Turns } from '../converge/turns.ts';
 import type { RunOptions } from '../options.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';

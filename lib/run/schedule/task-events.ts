@@ -1,6 +1,6 @@
-import type { TaskRef } from '../../model/events.ts';
+import type { TaskRef } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
-import { maskedDiff } from '../../util/masked-diff.ts';
+import { maskedDiff } from '../../util/secrets/masked-diff.ts';
 import type { TaskOutcome } from '../converge/outcome.ts';
 import type { Progress } from '../converge/progress.ts';
 import { eventError } from '../emit.ts';

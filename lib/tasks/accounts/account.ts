@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { reveal, Secret } from '../../util/secret.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { relabel } from '../files/support/replace.ts';
 import { hostPath } from '../support/paths.ts';

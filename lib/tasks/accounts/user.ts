@@ -2,7 +2,7 @@ import { willHaveAccount } from '../../model/accounts.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { listMounts, refuseMounts } from '../files/support/mounts.ts';
 import { fingerprint } from '../support/fingerprint.ts';

@@ -1,4 +1,4 @@
-import { Secret } from '../../util/secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 import { Script, sh } from '../../util/sh.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';

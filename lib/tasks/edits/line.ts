@@ -2,7 +2,7 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, type Claims, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { LIMITS } from '../../util/limits.ts';
-import { reveal, Secret } from '../../util/secret.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
   type Attributes,

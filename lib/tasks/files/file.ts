@@ -1,7 +1,7 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
-import type { Secret } from '../../util/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
 import { fingerprint } from '../support/fingerprint.ts';

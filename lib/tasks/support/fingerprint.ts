@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import { Secret } from '../../util/secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
 
 // Secrets may be guessable. The random key makes fingerprints useless outside this process.
 const key = randomBytes(32);

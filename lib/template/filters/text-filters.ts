@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { inputError } from '../../util/errors.ts';
-import { expandHome } from '../../util/home.ts';
+import { expandHome } from '../../util/files/home.ts';
 import { lettersOf, reserve } from '../budget.ts';
 import type { Operation } from '../operations.ts';
 import { format } from '../python/arithmetic.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hostCommand } from '../../../lib/lab/inside.ts';
-import type { RunEvent } from '../../../lib/model/events.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 
 /**

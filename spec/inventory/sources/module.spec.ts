@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { loadInventory } from '../../../lib/inventory/load.ts';
 import { formatError, type PlayError } from '../../../lib/util/errors.ts';
-import { Secret, secret } from '../../../lib/util/secret.ts';
+import { Secret, secret } from '../../../lib/util/secrets/secret.ts';
 import { Tree } from '../tree.ts';
 
 describe('an inventory in TypeScript', () => {

@@ -13,7 +13,7 @@ import {
   withoutTemplates,
 } from '../../../lib/inventory/vars/templates.ts';
 import { formatError, PlayError } from '../../../lib/util/errors.ts';
-import { Secret } from '../../../lib/util/secret.ts';
+import { Secret } from '../../../lib/util/secrets/secret.ts';
 
 function varsOf(text: string): Vars {
   const [host] = parseInventory(text, 'hosts.yml').hosts.values();

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { learnAllSecrets } from '../../../lib/util/redact.ts';
+import { learnAllSecrets } from '../../../lib/util/secrets/redact.ts';
 import { freshLab } from '../../e2e/support/cluster.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
 import { seeded } from '../../oracle/random.ts';

@@ -1,5 +1,5 @@
-import type { RunEvent } from '../../../lib/model/events.ts';
-import { withoutSecrets } from '../../../lib/util/redact.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
+import { withoutSecrets } from '../../../lib/util/secrets/redact.ts';
 import type { Case } from './case.ts';
 import { explain } from './inherent.ts';
 import type { Played, Seen } from './lane.ts';

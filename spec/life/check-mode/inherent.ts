@@ -1,4 +1,4 @@
-import type { RunEvent } from '../../../lib/model/events.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
 import type { Case } from './case.ts';
 import { ROOT } from './world.ts';
 

@@ -2,7 +2,7 @@ import type { Connection } from '../../../lib/connection/connection.ts';
 import { connectSpawned } from '../../../lib/connection/spawned.ts';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { hostCommand } from '../../../lib/lab/inside.ts';
-import type { RunEvent } from '../../../lib/model/events.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
 import type { Playbook } from '../../../lib/model/play.ts';
 import { type RunResult, run } from '../../../lib/run/run.ts';
 import { LAB } from '../../e2e/support/lab.ts';

@@ -3,7 +3,7 @@ import { defineRole } from '../../../lib/model/role.ts';
 import type { Handler, Task, TaskOptions } from '../../../lib/model/task.ts';
 import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import * as types from '../../../lib/tasks/index.ts';
-import { Secret } from '../../../lib/util/secret.ts';
+import { Secret } from '../../../lib/util/secrets/secret.ts';
 import { type Script, sh } from '../../../lib/util/sh.ts';
 import type { Case, TaskCase } from './case.ts';
 import { LOCAL, ROOT } from './world.ts';

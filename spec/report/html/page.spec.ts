@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import type { RunEvent, TaskRef } from '../../../lib/model/events.ts';
-import type { RecordedRun } from '../../../lib/model/recorded-run.ts';
+import type { RunEvent, TaskRef } from '../../../lib/model/results/events.ts';
+import type { RecordedRun } from '../../../lib/model/results/recorded-run.ts';
 import { reportPage } from '../../../lib/report/html/page.ts';
 import type { PageData } from '../../../lib/report/html/page-data.ts';
 import { recordOf } from '../../../lib/report/html/record.ts';

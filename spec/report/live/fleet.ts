@@ -1,4 +1,4 @@
-import type { RunEvent, TaskRef } from '../../../lib/model/events.ts';
+import type { RunEvent, TaskRef } from '../../../lib/model/results/events.ts';
 
 /** A run of one role on many hosts at once: every third host builds, the eighth is unreachable, the tenth fails. */
 export function fleetRun(size: number): readonly RunEvent[] {

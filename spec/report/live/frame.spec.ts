@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { RunEvent, TaskRef } from '../../../lib/model/events.ts';
+import type { RunEvent, TaskRef } from '../../../lib/model/results/events.ts';
 import { frame } from '../../../lib/report/live/frame.ts';
-import { painter } from '../../../lib/report/paint.ts';
+import { painter } from '../../../lib/report/text/paint.ts';
 import { Tracker } from '../../../lib/report/track.ts';
 import { failingRun, firstRun, RECORDINGS } from '../../support/recorded-events.ts';
 import { fleetRun } from './fleet.ts';

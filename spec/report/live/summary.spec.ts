@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { RunEvent } from '../../../lib/model/events.ts';
+import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { summary } from '../../../lib/report/live/summary.ts';
-import { painter } from '../../../lib/report/paint.ts';
+import { painter } from '../../../lib/report/text/paint.ts';
 import { Tracker } from '../../../lib/report/track.ts';
 import { convergedRun, failingRun, interruptedRun, rescuedRun } from '../../support/recorded-events.ts';
 import { fleetRun } from './fleet.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseInventory } from '../../../lib/inventory/load.ts';
-import { block } from '../../../lib/model/block.ts';
+import { block } from '../../../lib/model/flow/block.ts';
 import type { Handler, Task } from '../../../lib/model/task.ts';
 import { run } from '../../../lib/run/run.ts';
 import { action as shellAction } from '../../../lib/tasks/commands/action.ts';

@@ -7,7 +7,7 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import type { Task } from '../../../lib/model/task.ts';
 import { run } from '../../../lib/run/run.ts';
 import { action, command, directory, file, line } from '../../../lib/tasks/index.ts';
-import { secret } from '../../../lib/util/secret.ts';
+import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 
 describe('check mode', () => {

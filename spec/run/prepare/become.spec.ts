@@ -9,7 +9,7 @@ import {
   becomeUser as becomeOf,
   sudoPassword,
 } from '../../../lib/run/prepare/become.ts';
-import { secret } from '../../../lib/util/secret.ts';
+import { secret } from '../../../lib/util/secrets/secret.ts';
 
 const me = userInfo().username;
 

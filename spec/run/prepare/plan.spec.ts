@@ -7,7 +7,7 @@ import { defineRole, type RoleUse } from '../../../lib/model/role.ts';
 import { type PlannedPlay, plan, type Selection } from '../../../lib/run/prepare/plan.ts';
 import { refuseUsedTemplates } from '../../../lib/run/prepare/vars/used-templates.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
-import { Secret, secret } from '../../../lib/util/secret.ts';
+import { Secret, secret } from '../../../lib/util/secrets/secret.ts';
 
 const inventory = parseInventory(
   `all:

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { noExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
-import { parallel } from '../../../lib/model/parallel.ts';
+import { parallel } from '../../../lib/model/flow/parallel.ts';
 import { plan } from '../../../lib/run/prepare/plan.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { inventory, role, Site } from '../site.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parallel, sequence } from '../../../lib/model/parallel.ts';
+import { parallel, sequence } from '../../../lib/model/flow/parallel.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { RoleUse } from '../../../lib/model/role.ts';
 import { Tracker } from '../../../lib/report/track.ts';

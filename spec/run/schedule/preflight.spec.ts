@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Gate, GateContext } from '../../../lib/model/gate.ts';
+import type { Gate, GateContext } from '../../../lib/model/flow/gate.ts';
 import { defineRole } from '../../../lib/model/role.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { names, Site } from '../site.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Gate, GateContext } from '../../../lib/model/gate.ts';
+import type { Gate, GateContext } from '../../../lib/model/flow/gate.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';

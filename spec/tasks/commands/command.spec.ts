@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { action } from '../../../lib/tasks/commands/action.ts';
 import { command } from '../../../lib/tasks/commands/command.ts';
-import { secret } from '../../../lib/util/secret.ts';
+import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { converge, HOSTILE, inEveryShell, look, whats } from '../../support/sandbox.ts';
 

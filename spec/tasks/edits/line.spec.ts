@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { ClaimBook } from '../../../lib/run/predict/claims.ts';
 import { type LineWant, line } from '../../../lib/tasks/edits/line.ts';
-import { secret } from '../../../lib/util/secret.ts';
+import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look, whats } from '../../support/sandbox.ts';
 

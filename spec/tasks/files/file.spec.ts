@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { file } from '../../../lib/tasks/files/file.ts';
 import { sha256Of } from '../../../lib/tasks/files/support/checksum.ts';
-import { secret } from '../../../lib/util/secret.ts';
+import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look, Sandbox, whats } from '../../support/sandbox.ts';
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { Command, InvalidArgumentError } from 'commander';
-import { hasTerminal } from '../../../util/ask-secret.ts';
+import { hasTerminal } from '../../../util/secrets/ask-secret.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import type { Script } from '../../../util/sh.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import ssh2, { type ParsedKey } from 'ssh2';
-import type { Secret } from '../../../util/secret.ts';
+import type { Secret } from '../../../util/secrets/secret.ts';
 
 /** The result of reading a private key file: a usable key, or the problem with it. */
 export type KeyFile = {

@@ -1,5 +1,5 @@
 import type { AnyAuthMethod, AuthenticationType, KeyboardInteractiveAuthMethod } from 'ssh2';
-import type { Secret } from '../../../util/secret.ts';
+import type { Secret } from '../../../util/secrets/secret.ts';
 import { fingerprint } from '../host-keys/known-hosts.ts';
 import { type AgentKey, agentKeys, type HeldKeys } from './agent.ts';
 import { type CertificateFile, readCertificates } from './certificate-files.ts';

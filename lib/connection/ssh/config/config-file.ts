@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { inputError, type Place } from '../../../util/errors.ts';
-import { expandHome } from '../../../util/home.ts';
+import { expandHome } from '../../../util/files/home.ts';
 import { wildcardMatches } from './wildcard.ts';
 import { splitWords } from './words.ts';
 

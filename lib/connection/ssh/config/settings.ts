@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { Secret } from '../../../util/secret.ts';
+import type { Secret } from '../../../util/secrets/secret.ts';
 import type { SshOptions } from './options.ts';
 import { expandPath, type Tokens } from './paths.ts';
 import type { SshTarget } from '../target.ts';

@@ -1,4 +1,4 @@
-import { duration } from '../../numbers.ts';
+import { duration } from '../../text/numbers.ts';
 import { addressOf } from '../view/address.ts';
 import type { Item } from '../view/item.ts';
 import { element } from './element.ts';

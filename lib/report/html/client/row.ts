@@ -1,4 +1,4 @@
-import { duration } from '../../numbers.ts';
+import { duration } from '../../text/numbers.ts';
 import type { PageStatus } from '../page-data.ts';
 import { countsOf, endOf, type Item } from '../view/item.ts';
 import { segmentsOf } from '../view/segments.ts';

@@ -1,4 +1,4 @@
-import { duration } from '../../numbers.ts';
+import { duration } from '../../text/numbers.ts';
 import { toggled, type View } from '../view/address.ts';
 import { countsOf, type Item } from '../view/item.ts';
 import { ticksOf } from '../view/segments.ts';

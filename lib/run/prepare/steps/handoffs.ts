@@ -1,4 +1,4 @@
-import type { Handoff, HandoffContext } from '../../../model/handoff.ts';
+import type { Handoff, HandoffContext } from '../../../model/flow/handoff.ts';
 import { PlayError } from '../../../util/errors.ts';
 
 /** The handoff values of a run. There is one store for the run, and one for each play, which also reads the run's store. */

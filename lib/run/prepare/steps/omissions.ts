@@ -1,6 +1,6 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
 import type { Task } from '../../../model/task.ts';
-import { didYouMean } from '../../../util/nearest.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
 import type { PlannedPlay } from '../plan.ts';
 import type { Stage } from './stage.ts';
 

@@ -1,5 +1,5 @@
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
-import type { BranchPart } from '../../../model/branch.ts';
+import type { BranchPart } from '../../../model/flow/branch.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';

@@ -1,5 +1,5 @@
 import type { Task } from '../../../model/task.ts';
-import { didYouMean } from '../../../util/nearest.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
 import { selectedBy } from './tags.ts';
 
 /** Tags with a special meaning. They are valid even if no task has them. */

@@ -2,9 +2,9 @@ import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
-import type { SettingOf, VarsSchema } from '../../../model/schema.ts';
+import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
-import { Secret } from '../../../util/secret.ts';
+import { Secret } from '../../../util/secrets/secret.ts';
 import { roleVar } from './vars.ts';
 
 /** The hosts of an inventory as roles see them, with the variables that the playbook gives to their roles. */

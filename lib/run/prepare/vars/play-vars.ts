@@ -4,7 +4,7 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { ParametricPlaybook, Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import { didYouMean } from '../../../util/nearest.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
 import { allVars } from '../plan.ts';
 import { formerNames, roleVars } from './vars.ts';
 

@@ -3,11 +3,11 @@ import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-var
 import { hasTemplates, overlay } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
-import type { Schema, VarsSchema } from '../../../model/schema.ts';
-import { checkValues, type ValueProblem } from '../../../model/values.ts';
+import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
+import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import { didYouMean, isTypo } from '../../../util/nearest.ts';
+import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 
 /**
  * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the inventory, the default.

@@ -1,5 +1,5 @@
-import { askUnderway, readUnderway, type Underway } from '../../../host/apply-record.ts';
-import { describeUnderway, howToEnd, worthNaming } from '../../../host/busy.ts';
+import { askUnderway, readUnderway, type Underway } from '../../../host/lease/apply-record.ts';
+import { describeUnderway, howToEnd, worthNaming } from '../../../host/lease/busy.ts';
 import type { HostSession } from '../../../host/session.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Running } from '../running.ts';

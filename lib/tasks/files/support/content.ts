@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
-import { reveal, Secret } from '../../../util/secret.ts';
+import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 import { bytesOf, escapeBytes } from './bytes.ts';
 import { type LocalFile, localFile, sha256Of } from './checksum.ts';

@@ -1,4 +1,4 @@
-import { Secret } from '../../../util/secret.ts';
+import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { besideName } from '../../support/paths.ts';
 import { type Attributes, setAttributes, withOctalMode } from './attributes.ts';

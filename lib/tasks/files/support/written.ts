@@ -1,4 +1,4 @@
-import type { Secret } from '../../../util/secret.ts';
+import type { Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
 
 /** One file for each path that ts-play wrote and remembers: the sha256 of what it wrote, in hex. */

@@ -8,7 +8,7 @@ import { fingerprint } from '../../../../lib/connection/ssh/host-keys/known-host
 import { wireString } from '../../../../lib/connection/ssh/auth/wire.ts';
 import { connectSsh, type SshTarget } from '../../../../lib/connection/ssh.ts';
 import { formatError, type PlayError } from '../../../../lib/util/errors.ts';
-import { secret } from '../../../../lib/util/secret.ts';
+import { secret } from '../../../../lib/util/secrets/secret.ts';
 import { newKey, type SpecKey } from '../../keys.ts';
 import { type SshServer, startSshServer } from '../../ssh-server.ts';
 import { startAgent } from '../agent-server.ts';

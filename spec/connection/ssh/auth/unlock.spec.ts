@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { builtinConnections } from '../../../../lib/connection/builtin.ts';
 import { Connections } from '../../../../lib/connection/registry.ts';
 import type { Vars } from '../../../../lib/inventory/inventory.ts';
-import { Secret } from '../../../../lib/util/secret.ts';
+import { Secret } from '../../../../lib/util/secrets/secret.ts';
 import { host } from '../../host.ts';
 import { newKey } from '../../keys.ts';
 import { type SshServer, startSshServer } from '../../ssh-server.ts';

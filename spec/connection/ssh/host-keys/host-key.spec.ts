@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fingerprint } from '../../../../lib/connection/ssh/host-keys/known-hosts.ts';
 import { connectSsh, type SshTarget } from '../../../../lib/connection/ssh.ts';
 import type { PlayError } from '../../../../lib/util/errors.ts';
-import { secret } from '../../../../lib/util/secret.ts';
+import { secret } from '../../../../lib/util/secrets/secret.ts';
 import { newKey } from '../../keys.ts';
 import { type SshServer, startSshServer } from '../../ssh-server.ts';
 import { loopback } from '../loopback.ts';

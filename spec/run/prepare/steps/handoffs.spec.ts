@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { listTasks } from '../../../../lib/cli/list.ts';
 import { defineFact } from '../../../../lib/model/fact.ts';
-import type { Gate } from '../../../../lib/model/gate.ts';
-import { defineHandoff } from '../../../../lib/model/handoff.ts';
+import type { Gate } from '../../../../lib/model/flow/gate.ts';
+import { defineHandoff } from '../../../../lib/model/flow/handoff.ts';
 import type { Step } from '../../../../lib/model/step.ts';
 import { sh } from '../../../../lib/util/sh.ts';
 import { inventory, names, role, Site } from '../../site.ts';

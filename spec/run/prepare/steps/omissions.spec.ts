@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { defineHandoff } from '../../../../lib/model/handoff.ts';
+import { defineHandoff } from '../../../../lib/model/flow/handoff.ts';
 import type { Proposal } from '../../../../lib/run/options.ts';
 import { sh } from '../../../../lib/util/sh.ts';
 import { role, Site } from '../../site.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { localFile, sha256Of, validateSha256 } from '../../../../lib/tasks/files/support/checksum.ts';
 import { fingerprint } from '../../../../lib/tasks/support/fingerprint.ts';
-import { secret } from '../../../../lib/util/secret.ts';
+import { secret } from '../../../../lib/util/secrets/secret.ts';
 
 describe('checksum', () => {
   it('hashes a large file, and hashes it again after a change', () => {

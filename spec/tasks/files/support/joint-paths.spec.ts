@@ -9,7 +9,7 @@ import { directory } from '../../../../lib/tasks/files/directory.ts';
 import { file } from '../../../../lib/tasks/files/file.ts';
 import { DIFF_LIMIT } from '../../../../lib/tasks/files/support/content.ts';
 import { jointFile } from '../../../../lib/tasks/files/support/joint-paths.ts';
-import { secret } from '../../../../lib/util/secret.ts';
+import { secret } from '../../../../lib/util/secrets/secret.ts';
 import { askJointly, sameVerdicts, verdict } from '../../../support/joint.ts';
 import { HOSTILE, inEveryShell, type Sandbox } from '../../../support/sandbox.ts';
 

@@ -1,0 +1,35 @@
+import type { Secret } from '../../util/secrets/secret.ts';
+import { type Script, sh } from '../../util/sh.ts';
+
+/** Calls the function of {@link defineAs}. @param code one word @param password what sudo may ask for */
+export function callAs(user: string, code: Script, password: Secret | undefined): Script {
+  return sh`as ${user} ${code}${password === undefined ? sh`` : sh` ${password}`}`;
+}
+
+/**
+ * Defines the shell function `as USER CODE [PASSWORD]`; it needs the functions `mark` and `here` of a batch. The other user's
+ * shell marks where its output begins and ends, because sudo and PAM print on the same streams.
+ *
+ * sudo gets the password only if it refuses without one. It is checked first, because sudo would read the code as further
+ * passwords if it were wrong. With `-k`, sudo asks each time. The other shell ignores its stdin up to the mark.
+ */
+export function defineAs(mark: string): Script {
+  return sh`as() {
+  if [ "$(id -un)" = "$1" ]; then here "$2"; return; fi
+  mark switch
+  inner='while read -r line && [ "$line" != ${mark} ]; do :; done; unset line
+mark() { printf "\n%s %s\n" ${mark} "$1"; printf "\n%s %s\n" ${mark} "$1" >&2; }
+mark inside; (eval "$(cat)"); set -- $?; mark outside; exit $1'
+  uid=$(id -u)
+  if [ "$uid" = 0 ] && command -v runuser >/dev/null; then
+    printf '%s\n%s' ${mark} "$2" | HOME=$(getent passwd "$1" | cut -d: -f6) runuser -u "$1" -- /bin/sh -c "$inner"
+  elif [ "$uid" = 0 ] && ! command -v sudo >/dev/null; then
+    printf '%s\n%s' ${mark} "$2" | su -s /bin/sh -c "$inner" -- "$1"
+  elif [ $# = 3 ] && ! sudo -n -k -u "$1" -- /bin/sh -c : >/dev/null 2>&1; then
+    printf '%s\n' "$3" | sudo -S -k -u "$1" -- /bin/sh -c : || return
+    printf '%s\n%s\n%s' "$3" ${mark} "$2" | sudo -S -k -H -u "$1" -- /bin/sh -c "$inner"
+  else
+    printf '%s\n%s' ${mark} "$2" | sudo -n -H -u "$1" -- /bin/sh -c "$inner"
+  fi
+}`;
+}

@@ -1,0 +1,74 @@
+import { hostname } from 'node:os';
+import { PlayError } from '../../util/errors.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import { defineAlive, type Underway } from './apply-record.ts';
+
+/**
+ * What to do when another run is changing a host: refuse, or wait for its end. `follow` also shows the output of its changes,
+ * and takes over the result of an equal one.
+ */
+export type Patience = 'refuse' | 'wait' | 'follow';
+
+/** Describes what a run has on a host: the task, who runs it, since when, and the process. */
+export function describeUnderway({ who, process, playbook, task, since, pid }: Underway): string {
+  const what = task === undefined ? playbook : `"${task}" of ${playbook}`;
+  return `${what}, run by ${who} (process ${process}), since ${since}; process ${pid} on the host`;
+}
+
+/** What the user can do about runs that block this one. */
+export function howToEnd(found: readonly Underway[]): string {
+  const groups = [...new Set(found.map(({ group }) => -group))];
+  return `wait for its end with --wait or --follow, or end it on the host: kill -TERM ${groups.join(' ')}`;
+}
+
+/** Without the leases of runs that have only an abandoned apply left. */
+export function worthNaming(found: readonly Underway[]): readonly Underway[] {
+  const left = found.filter(({ task, isAbandoned }) => task !== undefined && isAbandoned);
+  return found.filter(({ task, run }) => task !== undefined || !left.some((each) => each.run === run));
+}
+
+/** The error when another run is changing the host. @param hasChanged whether this run has had the lease before */
+export function stillUnderway(host: string, all: readonly Underway[], hasChanged = false): PlayError {
+  const found = worthNaming(all);
+  return new PlayError({
+    kind: 'failed',
+    what: hasChanged
+      ? 'another run has begun to change this host while the connection was lost; this run has made only a part of its changes'
+      : 'another run is changing this host; this run has not changed it',
+    why: found.map(describeUnderway).join('\n'),
+    next: howToEnd(found),
+    where: { host },
+  });
+}
+
+/** Whether its run was a process of this controller that has ended. */
+export function isDead({ who, process: id }: Underway): boolean {
+  if (!who.endsWith(`@${hostname()}`) || !/^\d+$/.test(id)) return false;
+  try {
+    process.kill(Number(id), 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+  }
+}
+
+/**
+ * Waits on the host until these have ended, and fails if that takes longer than some seconds. The lease of a dead run
+ * is ended after the last apply: nobody will use it again.
+ */
+export function waitScript(found: readonly Underway[], seconds: number): Script {
+  const pids = (some: readonly Underway[]) => some.map(({ pid }) => pid);
+  const leases = found.filter(({ task }) => task === undefined);
+  return sh`${defineAlive}
+i=0
+outlast() {
+  for pid; do
+    while alive "$pid"; do [ $i -lt ${seconds * 5} ] || exit 1; sleep 0.2; i=$((i + 1)); done
+  done
+}
+outlast ${pids(found.filter(({ task }) => task !== undefined))}
+for pid in ${pids(leases.filter(isDead))}; do
+  read -r name <"/proc/$pid/comm" && case $name in ts-*-"$pid") kill -KILL "$pid" ;; esac
+done
+outlast ${pids(leases)}`;
+}

@@ -1,0 +1,71 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { onAbort } from '../../connection/abort.ts';
+import type { Connection } from '../../connection/connection.ts';
+import { FOLLOW, followScript, type Logged } from './apply-log.ts';
+import { runAs, scriptCommand } from '../become/become.ts';
+import type { BecomeUser } from '../become/become-user.ts';
+import type { FrameReader } from '../shell/frame.ts';
+
+/** A batch that changes something, and what is needed to find it again after the connection was lost. */
+export interface Trace extends Logged {
+  readonly frames: FrameReader;
+}
+
+/**
+ * How a followed batch ended. `gone`: that can't be known, because something killed its shell or removed its log. `cut`: its
+ * log had no room for its end.
+ */
+export type Followed = 'over' | 'not begun' | 'restarted' | 'gone' | 'cut';
+
+/** How often the log of a batch that is over is read again: its last lines may be on their way. */
+const MAX_READS = 20;
+/** The time between two reads, in milliseconds. */
+const PAUSE_MS = 100;
+
+/**
+ * Reads the rest of a batch's output over a new connection, up to its end.
+ * @throws PlayError `unreachable` if this connection is lost, too; the signal's reason when it aborts
+ */
+export async function follow(
+  connection: Connection,
+  become: BecomeUser | undefined,
+  trace: Trace,
+  signal: AbortSignal | undefined,
+): Promise<Followed> {
+  const { frames } = trace;
+  const hadBegun = frames.group !== undefined;
+  for (let reads = 0; reads < MAX_READS; reads += 1) {
+    const code = await readLog(connection, become, trace, signal);
+    if (frames.over) return 'over';
+    if (code === FOLLOW.restarted) return 'restarted';
+    if (code === FOLLOW.notBegun) return hadBegun ? 'gone' : 'not begun';
+    if (code !== FOLLOW.over) return 'gone';
+    await sleep(PAUSE_MS);
+  }
+  return 'cut';
+}
+
+async function readLog(
+  connection: Connection,
+  become: BecomeUser | undefined,
+  trace: Trace,
+  signal: AbortSignal | undefined,
+): Promise<number | null> {
+  const { frames, received } = trace;
+  const stop = new AbortController();
+  const release = onAbort([signal], (reason) => stop.abort(reason));
+  const push = (stream: 'stdout' | 'stderr') => (chunk: Buffer) => {
+    received[stream] += chunk.length;
+    frames.push(stream, chunk);
+  };
+  try {
+    const { code } = await runAs(connection, become, scriptCommand(followScript(trace)), {
+      onStdout: push('stdout'),
+      onStderr: push('stderr'),
+      signal: stop.signal,
+    });
+    return code;
+  } finally {
+    release();
+  }
+}

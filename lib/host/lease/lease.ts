@@ -1,0 +1,168 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Connection } from '../../connection/connection.ts';
+import { isLoss } from '../../connection/renewable.ts';
+import type { PlayError } from '../../util/errors.ts';
+import { lines } from '../../util/sh.ts';
+import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
+import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
+import { runScript } from '../become/become.ts';
+import type { BecomeUser } from '../become/become-user.ts';
+import type { FrameReader } from '../shell/frame.ts';
+import { REFUSED } from './guard.ts';
+import { type BatchResult, HostShell, type ShellOptions } from '../shell/shell.ts';
+
+/** How long a shell may take to end by itself, in seconds. */
+const END_SECONDS = 2;
+/** Time limit for taking the lease again, in seconds. */
+const RETAKE_SECONDS = 60;
+/** How long an idle host stays disconnected. If it restarts as planned, its task connects first, and gives it more time. */
+const IDLE_SECONDS = 2;
+/** What a lease gets in addition to the time for connecting again, in seconds. */
+const SPARE_SECONDS = 5;
+/** After so many bytes in a log, the next change gets a new shell, so that its own output has room. */
+const FULL_LOG = 8 * 1024 * 1024;
+
+export interface LeaseOptions {
+  readonly connection: Connection;
+  readonly become: BecomeUser | undefined;
+  readonly author: Author;
+  /** For how long the run tries to connect again. */
+  readonly reconnectSeconds: number;
+  /** Whether the run reads the logs of runs that refuse it. */
+  readonly follows: boolean;
+}
+
+/** The successive shells of a session. From its first change on, each one hands the run's lease to the next. */
+export class Lease {
+  readonly #options: LeaseOptions;
+  readonly #onIdleLoss: (lost: PlayError) => Promise<unknown>;
+  #shell: HostShell | undefined;
+  /** The log of the last shell that got the lease. */
+  #held: string | undefined;
+  /** A shell with a full log. It keeps the lease until the next one has it. */
+  #full: HostShell | undefined;
+  /** The logs that are still on the host, and those of them with a batch that was given up. */
+  readonly #logs = new Set<string>();
+  readonly #givenUp = new Set<string>();
+  /** The logs of shells whose connection was lost, which the host may not know yet. */
+  readonly #lost = new Set<string>();
+
+  /** @param onIdleLoss called if the connection is lost and no batch notices it; it must connect again and send one */
+  constructor(options: LeaseOptions, onIdleLoss: (lost: PlayError) => Promise<unknown>) {
+    this.#options = options;
+    this.#onIdleLoss = onIdleLoss;
+  }
+
+  get isHeld(): boolean {
+    return this.#held !== undefined;
+  }
+
+  /** The shell for the next batch. */
+  shell(isForChange = false): HostShell {
+    const { connection, become, author } = this.#options;
+    const last = this.#shell;
+    if (last?.alive && !(isForChange && last.logged > FULL_LOG)) return last;
+    if (last?.alive) this.#full = last;
+    this.drop();
+    this.#shell = new HostShell(connection, become, author);
+    // The next batch reports a host that stays away.
+    this.#watch(this.#shell).catch(() => {});
+    return this.#shell;
+  }
+
+  /** Runs a batch. A change takes the lease, if its shell does not have it. */
+  async run(shell: HostShell, ...[parts, options]: Parameters<HostShell['run']>): Promise<BatchResult> {
+    if (options.record === undefined) return shell.run(parts, options);
+    try {
+      const result = await shell.run(parts, { ...options, record: this.#withTerms(options.record) });
+      this.settle(shell.log, result.frames);
+      return result;
+    } finally {
+      if (shell.trace?.frames.running !== undefined) this.settle(shell.log, shell.trace.frames);
+      const full = this.#full;
+      this.#full = undefined;
+      await this.#end(full);
+    }
+  }
+
+  /**
+   * Gives a new shell the lease of the last one. If another run was faster, the next change reports it.
+   * @returns the host's boot, which a shell reports only in its first batch
+   */
+  async retake(signal: ShellOptions['signal']): Promise<string | undefined> {
+    const shell = this.shell();
+    if (!this.isHeld || shell.log !== undefined) return undefined;
+    const record = makeRecord(this.#options.author, 'keep the lease', '');
+    const options = { limitSeconds: RETAKE_SECONDS, onLine: () => {}, signal, record };
+    const { frames } = await this.run(shell, [], options);
+    if (!this.isHeld) await this.release();
+    return frames.boot;
+  }
+
+  /** Notes whether a change has got the lease. */
+  settle(log: string | undefined, frames: FrameReader): void {
+    this.#held = frames.reply(REFUSED) === undefined ? log : undefined;
+  }
+
+  /** Forgets the current shell, because its caller deals with its end. */
+  drop(): void {
+    if (this.#shell?.log !== undefined) this.#logs.add(this.#shell.log);
+    this.#shell = undefined;
+  }
+
+  /** For a log with a batch that has not begun, and must not if it arrives later. */
+  giveUp(log: string): void {
+    this.#logs.delete(log);
+    this.#givenUp.add(log);
+  }
+
+  /** After connecting again: see {@link endConnection}. */
+  async endLost(): Promise<void> {
+    const { connection, become } = this.#options;
+    for (const log of this.#lost) {
+      const error = await runScript(connection, become, endConnection(log)).catch(
+        (thrown: unknown) => thrown,
+      );
+      if (!isLoss(error)) this.#lost.delete(log);
+    }
+  }
+
+  /** Ends the shell, and with it the lease. */
+  async release(): Promise<void> {
+    const shell = this.#shell;
+    this.#held = undefined;
+    this.drop();
+    await this.#end(shell);
+  }
+
+  /** Also removes the logs from the host. */
+  async close(): Promise<void> {
+    const { connection, become } = this.#options;
+    await this.release();
+    await this.endLost();
+    if (this.#logs.size + this.#givenUp.size === 0) return;
+    const script = lines(removeLogs([...this.#logs]), emptyLogs([...this.#givenUp]));
+    await runScript(connection, become, script).catch(() => {});
+  }
+
+  #withTerms(record: ApplyRecord): ApplyRecord {
+    const { reconnectSeconds, follows } = this.#options;
+    const graceSeconds = reconnectSeconds > 0 ? reconnectSeconds + SPARE_SECONDS : 0;
+    return { ...record, terms: { graceSeconds, follows, after: this.#held } };
+  }
+
+  async #end(shell: HostShell | undefined): Promise<void> {
+    if (!shell?.alive) return;
+    if (shell.log === undefined) return shell.close();
+    this.#logs.delete(shell.log);
+    await shell.end(removeLogs([shell.log]), END_SECONDS);
+  }
+
+  async #watch(shell: HostShell): Promise<void> {
+    const lost = await shell.ended();
+    if (!isLoss(lost) || shell.log === undefined) return;
+    this.#lost.add(shell.log);
+    await sleep(IDLE_SECONDS * 1000, undefined, { ref: false });
+    if (this.#shell === shell && this.isHeld) await this.#onIdleLoss(lost);
+  }
+}

@@ -1,0 +1,32 @@
+import type { BlockPart, Task } from '../task.ts';
+
+/** Tasks, and what to do if one of them fails. As in Ansible. */
+export interface Block {
+  readonly tasks: readonly Task[];
+  /**
+   * Run if one of the `tasks` fails. If they succeed, the host continues after the block, and the failure counts as
+   * `rescued`. They may want a different state than other tasks, to restore what was there before.
+   */
+  readonly rescue?: readonly Task[];
+  /** Run at the end of the block, also after a failure. */
+  readonly always?: readonly Task[];
+}
+
+/**
+ * Puts tasks in a block. Its result is a list of tasks, which is inserted with `...`:
+ * `[...block({ tasks: [ … ], rescue: [ … ], always: [ … ] }), file({ … })]`. Blocks can contain blocks.
+ *
+ * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host (`on`)
+ * still run, and the host is unreachable in any case.
+ */
+export function block({ tasks, rescue = [], always = [] }: Block): readonly Task[] {
+  const id = Symbol('block');
+  const inPart = (part: BlockPart['part'], list: readonly Task[]) =>
+    list.map((task): Task => ({ ...task, blocks: [{ block: id, part }, ...(task.blocks ?? [])] }));
+  return [...inPart('tasks', tasks), ...inPart('rescue', rescue), ...inPart('always', always)];
+}
+
+/** Whether the task runs only if another one fails. */
+export function isRescue({ blocks = [] }: Task): boolean {
+  return blocks.some(({ part }) => part === 'rescue');
+}

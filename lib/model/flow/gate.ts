@@ -1,0 +1,32 @@
+import type { HandoffContext } from './handoff.ts';
+import type { HostView } from '../host-view.ts';
+import type { StepContext } from '../step.ts';
+
+/**
+ * When a gate is checked: `preflight` is before the run changes anything on any host. The others are in the gate's play: before
+ * the first batch, between two batches, after the last one.
+ */
+export type GateMoment = 'preflight' | 'before' | 'between' | 'after';
+
+/** What a gate can see and query. A gate only reads. */
+export interface GateContext
+  extends Pick<StepContext<unknown>, 'playHosts' | 'group' | 'query' | 'check'>,
+    HandoffContext {
+  readonly moment: GateMoment;
+  /** The hosts of the next batch; in a preflight, all hosts that the play will run on; empty after the last batch. */
+  readonly next: readonly HostView[];
+  /** The names of the roles and operations that the play runs, without those that `--role` leaves out. */
+  readonly roles: readonly string[];
+}
+
+/** A condition that must hold for the whole play, not for one host: the next batch starts only if it does. */
+export interface Gate {
+  /** As in `no network partition`. */
+  readonly name: string;
+  /** Seconds to wait until the condition holds; it is checked again every 2 seconds. Default 0. */
+  readonly within?: number;
+  /** When to check it. Default: always in its play, but not in the preflight. */
+  readonly at?: readonly GateMoment[];
+  /** Returns the reasons why the condition doesn't hold, one sentence each. An empty list means that it holds. */
+  check(context: GateContext): Promise<readonly string[]> | readonly string[];
+}

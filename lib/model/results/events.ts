@@ -1,0 +1,177 @@
+import type { Kind } from '../../util/errors.ts';
+import type { GateMoment } from '../flow/gate.ts';
+import type { Change } from '../task.ts';
+
+/** An error in an event: plain data without secrets. */
+export interface EventError {
+  readonly kind: Kind;
+  readonly what: string;
+  readonly where?: string | undefined;
+  /** The line of the file at that place, and below it a caret. Values that may be secret are masked. */
+  readonly source?: string | undefined;
+  readonly why?: string | undefined;
+  readonly next?: string | undefined;
+}
+
+/**
+ * How a task ended on a host. Check mode has `would change` instead of `changed`, and `unknown` if the result depends on
+ * an earlier change that was not made. `ignored` and `rescued` are failures after which the host continues: because of the
+ * task's `ignoreFailure`, or with the `rescue` of its block.
+ */
+export type Status =
+  | 'ok'
+  | 'changed'
+  | 'would change'
+  | 'unknown'
+  | 'failed'
+  | 'ignored'
+  | 'rescued'
+  | 'skipped';
+
+/** Counts for one host over the whole run. `roundTrips` counts the commands sent to it after connecting. */
+export interface HostRecap {
+  readonly ok: number;
+  /** In check mode: tasks that would change something. */
+  readonly changed: number;
+  readonly unknown: number;
+  readonly failed: number;
+  /** Tasks that failed, but have `ignoreFailure`. */
+  readonly ignored: number;
+  /** Tasks that failed in a block with `rescue`. */
+  readonly rescued: number;
+  /** 1 when the host could not be reached or was lost. */
+  readonly unreachable: number;
+  readonly skipped: number;
+  readonly roundTrips: number;
+}
+
+/** One task on one host. `id` is unique in the run. */
+export interface TaskRef {
+  readonly id: string;
+  readonly play: string;
+  readonly role: string;
+  readonly host: string;
+  readonly task: string;
+}
+
+/** What a predicted change rests on. Each value is a hash. */
+export interface Basis {
+  /** The address of the host. */
+  readonly address: string;
+  /** The state that the change starts from. */
+  readonly state: string;
+  /** The script that would make the change, its user and its uploads. */
+  readonly script: string;
+  /** For a script with secrets, whose values the other hashes leave out. Empty if the run has no key. */
+  readonly secrets?: {
+    /** Tells one key from another. */
+    readonly key?: string;
+    /** The state and the script with their secrets, hashed with the key. */
+    readonly state?: string;
+    readonly script?: string;
+  };
+}
+
+/** Everything that happens in a run, in order. Reporters receive only these events. Durations are in milliseconds. */
+export type RunEvent =
+  | {
+      readonly type: 'run';
+      readonly playbook: string;
+      readonly check: boolean;
+      readonly plays: readonly { readonly play: string; readonly hosts: readonly string[] }[];
+    }
+  | { readonly type: 'play'; readonly play: string; readonly hosts: readonly string[] }
+  | { readonly type: 'connecting'; readonly host: string }
+  | { readonly type: 'connected'; readonly host: string; readonly durationMs: number }
+  | { readonly type: 'unreachable'; readonly host: string; readonly error: EventError }
+  /** A gate was checked. It holds if `reasons` is empty. */
+  | {
+      readonly type: 'gate';
+      readonly play: string;
+      readonly gate: string;
+      readonly moment: GateMoment;
+      readonly reasons: readonly string[];
+      readonly durationMs: number;
+    }
+  /** A report of a role: text for people, data for programs. */
+  | {
+      readonly type: 'report';
+      readonly play: string;
+      readonly role: string;
+      readonly title: string;
+      readonly text: string;
+      readonly data: unknown;
+    }
+  | { readonly type: 'warning'; readonly host?: string | undefined; readonly text: string }
+  /** A host begins a role or the next step of it. `tasks` has the titles of the step's tasks. */
+  | {
+      readonly type: 'role';
+      readonly play: string;
+      readonly role: string;
+      readonly host: string;
+      readonly tasks: readonly string[];
+    }
+  /** A task begins to change the host. Tasks that change nothing have no `applying` event. */
+  | ({ readonly type: 'applying' } & TaskRef)
+  /** That change ended, but the `task` event comes later: a handler ran before a wait and may have to run again. */
+  | ({ readonly type: 'applied' } & TaskRef)
+  /** A line that the apply printed, without secrets. */
+  | ({ readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly line: string } & TaskRef)
+  /** Only with the option `scripts`: a script that ran on a host, and its raw output. Secrets are shown as `***`. */
+  | {
+      readonly type: 'script';
+      readonly host: string;
+      /** The user that ran it, if it is not the play's. */
+      readonly as?: string | undefined;
+      readonly script: string;
+      /** Missing when the script did not end. */
+      readonly code?: number | undefined;
+      readonly stdout: string;
+      readonly stderr: string;
+    }
+  | ({
+      readonly type: 'task';
+      readonly status: Status;
+      readonly changes: readonly Change[];
+      /** Unified diff, with the option `diff`. Missing for secrets. */
+      readonly diff?: string | undefined;
+      readonly error?: EventError | undefined;
+      /** Why the status is `skipped` or `unknown`. */
+      readonly reason?: string | undefined;
+      /** With the option `basis`, for `would change`. */
+      readonly basis?: Basis | undefined;
+      /** The exit code of an ad hoc command. */
+      readonly code?: number | undefined;
+      readonly durationMs: number;
+    } & TaskRef)
+  /** The role ended on the host. */
+  | {
+      readonly type: 'role-end';
+      readonly play: string;
+      readonly role: string;
+      readonly host: string;
+      readonly ok: boolean;
+      /** With the option `hashKey`: the identities of the role's changes, with those of the run that this one resumes. */
+      readonly made?: readonly string[];
+    }
+  /** The host was removed from the play because something other than a task failed, such as a fact or a step. */
+  | { readonly type: 'host-failed'; readonly play: string; readonly host: string; readonly error: EventError }
+  | {
+      readonly type: 'play-end';
+      readonly play: string;
+      /** Hosts that have not failed, but did not run all steps because too many others failed. */
+      readonly unfinished?: readonly string[];
+    }
+  /** An error, not Ctrl-C, stopped the whole run. The recap comes next. */
+  | { readonly type: 'error'; readonly host?: string | undefined; readonly error: EventError }
+  | {
+      readonly type: 'recap';
+      readonly exitCode: number;
+      readonly durationMs: number;
+      readonly hosts: Readonly<Record<string, HostRecap>>;
+      /** The tasks that were being applied when the run was interrupted. */
+      readonly interrupted?: readonly TaskRef[] | undefined;
+    };
+
+/** Called with every event of a run, in order. The run waits until it returns. */
+export type Listener = (event: RunEvent) => void;

@@ -1,0 +1,47 @@
+import type { ErrorObject } from 'ajv';
+import { didYouMean } from '../../util/text/nearest.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+
+/** What YAML 1.1, and so Ansible, reads as booleans. */
+const TRUE = /^(?:yes|on|y)$/i;
+const FALSE = /^(?:no|off|n)$/i;
+
+/** What to write instead of a value that doesn't match its schema. @param whole the variable's value, which contains the wrong one */
+export function adviceFor(
+  { keyword, params, instancePath }: ErrorObject,
+  whole: unknown,
+  hasDefault: boolean,
+): string {
+  const value = valueAt(whole, instancePath.split('/').slice(1));
+  if (keyword === 'type') {
+    const typed = typeAdvice(params['type'], value);
+    if (typed !== undefined) return typed;
+  }
+  const allowed = keyword === 'enum' ? (params['allowedValues'] as readonly unknown[]).map(String) : [];
+  const near = typeof value === 'string' ? didYouMean(value, allowed) : undefined;
+  return near ?? (hasDefault ? 'correct the value, or remove it to use the default' : 'correct the value');
+}
+
+function typeAdvice(type: unknown, value: unknown): string | undefined {
+  if (type === 'boolean' && typeof value === 'string') {
+    if (TRUE.test(value)) return `write true instead of ${value}`;
+    if (FALSE.test(value)) return `write false instead of ${value}`;
+  }
+  const isText = typeof value === 'string' && value.trim() !== '';
+  if ((type === 'integer' || type === 'number') && isText && Number.isFinite(Number(value)))
+    return 'write the number without quotes';
+  if (type === 'string' && (typeof value === 'number' || typeof value === 'boolean'))
+    return 'write the value in quotes';
+  if (type === 'array' && isText) return 'write a list, also for one value: [ … ]';
+  return undefined;
+}
+
+function valueAt(whole: unknown, path: readonly string[]): unknown {
+  return path.reduce<unknown>(
+    (value, key) =>
+      typeof value === 'object' && value !== null && !(value instanceof Secret)
+        ? (value as Readonly<Record<string, unknown>>)[key]
+        : undefined,
+    whole,
+  );
+}

@@ -1,0 +1,64 @@
+import type { RunEvent } from '../../model/results/events.ts';
+import type { Stream } from '../options.ts';
+import { elapsed } from '../text/text.ts';
+
+/** Milliseconds until the line appears, and between its updates. */
+const EVERY_MS = 1000;
+/** The most names in the line. */
+const MAX_NAMES = 3;
+const ERASE = '\r\u001b[K';
+
+/** The last line of a terminal during an ad hoc command: the hosts that have not ended yet. */
+export class WaitingLine {
+  readonly #stream: Stream;
+  readonly #clock: () => number;
+  readonly #flush: () => void;
+  readonly #hosts = new Set<string>();
+  #started = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #isDrawn = false;
+
+  /** @param flush writes the output that other code holds back */
+  constructor(stream: Stream, clock: () => number = Date.now, flush = () => {}) {
+    this.#stream = stream;
+    this.#clock = clock;
+    this.#flush = flush;
+  }
+
+  take(event: RunEvent): void {
+    if (event.type === 'run') {
+      for (const host of event.plays.flatMap(({ hosts }) => hosts)) this.#hosts.add(host);
+      this.#started = this.#clock();
+      if (this.#stream.isTTY === true && process.env['TERM'] !== 'dumb') {
+        this.#timer = setInterval(() => this.draw(), EVERY_MS);
+        this.#timer.unref();
+      }
+    }
+    if (event.type === 'task' || event.type === 'unreachable' || event.type === 'host-failed')
+      this.#hosts.delete(event.host);
+    if (event.type === 'recap') this.end();
+  }
+
+  /** Removes the line, so that other output can take its place. The next update draws it again. */
+  clear(): void {
+    if (this.#isDrawn) this.#stream.write(ERASE);
+    this.#isDrawn = false;
+  }
+
+  draw(): void {
+    if (this.#hosts.size === 0) return;
+    this.#flush();
+    const names = [...this.#hosts].slice(0, MAX_NAMES).join(', ');
+    const more = this.#hosts.size - MAX_NAMES;
+    const text = `waiting for ${names}${more > 0 ? ` and ${more} more` : ''} (${elapsed(this.#clock() - this.#started)})`;
+    // A line that wraps could not be removed.
+    this.#stream.write(`${ERASE}${text.slice(0, (this.#stream.columns || 80) - 1)}`);
+    this.#isDrawn = true;
+  }
+
+  /** Removes the line for good. */
+  end(): void {
+    clearInterval(this.#timer);
+    this.clear();
+  }
+}

@@ -1,0 +1,107 @@
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { ReadStream } from 'node:tty';
+import { inputError, PlayError } from '../errors.ts';
+import { Secret } from './secret.ts';
+
+/** Characters that were typed before the next question was asked. */
+let ahead = '';
+
+/**
+ * Asks a question on the terminal, without showing the answer. Standard input and output may be redirected.
+ * @param advice what to do instead, for the error if there is no terminal
+ * @param mayRead without a terminal, the answer may be the next line of standard input
+ * @param usual what an empty answer means
+ * @throws PlayError `input` without a terminal or an answer, `aborted` for Ctrl-C
+ */
+export async function askSecret(
+  question: string,
+  advice: string,
+  mayRead = false,
+  usual?: Secret,
+): Promise<Secret> {
+  const terminal = openTerminal();
+  if (terminal === undefined) {
+    const line = mayRead ? nextLine() : '';
+    if (line !== '') return new Secret(line);
+    if (usual !== undefined) return usual;
+    throw inputError(`can't ask for a password: there is no terminal`, {
+      why: `the question was "${question.trim()}"`,
+      next: advice,
+    });
+  }
+  const input = new ReadStream(terminal);
+  // The terminal then neither shows what is typed nor handles Ctrl-C itself.
+  input.setRawMode(true);
+  writeSync(terminal, question.replaceAll(/[^\P{Cc}\n]/gu, '?'));
+  try {
+    const answer = await readAnswer(input);
+    if (answer !== '') return new Secret(answer);
+    if (usual !== undefined) return usual;
+    throw inputError('no password was entered', { next: advice });
+  } finally {
+    input.setRawMode(false);
+    writeSync(terminal, '\n');
+    input.destroy();
+  }
+}
+
+/** Reads one byte at a time, so that the lines after it stay in standard input. */
+function nextLine(): string {
+  const bytes: number[] = [];
+  const byte = Buffer.alloc(1);
+  while (readSync(0, byte) === 1 && byte[0] !== 10) bytes.push(byte.readUInt8());
+  return Buffer.from(bytes).toString('utf8').replace(/\r$/, '');
+}
+
+/** Whether questions can be asked on a terminal, so that standard input is free for something else. */
+export function hasTerminal(): boolean {
+  const terminal = openTerminal();
+  if (terminal !== undefined) closeSync(terminal);
+  return terminal !== undefined;
+}
+
+function openTerminal(): number | undefined {
+  try {
+    return openSync('/dev/tty', 'r+');
+  } catch {
+    return undefined;
+  }
+}
+
+function readAnswer(input: ReadStream): Promise<string> {
+  const answer = new Answer();
+  return new Promise((resolve, reject) => {
+    const take = (text: string) => {
+      try {
+        const rest = answer.type(text);
+        if (rest === undefined) return;
+        ahead = rest;
+        resolve(answer.text);
+      } catch (error) {
+        reject(error);
+      }
+    };
+    input.setEncoding('utf8').on('data', take).on('error', reject);
+    input.on('end', () => resolve(answer.text));
+    const typed = ahead;
+    ahead = '';
+    take(typed);
+  });
+}
+
+/** A line that is being typed. */
+class Answer {
+  text = '';
+
+  /** Adds typed characters. @returns those after the end of the line; undefined if the line goes on */
+  type(typed: string): string | undefined {
+    for (const [index, key] of [...typed].entries()) {
+      if (key === '\r' || key === '\n' || key === '\u0004') return [...typed].slice(index + 1).join('');
+      if (key === '\u0003') throw new PlayError({ kind: 'aborted', what: 'interrupted' });
+      if (key === '\u007f' || key === '\b') this.text = [...this.text].slice(0, -1).join('');
+      else if (key === '\u0015') this.text = '';
+      else this.text += key;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,119 @@
+import { createHash } from 'node:crypto';
+import { inspect } from 'node:util';
+import { brandClass } from '../brand.ts';
+
+/** Called with the value of a secret when it is revealed. */
+type Learn = (value: string) => void;
+
+const learners = new Set<Learn>();
+
+/**
+ * Calls `learn` with each secret that is revealed from now on, so that output can be searched for it.
+ * @returns a function that ends this
+ */
+export function onReveal(learn: Learn): () => void {
+  learners.add(learn);
+  return () => {
+    learners.delete(learn);
+  };
+}
+
+/** Tells all listeners about a value that is no longer hidden in a {@link Secret}. */
+export function announce(value: string): void {
+  for (const learn of learners) learn(value);
+}
+
+let isReplaced = false;
+
+/** Whether the synchronous code that is running has put a secret into an ordinary string, which then contains `***`. */
+export function wasReplaced(): boolean {
+  return isReplaced;
+}
+
+/**
+ * A value that prints as `***` wherever it is converted to text: logs, JSON, errors, diffs.
+ * Only {@link Secret.reveal} returns it, for the one place it may be sent to: a host's stdin.
+ * A secret of another copy of the library is an instance, too.
+ */
+export class Secret {
+  readonly #value: string;
+
+  constructor(value: string) {
+    this.#value = value;
+  }
+
+  /** The value in plain text. From now on, a run hides it in all output. */
+  reveal(): string {
+    // A text of several lines is mostly a configuration file, whose lines are no secrets of their own.
+    if (!this.#value.includes('\n')) announce(this.#value);
+    return this.#value;
+  }
+
+  /** Hex SHA-256 of the value, to compare without showing it; only for values that can't be guessed. */
+  fingerprint(): string {
+    return createHash('sha256').update(this.reveal()).digest('hex');
+  }
+
+  /** Whether the value matches. This does not reveal it. */
+  matches(pattern: RegExp): boolean {
+    return pattern.test(this.#value);
+  }
+
+  /** Always `***`. */
+  toString(): string {
+    if (!isReplaced) {
+      isReplaced = true;
+      queueMicrotask(() => {
+        isReplaced = false;
+      });
+    }
+    return '***';
+  }
+
+  /** Always `***`. */
+  toJSON(): string {
+    return '***';
+  }
+
+  /** Always `***`: what `console.log` shows. */
+  [inspect.custom](): string {
+    return '***';
+  }
+}
+
+brandClass(Secret, 'secret');
+
+/** Marks a value as secret; a Secret is returned unchanged. */
+export function secret(value: string | Secret): Secret;
+/** A text with secrets in it, which is secret, too: ``secret`amqp://admin:${password}@web1` ``. */
+export function secret(literals: TemplateStringsArray, ...values: (string | number | Secret)[]): Secret;
+export function secret(
+  value: string | Secret | TemplateStringsArray,
+  ...values: (string | number | Secret)[]
+): Secret {
+  if (typeof value === 'string') return new Secret(value);
+  if (value instanceof Secret) return value;
+  return new SecretText(value, values);
+}
+
+/** A text that is put together when it is used: its secrets may have to be read first. */
+class SecretText extends Secret {
+  readonly #literals: readonly string[];
+  readonly #values: readonly (string | number | Secret)[];
+
+  constructor(literals: readonly string[], values: readonly (string | number | Secret)[]) {
+    super('');
+    this.#literals = literals;
+    this.#values = values;
+  }
+
+  override reveal(): string {
+    const parts = this.#values.map((part) => (part instanceof Secret ? part.reveal() : String(part)));
+    return this.#literals.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');
+  }
+}
+
+/** The value in plain text, whether or not it is a secret. */
+export function reveal(value: string | Secret): string {
+  return value instanceof Secret ? value.reveal() : value;
+}

@@ -1,0 +1,60 @@
+import { escapeQuotes } from '../sh.ts';
+
+/** Longer values (in characters) are only searched for line by line: the whole of a large file is never printed encoded. */
+const MOST = 8192;
+/** Characters in a line of base64, as `base64` and as PEM files have it. */
+const WRAPPED = [76, 64];
+
+/** How a secret can appear in output: each of its lines, unchanged and encoded, and the whole of it encoded. */
+export function spellings(value: string): ReadonlySet<string> {
+  const lines = value.split(/\r?\n/);
+  const found = new Set<string>();
+  // A program may print a line of a long text without its indentation.
+  for (const line of lines.length === 1 ? lines : lines.map((each) => each.trim())) {
+    for (const each of [line, ...escaped(line), ...base64(line)]) found.add(each);
+  }
+  if (lines.length > 1 && value.length <= MOST) for (const each of wholeText(value)) found.add(each);
+  return found;
+}
+
+/** As in the trace of a shell, in JSON, and in a URL or a form. */
+function escaped(line: string): readonly string[] {
+  const json = JSON.stringify(line).slice(1, -1);
+  const url = encodeURIComponent(Buffer.from(line).toString());
+  // Programs differ in what they encode in a URL, and in the case of the digits.
+  const urls = [
+    url,
+    url.replaceAll('%2F', '/'),
+    url.replaceAll(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`),
+    new URLSearchParams({ '': line }).toString().slice(1),
+  ];
+  return [
+    escapeQuotes(line),
+    line.replaceAll(/[ !"#$&'()*;<>?[\\\]^`{|}~]/g, '\\$&'),
+    json,
+    json.replaceAll(/[\u007f-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    ...urls,
+    ...urls.map((each) => each.replaceAll(/%[0-9A-F]{2}/g, (code) => code.toLowerCase())),
+  ];
+}
+
+/**
+ * Base64 of the value alone, and what base64 of every text that contains it has in common: three bytes become four
+ * characters, so there are three ways.
+ */
+function base64(value: string): readonly string[] {
+  const bytes = Buffer.from(value);
+  const parts = [0, 1, 2].map((before) => {
+    const text = Buffer.concat([Buffer.alloc(before), bytes]).toString('base64');
+    return text.slice(Math.ceil((before * 8) / 6), Math.floor(((before + bytes.length) * 8) / 6));
+  });
+  // A few characters would also match in other base64.
+  const all = [bytes.toString('base64'), ...parts].filter((part) => part.length >= 4);
+  return all.flatMap((part) => [part, part.replaceAll('+', '-').replaceAll('/', '_')]);
+}
+
+function wholeText(value: string): readonly string[] {
+  const encoded = Buffer.from(value).toString('base64');
+  const wrapped = WRAPPED.flatMap((width) => encoded.match(new RegExp(`.{1,${width}}`, 'g')) ?? []);
+  return [...base64(value), ...wrapped.filter((line) => line.length >= 8)];
+}

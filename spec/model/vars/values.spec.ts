@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import type { VarsSchema } from '../../../lib/model/vars/schema.ts';
+import { checkValues } from '../../../lib/model/vars/values.ts';
+
+describe('checking values', () => {
+  const schema = {
+    type: 'object',
+    additionalProperties: false,
+    required: ['low'],
+    properties: {
+      low: { type: 'integer', maximum: 5, default: 1, description: 'low' },
+      high: { type: 'integer', maximum: 9, description: 'high' },
+      other: { type: 'integer', maximum: 5, default: 2, description: 'other' },
+      ports: {
+        type: 'array',
+        default: [{}],
+        description: 'ports',
+        items: {
+          type: 'object',
+          additionalProperties: false,
+          properties: { port: { type: 'integer', default: 80 } },
+        },
+      },
+    },
+  } as const satisfies VarsSchema;
+
+  it('fills in defaults, also within a default, and leaves the schema unchanged', () => {
+    assert.deepEqual(checkValues(schema, {}), {
+      values: { low: 1, other: 2, ports: [{ port: 80 }] },
+      problems: [],
+    });
+    assert.deepEqual(schema.properties.ports.default, [{}]);
+  });
+
+  it('uses the rules and the description of each variable', () => {
+    const {
+      problems: [problem],
+    } = checkValues(schema, { low: 3, high: 7, other: 7 });
+    assert.deepEqual(
+      [problem?.path, problem?.rule, problem?.why],
+      ['other', 'must be <= 5', 'it is 7; other'],
+    );
+  });
+
+  it('names the wrong part of a value', () => {
+    const {
+      problems: [problem],
+    } = checkValues(schema, { ports: [{}, { port: '8' }] });
+    assert.deepEqual([problem?.path, problem?.next], ['ports.1.port', 'write the number without quotes']);
+  });
+});
