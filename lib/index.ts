@@ -39,10 +39,7 @@ export type { LoadModule } from './inventory/sources/module.ts';
 export type { ExtraVars } from './inventory/vars/extra-vars.ts';
 export { readableVars } from './inventory/vars/templates.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
-export { type Block, block } from './model/flow/block.ts';
-export type { BranchPart } from './model/flow/branch.ts';
 export { defineConfig, type ProjectConfig } from './model/config.ts';
-export type { EventError, HostRecap, Listener, RunEvent, Status, TaskRef } from './model/results/events.ts';
 export {
   defineFact,
   type Fact,
@@ -52,9 +49,12 @@ export {
   type Probe,
   type Reply,
 } from './model/fact.ts';
-export type { Finding, Severity, Spot } from './model/results/finding.ts';
+export { type Block, block } from './model/flow/block.ts';
+export type { BranchPart } from './model/flow/branch.ts';
 export type { Gate, GateContext, GateMoment } from './model/flow/gate.ts';
 export { defineHandoff, type Handoff, type HandoffContext } from './model/flow/handoff.ts';
+export { type Branch, parallel, sequence } from './model/flow/parallel.ts';
+export type { Retry } from './model/flow/retry.ts';
 export type { CheckedVars, HostView, RoleHost, RoleSettings } from './model/host-view.ts';
 export { type Keys, keysOf } from './model/keys.ts';
 export {
@@ -64,7 +64,6 @@ export {
   type OperationDefinition,
   playSteps,
 } from './model/operation.ts';
-export { type Branch, parallel, sequence } from './model/flow/parallel.ts';
 export {
   defineParametricPlaybook,
   definePlay,
@@ -78,7 +77,8 @@ export {
   type PlaybookMade,
   type PlayHost,
 } from './model/play.ts';
-export type { Retry } from './model/flow/retry.ts';
+export type { EventError, HostRecap, Listener, RunEvent, Status, TaskRef } from './model/results/events.ts';
+export type { Finding, Severity, Spot } from './model/results/finding.ts';
 export {
   defineRole,
   type LintContext,
@@ -88,7 +88,6 @@ export {
   type RoleUse,
   type ValidateContext,
 } from './model/role.ts';
-export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
 export type { Layout, Report, Step, StepContext } from './model/step.ts';
 export {
   type Apply,
@@ -105,19 +104,18 @@ export {
   uploadedPath,
   type Wait,
 } from './model/task.ts';
-export type { RunOptions } from './run/options.ts';
-export type { Selection } from './run/prepare/plan.ts';
+export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
+export type { Connect, RunOptions, Selection } from './run/options.ts';
 export { type RunResult, run } from './run/run.ts';
-export type { Connect } from './run/schedule/hosts/pool.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export * from './tasks/index.ts';
-export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secret.ts';
-export { type ChangedText, unifiedDiff } from './util/text/diff.ts';
 export { formatError, type Kind, messageOf, type Place, PlayError, type Trouble } from './util/errors.ts';
 export { validateAll } from './util/mistakes.ts';
-export { didYouMean, nearest } from './util/text/nearest.ts';
+export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secret.ts';
 export { Secret, secret } from './util/secrets/secret.ts';
 export { type Interpolated, lines, type Script, sh } from './util/sh.ts';
+export { type ChangedText, unifiedDiff } from './util/text/diff.ts';
+export { didYouMean, nearest } from './util/text/nearest.ts';
 export { useVaultPasswords } from './vault/current.ts';
 export { commandSecret, environmentSecret, fileSecret } from './vault/homes.ts';
 export type { VaultOptions } from './vault/identities.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { loadInventory } from '../lib/inventory/load.ts';
 import { parseExtraVars } from '../lib/inventory/vars/extra-vars.ts';
+import { loadPlaybook } from '../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../lib/run/options.ts';
 import { makePlaybook } from '../lib/run/prepare/make.ts';
 import { packageRoot } from '../lib/util/package.ts';

@@ -2,8 +2,7 @@ import type { Command } from 'commander';
 import type { Playbook } from '../model/play.ts';
 import { adHocReporter } from '../report/ad-hoc.ts';
 import type { ReporterOptions } from '../report/options.ts';
-import type { CommandContext } from './commands.ts';
-import type { RunFlags } from './run-command.ts';
+import type { CommandContext, RunFlags } from './context.ts';
 import { withOptionsOfRun } from './options/run-options.ts';
 
 /** Options of a run that select or check tasks of a playbook. */

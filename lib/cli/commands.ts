@@ -1,18 +1,6 @@
 import type { Command } from 'commander';
+import type { CommandContext } from './context.ts';
 import type { Shipped } from './shipped.ts';
-
-/** What a command gets when it is added to the program. */
-export interface CommandContext {
-  readonly shipped: Shipped;
-  /** All words of the command line, beginning with the command's name. */
-  readonly args: readonly string[];
-  /** Sets the exit code of the process: see `EXIT`. Without a call it is 0. */
-  exit(code: number): void;
-  /** Runs another command line. @returns its exit code */
-  run(args: readonly string[]): Promise<number>;
-  /** Adds all commands to another program. `used` is the one that is needed with its options. */
-  addCommands(program: Command, used: string | undefined): Promise<void>;
-}
 
 /** A command such as `ts-play lab`. Its code is loaded only when it is the one that is used. */
 export interface CommandEntry {

@@ -6,10 +6,10 @@ import { printable } from '../report/text/printable.ts';
 import type { PlayError } from '../util/errors.ts';
 import { learnAllSecrets } from '../util/secrets/redact.ts';
 import { addCommands } from './commands.ts';
+import type { RunFlags } from './context.ts';
+import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded } from './process/guard.ts';
-import { runProgram } from './options/program.ts';
-import type { RunFlags } from './run-command.ts';
 import type { Shipped } from './shipped.ts';
 
 let ran = false;

@@ -5,14 +5,14 @@ import { Progress } from '../journal/progress.ts';
 import { journalWriter } from '../journal/write.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
+import { junitAt, pageAt, type RunDocument, refuseUnwritable, writeDocument } from '../report/documents.ts';
 import type { Reporter } from '../report/options.ts';
+import { appliedPlan } from '../saved-plan/file.ts';
 import { asPlayError, messageOf } from '../util/errors.ts';
 import { version } from '../util/package.ts';
 import { quote } from '../util/sh.ts';
-import { junitAt, pageAt, type RunDocument, refuseUnwritable, writeDocument } from '../report/documents.ts';
+import type { RunFlags } from './context.ts';
 import { printError } from './process/failed.ts';
-import { appliedPlan } from '../saved-plan/file.ts';
-import type { RunFlags } from './run-command.ts';
 import { writeErr } from './process/terminal.ts';
 
 /** What a run is called with. */

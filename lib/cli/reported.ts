@@ -1,12 +1,12 @@
 import { isatty } from 'node:tty';
 import type { EventError, Listener } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import { describeError } from '../report/text/describe.ts';
 import type { Verbosity } from '../report/options.ts';
-import { painter } from '../report/text/paint.ts';
-import { forTerminal, printable } from '../report/text/printable.ts';
 import { createReporter, type Output, type Reporter, type ReporterOptions } from '../report/reporter.ts';
 import { Sink } from '../report/stream/sink.ts';
+import { describeError } from '../report/text/describe.ts';
+import { painter } from '../report/text/paint.ts';
+import { forTerminal, printable } from '../report/text/printable.ts';
 import { asPlayError } from '../util/errors.ts';
 import { lastEvents, printError } from './process/failed.ts';
 import { whatStopped, whileUnderWay } from './process/guard.ts';

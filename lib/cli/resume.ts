@@ -4,10 +4,10 @@ import { Progress } from '../journal/progress.ts';
 import { readRun } from '../journal/read.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
-import type { OmitOptions } from '../run/prepare/steps/omissions.ts';
+import type { OmitOptions } from '../run/options.ts';
+import { appliedPlan } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
 import { quote } from '../util/sh.ts';
-import { appliedPlan } from '../saved-plan/file.ts';
 
 /**
  * What an earlier run finished, for the option `--resume`.

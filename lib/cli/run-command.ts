@@ -1,75 +1,34 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
 import { type ExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { inPlaybook } from '../inventory/vars/templates.ts';
-import { hashKey } from '../journal/key.ts';
-import { EXIT } from '../model/results/exit-code.ts';
-import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import type { Output, Verbosity } from '../report/options.ts';
-import { defaultCacheDir } from '../run/options.ts';
-import { run } from '../run/run.ts';
-import { askSecret } from '../util/secrets/ask-secret.ts';
-import { inputError } from '../util/errors.ts';
-import { readAll } from '../util/mistakes.ts';
-import { withSettings } from '../load/configuration.ts';
-import { confirmer } from './confirm.ts';
-import type { RunDocument } from '../report/documents.ts';
 import { expectedDurations } from '../journal/expected.ts';
-import { failedCommand } from './process/failed.ts';
+import { hashKey } from '../journal/key.ts';
+import { withSettings } from '../load/configuration.ts';
 import { findPlaybook, playbookFolder, shippedPlaybook } from '../load/find-playbook.ts';
-import { hiddenArgs } from './options/hidden-args.ts';
-import { listHosts, listTasks } from './list.ts';
 import { withTypes } from '../load/load-code.ts';
 import { type LoadedPlaybook, loadPlaybook } from '../load/load-playbook.ts';
 import { misspeltVars } from '../load/misspelt-vars.ts';
 import { noInventory, openInventory } from '../load/open-inventory.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import { EXIT } from '../model/results/exit-code.ts';
+import type { RunDocument } from '../report/documents.ts';
+import type { Output, Verbosity } from '../report/options.ts';
+import { defaultCacheDir } from '../run/options.ts';
+import { run } from '../run/run.ts';
+import { inputError } from '../util/errors.ts';
+import { readAll } from '../util/mistakes.ts';
+import { askSecret } from '../util/secrets/ask-secret.ts';
+import { confirmer } from './confirm.ts';
+import type { RunFlags } from './context.ts';
+import { listHosts, listTasks } from './list.ts';
+import { hiddenArgs } from './options/hidden-args.ts';
+import { failedCommand } from './process/failed.ts';
+import { writeErr, writeOut } from './process/terminal.ts';
 import { recordsOf } from './records.ts';
 import { type ReportedOptions, reported } from './reported.ts';
 import { finishedBy } from './resume.ts';
 import type { Shipped } from './shipped.ts';
 import { syntaxCheck } from './syntax-check.ts';
-import { writeErr, writeOut } from './process/terminal.ts';
-
-/** The flags of `ts-play PLAYBOOK`, as commander gives them. */
-export interface RunFlags {
-  readonly inventory?: readonly string[];
-  readonly limit?: string;
-  readonly role: readonly string[];
-  readonly tags: readonly string[];
-  readonly skipTags: readonly string[];
-  readonly check?: boolean;
-  readonly startAtTask?: string;
-  readonly step?: boolean;
-  /** The number or the journal of a run. */
-  readonly resume?: string;
-  readonly diff?: boolean;
-  readonly extraVars: readonly string[];
-  readonly forks?: number;
-  readonly user?: string;
-  readonly privateKey?: string;
-  readonly askPass?: boolean;
-  readonly become?: boolean;
-  readonly becomeUser?: string;
-  readonly becomeMethod?: string;
-  readonly askBecomePass?: boolean;
-  readonly acceptNew?: boolean;
-  readonly wait?: boolean;
-  readonly follow?: boolean;
-  readonly verbose: number;
-  readonly output?: Output;
-  /** False with `--no-write`. */
-  readonly write: boolean;
-  readonly listHosts?: boolean;
-  readonly listTasks?: boolean;
-  readonly syntaxCheck?: boolean;
-  /** The file for the HTML page of the run. */
-  readonly report?: string;
-  /** The file for the JUnit report of the run. */
-  readonly junit?: string;
-  /** Only a setting: the folder for journals, or false. */
-  readonly journal?: string | false;
-  /** Set by `ts-play drift`. */
-  readonly drift?: boolean;
-}
 
 /** The settings of a project that a run has. */
 const SETTINGS = [

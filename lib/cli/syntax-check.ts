@@ -1,6 +1,6 @@
 import type { Inventory } from '../inventory/inventory.ts';
-import type { RunEvent } from '../model/results/events.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import type { RunOptions } from '../run/options.ts';
 import { type RunResult, run } from '../run/run.ts';
 import { filePlace, PlayError } from '../util/errors.ts';

@@ -13,8 +13,8 @@ const ALLOWED = {
   template: '',
   vault: '',
   inventory: 'template vault',
-  lab: 'inventory',
-  connection: 'inventory lab',
+  connection: 'inventory',
+  lab: 'inventory connection',
   model: 'inventory connection',
   deprecated: 'inventory model',
   host: 'connection model',
@@ -26,7 +26,9 @@ const ALLOWED = {
   adhoc: 'inventory model host tasks run',
   index: 'vault inventory connection model deprecated host tasks run lint adhoc',
   testing: 'inventory connection model host run index',
-  cli: 'vault inventory lab connection model host report journal run lint adhoc index',
+  load: 'vault inventory model run index cli',
+  'saved-plan': 'model report journal run index load cli',
+  cli: 'load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
 };
 
 /** @param {string} file */

@@ -1,9 +1,9 @@
 import type { Secret } from '../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
-import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
 import { callAs, defineAs } from './become/as-user.ts';
 import { defineBoot } from './boot.ts';
+import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
+import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange } from './lease/guard.ts';
 import { checkNeeds } from './shell/needs.ts';
 import { END_AS_USER, limited } from './shell/time-limit.ts';

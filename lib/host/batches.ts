@@ -5,14 +5,14 @@ import type { Reply } from '../model/fact.ts';
 import { PlayError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
-import { type Logged, leaveLog } from './lease/apply-log.ts';
-import type { ApplyRecord } from './lease/apply-record.ts';
 import type { Part } from './batch.ts';
 import { runScript } from './become/become.ts';
-import { endGroup } from './shell/end-group.ts';
+import { type Logged, leaveLog } from './lease/apply-log.ts';
+import type { ApplyRecord } from './lease/apply-record.ts';
 import { follow } from './lease/follow.ts';
-import { FrameReader, type OnLine } from './shell/frame.ts';
 import { Lease, type LeaseOptions } from './lease/lease.ts';
+import { endGroup } from './shell/end-group.ts';
+import { FrameReader, type OnLine } from './shell/frame.ts';
 import { unsupported } from './shell/needs.ts';
 import {
   type BatchResult,

@@ -2,12 +2,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
 import type { PlayError } from '../util/errors.ts';
-import { isLog } from './lease/apply-log.ts';
-import { type ApplyRecord, readUnderway, type Underway } from './lease/apply-record.ts';
 import type { Part } from './batch.ts';
 import type { BatchOptions, HostBatches } from './batches.ts';
-import { describeUnderway, isDead, type Patience, stillUnderway, waitScript, worthNaming } from './lease/busy.ts';
 import { readCaveats } from './caveats.ts';
+import { isLog } from './lease/apply-log.ts';
+import { type ApplyRecord, readUnderway, type Underway } from './lease/apply-record.ts';
+import {
+  describeUnderway,
+  isDead,
+  type Patience,
+  stillUnderway,
+  waitScript,
+  worthNaming,
+} from './lease/busy.ts';
 import { CAVEATS, IDENTITY, REFUSED } from './lease/guard.ts';
 import type { BatchResult } from './shell/shell.ts';
 

@@ -3,11 +3,11 @@ import type { Apply } from '../model/task.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Epoch } from './answer-cache.ts';
-import type { Author } from './lease/apply-record.ts';
 import type { OnScript, Renew } from './batches.ts';
 import type { BecomeUser } from './become/become-user.ts';
-import type { Patience } from './lease/busy.ts';
 import type { Shared } from './changes.ts';
+import type { Author } from './lease/apply-record.ts';
+import type { Patience } from './lease/busy.ts';
 import type { Answer, Cut } from './look.ts';
 
 export interface Applied {

@@ -6,14 +6,14 @@ import type { Probe, Reply } from '../model/fact.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache } from './answer-cache.ts';
-import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import type { Part } from './batch.ts';
 import { HostBatches } from './batches.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
-import type { OnLine } from './shell/frame.ts';
+import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
 import type { Applied, ApplyOptions, ExecOptions, SessionOptions } from './session-options.ts';
+import type { OnLine } from './shell/frame.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
 /** Default time limit of one look, in seconds. */

@@ -1,5 +1,5 @@
-import type { RunEvent } from '../model/results/events.ts';
 import { undoName } from '../model/play.ts';
+import type { RunEvent } from '../model/results/events.ts';
 
 /** What a run has finished, from its events. */
 export class Progress {

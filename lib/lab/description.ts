@@ -1,8 +1,8 @@
 import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { notUp } from '../connection/lab/endpoint.ts';
-import { requireMachine } from './machine/machine.ts';
 import { hostNames } from '../connection/lab/names.ts';
 import { type LabPaths, labPaths, labsFolder } from '../connection/lab/paths.ts';
+import { requireMachine } from '../connection/lab/require-machine.ts';
 import type { Profile } from './image/profile.ts';
 import type { Release } from './image/recipe.ts';
 

@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { knownHostsLine, newKey } from './keys.ts';
 import { hostsFile } from '../connection/lab/names.ts';
 import type { LabPaths } from '../connection/lab/paths.ts';
+import { knownHostsLine, newKey } from './keys.ts';
 
 /** One file of a host that differs from the image. */
 interface Laid {

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
-import { endCgroup, labCgroup, removeCgroup } from './machine/cgroup.ts';
-import { killHost } from './host.ts';
-import { withLock } from './machine/lock.ts';
-import { requireMachine } from './machine/machine.ts';
-import { removeLabNetwork } from './network/network.ts';
 import { type LabPaths, labPaths } from '../connection/lab/paths.ts';
+import { requireMachine } from '../connection/lab/require-machine.ts';
+import { killHost } from './host.ts';
+import { endCgroup, labCgroup, removeCgroup } from './machine/cgroup.ts';
+import { withLock } from './machine/lock.ts';
 import { isRunning, killNow, readRecord, until } from './machine/process.ts';
 import { removeTree } from './machine/remove-tree.ts';
+import { removeLabNetwork } from './network/network.ts';
 
 /**
  * Stops a lab in any state and deletes its disks, also after an incomplete `up`. It looks at the lab's files and not at

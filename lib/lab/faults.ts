@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
+import { relayDelay } from '../connection/lab/relay-client.ts';
 import { inputError } from '../util/errors.ts';
 import { existingLab, type Lab } from './description.ts';
 import { bootHost, isOn, killHost } from './host.ts';
 import { checkHost } from './inside.ts';
 import { withLock } from './machine/lock.ts';
 import { setLeg } from './network/network.ts';
-import { relayDelay } from '../connection/lab/relay-client.ts';
 import { waitForSsh } from './ssh-wait.ts';
 
 const lockSeconds = 300;

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { appendFile, open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { endCgroup, labCgroup } from './machine/cgroup.ts';
 import { hardwareAddress, hostAddress, hostLines, subnetPrefix } from '../connection/lab/names.ts';
 import type { LabPaths } from '../connection/lab/paths.ts';
+import { endCgroup, labCgroup } from './machine/cgroup.ts';
 import {
   descendantsOf,
   isGone,

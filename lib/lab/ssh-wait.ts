@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import ssh2 from 'ssh2';
-import { PlayError } from '../util/errors.ts';
 import { labEndpoint } from '../connection/lab/endpoint.ts';
-import { isOn } from './host.ts';
 import type { LabPaths } from '../connection/lab/paths.ts';
+import { PlayError } from '../util/errors.ts';
+import { isOn } from './host.ts';
 
 const bootSeconds = 120;
 

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
+import { controllerAddress, hostAddress } from '../connection/lab/names.ts';
+import { relayDelay } from '../connection/lab/relay-client.ts';
 import { existingLab } from './description.ts';
 import { initOf, isOn } from './host.ts';
-import { controllerAddress, hostAddress } from '../connection/lab/names.ts';
 import type { Release } from './image/recipe.ts';
-import { relayDelay } from '../connection/lab/relay-client.ts';
 import { listSources, type SourceArchive } from './image/sources.ts';
 
 export interface HostStatus {

@@ -1,8 +1,8 @@
 import { limitHosts } from '../inventory/patterns/patterns.ts';
 import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
-import { type Finding, type Spot, settled } from '../model/results/finding.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import { type Finding, type Spot, settled } from '../model/results/finding.ts';
 import type { LintContext, LintUse, RoleUse } from '../model/role.ts';
 import type { RunOptions } from '../run/options.ts';
 import { makePlaybook } from '../run/prepare/make.ts';

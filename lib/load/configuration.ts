@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, extname, join, relative, resolve } from 'node:path';
+import { namesPasswords } from '../cli/options/vault-options.ts';
 import { isHostList } from '../inventory/sources/host-list.ts';
 import { readInput } from '../inventory/sources/read-input.ts';
 import { readYaml } from '../inventory/yaml/yaml-file.ts';
@@ -9,7 +10,6 @@ import { expandHome } from '../util/files/home.ts';
 import { useVaultPasswords } from '../vault/current.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';
-import { namesPasswords } from '../cli/options/vault-options.ts';
 
 const NAMES = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `ts-play.config.${suffix}`);
 

@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
-import { nearest } from '../util/text/nearest.ts';
 import { packageRoot } from '../util/package.ts';
+import { nearest } from '../util/text/nearest.ts';
 
 const CODE = /\.[cm]?[jt]sx?$/;
 /** How many files of a folder an error lists. */

@@ -2,14 +2,14 @@ import { existsSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
+import { whileLoading } from '../cli/process/guard.ts';
+import { reasonOf } from '../cli/process/uncaught.ts';
 import * as library from '../index.ts';
 import { inputError, type Place, PlayError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { ownPlace } from '../util/stack.ts';
 import { codeCache, withPrivateCode } from './code-cache.ts';
-import { whileLoading } from '../cli/process/guard.ts';
 import { missingModule } from './missing-module.ts';
-import { reasonOf } from '../cli/process/uncaught.ts';
 
 /** A file of the user's code. */
 export interface ImportedCode {

@@ -1,7 +1,7 @@
+import type { Shipped } from '../cli/shipped.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { inputError } from '../util/errors.ts';
 import { importCode } from './import-code.ts';
-import type { Shipped } from '../cli/shipped.ts';
 
 /** A playbook, and the user's files that it was loaded from. */
 export interface LoadedPlaybook {

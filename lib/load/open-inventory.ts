@@ -1,13 +1,13 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { loadSeconds } from '../cli/process/guard.ts';
+import { writeErr } from '../cli/process/terminal.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadInventory } from '../inventory/load.ts';
 import { ansibleSetting } from '../util/ansible-cfg.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { playbookFolder } from './find-playbook.ts';
-import { loadSeconds } from '../cli/process/guard.ts';
 import { loadCode } from './load-code.ts';
-import { writeErr } from '../cli/process/terminal.ts';
 
 /** Bytes of an inventory that takes seconds to read. */
 const LARGE = 1e6;

@@ -4,8 +4,8 @@ import { existsSync, statSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { exportedTypes, packageRoot, version } from '../util/package.ts';
 import { privateFolder, writePrivate } from '../util/files/private-file.ts';
+import { exportedTypes, packageRoot, version } from '../util/package.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { typeErrors } from './type-errors.ts';
 

@@ -107,3 +107,9 @@ rm -f -- ${paths}`,
 function hash(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
+
+/** The tasks, followed by the handlers that they notify. */
+export function withHandlers(role: string, given: readonly Task[], play?: string): readonly Task[] {
+  const tasks = withDistinctHandlers(given);
+  return [...tasks, ...handlersOf(tasks).map((handler) => handlerTask(role, handler, tasks, play))];
+}

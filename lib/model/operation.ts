@@ -5,8 +5,8 @@ import { didYouMean } from '../util/text/nearest.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
 import { asRoleUse, type RoleUse, type ValidateContext } from './role.ts';
-import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import type { Step } from './step.ts';
+import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import { checkValues } from './vars/values.ts';
 
 /** An operation has no variables; it has parameters instead. */

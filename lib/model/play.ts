@@ -4,8 +4,8 @@ import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
-import type { VarsOf, VarsSchema } from './vars/schema.ts';
 import type { Task } from './task.ts';
+import type { VarsOf, VarsSchema } from './vars/schema.ts';
 
 /**
  * A host, as a play's own tasks see it. `vars` has all variables from the inventory and `-e`, or only those that the play's

@@ -1,10 +1,10 @@
 import { brand, isBranded } from '../util/brand.ts';
 import type { BranchPart } from './flow/branch.ts';
-import type { Finding, Spot } from './results/finding.ts';
 import type { Gate } from './flow/gate.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
-import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
+import type { Finding, Spot } from './results/finding.ts';
 import type { Step, StepContext } from './step.ts';
+import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
 
 /** What a role's `validate` can see. No host has been contacted yet. */
 export interface ValidateContext extends Pick<StepContext<unknown>, 'playHosts' | 'group'> {

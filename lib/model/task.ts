@@ -4,9 +4,9 @@ import { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
+import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
-import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 
 /** One difference between the actual and the wanted state. */
 export interface Change {

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import type { Paint } from './text/paint.ts';
 import { type RecapEvent, taskError } from './state.ts';
+import type { Paint } from './text/paint.ts';
 import { duration, oneLine, plural, shorten } from './text/text.ts';
 
 /** The most names of hosts in one line. */

@@ -1,14 +1,14 @@
 import type { EventError, RunEvent } from '../model/results/events.ts';
 import { AdHocSummary } from './ad-hoc-summary.ts';
+import type { Reporter, ReporterOptions } from './options.ts';
+import { type TaskEvent, taskError } from './state.ts';
+import { LineQueue } from './stream/line-queue.ts';
+import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
 import { describeChanges, describeError, describeScript } from './text/describe.ts';
 import { showDiff } from './text/diff.ts';
-import { LineQueue } from './stream/line-queue.ts';
-import type { Reporter, ReporterOptions } from './options.ts';
 import { type Paint, painter, type Style } from './text/paint.ts';
-import { type TaskEvent, taskError } from './state.ts';
 import { clean, duration, oneLine, outputLine } from './text/text.ts';
-import { WaitingLine } from './stream/waiting-line.ts';
 
 /** The most characters of a line that a terminal shows. */
 const MAX_LINE = 4000;

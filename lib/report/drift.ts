@@ -1,13 +1,13 @@
 import type { EventError, RunEvent } from '../model/results/events.ts';
+import type { Reporter, ReporterOptions } from './options.ts';
+import { type TaskEvent, taskError } from './state.ts';
+import { Sink } from './stream/sink.ts';
+import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
 import { describeChanges, describeError } from './text/describe.ts';
 import { showDiff } from './text/diff.ts';
-import type { Reporter, ReporterOptions } from './options.ts';
 import { type Paint, painter } from './text/paint.ts';
-import { Sink } from './stream/sink.ts';
-import { type TaskEvent, taskError } from './state.ts';
 import { duration, oneLine } from './text/text.ts';
-import { WaitingLine } from './stream/waiting-line.ts';
 
 type RecapEvent = Extract<RunEvent, { type: 'recap' }>;
 

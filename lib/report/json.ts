@@ -1,6 +1,6 @@
 import type { Reporter, ReporterOptions } from './options.ts';
-import { printable } from './text/printable.ts';
 import { Sink } from './stream/sink.ts';
+import { printable } from './text/printable.ts';
 
 /** Writes each event as one line of JSON, unchanged; the recap is the last line. */
 export function jsonReporter({ stdout }: Pick<ReporterOptions, 'stdout'>): Reporter {

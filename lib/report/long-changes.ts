@@ -1,5 +1,5 @@
-import { describeRef } from './text/describe.ts';
 import type { PlayState } from './state.ts';
+import { describeRef } from './text/describe.ts';
 import { elapsed } from './text/text.ts';
 
 /** Changes that take longer are mentioned, again and again, so that nobody takes a long build for a hanging one. */

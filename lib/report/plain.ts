@@ -1,4 +1,9 @@
 import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
+import { LONG_MS, longChanges } from './long-changes.ts';
+import type { Reporter, ReporterOptions } from './options.ts';
+import { recapText } from './recap.ts';
+import { countTasks, type TaskEvent } from './state.ts';
+import { Sink } from './stream/sink.ts';
 import { AlikeErrors } from './text/alike.ts';
 import {
   describeCounts,
@@ -10,12 +15,7 @@ import {
   statusWord,
 } from './text/describe.ts';
 import { showDiff } from './text/diff.ts';
-import { LONG_MS, longChanges } from './long-changes.ts';
-import type { Reporter, ReporterOptions } from './options.ts';
 import { type Paint, painter } from './text/paint.ts';
-import { recapText } from './recap.ts';
-import { Sink } from './stream/sink.ts';
-import { countTasks, type TaskEvent } from './state.ts';
 import { clean, duration, indent, oneLine, outputLine, plural, withoutBulk } from './text/text.ts';
 import { Tracker } from './track.ts';
 

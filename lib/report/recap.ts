@@ -1,9 +1,9 @@
 import type { HostRecap } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import type { FirstError, RecapEvent } from './state.ts';
 import { groupErrors } from './text/alike.ts';
 import { describeRef } from './text/describe.ts';
 import type { Paint, Style } from './text/paint.ts';
-import type { FirstError, RecapEvent } from './state.ts';
 import { duration, oneLine, plural, shorten } from './text/text.ts';
 
 /** Characters for an error that is repeated in the recap; the full error was printed before. */

@@ -1,5 +1,5 @@
-import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
 import type { GateMoment } from '../model/flow/gate.ts';
+import type { EventError, RunEvent, TaskRef } from '../model/results/events.ts';
 import {
   type FirstError,
   type HostState,

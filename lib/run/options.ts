@@ -1,16 +1,14 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import type { Connection } from '../connection/connection.ts';
 import type { AskSecret, ConnectionType } from '../connection/definition.ts';
-import type { Inventory } from '../inventory/inventory.ts';
+import type { Inventory, InventoryHost } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
 import type { Change } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { PredictedChange } from './predict/basis.ts';
-import type { Selection } from './prepare/plan.ts';
-import type { OmitOptions } from './prepare/steps/omissions.ts';
-import type { Connect } from './schedule/hosts/pool.ts';
 
 /** What a task would change on a host. */
 export interface Proposal extends Omit<TaskRef, 'id'> {
@@ -98,3 +96,28 @@ export function defaultCacheDir(): string {
     join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'ts-play')
   );
 }
+
+/** Which part of a playbook to run. */
+export interface Selection {
+  /** A host pattern. Other hosts are excluded. */
+  readonly limit?: string | undefined;
+  /** The names of the roles to run. Default: all. */
+  readonly roles?: readonly string[] | undefined;
+  /** Only check the design: files that a run needs may be missing on this machine. */
+  readonly designOnly?: boolean;
+}
+
+/** The options of a run that omit tasks, apart from tags. */
+export interface OmitOptions {
+  /** Omit all tasks before the first one with this title. `*` is a wildcard. */
+  readonly startAtTask?: string | undefined;
+  /** How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted. */
+  readonly finished?: ((play: string, host: string, role: string) => number) | undefined;
+  /** With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes. */
+  readonly made?: ((play: string, host: string, role: string) => ReadonlySet<string> | undefined) | undefined;
+  /** Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events. */
+  readonly hashKey?: (() => string | undefined) | undefined;
+}
+
+/** Opens a connection to a host of the inventory. */
+export type Connect = (host: InventoryHost, signal: AbortSignal | undefined) => Promise<Connection>;

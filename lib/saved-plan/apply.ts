@@ -1,5 +1,5 @@
-import type { RunEvent } from '../model/results/events.ts';
 import { undoName } from '../model/play.ts';
+import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunOptions } from '../run/options.ts';
 import { run } from '../run/run.ts';

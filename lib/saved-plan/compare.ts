@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Basis, RunEvent, TaskRef } from '../model/results/events.ts';
 import type { Change } from '../model/task.ts';
-import { describeChanges } from '../report/text/describe.ts';
 import type { TaskEvent } from '../report/state.ts';
+import { describeChanges } from '../report/text/describe.ts';
 import type { Proposal } from '../run/options.ts';
 import type { PredictedChange } from '../run/predict/basis.ts';
-import { unifiedDiff } from '../util/text/diff.ts';
 import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
+import { unifiedDiff } from '../util/text/diff.ts';
 
 /** What a prediction rests on, for people. */
 const PARTS: Readonly<Record<keyof Basis, string>> = {

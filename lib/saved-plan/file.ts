@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
+import type { LoadedPlaybook } from '../load/load-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
-import { inputError } from '../util/errors.ts';
 import type { RunDocument } from '../report/documents.ts';
-import type { LoadedPlaybook } from '../load/load-playbook.ts';
+import { inputError } from '../util/errors.ts';
 
 /** Increases when a release hashes predicted changes differently. Plans with a lower one need a migration. */
 const BASIS_VERSION = 2;

@@ -1,6 +1,6 @@
 import { brandClass } from './brand.ts';
-import { CODE, excerpt } from './text/excerpt.ts';
 import { ownPlace } from './stack.ts';
+import { CODE, excerpt } from './text/excerpt.ts';
 
 /** Errors beyond this number are only counted: people correct the first ones first. */
 export const MOST_ERRORS = 20;

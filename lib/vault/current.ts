@@ -1,5 +1,5 @@
-import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { inputError, type Place } from '../util/errors.ts';
+import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { isVaultText } from './envelope.ts';
 import { openVault, type VaultOptions, vaultOfEnvironment, withEnvironment } from './identities.ts';
 import type { Opened, Vault } from './vault.ts';

@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
-import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
+import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { callerFolder, ownPlace } from '../util/stack.ts';
 

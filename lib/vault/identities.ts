@@ -1,5 +1,5 @@
-import { askSecret } from '../util/secrets/ask-secret.ts';
 import { inputError } from '../util/errors.ts';
+import { askSecret } from '../util/secrets/ask-secret.ts';
 import { passwordFile, readPassword } from './passwords.ts';
 import { type Identity, Vault } from './vault.ts';
 

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { addCommands, type CommandContext } from '../../lib/cli/commands.ts';
+import { addCommands } from '../../lib/cli/commands.ts';
+import type { CommandContext } from '../../lib/cli/context.ts';
 import { shipped } from '../../roles/program.ts';
 import type { Workplace } from './command.ts';
 

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { batchLine, batchScript } from '../../lib/host/batch.ts';
 import { newLog } from '../../lib/host/lease/apply-log.ts';
 import {
   type ApplyRecord,
@@ -13,10 +14,9 @@ import {
   readUnderway,
   type Underway,
 } from '../../lib/host/lease/apply-record.ts';
-import { batchLine, batchScript } from '../../lib/host/batch.ts';
 import { stillUnderway } from '../../lib/host/lease/busy.ts';
-import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { REFUSED } from '../../lib/host/lease/guard.ts';
+import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { formatError } from '../../lib/util/errors.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { shells } from '../support/sandbox.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { Look } from '../../lib/host/look.ts';
+import { FrameReader } from '../../lib/host/shell/frame.ts';
 import type { BatchResult } from '../../lib/host/shell/shell.ts';
 import type { JointProbe, Probe, Reply } from '../../lib/model/fact.ts';
 import { defineTask } from '../../lib/model/task.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { loadPlaybook } from '../../lib/load/load-playbook.ts';
 import { defineRole } from '../../lib/index.ts';
 import { loadInventory } from '../../lib/inventory/load.ts';
 import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
+import { loadPlaybook } from '../../lib/load/load-playbook.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { shipped } from '../../roles/program.ts';

@@ -1,8 +1,8 @@
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { parseExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
-import type { Finding } from '../../lib/model/results/finding.ts';
 import type { Play } from '../../lib/model/play.ts';
+import type { Finding } from '../../lib/model/results/finding.ts';
 
 /** The findings for plays on an inventory, as on the command line. Every default has the hints `port-open`, so they need `ports`. */
 export async function lintPlays(

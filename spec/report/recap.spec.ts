@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { painter } from '../../lib/report/text/paint.ts';
 import { recapTable, recapText } from '../../lib/report/recap.ts';
 import type { RecapEvent } from '../../lib/report/state.ts';
+import { painter } from '../../lib/report/text/paint.ts';
 import { NO_TASKS } from '../support/recorded-events.ts';
 
 const plain = { check: false, firstErrors: new Map(), paint: painter(false) };

@@ -1,7 +1,7 @@
 import type { Connection } from '../../lib/connection/connection.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Play } from '../../lib/model/play.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
 import { defineRole } from '../../lib/model/role.ts';
 import type { Step } from '../../lib/model/step.ts';
 import type { RunOptions } from '../../lib/run/options.ts';

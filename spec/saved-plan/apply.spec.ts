@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { block } from '../../lib/model/flow/block.ts';
-import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Play } from '../../lib/model/play.ts';
+import type { RunEvent } from '../../lib/model/results/events.ts';
+import type { Connect } from '../../lib/run/options.ts';
 import { run } from '../../lib/run/run.ts';
-import type { Connect } from '../../lib/run/schedule/hosts/pool.ts';
+import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { type Override, Site } from '../run/site.ts';
 import { action, thing } from '../run/things.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { DeferredSecret } from '../../lib/util/secrets/deferred-secret.ts';
 import { PlayError } from '../../lib/util/errors.ts';
+import type { DeferredSecret } from '../../lib/util/secrets/deferred-secret.ts';
 import { commandSecret, environmentSecret, fileSecret, fromCommand } from '../../lib/vault/homes.ts';
 
 describe('the homes of secrets', () => {

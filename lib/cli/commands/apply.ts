@@ -1,15 +1,14 @@
 import { Command } from 'commander';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { useVaultPasswords } from '../../vault/current.ts';
-import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../process/failed.ts';
 import { runOfPlan } from '../../saved-plan/apply.ts';
 import type { Migration } from '../../saved-plan/compare.ts';
 import { readPlan, refuseOtherSources } from '../../saved-plan/file.ts';
+import { useVaultPasswords } from '../../vault/current.ts';
+import type { CommandContext, RunFlags } from '../context.ts';
 import { applyOptions, flagsOfPlan, refuseHidden } from '../options/plan-options.ts';
-import type { RunFlags } from '../run-command.ts';
-import { writeErr } from '../process/terminal.ts';
 import { namesPasswords, type VaultFlags, vaultOptions } from '../options/vault-options.ts';
+import { failedCommand } from '../process/failed.ts';
+import { writeErr } from '../process/terminal.ts';
 
 const HELP = `
 It has the options of the plan, unless you give others. Type it in the same folder as the plan. A host that has changed since the plan

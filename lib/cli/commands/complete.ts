@@ -1,7 +1,7 @@
 import { Command } from 'commander';
-import type { CommandContext } from '../commands.ts';
 import { suggest } from '../completion/suggest.ts';
 import { wordsOf } from '../completion/words.ts';
+import type { CommandContext } from '../context.ts';
 import { runProgram } from '../options/program.ts';
 import { writeOut } from '../process/terminal.ts';
 

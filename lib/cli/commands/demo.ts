@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { loadInventory } from '../../inventory/load.ts';
+import { loadPlaybook } from '../../load/load-playbook.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { type RunResult, run } from '../../run/run.ts';
 import { PlayError } from '../../util/errors.ts';
 import { packageRoot } from '../../util/package.ts';
-import type { CommandContext } from '../commands.ts';
-import { loadPlaybook } from '../../load/load-playbook.ts';
+import type { CommandContext } from '../context.ts';
 import { reported } from '../reported.ts';
 import type { Demo, Shipped } from '../shipped.ts';
 

@@ -1,9 +1,8 @@
 import { Command } from 'commander';
 import { driftReporter } from '../../report/drift.ts';
-import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../process/failed.ts';
-import type { RunFlags } from '../run-command.ts';
+import type { CommandContext, RunFlags } from '../context.ts';
 import { withOptionsOfRun } from '../options/run-options.ts';
+import { failedCommand } from '../process/failed.ts';
 
 /** Options of a run that make no sense for a look that changes nothing. */
 const LEFT_OUT = new Set(['--check', '--no-write', '--list-hosts', '--list-tasks', '--syntax-check']);

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { inputError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
-import type { CommandContext } from '../commands.ts';
+import type { CommandContext } from '../context.ts';
 import { answersTo } from '../init/answers.ts';
 import type { Project } from '../init/files.ts';
 import { templateProject } from '../init/from-template.ts';

@@ -1,8 +1,8 @@
 import { Command } from 'commander';
-import type { CommandContext } from '../commands.ts';
+import type { CommandContext } from '../context.ts';
 import { type InventoryFlags, showInventory } from '../inventory/show.ts';
-import { addSourceOptions } from '../project/sources.ts';
 import { writeOut } from '../process/terminal.ts';
+import { addSourceOptions } from '../project/sources.ts';
 
 /** `ts-play inventory`. */
 export function inventoryCommand({ shipped }: CommandContext): Command {

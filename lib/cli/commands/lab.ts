@@ -1,5 +1,12 @@
 import { Command, Option } from 'commander';
-import { bare, type Profile, packagesOnly, profileFiles, profileIn, readProfile } from '../../lab/image/profile.ts';
+import {
+  bare,
+  type Profile,
+  packagesOnly,
+  profileFiles,
+  profileIn,
+  readProfile,
+} from '../../lab/image/profile.ts';
 import { type Release, releases } from '../../lab/image/recipe.ts';
 
 /** `ts-play lab …`. Each subcommand loads its own code, so that the others start fast. */

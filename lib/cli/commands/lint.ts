@@ -8,13 +8,13 @@ import { printable } from '../../report/text/printable.ts';
 import { inputError } from '../../util/errors.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
-import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../process/failed.ts';
+import type { CommandContext } from '../context.ts';
 import { collect, oneInventory } from '../options/program.ts';
+import { addVaultOptions } from '../options/vault-options.ts';
+import { failedCommand } from '../process/failed.ts';
 import { loadSources } from '../project/sources.ts';
 import { loadGiven } from '../run-command.ts';
 import type { FileLinter, Shipped } from '../shipped.ts';
-import { addVaultOptions } from '../options/vault-options.ts';
 
 /** The flags, as commander gives them. */
 interface LintFlags {

@@ -1,12 +1,11 @@
 import { Command } from 'commander';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { run } from '../../run/run.ts';
-import { quote } from '../../util/sh.ts';
-import type { CommandContext } from '../commands.ts';
-import { failedCommand } from '../process/failed.ts';
 import { planAt } from '../../saved-plan/file.ts';
+import { quote } from '../../util/sh.ts';
+import type { CommandContext, RunFlags } from '../context.ts';
 import { planOptions } from '../options/plan-options.ts';
-import type { RunFlags } from '../run-command.ts';
+import { failedCommand } from '../process/failed.ts';
 import { writeErr } from '../process/terminal.ts';
 
 const HELP = `

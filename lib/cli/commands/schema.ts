@@ -1,9 +1,9 @@
 import { Command } from 'commander';
-import type { CommandContext } from '../commands.ts';
+import type { CommandContext } from '../context.ts';
+import { writeErr, writeOut } from '../process/terminal.ts';
 import { schemaOfInventory, schemaOfVars } from '../schema/inventory-schema.ts';
 import { modeline } from '../schema/modeline.ts';
 import { usedBy } from '../schema/project-schema.ts';
-import { writeErr, writeOut } from '../process/terminal.ts';
 
 /** `ts-play schema`. */
 export function schemaCommand({ shipped }: CommandContext): Command {

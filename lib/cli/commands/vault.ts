@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
-import { askSecret } from '../../util/secrets/ask-secret.ts';
+import { projectSettings } from '../../load/configuration.ts';
 import { inputError } from '../../util/errors.ts';
 import { readBytes, STREAM, writeBytes } from '../../util/files/file-bytes.ts';
+import { askSecret } from '../../util/secrets/ask-secret.ts';
 import {
   decrypted,
   editFile,
@@ -21,10 +22,15 @@ import {
   withEnvironment,
 } from '../../vault/identities.ts';
 import { type Identity, seal, type Vault } from '../../vault/vault.ts';
-import { projectSettings } from '../../load/configuration.ts';
+import {
+  namesPasswords,
+  several,
+  type VaultFlags,
+  vaultOptions,
+  withVaultFlags,
+} from '../options/vault-options.ts';
 import { page } from '../process/page.ts';
 import { writeErr } from '../process/terminal.ts';
-import { namesPasswords, several, type VaultFlags, vaultOptions, withVaultFlags } from '../options/vault-options.ts';
 
 interface Flags extends VaultFlags {
   readonly output?: string;

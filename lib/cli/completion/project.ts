@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Inventory } from '../../inventory/inventory.ts';
-import { isRoleUse } from '../../model/role.ts';
-import { defaultCacheDir } from '../../run/options.ts';
-import { tagsOf } from '../../run/prepare/steps/tags-of.ts';
 import { withSettings } from '../../load/configuration.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
 import { type LoadedPlaybook, loadPlaybook } from '../../load/load-playbook.ts';
 import { openInventory } from '../../load/open-inventory.ts';
+import { isRoleUse } from '../../model/role.ts';
+import { defaultCacheDir } from '../../run/options.ts';
+import { tagsOf } from '../../run/prepare/steps/tags-of.ts';
 import { EMPTY, playsOf } from '../project/plays.ts';
 import { roleVarsOf } from '../project/role-vars.ts';
 import type { Shipped } from '../shipped.ts';

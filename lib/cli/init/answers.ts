@@ -1,8 +1,8 @@
 import { inputError } from '../../util/errors.ts';
 import { validateAll } from '../../util/mistakes.ts';
 import { ask } from '../process/ask.ts';
-import type { Answers, TemplateMaker, TemplateOption } from '../shipped.ts';
 import { writeErr } from '../process/terminal.ts';
+import type { Answers, TemplateMaker, TemplateOption } from '../shipped.ts';
 
 /**
  * The values of a template's options. On a terminal, it asks for those that are missing, until they are right.

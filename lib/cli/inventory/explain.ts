@@ -1,6 +1,6 @@
 import type { VarDefinition } from '../../inventory/inventory.ts';
-import { aligned } from '../../util/text/aligned.ts';
 import { filePlace } from '../../util/errors.ts';
+import { aligned } from '../../util/text/aligned.ts';
 import { shown } from './graph.ts';
 
 /** One of the places that set a variable. The value is as written: a template is not evaluated. */

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
 import type { Place } from '../../util/errors.ts';
-import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { Sources } from '../project/sources.ts';
 import type { SetValue } from './explain.ts';
 

@@ -1,11 +1,11 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { limitHosts } from '../../inventory/patterns/patterns.ts';
 import { isTemplate } from '../../inventory/vars/templates.ts';
+import { findPlaybook } from '../../load/find-playbook.ts';
+import { loadPlaybook } from '../../load/load-playbook.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
-import { findPlaybook } from '../../load/find-playbook.ts';
-import { loadPlaybook } from '../../load/load-playbook.ts';
 import { roleVarsOf, schemasOf, shippedRoleVars } from '../project/role-vars.ts';
 import { loadSources, type SourceFlags, type Sources } from '../project/sources.ts';
 import type { Shipped } from '../shipped.ts';

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { inputError } from '../../util/errors.ts';
 import { Secret } from '../../util/secrets/secret.ts';
-import type { RunFlags } from '../run-command.ts';
+import type { RunFlags } from '../context.ts';
 import { withOptionsOfRun } from './run-options.ts';
 import type { VaultFlags } from './vault-options.ts';
 

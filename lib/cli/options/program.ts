@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { BECOME_METHODS } from '../../host/become/become-user.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
-import { nearest } from '../../util/text/nearest.ts';
 import { version } from '../../util/package.ts';
+import { nearest } from '../../util/text/nearest.ts';
 import { replacementOf } from './ansible-options.ts';
 import { addVaultOptions } from './vault-options.ts';
 

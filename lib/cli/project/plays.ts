@@ -1,7 +1,7 @@
 import type { Inventory } from '../../inventory/inventory.ts';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { Play } from '../../model/play.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
-import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 
 /** For playbooks that are read without an inventory. */
 export const EMPTY: Inventory = { sources: [], hosts: new Map(), groups: new Map() };

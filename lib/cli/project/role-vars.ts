@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { loaderFor } from '../../load/import-code.ts';
+import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { RoleSettings } from '../../model/host-view.ts';
 import { isRoleUse } from '../../model/role.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';
 import { defaultCacheDir } from '../../run/options.ts';
-import { loaderFor } from '../../load/import-code.ts';
-import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { Shipped } from '../shipped.ts';
 import { playsOf } from './plays.ts';
 

@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
 import type { Inventory } from '../../inventory/inventory.ts';
 import { type ExtraVars, parseExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { readAll } from '../../util/mistakes.ts';
 import { withSettings } from '../../load/configuration.ts';
 import { playbookFolder } from '../../load/find-playbook.ts';
 import { noInventory, openInventory } from '../../load/open-inventory.ts';
+import { readAll } from '../../util/mistakes.ts';
+import type { RunFlags } from '../context.ts';
 import { runProgram } from '../options/program.ts';
-import type { RunFlags } from '../run-command.ts';
-import { writeErr } from '../process/terminal.ts';
 import { addVaultOptions } from '../options/vault-options.ts';
+import { writeErr } from '../process/terminal.ts';
 
 /** The options of a run that select hosts and set variables. */
 const SHARED: readonly string[] = ['--inventory', '--limit', '--extra-vars'];

@@ -1,9 +1,9 @@
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
-import { describeError } from '../../report/text/describe.ts';
 import type { Output, Verbosity } from '../../report/options.ts';
+import { createReporter } from '../../report/reporter.ts';
+import { describeError } from '../../report/text/describe.ts';
 import { painter } from '../../report/text/paint.ts';
 import { printable } from '../../report/text/printable.ts';
-import { createReporter } from '../../report/reporter.ts';
 
 export interface ReplayOptions {
   readonly output: Exclude<Output, 'live'>;

@@ -1,8 +1,8 @@
 import { parseTerms } from '../../inventory/patterns/terms.ts';
-import { defaultCacheDir } from '../../run/options.ts';
-import { inputError } from '../../util/errors.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
 import { loadPlaybook } from '../../load/load-playbook.ts';
+import { defaultCacheDir } from '../../run/options.ts';
+import { inputError } from '../../util/errors.ts';
 import { findPlaybooks } from '../project/playbooks.ts';
 import { playsOf } from '../project/plays.ts';
 import { type RoleVars, roleVarsOf } from '../project/role-vars.ts';

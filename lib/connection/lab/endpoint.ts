@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
-import { requireMachine } from '../../lab/machine/machine.ts';
 import { labAddress } from './names.ts';
 import { labPaths } from './paths.ts';
 import { askRelay } from './relay-client.ts';
+import { requireMachine } from './require-machine.ts';
 
 /** Gives this process, which is outside of a lab's network, access to the lab's hosts. */
 export interface LabEndpoint {

@@ -1,14 +1,14 @@
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { PlayError } from '../../util/errors.ts';
-import { parseSshCommand } from './config/ssh-args.ts';
 import { askOpenSsh } from './config/ask-openssh.ts';
 import type { ProxyOption, SshOptions } from './config/options.ts';
 import { expandTokens } from './config/paths.ts';
-import { configOf, type SshRun } from './run-context.ts';
 import { targetOf, type Wanted } from './config/settings.ts';
-import { endpoint, type SshTarget } from './target.ts';
+import { parseSshCommand } from './config/ssh-args.ts';
 import { splitWords } from './config/words.ts';
+import { configOf, type SshRun } from './run-context.ts';
+import { endpoint, type SshTarget } from './target.ts';
 
 /** A host with SSH, and what it is reached through. */
 export interface Hop {

@@ -1,8 +1,8 @@
 import { Socket } from 'node:net';
 import { attempt, ConnectFailure, type LoggedIn } from './attempt.ts';
+import { prepareLogin } from './auth/login.ts';
 import { connectError, isAgentRefusal, isDropped } from './connect-error.ts';
 import { checkHostKey } from './host-keys/host-key.ts';
-import { prepareLogin } from './auth/login.ts';
 import { withRetries } from './retry.ts';
 import { RETRY_MS, type SshTarget } from './target.ts';
 

@@ -1,10 +1,10 @@
 import { PlayError } from '../../util/errors.ts';
 import type { Connection } from '../connection.ts';
 import { connectSsh } from '../ssh.ts';
+import type { Wanted } from './config/settings.ts';
 import { resolveHop, type Via } from './hop.ts';
 import { type Gateway, openGateway } from './jump-pool.ts';
 import type { SshRun } from './run-context.ts';
-import type { Wanted } from './config/settings.ts';
 import type { SshTarget } from './target.ts';
 
 /** Connects to a host as ssh would, perhaps through jump hosts. @throws PlayError `unreachable` */

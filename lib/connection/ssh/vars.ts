@@ -3,10 +3,10 @@ import { filePlace, inputError } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { ConnectionDefaults } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
-import { parseSshArgs } from './config/ssh-args.ts';
 import type { VarReader } from '../var-reader.ts';
 import type { SshOptions } from './config/options.ts';
 import { absolute } from './config/paths.ts';
+import { parseSshArgs } from './config/ssh-args.ts';
 import type { HostKeyChecking, SshTarget } from './target.ts';
 
 /** The SSH settings of a host in the inventory. Settings that are missing there are `undefined`. */

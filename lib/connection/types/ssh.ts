@@ -3,8 +3,8 @@ import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { opensshInstead } from '../openssh/needed.ts';
 import type { SshConfig } from '../ssh/config/config.ts';
-import { configOf, type SshRun, sshRun } from '../ssh/run-context.ts';
 import { localUser } from '../ssh/config/settings.ts';
+import { configOf, type SshRun, sshRun } from '../ssh/run-context.ts';
 import { givenOptions, ignoredOptions, missingKeys, readSshVars, refuseKeyFile } from '../ssh/vars.ts';
 import type { VarReader } from '../var-reader.ts';
 

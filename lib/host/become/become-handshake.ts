@@ -2,9 +2,9 @@ import { PassThrough } from 'node:stream';
 import { onAbort } from '../../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
 import { PlayError } from '../../util/errors.ts';
+import { type Framing, runFramed } from '../shell/channel.ts';
 import { becomeError, isWrongPassword, wantsPassword } from './become-error.ts';
 import type { BecomeUser } from './become-user.ts';
-import { type Framing, runFramed } from '../shell/channel.ts';
 
 /** How long sudo, su or doas may take until the shell runs. PAM delays the answer to a wrong password by some seconds. */
 const LIMIT_MS = 30_000;

@@ -3,10 +3,10 @@ import { PassThrough } from 'node:stream';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';
 import { loginWord } from '../../util/login-word.ts';
 import { quote, type Script } from '../../util/sh.ts';
+import { runFramed } from '../shell/channel.ts';
 import { becomeError } from './become-error.ts';
 import { Handshake } from './become-handshake.ts';
 import type { BecomeUser } from './become-user.ts';
-import { runFramed } from '../shell/channel.ts';
 
 /** Time limit of a short script, in milliseconds. */
 const SHORT_MS = 5000;

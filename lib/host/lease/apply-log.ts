@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { defineOwn, LOGS, sweep } from '../../model/host-state.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { defineAlive, defineChain } from './apply-record.ts';
 import { defineBoot } from '../boot.ts';
+import { defineAlive, defineChain } from './apply-record.ts';
 
 /**
  * For how many minutes the log of an ended shell is kept: its run may be connecting again, or a batch that was given up may

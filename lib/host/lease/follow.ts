@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onAbort } from '../../connection/abort.ts';
 import type { Connection } from '../../connection/connection.ts';
-import { FOLLOW, followScript, type Logged } from './apply-log.ts';
 import { runAs, scriptCommand } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import type { FrameReader } from '../shell/frame.ts';
+import { FOLLOW, followScript, type Logged } from './apply-log.ts';
 
 /** A batch that changes something, and what is needed to find it again after the connection was lost. */
 export interface Trace extends Logged {

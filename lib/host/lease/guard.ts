@@ -1,9 +1,9 @@
 import { LOGS } from '../../model/host-state.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { keepLog, sweepLogs } from './apply-log.ts';
-import { type ApplyRecord, defineAlive, defineUnderway } from './apply-record.ts';
 import { findCaveats } from '../caveats.ts';
 import { sweepScript } from '../uploads.ts';
+import { keepLog, sweepLogs } from './apply-log.ts';
+import { type ApplyRecord, defineAlive, defineUnderway } from './apply-record.ts';
 
 /** The id of the reply of a batch that was refused: it lists what other runs have on the host. */
 export const REFUSED = 'refused';

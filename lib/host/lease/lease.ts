@@ -3,13 +3,13 @@ import type { Connection } from '../../connection/connection.ts';
 import { isLoss } from '../../connection/renewable.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { lines } from '../../util/sh.ts';
-import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
-import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
 import { runScript } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import type { FrameReader } from '../shell/frame.ts';
-import { REFUSED } from './guard.ts';
 import { type BatchResult, HostShell, type ShellOptions } from '../shell/shell.ts';
+import { emptyLogs, endConnection, removeLogs } from './apply-log.ts';
+import { type ApplyRecord, type Author, makeRecord } from './apply-record.ts';
+import { REFUSED } from './guard.ts';
 
 /** How long a shell may take to end by itself, in seconds. */
 const END_SECONDS = 2;

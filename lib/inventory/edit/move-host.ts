@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { unifiedDiff } from '../../util/text/diff.ts';
 import { inputError } from '../../util/errors.ts';
+import { unifiedDiff } from '../../util/text/diff.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import type { Draft } from '../draft.ts';

@@ -1,6 +1,6 @@
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/text/nearest.ts';
 import { secret } from '../../util/secrets/secret.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { wasEncrypted } from '../../vault/current.ts';
 import { addChild, type Definition, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
 import type { Value } from '../inventory.ts';

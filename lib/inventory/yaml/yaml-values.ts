@@ -12,8 +12,8 @@ import {
 } from 'yaml';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
-import { didYouMean } from '../../util/text/nearest.ts';
 import { type Secret, secret } from '../../util/secrets/secret.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';
 import type { Entry } from '../entry.ts';
 import type { Value } from '../inventory.ts';

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quote } from '../../util/sh.ts';
-import { command } from '../machine/command.ts';
-import { allDescriptions } from '../description.ts';
-import { withLock } from '../machine/lock.ts';
-import { aptSources, machineAptOptions, machineMirror } from './mirror.ts';
 import { imagesFolder } from '../../connection/lab/paths.ts';
-import type { Profile } from './profile.ts';
-import { imageRecipe, type Recipe, type Release, recipeKey } from './recipe.ts';
+import { quote } from '../../util/sh.ts';
+import { allDescriptions } from '../description.ts';
+import { command } from '../machine/command.ts';
+import { withLock } from '../machine/lock.ts';
 import { removeTree } from '../machine/remove-tree.ts';
 import type { Say } from '../say.ts';
+import { aptSources, machineAptOptions, machineMirror } from './mirror.ts';
+import type { Profile } from './profile.ts';
+import { imageRecipe, type Recipe, type Release, recipeKey } from './recipe.ts';
 
 /** The suffix of the file whose modification time is the last use of an image. */
 const USED = '.used';

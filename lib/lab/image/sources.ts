@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { sourcesFolder } from '../../connection/lab/paths.ts';
 import { PlayError } from '../../util/errors.ts';
 import { command } from '../machine/command.ts';
 import { withLock } from '../machine/lock.ts';
-import { aptSource, machineMirror } from './mirror.ts';
-import { sourcesFolder } from '../../connection/lab/paths.ts';
 import type { Say } from '../say.ts';
+import { aptSource, machineMirror } from './mirror.ts';
 
 /** Sources are always those of this release, whichever release the hosts run. */
 const release = 'bookworm';

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { LabPaths } from '../../connection/lab/paths.ts';
 import { inputError } from '../../util/errors.ts';
 import { attempt } from './command.ts';
-import type { LabPaths } from '../../connection/lab/paths.ts';
 import { until } from './process.ts';
 
 /** The mount point of the unified hierarchy, from the text of /proc/mounts; `undefined` when it is not mounted. */

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
+import { packagesLock } from '../../connection/lab/paths.ts';
+import { requireMachine } from '../../connection/lab/require-machine.ts';
 import { PlayError } from '../../util/errors.ts';
+import type { Say } from '../say.ts';
 import { command } from './command.ts';
 import { withLock } from './lock.ts';
-import { packagesLock } from '../../connection/lab/paths.ts';
-import type { Say } from '../say.ts';
 
 /** The programs that the lab needs on this machine, and their Debian packages. */
 const needed = {
@@ -19,23 +20,6 @@ const needed = {
 
 const enoughWatches = 1024;
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
-
-/** @throws PlayError when this machine can't run lab hosts. */
-export function requireMachine(): void {
-  if (process.platform !== 'linux') refuse(`Linux (this is ${process.platform})`);
-  if (process.getuid?.() !== 0) refuse('root');
-}
-
-function refuse(missing: string): never {
-  throw new PlayError({
-    kind: 'input',
-    what: `the lab boots real hosts in containers, which needs ${missing}`,
-    next:
-      missing === 'root'
-        ? 'run the command with sudo, or use your own hosts with -i'
-        : 'use a Debian 12 machine (also a virtual one) as root, or use your own hosts with -i',
-  });
-}
 
 /** The missing packages, given which programs are on the PATH and whether Debian's keys are installed. */
 export function missingPackages(has: (program: string) => boolean, hasKeyring: boolean): string[] {

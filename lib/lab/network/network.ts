@@ -1,7 +1,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { attempt, command } from '../machine/command.ts';
 import { controllerAddress, hardwareAddress, hostsFile, subnetPrefix } from '../../connection/lab/names.ts';
 import type { LabPaths } from '../../connection/lab/paths.ts';
+import { attempt, command } from '../machine/command.ts';
 
 /**
  * Creates the bridge and the controller's interface. Every step is skipped when it is done already, so that an

@@ -1,6 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { carry } from './delay-line.ts';
 import { readLine } from '../../connection/lab/read-line.ts';
+import { carry } from './delay-line.ts';
 
 const connectSeconds = 10;
 

@@ -1,6 +1,6 @@
-import type { HandoffContext } from './handoff.ts';
 import type { HostView } from '../host-view.ts';
 import type { StepContext } from '../step.ts';
+import type { HandoffContext } from './handoff.ts';
 
 /**
  * When a gate is checked: `preflight` is before the run changes anything on any host. The others are in the gate's play: before

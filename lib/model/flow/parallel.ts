@@ -1,6 +1,6 @@
-import type { BranchPart } from './branch.ts';
 import type { Play } from '../play.ts';
 import { asRoleUse, isRoleUse, type RoleUse } from '../role.ts';
+import type { BranchPart } from './branch.ts';
 
 /** A play or a role, or several that run one after the other. */
 export type Branch<T extends Play | RoleUse = Play> = T | readonly T[];

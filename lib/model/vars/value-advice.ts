@@ -1,6 +1,6 @@
 import type { ErrorObject } from 'ajv';
-import { didYouMean } from '../../util/text/nearest.ts';
 import { Secret } from '../../util/secrets/secret.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 
 /** What YAML 1.1, and so Ansible, reads as booleans. */
 const TRUE = /^(?:yes|on|y)$/i;

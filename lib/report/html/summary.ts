@@ -1,8 +1,8 @@
 import type { HostRecap } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
-import { duration, plural } from '../text/numbers.ts';
 import { recapColumns } from '../recap.ts';
 import type { RecapEvent } from '../state.ts';
+import { duration, plural } from '../text/numbers.ts';
 import { clean, oneLine } from '../text/text.ts';
 import { html, type Markup } from './markup.ts';
 import type { RunRecord } from './record.ts';

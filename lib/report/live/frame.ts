@@ -1,5 +1,5 @@
-import { describeCounts } from '../text/describe.ts';
 import { countTasks, type HostState, hasFailed, hostTasks, isRunning, type PlayState } from '../state.ts';
+import { describeCounts } from '../text/describe.ts';
 import { elapsed, oneLine, plural } from '../text/text.ts';
 import {
   type Activity,

@@ -1,7 +1,5 @@
 import type { EventError } from '../../model/results/events.ts';
-import { describeCounts, describeError } from '../text/describe.ts';
 import type { ReporterOptions } from '../options.ts';
-import type { Paint } from '../text/paint.ts';
 import {
   countTasks,
   type HostState,
@@ -11,6 +9,8 @@ import {
   type RoleState,
   taskError,
 } from '../state.ts';
+import { describeCounts, describeError } from '../text/describe.ts';
+import type { Paint } from '../text/paint.ts';
 import { duration, elapsed, oneLine, plural, untab } from '../text/text.ts';
 import type { Tracker } from '../track.ts';
 

@@ -8,8 +8,8 @@ import {
   ProcessOutput,
 } from 'listr2';
 import type { Stream } from '../options.ts';
-import type { Paint, Style } from '../text/paint.ts';
 import type { HostState, PlayState } from '../state.ts';
+import type { Paint, Style } from '../text/paint.ts';
 import type { PlayFrame } from './frame.ts';
 
 /** Must be less than 100 ms, the interval of the spinner. */

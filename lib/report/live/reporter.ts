@@ -1,8 +1,8 @@
 import type { RunEvent } from '../../model/results/events.ts';
 import type { Reporter, ReporterOptions } from '../options.ts';
-import { painter } from '../text/paint.ts';
-import { Sink } from '../stream/sink.ts';
 import { hasFailed } from '../state.ts';
+import { Sink } from '../stream/sink.ts';
+import { painter } from '../text/paint.ts';
 import { Tracker } from '../track.ts';
 import { Conditions } from './conditions.ts';
 import { frame, noticeLines } from './frame.ts';

@@ -1,6 +1,3 @@
-import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
-import { describeCounts, describeEnd, describeError, STATUS_STYLE, statusWord } from '../text/describe.ts';
-import { showDiff } from '../text/diff.ts';
 import type { ReporterOptions } from '../options.ts';
 import { recapText } from '../recap.ts';
 import {
@@ -13,6 +10,9 @@ import {
   type RoleState,
   type TaskEvent,
 } from '../state.ts';
+import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
+import { describeCounts, describeEnd, describeError, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { showDiff } from '../text/diff.ts';
 import { clean, duration, indent, oneLine, plural } from '../text/text.ts';
 import { type DrawContext, failureOf, roleLine, UNFINISHED } from './host-lines.ts';
 

@@ -1,7 +1,7 @@
 import type { EventError, RunEvent, Status, TaskRef } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
-import type { Paint, Style } from './paint.ts';
 import { type Counts, type TaskEvent, taskError } from '../state.ts';
+import type { Paint, Style } from './paint.ts';
 import { clean, oneLine, shorten, withoutBulk } from './text.ts';
 
 type ScriptEvent = Extract<RunEvent, { type: 'script' }>;

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../../connection/abort.ts';
 import type { Answer } from '../../host/look.ts';
-import { handlersOf, handlerTask, withDistinctHandlers } from '../../model/handler.ts';
 import type { Apply, Assessment, Change, Task, Wait } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { BasisOf } from '../predict/basis.ts';
@@ -44,12 +43,6 @@ export interface ConvergeOptions extends TaskHosts {
   readonly isEarlierPlan?: boolean;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
-}
-
-/** The tasks, followed by the handlers that they notify: the input of {@link converge}. */
-export function withHandlers(role: string, given: readonly Task[], play?: string): readonly Task[] {
-  const tasks = withDistinctHandlers(given);
-  return [...tasks, ...handlersOf(tasks).map((handler) => handlerTask(role, handler, tasks, play))];
 }
 
 /**

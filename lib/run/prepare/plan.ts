@@ -8,6 +8,7 @@ import type { RoleUse, ValidateContext } from '../../model/role.ts';
 import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import type { Selection } from '../options.ts';
 import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
@@ -15,16 +16,6 @@ import { HostViews } from './vars/host-views.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
 import { refuseMalformed } from './well-formed.ts';
 import { workOf } from './work.ts';
-
-/** Which part of a playbook to run. */
-export interface Selection {
-  /** A host pattern. Other hosts are excluded. */
-  readonly limit?: string | undefined;
-  /** The names of the roles to run. Default: all. */
-  readonly roles?: readonly string[] | undefined;
-  /** Only check the design: files that a run needs may be missing on this machine. */
-  readonly designOnly?: boolean;
-}
 
 /** A role in a planned play, with the variables of the hosts that it applies to. */
 export interface PlannedRole {

@@ -1,6 +1,6 @@
 import type { BranchPart } from '../../model/flow/branch.ts';
 import { groupAdjacent } from '../../util/group-adjacent.ts';
-import type { OmitOptions } from '../prepare/steps/omissions.ts';
+import type { OmitOptions } from '../options.ts';
 
 /** Plays or steps that run one after the other, or branches that run side by side. */
 export type Section<T> = { readonly items: readonly T[] } | { readonly branches: readonly BranchOf<T>[] };

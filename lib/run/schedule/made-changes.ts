@@ -1,5 +1,5 @@
-import { isRescue } from '../../model/flow/block.ts';
 import { identifyChange } from '../../model/change-identity.ts';
+import { isRescue } from '../../model/flow/block.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';

@@ -1,8 +1,8 @@
 import type { Connections } from '../../connection/registry.ts';
 import type { Author } from '../../host/lease/apply-record.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import type { Listener } from '../../model/results/events.ts';
 import type { Play } from '../../model/play.ts';
+import type { Listener } from '../../model/results/events.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
 import type { Turns } from '../converge/turns.ts';

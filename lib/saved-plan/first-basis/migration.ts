@@ -3,13 +3,13 @@
 
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
-import type { Basis, RunEvent } from '../../model/results/events.ts';
+import type { Shipped } from '../../cli/shipped.ts';
 import { notified } from '../../model/handler.ts';
+import type { Basis, RunEvent } from '../../model/results/events.ts';
 import type { Handler } from '../../model/task.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { PredictedChange } from '../../run/predict/basis.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
-import type { Shipped } from '../../cli/shipped.ts';
 import { type Migration, predictedBy } from '../compare.ts';
 import { formerScript } from './script.ts';
 import { formerStates } from './state.ts';

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { descendantsOf, isGone, isRunning, killNow, parseRecord, parseStat } from '../../../lib/lab/machine/process.ts';
+import {
+  descendantsOf,
+  isGone,
+  isRunning,
+  killNow,
+  parseRecord,
+  parseStat,
+} from '../../../lib/lab/machine/process.ts';
 
 describe('lab processes', () => {
   let child: ChildProcess;

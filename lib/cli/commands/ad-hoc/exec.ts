@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { Command, InvalidArgumentError } from 'commander';
-import { hasTerminal } from '../../../util/secrets/ask-secret.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
+import { hasTerminal } from '../../../util/secrets/ask-secret.ts';
 import type { Script } from '../../../util/sh.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
-import type { CommandContext } from '../../commands.ts';
+import type { CommandContext } from '../../context.ts';
 import { failedCommand } from '../../process/failed.ts';
 
 interface ExecFlags extends AdHocFlags {

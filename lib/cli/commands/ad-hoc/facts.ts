@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import type { HostFacts } from '../../../adhoc/fact-types.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
-import type { CommandContext } from '../../commands.ts';
+import type { CommandContext } from '../../context.ts';
 import { writeOut } from '../../process/terminal.ts';
 
 interface FactsFlags extends AdHocFlags {

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
-import type { CommandContext } from '../../commands.ts';
+import type { CommandContext } from '../../context.ts';
 
 /** `ts-play ping`. */
 export function pingCommand(context: CommandContext): Command {

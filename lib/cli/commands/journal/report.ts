@@ -1,9 +1,9 @@
 import { Command } from 'commander';
 import { readRun } from '../../../journal/read.ts';
+import { pageAt, writeDocument } from '../../../report/documents.ts';
 import { htmlPage } from '../../../report/html/assets.ts';
 import { inputError } from '../../../util/errors.ts';
-import type { CommandContext } from '../../commands.ts';
-import { pageAt, writeDocument } from '../../../report/documents.ts';
+import type { CommandContext } from '../../context.ts';
 import { runsFolder } from '../../runs/runs-folder.ts';
 
 /** `ts-play report`. */

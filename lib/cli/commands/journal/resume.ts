@@ -3,10 +3,10 @@ import { Command } from 'commander';
 import { readRun } from '../../../journal/read.ts';
 import { inputError, messageOf } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
-import type { CommandContext } from '../../commands.ts';
+import type { CommandContext } from '../../context.ts';
+import { writeErr } from '../../process/terminal.ts';
 import { resumingArgs } from '../../resume.ts';
 import { runsFolder } from '../../runs/runs-folder.ts';
-import { writeErr } from '../../process/terminal.ts';
 
 /** `ts-play resume`. */
 export function resumeCommand({ run, exit }: CommandContext): Command {

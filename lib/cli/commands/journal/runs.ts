@@ -1,9 +1,9 @@
 import { Command, Option } from 'commander';
 import { listRuns } from '../../../journal/list.ts';
-import type { CommandContext } from '../../commands.ts';
-import { runsTable } from '../../runs/table.ts';
-import { runsFolder } from '../../runs/runs-folder.ts';
+import type { CommandContext } from '../../context.ts';
 import { writeErr, writeOut } from '../../process/terminal.ts';
+import { runsFolder } from '../../runs/runs-folder.ts';
+import { runsTable } from '../../runs/table.ts';
 
 /** `ts-play runs`. */
 export function runsCommand(_: CommandContext): Command {

@@ -2,11 +2,11 @@ import { Command, Option } from 'commander';
 import { readRun } from '../../../journal/read.ts';
 import type { Verbosity } from '../../../report/options.ts';
 import { quote } from '../../../util/sh.ts';
-import type { CommandContext } from '../../commands.ts';
+import type { CommandContext } from '../../context.ts';
 import { counted } from '../../options/program.ts';
+import { writeOut } from '../../process/terminal.ts';
 import { type ReplayOptions, replay } from '../../runs/replay.ts';
 import { runsFolder } from '../../runs/runs-folder.ts';
-import { writeOut } from '../../process/terminal.ts';
 
 interface ShowFlags extends Pick<ReplayOptions, 'output'> {
   readonly verbose: number;

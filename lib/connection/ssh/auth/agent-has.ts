@@ -1,6 +1,6 @@
+import type { SshTarget } from '../target.ts';
 import { agentKeys } from './agent.ts';
 import { readKeyFile } from './keys.ts';
-import type { SshTarget } from '../target.ts';
 
 /** Whether the ssh-agent probably has the key of a target: one of its key files, or any key if it has no own ones. */
 export async function agentHas({ agent, privateKeyFiles, hasOwnKeys }: SshTarget): Promise<boolean> {

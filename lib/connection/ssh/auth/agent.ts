@@ -6,9 +6,9 @@ import ssh2, {
   type SigningRequestOptions,
 } from 'ssh2';
 import { keyType } from '../host-keys/known-hosts.ts';
+import { certifiedKey, RSA_HASH } from '../ssh2-internals/user-certificate.ts';
 import { type Identity, listIdentities } from './agent-list.ts';
 import { parseCertificate } from './certificate.ts';
-import { certifiedKey, RSA_HASH } from '../ssh2-internals/user-certificate.ts';
 
 /** One key of an agent, wrapped in an agent that lists only this key, so that keys can be offered one by one. */
 export interface AgentKey {

@@ -1,7 +1,7 @@
 import { verify } from 'node:crypto';
 import ssh2 from 'ssh2';
-import { keyType } from '../host-keys/known-hosts.ts';
 import { wildcardMatches } from '../config/wildcard.ts';
+import { keyType } from '../host-keys/known-hosts.ts';
 import { Reader, wireString } from './wire.ts';
 
 /** The end of the types of certificates, as in `ssh-ed25519-cert-v01@openssh.com`. */

@@ -1,11 +1,11 @@
 import type { AnyAuthMethod, AuthenticationType, KeyboardInteractiveAuthMethod } from 'ssh2';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import { fingerprint } from '../host-keys/known-hosts.ts';
+import { certifiedKey } from '../ssh2-internals/user-certificate.ts';
+import type { SshTarget } from '../target.ts';
 import { type AgentKey, agentKeys, type HeldKeys } from './agent.ts';
 import { type CertificateFile, readCertificates } from './certificate-files.ts';
 import { type KeyFile, readKeyFile } from './keys.ts';
-import { certifiedKey } from '../ssh2-internals/user-certificate.ts';
-import type { SshTarget } from '../target.ts';
 
 /** One credential. */
 interface Offer {

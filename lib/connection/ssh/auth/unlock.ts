@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { AskSecret } from '../../definition.ts';
+import type { Wanted } from '../config/settings.ts';
 import { type Hop, resolveHop } from '../hop.ts';
 import type { SshRun } from '../run-context.ts';
-import type { Wanted } from '../config/settings.ts';
 import type { SshTarget } from '../target.ts';
 
 /** How often to ask for one passphrase. */

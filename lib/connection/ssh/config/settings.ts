@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Secret } from '../../../util/secrets/secret.ts';
+import type { SshTarget } from '../target.ts';
 import type { SshOptions } from './options.ts';
 import { expandPath, type Tokens } from './paths.ts';
-import type { SshTarget } from '../target.ts';
 
 /** One host to connect to: the settings that override those of ssh_config. */
 export interface Wanted {

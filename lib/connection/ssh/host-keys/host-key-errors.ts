@@ -1,8 +1,8 @@
 import { PlayError } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
-import { fingerprint, type KnownKey, keyType, knownLine, knownName } from './known-hosts.ts';
 import type { Certificate } from '../auth/certificate.ts';
 import { endpoint, keyOwner, type SshTarget } from '../target.ts';
+import { fingerprint, type KnownKey, keyType, knownLine, knownName } from './known-hosts.ts';
 
 /** No key of this type is known for the host. */
 export function unknownKey(target: SshTarget, others: readonly KnownKey[], key: Buffer): PlayError {

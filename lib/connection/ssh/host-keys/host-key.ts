@@ -1,11 +1,11 @@
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { PlayError } from '../../../util/errors.ts';
-import { type KnownKey, lookup, type Verdict } from './known-hosts.ts';
-import { rememberHostKey } from './known-hosts-append.ts';
 import { certificateAlgorithm } from '../auth/certificate.ts';
+import { keyOwner, type SshTarget } from '../target.ts';
 import { changedKey, rememberError, revokedKey, unknownKey } from './host-key-errors.ts';
 import { judge } from './judge-key.ts';
-import { keyOwner, type SshTarget } from '../target.ts';
+import { type KnownKey, lookup, type Verdict } from './known-hosts.ts';
+import { rememberHostKey } from './known-hosts-append.ts';
 
 /** The signature algorithms of each known_hosts key type. `ssh-rsa` (SHA-1) is left out, as in OpenSSH since 8.8. */
 const SIGNATURES: Readonly<Record<string, readonly ServerHostKeyAlgorithm[]>> = {

@@ -1,8 +1,8 @@
 import type { PlayError } from '../../../util/errors.ts';
-import { compareKey, type KnownKey, type Verdict } from './known-hosts.ts';
 import { type Certificate, certificateProblem, parseCertificate } from '../auth/certificate.ts';
-import { badCertificate } from './host-key-errors.ts';
 import type { SshTarget } from '../target.ts';
+import { badCertificate } from './host-key-errors.ts';
+import { compareKey, type KnownKey, type Verdict } from './known-hosts.ts';
 
 /** The result for a host key. The key of a certificate counts without it, too. */
 export interface Judged {

@@ -1,7 +1,7 @@
 import type { Client, ParsedKey } from 'ssh2';
-import { keyType } from '../host-keys/known-hosts.ts';
 import { certificateAlgorithm, plainAlgorithm } from '../auth/certificate.ts';
 import { wireString } from '../auth/wire.ts';
+import { keyType } from '../host-keys/known-hosts.ts';
 import { protocolOf, send } from './protocol.ts';
 
 // ssh2 has no user certificates. It offers a key whose type and public part are those of the certificate, but then names the

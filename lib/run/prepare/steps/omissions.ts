@@ -1,20 +1,9 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
+import type { OmitOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import type { Stage } from './stage.ts';
-
-/** The options of a run that omit tasks, apart from tags. */
-export interface OmitOptions {
-  /** Omit all tasks before the first one with this title. `*` is a wildcard. */
-  readonly startAtTask?: string | undefined;
-  /** How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted. */
-  readonly finished?: ((play: string, host: string, role: string) => number) | undefined;
-  /** With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes. */
-  readonly made?: ((play: string, host: string, role: string) => ReadonlySet<string> | undefined) | undefined;
-  /** Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events. */
-  readonly hashKey?: (() => string | undefined) | undefined;
-}
 
 /** The reason for tasks that the option `finished` omits. */
 export const FINISHED = 'an earlier run finished the role';

@@ -1,14 +1,17 @@
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { BranchPart } from '../../../model/flow/branch.ts';
+import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
-import { withHandlers } from '../../converge/converge.ts';
-import type { Running } from '../../schedule/running.ts';
+import type { RunOptions } from '../../options.ts';
+import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { taskVars } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
+import type { TagBook } from './tag-book.ts';
 
 /** One step of a role in a play, or the play's own tasks. */
 export interface Stage {
@@ -30,10 +33,18 @@ export interface Stage {
   readonly selected: (task: Task) => boolean;
 }
 
+/** What the steps of a play need of their run. */
+interface Staging {
+  readonly options: RunOptions;
+  readonly extra: ExtraVars;
+  readonly tags: TagBook;
+  readonly secretFiles?: SecretFiles | undefined;
+}
+
 /** All steps of a play's roles, in order, and then the play's own tasks. */
 export function stagesOf(
   { name: playName, play, roles, hosts, views }: PlannedPlay,
-  { options, extra, tags, secretFiles }: Pick<Running, 'secretFiles' | 'options' | 'extra' | 'tags'>,
+  { options, extra, tags, secretFiles }: Staging,
 ): readonly Stage[] {
   const { drift = false } = options;
   const stages = roles.flatMap(({ use, vars }) =>
@@ -102,7 +113,7 @@ interface Source extends Omit<Stage, 'step' | 'layOut'> {
   readonly views: PlannedPlay['views'];
   /** Leave out tasks that run every time. */
   readonly drift: boolean;
-  readonly secretFiles: Running['secretFiles'];
+  readonly secretFiles: Staging['secretFiles'];
   step(context: StepContext<CheckedVars>): unknown;
 }
 

@@ -3,11 +3,11 @@ import { limitHosts } from '../../../inventory/patterns/patterns.ts';
 import { hasTemplates, withoutTemplates } from '../../../inventory/vars/templates.ts';
 import type { Playbook } from '../../../model/play.ts';
 import type { VarsSchema } from '../../../model/vars/schema.ts';
-import { deferredSecrets, hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { PlayError } from '../../../util/errors.ts';
+import { deferredSecrets, hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { VaultedSecret } from '../../../vault/current.ts';
+import type { Selection } from '../../options.ts';
 import { playHosts } from '../hosts-of.ts';
-import type { Selection } from '../plan.ts';
 import { refuseMalformed } from '../well-formed.ts';
 import { formerNames } from './vars.ts';
 

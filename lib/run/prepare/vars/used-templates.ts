@@ -1,9 +1,9 @@
 import type { Vars } from '../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { hasTemplates, isTemplateRefusal } from '../../../inventory/vars/templates.ts';
-import { deferredSecrets, isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { deferredSecrets, isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { allVars, type PlannedPlay } from '../plan.ts';
 import { taskVars } from './play-vars.ts';
 

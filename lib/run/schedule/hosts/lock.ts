@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
-import type { Underway } from '../../../host/lease/apply-record.ts';
 import type { Held } from '../../../host/commands.ts';
+import type { Underway } from '../../../host/lease/apply-record.ts';
 import { holderIn, holdScript, RECORD_END } from '../../../host/lease/lock-script.ts';
 import type { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';

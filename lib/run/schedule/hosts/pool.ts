@@ -1,27 +1,23 @@
-import type { Connection } from '../../../connection/connection.ts';
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
 import { localConnection } from '../../../connection/types/local.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
-import type { Author } from '../../../host/lease/apply-record.ts';
 import type { OnScript } from '../../../host/batches.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
 import { newShared, type Shared } from '../../../host/changes.ts';
+import type { Author } from '../../../host/lease/apply-record.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { asPlayError, type PlayError } from '../../../util/errors.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import type { Emit } from '../../emit.ts';
-import type { RunOptions } from '../../options.ts';
+import type { Connect, RunOptions } from '../../options.ts';
 
 /**
  * The most shells of a host for branches of `parallel`; further branches share them. A login has 8 channels. The common
  * shells, the lock and uploads need the others.
  */
 const BRANCH_SHELLS = 4;
-
-/** Opens a connection to a host of the inventory. */
-export type Connect = (host: InventoryHost, signal: AbortSignal | undefined) => Promise<Connection>;
 
 export interface PoolOptions {
   readonly connect: Connect;
