@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
+import { FAST } from './domain/failover.ts';
 import { isVip } from './domain/keepalived/addresses.ts';
 
 const GROUPS = ['brokers', 'proxies', 'spares'];
@@ -107,6 +108,9 @@ all:
   vars:
     # The SSH login: root, or a user with sudo.
     ${user === undefined ? '# ansible_user: ops' : `ansible_user: ${scalar(user)}`}
+    # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
+    # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
+    rabbit_failover: fast
     # The brokers' administrator. The password is in group_vars/all/vault.yml.
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 

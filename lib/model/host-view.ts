@@ -33,6 +33,8 @@ export interface RoleSettings<S extends VarsSchema> {
   /** Longer prefixes that begin with this one and belong to other roles. */
   readonly otherPrefixes?: readonly string[];
   readonly vars: S;
+  /** Defaults that depend on the host, for example on a setting of another role. They replace those of the schema. */
+  defaults?(host: HostView): CheckedVars;
 }
 
 /** A host with its variables for the role. */

@@ -56,6 +56,8 @@ export interface RoleUse {
   readonly otherPrefixes?: readonly string[];
   readonly schema: VarsSchema;
   readonly given: Readonly<Record<string, unknown>>;
+  /** Defaults that depend on the host. They replace those of the schema. */
+  defaults?(host: HostView): CheckedVars;
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
@@ -98,6 +100,7 @@ export function defineRole<const S extends VarsSchema>(definition: RoleDefinitio
       schema,
       given: withCurrentNames(given as CheckedVars, schema),
       tags: options.tags ?? [],
+      ...(definition.defaults ? { defaults: definition.defaults } : {}),
       ...(definition.appliesTo ? { appliesTo: definition.appliesTo } : {}),
       // The engine checks every host's variables against the schema first, so they have this type.
       validate: (hosts, context) => validate?.(hosts as readonly RoleHost<VarsOf<S>>[], context),

@@ -1,5 +1,6 @@
 import { PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
+import { refuseMixedFailover } from '../domain/failover.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
@@ -18,6 +19,7 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
       () => validateInstall(host.vars, context),
       () => validateBackends(host, context),
       () => validateProxyProtocol(host.vars, context),
+      () => refuseMixedFailover([host, ...context.group(host.vars.haproxy_backend_group)]),
       () => validateCheck(host.vars),
       () => certificateOf(host.vars, context),
       () => validatePorts(host, context),

@@ -9,15 +9,16 @@ export const proofParams = {
     seconds: {
       type: 'integer',
       minimum: 5,
-      maximum: 40,
+      maximum: 3600,
       default: 20,
-      description: 'Duration of a fault in seconds.',
+      description:
+        'Duration of a fault in seconds. An outage that ends only with the fault is a lower bound.',
     },
     partition_seconds: {
       type: 'integer',
       minimum: 5,
       default: 90,
-      description: 'Duration of a partition in seconds. Brokers detect it after about 60.',
+      description: 'Duration of a partition in seconds. By default, brokers detect it after about 60.',
     },
     settle_seconds: {
       type: 'integer',

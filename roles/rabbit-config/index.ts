@@ -20,6 +20,8 @@ import { pinnedTypes } from './pinned-types.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { readByBroker } from './read-by-broker.ts';
 import { configTasks, readSecrecy } from './tasks.ts';
+import { oneTickTime } from './tick-time/gate.ts';
+import { tickTimeTasks } from './tick-time/tasks.ts';
 import { validate } from './validate.ts';
 
 /**
@@ -37,7 +39,7 @@ export const rabbitConfig = defineRole({
     'Configures brokers: rabbitmq.conf, TLS for clients and between nodes, cluster formation by peer discovery.',
   validate,
   lint: lintConfig,
-  gates: [...oneCluster, ownFiles, readByBroker, possibleConfig],
+  gates: [...oneCluster, ownFiles, readByBroker, possibleConfig, oneTickTime],
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
     formationStep(blank),
@@ -54,6 +56,7 @@ export const rabbitConfig = defineRole({
       refuseConfig(managed, nodes, tls);
       const names = namesOf(nodes);
       const partitions = decide(context, nodes, files);
+      const tickTime = tickTimeTasks(hosts, nodes, files);
       // Virtual hosts belong to the whole cluster, so one running member is enough.
       const actor = actingHost(
         nodes,
@@ -74,8 +77,9 @@ export const rabbitConfig = defineRole({
                 { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false },
                 plan,
               ),
+              ...tickTime(host),
             ]
-          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan)];
+          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...tickTime(host)];
       };
     },
     ...restartSteps<Vars>(({ vars: own }) =>

@@ -5,12 +5,22 @@ import { ADVANCED, CONF, DROP_INS, FOLDER, PARTITIONS } from './paths.ts';
 /** The key in rabbitmq.conf for what a broker does in a network partition. */
 export const KEY = 'cluster_partition_handling';
 
+/** The key for the seconds of silence after which a broker assumes a partition. */
+export const TICK_KEY = 'net_ticktime';
+
+export interface TickTime {
+  readonly path: string;
+  readonly seconds: number;
+}
+
 /** The partition handling in the configuration files of a host. */
 export interface PartitionFiles {
   /** The value in our own drop-in file; undefined without one. */
   readonly ours: string | undefined;
   /** The values in other files, in the order in which the broker reads them: the last one wins. */
   readonly files: readonly { readonly path: string; readonly value: string }[];
+  /** The tick times in all files, in the same order. */
+  readonly tickTimes?: readonly TickTime[];
   /** Where the broker reads drop-in files, if not from our folder. */
   readonly elsewhere: string | undefined;
   /** The main file that the broker reads, if not our rabbitmq.conf. */
@@ -23,10 +33,14 @@ const script: Script = sh`${setConfigFiles}
 case $main in ${FOLDER}/rabbitmq | ${CONF}) ;; *) echo "main=$main" ;; esac
 case $a in ${ADVANCED}) ;; *) echo "advanced=$a" ;; esac
 case $d in ${DROP_INS}/\*.conf) ;; *) echo "elsewhere=$set_CONFIG_FILES" ;; esac
-in_conf() { sed -n 's/^[[:space:]]*${KEY}[[:space:]]*=[[:space:]]*\([a-z_]*\).*/\1/p' "$1" | sed -n '$p'; }
-in_erlang() { sed 's/%.*//' "$1" | tr -d ' \t\r\n' | sed -n "s/.*${KEY}'*,[{']*\\([a-z_]*\\).*/\\1/p"; }
+in_conf() { sed -nE "s/^[[:space:]]*(${KEY}|${TICK_KEY})[[:space:]]*=[[:space:]]*'?([a-z_0-9]*).*/\\2/p" "$1"; }
+in_erlang() { sed 's/%.*//' "$1" | tr -d ' \t\r\n' | sed -nE "h;s/.*${KEY}'*,[{']*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY}'*,([0-9]*).*/\\1/p"; }
 look() {
-  case $1 in *.config) v=$(in_erlang "$1") ;; *) v=$(in_conf "$1") ;; esac
+  case $1 in *.config) values=$(in_erlang "$1") ;; *) values=$(in_conf "$1") ;; esac
+  v=
+  for value in $values; do
+    case $value in [0-9]*) echo "tick=$value $1" ;; *) v=$value ;; esac
+  done
   if [ -z "$v" ]; then return; fi
   case $1 in ${PARTITIONS}) echo "ours=$v" ;; *) echo "other=$v $1" ;; esac
 }
@@ -46,6 +60,10 @@ function parse({ stdout }: Reply): PartitionFiles {
   const after = (word: string) =>
     lines.find((line) => line.startsWith(`${word}=`))?.slice(word.length + 1) || undefined;
   const [main, advanced] = [after('main'), after('advanced')];
+  const tickTimes = [...stdout.matchAll(/^tick=(\d+) (.+)$/gm)].map(([, seconds, path = '']) => ({
+    path,
+    seconds: Number(seconds),
+  }));
   return {
     ours: after('ours'),
     files: lines.flatMap((line) => {
@@ -53,6 +71,7 @@ function parse({ stdout }: Reply): PartitionFiles {
       return value && path ? [{ path, value }] : [];
     }),
     elsewhere: after('elsewhere'),
+    ...(tickTimes.length === 0 ? {} : { tickTimes }),
     ...(main === undefined ? {} : { main }),
     ...(advanced === undefined ? {} : { advanced }),
   };

@@ -1,3 +1,5 @@
+import { FAILOVER_FILE } from '../domain/failover.ts';
+
 /** The broker's configuration folder. */
 export const FOLDER = '/etc/rabbitmq';
 export const CONF = `${FOLDER}/rabbitmq.conf`;
@@ -12,6 +14,8 @@ export const INTER_NODE = `${FOLDER}/inter_node_tls.config`;
 export const DROP_INS = `${FOLDER}/conf.d`;
 /** Our drop-in file, for defaults that the inventory does not set. An operator's rabbitmq.conf is not touched. */
 export const PARTITIONS = `${DROP_INS}/50-ts-play-partitions.conf`;
+/** Our drop-in file for `rabbit_failover: fast`. */
+export const FAILOVER = `${DROP_INS}/${FAILOVER_FILE}`;
 
 /** Owner and group of configuration files that only the broker may read. */
 export const OWNED = { owner: 'root', group: 'rabbitmq' } as const;

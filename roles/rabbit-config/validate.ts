@@ -1,4 +1,5 @@
 import { type RoleHost, type Secret, type ValidateContext, validateAll } from '../../lib/index.ts';
+import { refuseMixedFailover } from '../domain/failover.ts';
 import { rabbitValue } from '../domain/formats.ts';
 import { isSecretName } from '../domain/passwords.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
@@ -8,10 +9,13 @@ import { settings } from './conf.ts';
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */
 export function validate(
   hosts: readonly RoleHost<Vars>[],
-  { designOnly = false }: Pick<ValidateContext, 'designOnly'> = {},
+  { designOnly = false, playHosts = [] }: Partial<ValidateContext> = {},
 ): void {
   const checks = [validateAdvanced, validateTls, validateListeners, validateSettings];
-  validateAll(hosts.flatMap(({ vars }) => checks.map((check) => () => check(vars, designOnly))));
+  validateAll([
+    ...hosts.flatMap(({ vars }) => checks.map((check) => () => check(vars, designOnly))),
+    () => refuseMixedFailover(playHosts),
+  ]);
 }
 
 function validateAdvanced(own: Vars, designOnly: boolean): void {

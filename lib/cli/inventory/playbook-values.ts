@@ -1,9 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
+import type { HostView } from '../../model/host-view.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
+import { HostViews } from '../../run/prepare/vars/host-views.ts';
 import type { Place } from '../../util/errors.ts';
 import type { Sources } from '../project/sources.ts';
 import type { SetValue } from './explain.ts';
@@ -23,9 +25,9 @@ type Named = readonly [variable: string, value: SetValue];
 
 /** The roles of one play. */
 interface PlayValues {
-  readonly hosts: ReadonlySet<string>;
-  readonly defaults: readonly Named[];
-  readonly given: readonly Named[];
+  readonly hosts: ReadonlyMap<string, HostView>;
+  defaults(host: HostView): readonly Named[];
+  given(): readonly Named[];
 }
 
 /** Reads the values from the playbook's plays. A playbook with parameters needs them in `-e`. */
@@ -34,16 +36,26 @@ export async function playbookValues(
   { inventory, extra }: Sources,
 ): Promise<PlaybookValues> {
   const { playbook } = await makePlaybook(loaded, { inventory, extraVars: extra, write: false });
+  const views = new HostViews(inventory, extra);
   const plays = playbook.plays.map(({ name, hosts, roles = [] }): PlayValues => {
     const uses = roles.filter(isRoleUse);
+    const matched = playHosts(name, hosts, inventory, () => {}).hosts;
+    views.add(uses, matched);
+    const defaults = uses.flatMap((use) => defaultsOf(use, files));
+    const given = uses.flatMap((use) => givenOf(use, name, files));
     return {
-      hosts: new Set(playHosts(name, hosts, inventory, () => {}).hosts.map((host) => host.name)),
-      defaults: uses.flatMap((use) => defaultsOf(use, files)),
-      given: uses.flatMap((use) => givenOf(use, name, files)),
+      hosts: new Map(matched.map((host) => [host.name, views.of(host)])),
+      defaults: (host) => [...defaults, ...uses.flatMap((use) => hostDefaultsOf(use, host))],
+      given: () => given,
     };
   });
   const collect = (part: 'defaults' | 'given') => (host: string) =>
-    new Map(plays.filter(({ hosts }) => hosts.has(host)).flatMap((play) => play[part]));
+    new Map(
+      plays.flatMap((play) => {
+        const view = play.hosts.get(host);
+        return view === undefined ? [] : play[part](view);
+      }),
+    );
   return { defaults: collect('defaults'), given: collect('given') };
 }
 
@@ -58,6 +70,14 @@ function defaultsOf({ name: role, schema }: RoleUse, files: readonly string[]): 
         ]
       : [],
   );
+}
+
+function hostDefaultsOf(use: RoleUse, host: HostView): readonly Named[] {
+  const from = `default of ${use.name} for this host`;
+  return Object.entries(use.defaults?.(host) ?? {}).map(([variable, value]) => [
+    variable,
+    { value, place: {}, from },
+  ]);
 }
 
 function givenOf({ name: role, given }: RoleUse, play: string, files: readonly string[]): readonly Named[] {

@@ -147,7 +147,8 @@ function planPlay(
   const roles = uses.flatMap((use) => {
     const own = mistakes.attempt(() => hosts.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
     const vars = new Map<string, CheckedVars>();
-    for (const host of own ?? []) mistakes.attempt(() => vars.set(host.name, roleVars(use, host, extra)));
+    for (const host of own ?? [])
+      mistakes.attempt(() => vars.set(host.name, roleVars(use, host, extra, use.defaults?.(views.of(host)))));
     return vars.size === own?.length ? [{ use, vars }] : [];
   });
   const idle = wanted.length > 0 && uses.length === 0;

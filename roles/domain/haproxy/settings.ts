@@ -1,4 +1,5 @@
 import type { HostView, RoleSettings, StepContext, VarsOf, VarsSchema } from '../../../lib/index.ts';
+import { FAST, hasFastFailover } from '../failover.ts';
 import { backendVars } from './settings/backend.ts';
 import { frontVars } from './settings/front.ts';
 import { installVars } from './settings/install.ts';
@@ -19,6 +20,7 @@ export const haproxySettings = {
   name: 'haproxy-build',
   prefix: 'haproxy_',
   vars: haproxyVars,
+  defaults: (host: HostView) => (hasFastFailover(host) ? FAST.haproxy : {}),
 } as const satisfies RoleSettings<typeof haproxyVars>;
 
 /** Whether ts-play installs and configures HAProxy on a host. Otherwise it belongs to others. */

@@ -1,4 +1,5 @@
 import type { HostView, RoleSettings, VarsOf, VarsSchema } from '../../../lib/index.ts';
+import { FAST, hasFastFailover } from '../failover.ts';
 
 /** The variables of keepalived-build. */
 export const keepalivedVars = {
@@ -149,9 +150,10 @@ export const keepalivedVars = {
     },
     keepalived_check_interval: {
       type: 'integer',
-      minimum: 2,
+      minimum: 1,
       default: 2,
-      description: 'Seconds between two health checks of HAProxy; a check takes at most one second',
+      description:
+        'Seconds between two health checks of HAProxy; a check takes at most one second. With `rabbit_failover: fast` the default is 1',
     },
     keepalived_check_fall: {
       type: 'integer',
@@ -191,6 +193,7 @@ export const keepalivedSettings = {
   name: 'keepalived-build',
   prefix: 'keepalived_',
   vars: keepalivedVars,
+  defaults: (host: HostView) => (hasFastFailover(host) ? FAST.keepalived : {}),
 } as const satisfies RoleSettings<typeof keepalivedVars>;
 
 /** Whether ts-play installs and configures Keepalived on a host. Otherwise it belongs to others. */

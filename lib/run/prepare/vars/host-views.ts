@@ -96,6 +96,6 @@ export class HostViews {
     const uses = this.#uses.get(host.name) ?? [];
     const use = uses.findLast((each) => each.schema === schema && each.given[name] !== undefined);
     const unused: RoleUse = { ...role, schema, given: {}, tags: [], steps: [], validate: () => {} };
-    return roleVar(use ?? unused, host, this.#extra, name);
+    return roleVar(use ?? unused, host, this.#extra, name, role.defaults?.(this.of(host)));
   }
 }

@@ -13,12 +13,18 @@ import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
  * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the inventory, the default.
  * @throws PlayError `input` with the place of an invalid value
  */
-export function roleVars(role: RoleUse, host: InventoryHost, extra: ExtraVars): CheckedVars {
+export function roleVars(
+  role: RoleUse,
+  host: InventoryHost,
+  extra: ExtraVars,
+  defaults: CheckedVars = {},
+): CheckedVars {
   const mistakes = new Mistakes();
   const given: Record<string, unknown> = {};
   for (const [name, schema] of Object.entries(role.schema.properties)) {
     mistakes.attempt(() => {
-      given[name] = givenValue(name, schema, role, host, extra);
+      const value = givenValue(name, schema, role, host, extra);
+      given[name] = value === undefined ? defaults[name] : value;
     });
   }
   const { values = {}, problems = [] } = mistakes.attempt(() => checkValues(role.schema, given)) ?? {};
@@ -34,11 +40,17 @@ export function roleVars(role: RoleUse, host: InventoryHost, extra: ExtraVars): 
  * One of a host's variables for a role; undefined if it is not set. The others are not checked.
  * @throws PlayError `input` with the place of an invalid value
  */
-export function roleVar(role: RoleUse, host: InventoryHost, extra: ExtraVars, name: string): unknown {
+export function roleVar(
+  role: RoleUse,
+  host: InventoryHost,
+  extra: ExtraVars,
+  name: string,
+  defaults?: CheckedVars,
+): unknown {
   const { [name]: property } = role.schema.properties;
   if (property === undefined) return undefined;
   const schema = { type: 'object', additionalProperties: false, properties: { [name]: property } } as const;
-  return roleVars({ ...role, schema }, host, extra)[name];
+  return roleVars({ ...role, schema }, host, extra, defaults)[name];
 }
 
 /**

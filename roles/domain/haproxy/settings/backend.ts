@@ -45,7 +45,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '5s',
-    description: 'Time limit for a connection to a broker',
+    description: 'Time limit for a connection to a broker. With `rabbit_failover: fast` the default is 1s',
   },
   haproxy_timeout_server: {
     type: 'string',
@@ -71,7 +71,7 @@ export const backendVars = {
     minimum: 100,
     default: 5000,
     description:
-      'Milliseconds between two checks of a broker; at most one second while its state is about to change',
+      'Milliseconds between two checks of a broker; at most one second while its state is about to change. With `rabbit_failover: fast` the default is 1000',
   },
   haproxy_check_rise: {
     type: 'integer',
@@ -89,7 +89,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '5s',
-    description: 'Time limit for the answer to a check',
+    description: 'Time limit for the answer to a check. With `rabbit_failover: fast` the default is 1s',
   },
   haproxy_check_port: {
     type: 'integer',

@@ -49,6 +49,8 @@ export interface Live {
   readonly partitions: readonly string[];
   /** Its `cluster_partition_handling` in effect, as in `pause_minority`. */
   readonly partitionHandling: string | null;
+  /** Its `net_ticktime` in effect, in seconds. */
+  readonly tickTime?: number | null;
   readonly vhosts: readonly string[] | null;
   readonly users: readonly BrokerUser[] | null;
   /** The names of the connections of the user guest, on all nodes. */

@@ -78,6 +78,13 @@ export const vars = {
       default: ['rabbitmq_management'],
       description: 'Plugins to enable on every node. Others stay unchanged.',
     },
+    rabbit_failover: {
+      type: 'string',
+      enum: ['standard', 'fast'],
+      default: 'standard',
+      description:
+        '`fast`: brokers, HAProxy and Keepalived give up a silent host after seconds instead of a minute, also one that only stalls. Set it for brokers and proxies alike.',
+    },
     rabbit_admin_user: {
       type: 'string',
       minLength: 1,
