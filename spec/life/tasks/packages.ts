@@ -17,7 +17,7 @@ dpkg --remove-architecture i386
 rm -f /etc/apt/*/zz* /var/lib/apt/lists/127.0.0.1* /var/lib/apt/extended_states`;
 
 /** `deb NAME VERSION [FIELD]` builds an empty package; `publish NAME [FIELD]` makes a repository of those; `offer` also uses it. */
-const TOOLS = sh`cd ${ROOT}
+export const TOOLS = sh`cd ${ROOT}
 deb() {
   mkdir -p b/DEBIAN r
   printf "Package: $1\nVersion: $2\nArchitecture: \${4:-all}\nMaintainer: x\nDescription: x\n\${3:+$3\n}" >b/DEBIAN/control

@@ -14,6 +14,17 @@ const initScript = sh`printf '#!/bin/sh\n### BEGIN INIT INFO\n# Provides: zz\n# 
 const also = sh`${unit(`${SLEEPS}[Install]\nAlso=zz.timer\n`)}; ${unit(`[Timer]\nOnCalendar=yearly\n${WANTED}`, 'zz.timer')}`;
 const alias = sh`${unit(SLEEPS + WANTED, 'zzreal.service')}; ln -s zzreal.service /lib/systemd/system/zz.service`;
 
+/** Each defines `zz.service` in another way. */
+export const UNITS = [
+  plain,
+  unit(SLEEPS),
+  unit(`${SLEEPS}ExecReload=/bin/true\n${WANTED}Alias=zzother.service\n`),
+  unit(`[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n${WANTED}`),
+  initScript,
+  also,
+  alias,
+];
+
 /** The kind of unit, its starting state, the wish, and the unit that `systemctl is-enabled` is asked for. */
 const ENABLEMENT: readonly (readonly [string, Script, boolean, string?])[] = [
   ['a new init script', initScript, true],

@@ -5,8 +5,9 @@ import { ROOT } from './world.ts';
 /** Network settings belong to the lab's host alone. */
 const name = 'net.ipv4.tcp_fin_timeout';
 
-export const resetSystem = sh`sed -i '/^zz/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid
-rm -f /etc/sysctl.d/*zz* /etc/sysctl.d/*ts-play*; : >/etc/sysctl.conf; sysctl -qw ${name}=60`;
+export const resetAccounts = sh`sed -i '/^zz/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid`;
+export const resetSysctl = sh`rm -f /etc/sysctl.d/*zz* /etc/sysctl.d/*ts-play*; : >/etc/sysctl.conf; sysctl -qw ${name}=60`;
+export const resetSystem = sh`${resetAccounts}; ${resetSysctl}`;
 
 const home = `${ROOT}/home`;
 const groups = sh`for g in zzold zznew zzmore; do groupadd $g; done`;

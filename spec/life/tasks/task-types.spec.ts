@@ -7,7 +7,7 @@ import { files } from './files.ts';
 import { packageCases, resetPackages } from './packages.ts';
 import { resetServices, services } from './services.ts';
 import { resetSystem, system } from './system.ts';
-import { openHost, RESET, ROOT, withAcl } from './world.ts';
+import { openHost, PREPARE, RESET, ROOT, withAcl } from './world.ts';
 
 const HOST = 'hadoop001';
 const open = () => openHost(HOST);
@@ -16,12 +16,8 @@ describe('task types on a host with a history', function () {
   this.timeout('5m');
   before(async () => {
     await lab('down');
-    await lab('up', '--hosts', '1', '--profile', `${packageRoot}/spec/life/tasks/tasks.profile.yml`);
-    await on(HOST, 'timeout 120 systemctl is-system-running --wait');
-    await on(
-      HOST,
-      `systemd-run -q python3 -m http.server -b 127.0.0.1 -d ${ROOT} 8099; curl -s --retry 9 --retry-connrefused 127.0.0.1:8099`,
-    );
+    await lab('up', '--hosts', '2', '--profile', `${packageRoot}/spec/life/tasks/tasks.profile.yml`);
+    await on(HOST, PREPARE.reveal());
   });
   after(() => lab('down'));
 

@@ -11,6 +11,11 @@ export const ROOT = '/srv/c';
 /** Serves them on the host. */
 export const SERVER = 'http://127.0.0.1:8099';
 
+/** Waits for the boot, and starts that server. */
+export const PREPARE = sh`timeout 120 systemctl is-system-running --wait || :
+systemctl -q is-active case-files || systemd-run -q -u case-files python3 -m http.server -b 127.0.0.1 -d ${ROOT} 8099
+curl -s --retry 9 --retry-connrefused ${SERVER}`;
+
 /** For files on the controller. */
 export const folder = mkdtempSync(join(tmpdir(), 'ts-play-tasks-'));
 process.on('exit', () => rmSync(folder, { recursive: true }));

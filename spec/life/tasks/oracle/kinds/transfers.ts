@@ -1,0 +1,85 @@
+import { createHash } from 'node:crypto';
+import { action, archive, download, lines, sh } from '../../../../../lib/index.ts';
+import { chance, pick } from '../../../../oracle/random.ts';
+import { ROOT, SERVER } from '../../world.ts';
+import type { Kind } from '../kind.ts';
+import { attributes, history, isKept, maybe, PATH, parent, replacing, startingFile } from '../paths.ts';
+
+export const downloadKind: Kind = {
+  name: 'download',
+  weight: 8,
+  make(random) {
+    const given = lines(
+      startingFile(random, pick(random, ['old', 'new'])),
+      sh`printf new >source`,
+      history(random, 'source'),
+    );
+    const name = chance(random, 0.9) ? 'source' : 'gone';
+    const same = attributes(random);
+    if (chance(random, 0.5)) {
+      const src = `${ROOT}/${name}`;
+      return {
+        given,
+        ansible: { module: 'copy', args: { ...same, src, dest: PATH, remote_src: true, follow: true } },
+        tasks: () => download({ ...same, source: { onHost: src }, to: PATH }),
+      };
+    }
+    const url = `${SERVER}/${name}`;
+    const text = maybe(random, ['new', 'new', 'old'], 0.7);
+    const sha256 = text && createHash('sha256').update(text).digest('hex');
+    return {
+      given,
+      ansible: {
+        module: 'get_url',
+        args: { ...same, url, dest: PATH, checksum: sha256 && `sha256:${sha256}` },
+      },
+      tasks: () => download({ ...same, source: { url }, to: PATH, ...(sha256 && { sha256 }) }),
+    };
+  },
+  deliberate: {
+    ...replacing,
+    'a URL without a checksum is not asked again': (each) =>
+      'url' in each.args &&
+      !each.args['checksum'] &&
+      isKept({ ...each, key: 'content d/f' }) &&
+      each.ours.status !== 'failed',
+  },
+};
+
+export const archiveKind: Kind = {
+  name: 'archive',
+  weight: 3,
+  make(random) {
+    const src = `/tmp/zz.${pick(random, ['tar', 'tgz', 'zip'])}`;
+    const isZip = src.endsWith('zip');
+    const strip = isZip ? undefined : maybe(random, [1, 2]);
+    const { owner, group } = strip ? {} : attributes(random);
+    return {
+      given: lines(
+        parent(random),
+        sh`mkdir -p d/f top/bin top/empty; echo a >top/bin/run; echo b >top/${pick(random, ['.b', 'é b', '-b'])}`,
+        maybe(random, [sh`ln -s bin/run top/link`, sh`ln top/bin/run top/bin/hard`]),
+        history(random, 'top/bin/run'),
+        history(random, 'd/f'),
+        isZip ? sh`python3 -m zipfile -c ${src} top` : sh`tar -caf ${src} top`,
+      ),
+      ansible: {
+        module: 'unarchive',
+        args: {
+          src,
+          dest: PATH,
+          remote_src: true,
+          owner,
+          group,
+          extra_opts: strip && [`--strip-components=${strip}`],
+        },
+      },
+      // Ansible writes no stamp.
+      tasks: () => [
+        archive({ source: { onHost: src }, to: PATH, strip, owner, group }),
+        action({ title: 'remove the stamp', run: sh`rm ${PATH}/.ts-play-archive` }),
+      ],
+    };
+  },
+  deliberate: {},
+};
