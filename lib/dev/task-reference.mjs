@@ -1,6 +1,6 @@
 // @ts-check
 // The reference in docs/tasks.md, generated from the types and doc comments in lib/tasks.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
 
@@ -35,8 +35,11 @@ export function taskReference(root) {
 function tasksIn(path) {
   const file = new Declarations(path);
   const exported = file.all.filter(({ isExported }) => isExported);
+  // A task type with a folder of its own may have its types there.
+  const apart = path.replace(/\.ts$/, '/want.ts');
+  const wants = existsSync(apart) ? new Declarations(apart) : file;
   // The first type has the arguments; the others are parts of it.
-  const types = exported.filter(({ name }) => name.endsWith('Want'));
+  const types = wants.all.filter(({ name, isExported }) => isExported && name.endsWith('Want'));
   return exported
     .filter(({ code }) => TASK.test(code))
     .map(({ name, doc }) => {
@@ -46,7 +49,7 @@ function tasksIn(path) {
       const used = [...new Set(example.match(/\b[a-z]\w*(?=\()|\bsh(?=`)/g))].sort().join(', ');
       const parts = types.flatMap((type, i) => [
         `${i > 0 ? `\`${type.name}\`: ` : ''}${prose(type.doc)}`,
-        argumentTable(file.forms(type.name)),
+        argumentTable(wants.forms(type.name)),
       ]);
       const code = `\`\`\`ts\nimport { ${used} } from 'ts-play';\n\n${example.trim()};\n\`\`\``;
       return {

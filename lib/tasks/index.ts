@@ -24,6 +24,7 @@ export { type PackageRepositoryWant, packageRepository } from './packages/packag
 export { type PackageUpgradeWant, packageUpgrade } from './packages/package-upgrade.ts';
 export { daemonReload, reload, restart } from './services/handlers.ts';
 export { type ServiceWant, service, type UnitState, unitFact } from './services/service.ts';
+export { closedPorts, type FirewallWant, firewall } from './system/firewall.ts';
 export { type RebootWant, reboot, requireReboot } from './system/reboot.ts';
 export { type SysctlWant, sysctl } from './system/sysctl.ts';
 export { type ArchiveWant, archive } from './transfers/archive.ts';

@@ -1,0 +1,92 @@
+import { keysOf } from '../../model/keys.ts';
+import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
+import { lines } from '../../util/sh.ts';
+import { type Plan, planOf } from './firewall/plan.ts';
+import { trafficText } from './firewall/rules.ts';
+import { BACKENDS, type Firewall, firewallsFact } from './firewall/state.ts';
+import { type FirewallWant, portsOf, trafficOf, validate } from './firewall/want.ts';
+
+export { closedPorts } from './firewall/closed.ts';
+export type { FirewallWant };
+
+export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
+  name: 'firewall',
+  keys: keysOf<FirewallWant>({
+    port: true,
+    protocol: true,
+    from: true,
+    state: true,
+    exclusive: true,
+    enabled: true,
+    zone: true,
+    backend: true,
+  }),
+  title,
+  claims,
+  validate,
+  fact: () => firewallsFact,
+  diff: (installed, want) => changesOf(planOf(installed, want)),
+  after(installed, want) {
+    const { before, after } = planOf(installed, want);
+    return installed.map((each) => (each === before ? after : each));
+  },
+  apply(want, _changes, installed) {
+    const { before, after, edits, turns } = planOf(installed, want);
+    const backend = BACKENDS[before.backend];
+    return lines(backend.edit(edits, before.isRunning), turns && backend.turn(after.isRunning));
+  },
+};
+
+/**
+ * Open or closed ports in firewalld or ufw. A change that would close the SSH port of the run is refused.
+ * @example
+ * firewall({ port: [22, 80, 443], enabled: true })
+ */
+export const firewall = defineTask(firewallType);
+
+function title(want: FirewallWant): string {
+  const { from, state = 'open', exclusive, enabled, zone } = want;
+  const ports = portsOf(want).map(trafficText).join(', ');
+  return [
+    'firewall',
+    enabled !== undefined && `${enabled ? 'on' : 'off'}${ports && ','}`,
+    ports && `${ports} ${state}`,
+    from && `${exclusive && from.length > 0 ? 'only ' : ''}to ${[from].flat().join(', ') || 'nobody'}`,
+    zone && `in the zone ${zone}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function claims(want: FirewallWant): Claims {
+  const { from, state = 'open', exclusive, enabled, zone, backend = 'firewall' } = want;
+  const name = zone ? `${backend} zone ${zone}` : backend;
+  const whole = exclusive ? `open only to ${[from].flat().sort().join(', ')}` : state;
+  return Object.fromEntries([
+    ...trafficOf(want).map((traffic) => [`${name} ${trafficText(traffic)}`, state]),
+    // A task that closes the port to all senders would remove the rules of this one.
+    ...(state === 'open' ? portsOf(want).map((ports) => [`${name} ${trafficText(ports)}`, whole]) : []),
+    ...(enabled === undefined ? [] : [[`${backend} state`, enabled ? 'on' : 'off']]),
+  ]);
+}
+
+/** One change for each rule, although it is in two chains. */
+function changesOf({ before, after, edits, turns }: Plan): readonly Change[] {
+  const rules = new Map<string, Change>();
+  const stored = after.isRunning ? '' : ` (${after.backend} is off)`;
+  for (const { how, rule, chain } of edits) {
+    const what = `${trafficText(rule)}${before.backend === 'ufw' ? '' : ` in the zone ${chain.name}`}`;
+    const action = rule.allows ? 'allow' : 'deny';
+    const [from, to] =
+      how === 'remove' ? [action, 'no rule'] : ['no rule', how === 'prepend' ? `${action} first` : action];
+    rules.set(what, { what, from: rules.get(what)?.from ?? from, to: `${to}${stored}` });
+  }
+  return [
+    ...rules.values(),
+    ...(turns ? [{ what: before.backend, from: stateOf(before), to: stateOf(after) }] : []),
+  ];
+}
+
+function stateOf({ isRunning, isEnabled }: Firewall): string {
+  return `${isRunning ? 'on' : 'off'}${isRunning === isEnabled ? '' : ' until the next boot'}`;
+}

@@ -1,0 +1,29 @@
+import type { Script } from '../../../util/sh.ts';
+import type { Chain, Edit, Rule } from './rules.ts';
+
+/** A part of a probe's output, by the name in its line `== NAME`. */
+export type Section = (name: string) => string | undefined;
+
+/** What a program's probe has found. */
+export interface Ruleset {
+  readonly isRunning: boolean;
+  /** It starts at boot. */
+  readonly isEnabled: boolean;
+  readonly chains: readonly Chain[];
+  /** The chain of interfaces that have none. */
+  readonly defaultZone?: string | undefined;
+  /** Rules in the syntax of iptables that the program loads besides its own. */
+  readonly raw: string;
+}
+
+/** A program that manages the firewall of a host. */
+export interface Backend {
+  /** Prints nothing if the program is not installed. */
+  readonly probe: Script;
+  parse(section: Section): Ruleset | undefined;
+  /** The `words` of a new rule. */
+  wordsOf(rule: Rule): readonly string[];
+  edit(edits: readonly Edit[], isRunning: boolean): Script;
+  /** Turns it on or off, now and at boot. */
+  turn(on: boolean): Script;
+}

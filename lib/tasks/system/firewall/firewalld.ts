@@ -1,0 +1,149 @@
+import { lines, sh } from '../../../util/sh.ts';
+import type { Backend } from './backend.ts';
+import {
+  type Chain,
+  familyOf,
+  isNetwork,
+  protocolOf,
+  type Rule,
+  rangeOf,
+  rangeText,
+  type Traffic,
+} from './rules.ts';
+
+/** Changes the running and the permanent rules separately: a reload would drop the running rules of others. */
+export const firewalld: Backend = {
+  probe: sh`if command -v firewall-cmd >/dev/null; then
+  echo '== firewalld'
+  systemctl is-enabled firewalld
+  grep '^DefaultZone=' /etc/firewalld/firewalld.conf
+  if systemctl is-active -q firewalld; then
+    echo '== running'; firewall-cmd --list-all-zones || exit
+    echo '== permanent'; firewall-cmd --permanent --list-all-zones || exit
+  else echo '== permanent'; firewall-offline-cmd --list-all-zones || exit; fi
+  for folder in /usr/lib /etc; do
+    echo "== $folder"
+    if cd "$folder/firewalld/services"; then grep -soHE '<(port|protocol|include) [^>]*>' -- *.xml; fi
+  done
+  echo '== firewalld raw'; grep -s INPUT /etc/firewalld/direct.xml
+fi`,
+  parse(section) {
+    const settings = section('firewalld');
+    if (settings === undefined) return undefined;
+    const services = servicesIn([section('/etc') ?? '', section('/usr/lib') ?? '']);
+    const zones = (name: string) =>
+      (section(name)?.match(/^\S.*(\n[ \t].*)+/gm) ?? []).map((text) =>
+        zoneOf(text, name === 'permanent', services),
+      );
+    return {
+      isRunning: section('running') !== undefined,
+      isEnabled: /^enabled$/m.test(settings),
+      chains: [...zones('running'), ...zones('permanent')],
+      defaultZone: /^DefaultZone=(\S+)/m.exec(settings)?.[1] ?? 'public',
+      raw: section('firewalld raw') ?? '',
+    };
+  },
+  wordsOf({ allows, protocol = '', ports, from, priority }) {
+    if (allows && !from && !priority)
+      return ports ? ['port', `${rangeText(ports)}/${protocol}`] : ['protocol', protocol];
+    const parts = [
+      priority && `priority="${priority}"`,
+      from && `family="${familyOf(from)}" source address="${from}"`,
+      ports ? `port port="${rangeText(ports)}" protocol="${protocol}"` : `protocol value="${protocol}"`,
+    ];
+    return ['rich-rule', `rule ${parts.filter(Boolean).join(' ')} ${allows ? 'accept' : 'reject'}`];
+  },
+  edit(edits, isRunning) {
+    // A call takes a third of a second, and accepts many options of one kind.
+    const calls = new Map<string, readonly string[]>();
+    for (const { how, rule, chain } of edits) {
+      const [kind, value] = rule.words ?? [];
+      const program = isRunning
+        ? ['firewall-cmd', ...(chain.isPermanent ? ['--permanent'] : [])]
+        : ['firewall-offline-cmd'];
+      const start = [...program, `--zone=${chain.name}`];
+      const option = `--${how === 'remove' ? how : 'add'}-${kind}${kind === 'service' && !isRunning ? '-from-zone' : ''}`;
+      const key = [...start, option].join(' ');
+      calls.set(key, [...(calls.get(key) ?? start), `${option}=${value}`]);
+    }
+    return lines(...[...calls.values()].map((words) => sh`${words}`));
+  },
+  turn: (on) => sh`systemctl ${on ? 'enable' : 'disable'} --now firewalld`,
+};
+
+type Services = (name: string) => readonly Traffic[];
+
+/** @param folders the elements of their files; the first folder that has a service defines it */
+function servicesIn(folders: readonly string[]): Services {
+  const rows = folders.map((text) => text.replaceAll("'", '"').split('\n'));
+  const read = (name: string, outer: readonly string[]): readonly Traffic[] => {
+    const own = rows
+      .map((all) => all.filter((row) => row.startsWith(`${name}.xml:`)))
+      .find(({ length }) => length > 0);
+    return (outer.includes(name) ? [] : (own ?? [])).flatMap((row) => {
+      const included = attribute(row, 'service');
+      return included ? read(included, [...outer, name]) : [trafficIn(row)];
+    });
+  };
+  return (name) => read(name, []);
+}
+
+function attribute(text: string, name: string): string | undefined {
+  return new RegExp(`[ <]${name}="([^"]+)"`).exec(text)?.[1];
+}
+
+/** Of an element of a service, or of a rich rule. */
+function trafficIn(text: string): Traffic {
+  const port = attribute(text, 'port');
+  return {
+    protocol: protocolOf(attribute(text, 'protocol') ?? attribute(text, 'protocol value')),
+    ports: port ? rangeOf(port) : undefined,
+  };
+}
+
+function zoneOf(text: string, isPermanent: boolean, services: Services): Chain {
+  const list = (name: string) => new RegExp(`^ +${name}:(.*)`, 'm').exec(text)?.[1]?.match(/\S+/g) ?? [];
+  const rules: Rule[] = [
+    ...(text.match(/(?<=^\s+)rule .*\S/gm) ?? []).flatMap((rule) => richRules(rule, services)),
+    ...list('services').flatMap((name) => split({ allows: true, words: ['service', name] }, services(name))),
+    ...list('protocols').map((name) => ({
+      allows: true,
+      protocol: protocolOf(name),
+      words: ['protocol', name],
+    })),
+    ...list('ports').map((word) => {
+      const [port = '', protocol] = word.split('/');
+      return { allows: true, protocol, ports: rangeOf(port), words: ['port', word] };
+    }),
+  ];
+  return {
+    name: text.replace(/\s.*/s, ''),
+    isPermanent,
+    sources: list('sources'),
+    interfaces: list('interfaces'),
+    rules: rules.sort((a, b) => (a.priority ?? 0) - (b.priority ?? 0) || Number(a.allows) - Number(b.allows)),
+    allows: list('target')[0] === 'ACCEPT',
+  };
+}
+
+function richRules(text: string, services: Services): readonly Rule[] {
+  const bare = text.replaceAll(/"[^"]*"/g, '');
+  const action = / (accept|reject|drop)\b/.exec(bare)?.[1];
+  if (action === undefined || / icmp-/.test(bare)) return [];
+  const [source, family, service] = ['source address', 'family', 'service name'].map((name) =>
+    attribute(text, name),
+  );
+  const from = source !== undefined && isNetwork(source) ? source : undefined;
+  const rule = {
+    allows: action === 'accept',
+    from: from ?? (family && (family === 'ipv4' ? '0.0.0.0/0' : '::/0')),
+    priority: Number(attribute(text, 'priority') ?? 0),
+    isConditional: / (destination|source-port) /.test(bare) || (from === undefined && / source /.test(bare)),
+    words: ['rich-rule', text],
+  };
+  return split(rule, service ? services(service) : [/ source-port /.test(bare) ? {} : trafficIn(text)]);
+}
+
+function split(rule: Rule, parts: readonly Traffic[]): readonly Rule[] {
+  return parts.map((part) => ({ ...rule, ...part, words: parts.length === 1 ? rule.words : undefined }));
+}

@@ -1,0 +1,142 @@
+import { BlockList, isIPv6 } from 'node:net';
+
+/** The first and the last port. */
+export type Range = readonly [number, number];
+
+/** Incoming packets. A missing property stands for all values. */
+export interface Traffic {
+  readonly protocol?: string | undefined;
+  readonly ports?: Range | undefined;
+  /** An address or a network. */
+  readonly from?: string | undefined;
+}
+
+export interface Rule extends Traffic {
+  readonly allows: boolean;
+  /** It has conditions that are not evaluated here, such as an interface or an IP set. */
+  readonly isConditional?: boolean;
+  /** The rule in the words of its program. Missing if it can't be removed alone, such as one port of a service with two. */
+  readonly words?: readonly string[] | undefined;
+  /** In firewalld, lower numbers come first. */
+  readonly priority?: number;
+}
+
+/** Rules of which the first match decides: a zone of firewalld, now or after a reload; or those of ufw for one IP version. */
+export interface Chain {
+  readonly name: string;
+  readonly isPermanent: boolean;
+  /** The senders that it is for. */
+  readonly sources: readonly string[];
+  readonly interfaces: readonly string[];
+  readonly rules: readonly Rule[];
+  /** For packets that match no rule. */
+  readonly allows: boolean;
+}
+
+export interface Edit {
+  readonly how: 'append' | 'prepend' | 'remove';
+  readonly rule: Rule;
+  readonly chain: Chain;
+}
+
+/** From `80`, `6000-6500` or `6000:6500`. */
+export function rangeOf(text: string | number): Range {
+  const [first = Number.NaN, last = first] = String(text).split(/[-:]/).map(Number);
+  return [first, last];
+}
+
+export function rangeText([first, last]: Range, separator = '-'): string {
+  return first === last ? String(first) : `${first}${separator}${last}`;
+}
+
+/** As in `80/tcp from 10.0.0.0/8`. */
+export function trafficText({ protocol = 'all', ports, from }: Traffic): string {
+  const sender = from === undefined || prefixOf(from) === 0 ? '' : ` from ${from}`;
+  return `${ports ? `${rangeText(ports)}/` : ''}${protocol}${sender}`;
+}
+
+/** Both programs also accept the number of a protocol. */
+export function protocolOf(word: string | undefined): string | undefined {
+  return word === '112' ? 'vrrp' : word;
+}
+
+export function familyOf(network: string): 'ipv4' | 'ipv6' {
+  return isIPv6(addressOf(network)) ? 'ipv6' : 'ipv4';
+}
+
+export function prefixOf(network: string): number {
+  return Number(network.split('/')[1] ?? (familyOf(network) === 'ipv6' ? 128 : 32));
+}
+
+function addressOf(network: string): string {
+  return network.replace(/\/\d+$/, '');
+}
+
+export function isNetwork(text: string): boolean {
+  return isInNetwork(text, text);
+}
+
+/** False for a text that is no network, such as the name of an IP set. */
+export function isInNetwork(inner: string | undefined, outer: string | undefined): boolean {
+  if (outer === undefined || inner === undefined) return outer === undefined;
+  const family = familyOf(outer);
+  if (familyOf(inner) !== family || prefixOf(inner) < prefixOf(outer)) return false;
+  try {
+    const list = new BlockList();
+    list.addSubnet(addressOf(outer), prefixOf(outer), family);
+    return list.check(addressOf(inner), family);
+  } catch {
+    return false;
+  }
+}
+
+const ALL: Range = [0, 65535];
+
+export function isWithin(inner: Traffic, outer: Traffic): boolean {
+  const [own, other] = [inner.ports ?? ALL, outer.ports ?? ALL];
+  return (
+    (outer.protocol ?? inner.protocol) === inner.protocol &&
+    own[0] >= other[0] &&
+    own[1] <= other[1] &&
+    isInNetwork(inner.from, outer.from)
+  );
+}
+
+export function hasOverlap(one: Traffic, other: Traffic): boolean {
+  const [a, b] = [portsOf(one), portsOf(other)];
+  return (
+    (one.protocol ?? other.protocol) === (other.protocol ?? one.protocol) &&
+    a[0] <= b[1] &&
+    b[0] <= a[1] &&
+    (isInNetwork(one.from, other.from) || isInNetwork(other.from, one.from))
+  );
+}
+
+/** VRRP has no ports, so no rule for a port matches it. */
+function portsOf({ protocol, ports }: Traffic): Range {
+  return ports ?? (protocol === 'vrrp' ? [0, 0] : ALL);
+}
+
+/** The rule that allows all of the traffic, or else denies some of its ports. Bans of some of its senders don't count. */
+export function decidingRule({ rules }: Chain, traffic: Traffic): Rule | undefined {
+  return rules.find(
+    (rule) =>
+      !rule.isConditional &&
+      (rule.allows
+        ? isWithin(traffic, rule)
+        : hasOverlap(traffic, rule) && isInNetwork(traffic.from, rule.from)),
+  );
+}
+
+/** Whether all of the traffic passes. */
+export function isOpen(chain: Chain, traffic: Traffic): boolean {
+  return (decidingRule(chain, traffic) ?? chain).allows;
+}
+
+/** Whether none of the traffic passes. */
+export function isClosed(chain: Chain, traffic: Traffic): boolean {
+  const first = chain.rules.find((rule) =>
+    rule.allows ? hasOverlap(traffic, rule) : !rule.isConditional && isWithin(traffic, rule),
+  );
+  return !(first ?? chain).allows;
+}

@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { closedPorts, type FirewallWant, firewall } from '../../../lib/index.ts';
+
+const NETWORK = `== routes
+default via 192.0.2.1 dev eth0
+10.0.0.0/8 dev eth1 proto kernel scope link
+== ssh
+[::ffff:192.0.2.1] 50000 192.0.2.11 2222`;
+
+const tuple = (action: string, ports: string, from = '0.0.0.0/0', rest = 'in') =>
+  `${action} tcp ${ports} 0.0.0.0/0 any ${from} ${rest}`;
+const ufw = (rules: readonly string[], settings = 'ENABLED=yes\nrunning') =>
+  `== ufw\n${settings}\n== IPv4\n${rules.join('\n')}\n`;
+
+const zones = (rules: string) => `internal (active)
+  interfaces: eth1
+
+public (default, active)
+  target: default
+  ${rules}
+
+trusted (active)
+  target: ACCEPT
+  sources: 172.16.0.0/12
+`;
+const firewalld = (permanent: string, running: string | null = permanent) => `== firewalld
+enabled
+DefaultZone=public
+${running === null ? '' : `== running\n${zones(running)}`}== permanent
+${zones(permanent)}== /usr/lib
+ssh.xml:<port protocol="tcp" port="22"/>
+http.xml:<port protocol="tcp" port="80"/>
+web.xml:<include service="http"/>
+web.xml:<port protocol="tcp" port="443"/>
+== /etc
+ssh.xml:<port port="2222" protocol="tcp"/>
+`;
+
+const reply = (host: string) => ({ code: 0, stdout: host + NETWORK, stderr: '' });
+
+/** Also asserts that the predicted state needs no further change. */
+function commands(host: string, want: FirewallWant): readonly string[] {
+  const task = firewall(want);
+  const { apply, after } = task.assess(reply(host), []);
+  assert.deepEqual(task.assess(reply(host), [], after?.()).changes, []);
+  return String(apply().script).split('\n').filter(Boolean);
+}
+
+describe('firewall', () => {
+  it('refuses invalid arguments', () => {
+    const wrong: readonly (readonly [FirewallWant, RegExp])[] = [
+      [{}, /needs a port/],
+      [{ enabled: true, from: '10.0.0.1' }, /needs a port/],
+      [{ port: '90-80' }, /neither a port/],
+      [{ port: 65536 }, /neither a port/],
+      [{ port: 1, protocol: 'vrrp' }, /no ports/],
+      [{ port: 1, from: 'web1' }, /neither an IP address/],
+      [{ port: 1, from: '10.0.0.0/33' }, /neither an IP address/],
+      [{ port: 1, from: [] }, /from is empty/],
+      [{ port: 1, exclusive: true }, /needs from/],
+      [JSON.parse('{"port":1,"state":"enabled"}'), /open, closed/],
+    ];
+    for (const [want, error] of wrong) assert.throws(() => firewall(want), error);
+  });
+
+  it('refuses what the host makes impossible', () => {
+    const wrong: readonly (readonly [string, FirewallWant, RegExp])[] = [
+      ['', { port: 80 }, /neither firewalld nor ufw/],
+      [ufw([]), { port: 80, backend: 'firewalld' }, /firewalld is not installed/],
+      [ufw([]) + firewalld(''), { port: 80 }, /both on/],
+      [firewalld(''), { port: 80, zone: 'outside' }, /no zone/],
+      [ufw([]), { port: 80, from: '2001:db8::1' }, /IPV6=yes/],
+      [ufw([tuple('deny', '1:99')]), { port: 80 }, /denies 1-99\/tcp/],
+    ];
+    for (const [host, want, error] of wrong) assert.throws(() => commands(host, want), error);
+  });
+
+  it('refuses each way to close the SSH port of the run', () => {
+    for (const host of [ufw([tuple('limit', '2222')]), firewalld('services: ssh')]) {
+      for (const want of [
+        { state: 'closed' },
+        { state: 'closed', from: '192.0.2.0/24' },
+        { from: '10.0.0.1', exclusive: true },
+      ] as const)
+        assert.throws(
+          () => commands(host, { port: '2000-3000', ...want }),
+          /SSH port of this run: 2222\/tcp/,
+        );
+      assert.match(
+        commands(host, { port: 2222, from: '192.0.2.0/24', exclusive: true }).join(),
+        /delete limit|remove-service=ssh/,
+      );
+    }
+    assert.throws(() => commands(ufw([], ''), { port: 22, enabled: true }), /SSH port/);
+    assert.equal(commands(ufw([], ''), { port: 2222, enabled: true }).at(-1), 'ufw --force enable');
+  });
+
+  it('keeps rules that also cover other traffic', () => {
+    const host = ufw([
+      tuple('allow', '80,443'),
+      tuple('allow_log', '80', '10.0.0.1', 'Nginx%20HTTP - in comment=61'),
+    ]);
+    assert.deepEqual(commands(host, { port: 80, state: 'closed' }), [
+      "ufw delete allow log from 10.0.0.1 to any app 'Nginx HTTP'",
+      'ufw prepend deny proto tcp from 0.0.0.0/0 to any port 80',
+    ]);
+    assert.deepEqual(commands(firewalld('services: web', null), { port: 80, state: 'closed' }), [
+      `firewall-offline-cmd --zone=public '--add-rich-rule=rule priority="-1" port port="80" protocol="tcp" reject'`,
+    ]);
+  });
+
+  it('makes a running rule permanent', () => {
+    assert.deepEqual(commands(firewalld('', 'ports: 80-90/tcp'), { port: [80, 81] }), [
+      'firewall-cmd --permanent --zone=public --add-port=80/tcp --add-port=81/tcp',
+    ]);
+  });
+
+  it('chooses the zone by source, by route, or else the default', () => {
+    const { changes } = firewall({ protocol: 'vrrp', from: ['172.16.0.1', '10.0.0.1', '192.0.2.9'] }).assess(
+      reply(firewalld('')),
+      [],
+    );
+    assert.deepEqual(
+      changes.map(({ what }) => what),
+      [
+        'vrrp from 10.0.0.1 in the zone internal',
+        'vrrp from 192.0.2.9 in the zone public',
+        'vrrp from 172.16.0.1 in the zone trusted',
+      ],
+    );
+  });
+});
+
+describe('closedPorts', () => {
+  const fact = closedPorts([
+    { port: 80, from: '192.0.2.9' },
+    { protocol: 'vrrp', from: '192.0.2.9' },
+  ]);
+  const [web, vrrp] = ['80/tcp from 192.0.2.9', 'vrrp from 192.0.2.9'];
+
+  it('names only what no rule can allow', () => {
+    const raw =
+      '== ufw raw\n-A INPUT -i lo -j ACCEPT\n-A INPUT -p udp --dport 68 -j ACCEPT\n-A INPUT -d 224.0.0.18 -j ACCEPT\n';
+    for (const [host, closed] of [
+      [ufw([], ''), []],
+      [ufw([tuple('allow', '80', '0.0.0.0/0', 'out')]), [web, vrrp]],
+      [ufw([tuple('allow', '80', '0.0.0.0/0', 'in_eth0')]), [vrrp]],
+      [ufw([]) + raw, [web]],
+      [firewalld('ports: 80/tcp', 'protocols: 112'), [web]],
+      [firewalld('rich rules:\n\trule family="ipv4" source ipset="peers" service name="web" accept'), [vrrp]],
+      [firewalld('ports: 80/tcp\n\trule family="ipv4" source address="192.0.2.9" drop'), [web, vrrp]],
+    ] as const)
+      assert.deepEqual(fact.parse(reply(host)), closed, host);
+  });
+});
