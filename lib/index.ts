@@ -32,7 +32,14 @@ export {
   type InventoryVars,
 } from './inventory/define-inventory.ts';
 export { type HostMove, type InventoryEdit, moveHost } from './inventory/edit/move-host.ts';
-export type { Inventory, InventoryHost, Value, VarDefinition, Vars } from './inventory/inventory.ts';
+export type {
+  HashBehaviour,
+  Inventory,
+  InventoryHost,
+  Value,
+  VarDefinition,
+  Vars,
+} from './inventory/inventory.ts';
 export { type LoadOptions, loadInventory, parseInventory } from './inventory/load.ts';
 export { selectHosts, type Warn } from './inventory/patterns/patterns.ts';
 export type { LoadModule } from './inventory/sources/module.ts';

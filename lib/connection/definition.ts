@@ -12,6 +12,8 @@ export interface ConnectionDefaults {
   readonly password?: Secret | undefined;
   /** `--accept-new` is `accept-new`. Default `strict`. */
   readonly hostKeyChecking?: HostKeyChecking | undefined;
+  /** No host will be contacted, so a missing key is only a warning. */
+  readonly designOnly?: boolean | undefined;
   /** Milliseconds. Default 10000. */
   readonly connectTimeoutMs?: number | undefined;
 }

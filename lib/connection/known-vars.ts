@@ -1,7 +1,7 @@
-import { distance } from 'fastest-levenshtein';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { filePlace, inputError, type PlayError } from '../util/errors.ts';
 import { Secret } from '../util/secrets/secret.ts';
+import { isSlip } from '../util/text/nearest.ts';
 
 /** Names of the supported connection variables. Of several names for the same setting the later one wins, as in Ansible. */
 export const NAMES = {
@@ -147,20 +147,12 @@ function computeVerdict(name: string): Verdict {
   if (unsupported) return { unsupported };
   if (CANDIDATES.has(name)) return undefined;
   const [, prefix = '', rest = ''] = /^([a-z]{5,9})[_-](.+)$/.exec(name.toLowerCase()) ?? [];
-  if (!isNear(prefix, 'ansible')) return undefined;
-  const close = [...CANDIDATES].find((known) => isNear(rest, known.slice('ansible_'.length)));
+  if (!isSlip(prefix, 'ansible')) return undefined;
+  const close = [...CANDIDATES].find((known) => isSlip(rest, known.slice('ansible_'.length)));
   // With typos in both parts of the name, the suggestion would be a guess.
   return close !== undefined && (prefix === 'ansible' || close === `ansible_${rest}`)
     ? { meant: close }
     : undefined;
-}
-
-/** At most one edit; two edits in words of more than six letters, or when two letters are swapped. */
-function isNear(word: string, known: string): boolean {
-  const edits = distance(word, known);
-  if (edits < 2) return true;
-  const letters = (text: string) => [...text].sort().join('');
-  return edits === 2 && (word.length > 6 || letters(word) === letters(known));
 }
 
 /** A list or a map is meant for something else. */

@@ -33,7 +33,12 @@ export class Connections {
   route(host: InventoryHost): Route {
     const known = this.#routes.get(host);
     if (known) return known;
-    const vars = new VarReader(host);
+    const { user, privateKeyFile, hostKeyChecking } = this.#defaults;
+    const vars = new VarReader(host, {
+      ansible_user: user,
+      ansible_private_key_file: privateKeyFile,
+      ansible_host_key_checking: hostKeyChecking,
+    });
     const type = this.#typeOf(vars);
     const judged = judgeNames(host, type.uses);
     const route = type.prepare(vars, this.#defaults);

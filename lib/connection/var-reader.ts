@@ -10,8 +10,11 @@ import { splitWords } from './ssh/config/words.ts';
  */
 export class VarReader {
   readonly host: InventoryHost;
+  readonly #options: Readonly<Record<string, unknown>>;
 
-  constructor(host: InventoryHost) {
+  /** @param options by variable, what the command line or the play sets: it hides a default from `ansible.cfg` */
+  constructor(host: InventoryHost, options: Readonly<Record<string, unknown>> = {}) {
+    this.#options = options;
     this.host = host;
   }
 
@@ -19,7 +22,7 @@ export class VarReader {
   text(names: readonly string[]): string | undefined {
     const name = this.nameOf(names);
     if (name === undefined) return undefined;
-    const value = this.#valueOf(name);
+    const value = this.#word(name) ?? this.#valueOf(name);
     if (typeof value === 'number') return String(value);
     if (typeof value !== 'string') throw this.wrong(name, `${name} must be text, not ${kindOf(value)}`);
     return value;
@@ -41,7 +44,7 @@ export class VarReader {
   secret(names: readonly string[]): Secret | undefined {
     const name = this.nameOf(names);
     if (name === undefined) return undefined;
-    const value: unknown = this.host.vars[name];
+    const value: unknown = this.#word(name) ?? this.host.vars[name];
     if (value instanceof Secret) {
       // A value that can't be decrypted is an error before the connection, not during the login.
       value.reveal();
@@ -71,15 +74,21 @@ export class VarReader {
     const name = this.nameOf(names);
     if (name === undefined) return undefined;
     const value = this.#valueOf(name);
-    if (value === true || /^(true|yes|1)$/i.test(String(value))) return true;
-    if (value === false || /^(false|no|0)$/i.test(String(value))) return false;
+    if (value === true || /^(true|yes|on|1)$/i.test(String(value))) return true;
+    if (value === false || /^(false|no|off|0)$/i.test(String(value))) return false;
     throw this.wrong(name, `${name} must be true or false`);
   }
 
   /** The last of these names that is set; `undefined` when none is. */
   nameOf(names: readonly string[]): string | undefined {
     const isSet = (value: Value | undefined) => value !== undefined && value !== null && value !== '';
-    return names.findLast((name) => isSet(this.host.vars[name]));
+    const isHidden = (name: string) => this.#options[name] !== undefined && this.host.isDefault?.(name);
+    return names.findLast((name) => isSet(this.host.vars[name]) && !isHidden(name));
+  }
+
+  /** The text of an unquoted `no` and the like. */
+  #word(name: string): Value | undefined {
+    return typeof this.host.vars[name] === 'boolean' ? this.host.words?.()[name] : undefined;
   }
 
   /** The value in plain text: an address or a port may be encrypted, too. */

@@ -10,6 +10,7 @@ import {
 } from './draft.ts';
 import { treeOf } from './group-tree.ts';
 import type { Inventory, InventoryHost } from './inventory.ts';
+import { varsOf } from './vars/boolean-words.ts';
 import {
   definitionsIn,
   groupLayers,
@@ -18,7 +19,7 @@ import {
   merged,
   type VarsFolders,
 } from './vars/precedence.ts';
-import { bindTemplates, guardVars } from './vars/templates.ts';
+import { bindTemplates } from './vars/templates.ts';
 
 /** Builds the inventory from a draft: completes `all` and `ungrouped`, and merges each host's variables. */
 export function buildInventory(
@@ -39,7 +40,7 @@ export function buildInventory(
   const ofGroups = mergedGroups(depths(all), folders);
   const own = ownGroups(draft);
   const hosts = [...draft.hosts.values()].map((host) =>
-    buildHost(host, ofGroups(own.get(host.name) ?? []), hostLayers(host, folders)),
+    buildHost(host, ofGroups(own.get(host.name) ?? []), hostLayers(host, folders), folders),
   );
   return bindTemplates({
     sources,
@@ -105,8 +106,15 @@ function mergedGroups(
     const before = known.get(key);
     if (before !== undefined) return before;
     const groups = withAncestors(own).sort(order);
-    const layers = groupLayers(groups, folders);
-    const result = { names: groups.map((group) => group.name), layers, vars: merged(layers) };
+    const layers = [
+      { from: 'ansible.cfg', vars: folders.defaults ?? new Map() },
+      ...groupLayers(groups, folders),
+    ];
+    const result = {
+      names: groups.map((group) => group.name),
+      layers,
+      vars: merged(layers, folders.hashBehaviour),
+    };
     known.set(key, result);
     return result;
   };
@@ -116,15 +124,16 @@ function buildHost(
   host: DraftHost,
   { names, layers, vars: groupVars }: MergedGroups,
   ownLayers: readonly Layer[],
+  { defaults, hashBehaviour }: VarsFolders,
 ): InventoryHost {
-  const definitions = new Map([...groupVars, ...merged(ownLayers)]);
-  const vars = Object.fromEntries([...definitions].map(([name, { value }]) => [name, value]));
-  const templates = [...definitions].flatMap(([name, { template }]) =>
-    template === undefined ? [] : [[name, template] as const],
-  );
+  const definitions = merged([{ vars: groupVars }, ...ownLayers], hashBehaviour);
   return {
     name: host.name,
-    vars: guardVars(vars, new Map(templates)),
+    vars: varsOf(definitions),
+    words: () => varsOf(definitions, 'words'),
+    isDefault: (variable) =>
+      defaults?.has(variable) === true && defaults.get(variable)?.place === definitions.get(variable)?.place,
+    hashBehaviour,
     groups: names,
     place: (variable): Place => definitions.get(variable)?.place ?? host.place,
     definitions: (variable) => definitionsIn([...layers, ...ownLayers], variable),

@@ -9,6 +9,8 @@ export interface Definition {
   readonly template?: Place | undefined;
   /** The text of a value from INI, which has no types: a schema may read it in another way. */
   readonly text?: string;
+  /** The value with the text of each unquoted `yes`, `no`, `on` and `off`, if it has any. */
+  readonly words?: Value | undefined;
   /** The definition that this one replaced, in the same group or host. */
   readonly before?: Definition;
 }

@@ -7,6 +7,8 @@ export interface Entry {
   /** False for a key that YAML reads as a number, boolean or null. */
   readonly isString: boolean;
   readonly value: Value;
+  /** The value with the text of each unquoted `yes`, `no`, `on` and `off`, if it has any. */
+  readonly words?: Value | undefined;
   readonly place: Place;
   /** Where the first template in the value is; templates marked `!unsafe` don't count. */
   readonly template?: Place | undefined;

@@ -11,7 +11,10 @@ export function treeOf(draft: Draft, folders: VarsFolders): ReadonlyMap<string, 
         hosts: [...group.hosts],
         children: [...group.children].map((child) => child.name),
         vars: Object.fromEntries(
-          [...merged(groupLayers([group], folders))].map(([variable, { value }]) => [variable, value]),
+          [...merged(groupLayers([group], folders), folders.hashBehaviour)].map(([variable, { value }]) => [
+            variable,
+            value,
+          ]),
         ),
       },
     ]),

@@ -14,6 +14,9 @@ export type Value =
 /** Variables by name. A template is evaluated when its variable is read. */
 export type Vars = Readonly<Record<string, Value>>;
 
+/** What a map does to an earlier map of the same variable, as Ansible's `hash_behaviour`. */
+export type HashBehaviour = 'replace' | 'merge';
+
 /** One place that sets a variable. */
 export interface VarDefinition {
   /** As written: a template is not evaluated. */
@@ -40,6 +43,12 @@ export interface InventoryHost {
   definitions(variable: string): readonly VarDefinition[];
   /** The text of a value from INI, which has no types: a schema may read it in another way. */
   textOf?(variable: string): string | undefined;
+  /** The variables that contain an unquoted `yes`, `no`, `on` or `off`, with that text in place of the boolean. */
+  words?(): Vars;
+  /** Whether the value comes from `ansible.cfg`, so that an option or a play overrides it. */
+  isDefault?(variable: string): boolean;
+  /** How the maps of `-e` combine with those of the host. Default `replace`. */
+  readonly hashBehaviour?: HashBehaviour | undefined;
 }
 
 /** One group without what it inherits. */

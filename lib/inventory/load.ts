@@ -2,7 +2,8 @@ import { stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
-import type { Inventory } from './inventory.ts';
+import type { AnsibleConfig } from './ansible-cfg/config.ts';
+import type { HashBehaviour, Inventory } from './inventory.ts';
 import { draftOf, inventoryOf } from './parts.ts';
 import { dataPart, type Part, refuse, textPart } from './sources/formats.ts';
 import { hostListPart } from './sources/host-list.ts';
@@ -16,6 +17,8 @@ import { readFolders } from './vars/vars-folders.ts';
 
 /** How long an inventory script or function may take, in seconds. */
 const SECONDS = 60;
+/** How the settings of an inventory script begin, as in `ec2.ini`: with `name = value` where a host would be. */
+const SETTINGS = /^\s*\[[^:\]]+\]\s+[\w.-]+ *=/;
 const CODE = /\.[cm]?[jt]s$/;
 
 /** How to load an inventory. */
@@ -26,6 +29,10 @@ export interface LoadOptions {
   readonly loadModule?: LoadModule | undefined;
   /** How long an inventory script or function may take. Default 60. */
   readonly seconds?: number | undefined;
+  /** With `merge`, a map is merged into an earlier map of the same variable. Default `replace`. */
+  readonly hashBehaviour?: HashBehaviour | undefined;
+  /** @internal What `ansible.cfg` says. */
+  readonly ansible?: AnsibleConfig | undefined;
 }
 
 /**
@@ -38,16 +45,22 @@ export async function loadInventory(
   given: string | readonly string[],
   options: LoadOptions = {},
 ): Promise<Inventory> {
-  const sources = await readAll([given].flat().map(findSource));
+  const { ansible, hashBehaviour = ansible?.settings.hashBehaviour } = options;
+  const sources = await readAll([given].flat().map((each) => findSource(each, ansible?.ignoredSuffixes)));
   const parts = (await readAll(sources.map((source) => readSource(source, options)))).flat();
   const draft = draftOf(parts);
+  draft.warnings.push(...(ansible?.warnings ?? []));
   const folders = await readFolders(
     draft,
     sources.flatMap(({ folder }) => folder ?? []),
     options.playbookFolder,
   );
   const paths = sources.flatMap(({ given, files }) => (files === undefined ? [] : [given]));
-  return inventoryOf(draft, { parts, sources: paths, folders });
+  return inventoryOf(draft, {
+    parts,
+    sources: paths,
+    folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
+  });
 }
 
 /** Reads an inventory in YAML, JSON or INI from a string; `file` is its name in errors. */
@@ -58,11 +71,19 @@ export function parseInventory(text: string, file: string): Inventory {
 
 function readSource({ given, files }: Source, options: LoadOptions): Promise<readonly Part[]> {
   if (files === undefined) return Promise.resolve([hostListPart(given)]);
-  return readAll(files.map((file) => readFile(file, options)));
+  return readAll(files.map((file) => readFile(file, file !== given, options)));
 }
 
-async function readFile(file: string, { loadModule, seconds = SECONDS }: LoadOptions): Promise<Part> {
+async function readFile(
+  file: string,
+  isInFolder: boolean,
+  { loadModule, seconds = SECONDS }: LoadOptions,
+): Promise<Part> {
   const text = await readInput(file, 'inventory');
+  if (isInFolder && extname(file) === '.ini' && SETTINGS.test(text.replaceAll(/^[#;].*/gm, ''))) {
+    const warning = `${file} is ignored: it has settings, not hosts`;
+    return { kind: 'INI', file, isEmpty: true, addTo: (draft) => void draft.warnings.push(warning) };
+  }
   // A `#!` line alone doesn't prove that the file is a script: it is also a comment in YAML and INI.
   if (text.startsWith('#!') || text.includes('\0')) {
     if (((await stat(file)).mode & 0o111) !== 0) return scriptPart(file, seconds);

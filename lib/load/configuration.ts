@@ -1,6 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
-import { dirname, extname, join, relative, resolve } from 'node:path';
+import { dirname, extname, join, resolve } from 'node:path';
 import { namesPasswords } from '../cli/options/vault-options.ts';
+import { type AnsibleSettings, readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
+import { shortPath } from '../inventory/ansible-cfg/reader.ts';
 import { isHostList } from '../inventory/sources/host-list.ts';
 import { readInput } from '../inventory/sources/read-input.ts';
 import { readYaml } from '../inventory/yaml/yaml-file.ts';
@@ -37,9 +39,11 @@ export async function withSettings<F extends object>(
   return { ...flags, ...Object.fromEntries(added.map((name) => [name, settings[name]])) };
 }
 
-/** The settings for a folder: those of the environment override those of the configuration file. @throws PlayError `input` */
-export async function projectSettings(start: string): Promise<ProjectConfig> {
-  return { ...(await fileSettings(start)), ...settingsIn(process.env) };
+/** The settings for a folder: the environment overrides the configuration file, which overrides `ansible.cfg`. @throws PlayError `input` */
+export async function projectSettings(
+  start: string,
+): Promise<ProjectConfig & Omit<AnsibleSettings, keyof ProjectConfig>> {
+  return { ...readAnsibleConfig().settings, ...(await fileSettings(start)), ...settingsIn(process.env) };
 }
 
 async function fileSettings(start: string): Promise<ProjectConfig> {
@@ -81,11 +85,7 @@ function refuseForeign(file: string): void {
 
 /** The settings with paths that start in the folder of the file. */
 function inFolder(settings: ProjectConfig, folder: string): ProjectConfig {
-  const path = (given: string) => {
-    const full = resolve(folder, expandHome(given));
-    const near = relative('', full);
-    return near === '' || near.startsWith('..') ? full : near;
-  };
+  const path = (given: string) => shortPath(resolve(folder, expandHome(given)));
   const { inventory, privateKey, vaultId, journal } = settings;
   return {
     ...settings,

@@ -2,9 +2,9 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { loadSeconds } from '../cli/process/guard.ts';
 import { writeErr } from '../cli/process/terminal.ts';
+import { readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadInventory } from '../inventory/load.ts';
-import { ansibleSetting } from '../util/ansible-cfg.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { playbookFolder } from './find-playbook.ts';
 import { loadCode } from './load-code.ts';
@@ -14,12 +14,8 @@ const LARGE = 1e6;
 
 /** The error of a command without an inventory. @param usage what to type */
 export function noInventory(usage: string): PlayError {
-  const known = ansibleSetting('inventory')?.split(/\s*,\s*/);
-  const names = known ?? ['inventory.yml'];
-  const setting = names.map((name) => `'${name}'`).join(', ');
   return inputError('no inventory given', {
-    why: known && 'ansible.cfg names one, but ts-play does not use that file',
-    next: `${usage.replace('inventory.yml', names.join(' -i '))}\nor write it into ts-play.config.ts, for all playbooks: export default defineConfig({ inventory: ${names.length === 1 ? setting : `[${setting}]`} })`,
+    next: `${usage}\nor write it into ts-play.config.ts, for all playbooks: export default defineConfig({ inventory: 'inventory.yml' })`,
   });
 }
 
@@ -31,7 +27,10 @@ export function noInventory(usage: string): PlayError {
  */
 export async function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
   await Promise.all([given].flat().map(announceLarge));
+  const ansible = readAnsibleConfig();
+  if (ansible.summary !== undefined) writeErr(`${ansible.summary}\n`);
   return loadInventory(given, {
+    ansible,
     playbookFolder: playbookFolder(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),

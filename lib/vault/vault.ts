@@ -1,4 +1,3 @@
-import { ansibleSetting } from '../util/ansible-cfg.ts';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { decrypt, encrypt, prepare } from './cipher.ts';
 import { type Envelope, formatEnvelope, parseEnvelope } from './envelope.ts';
@@ -70,7 +69,7 @@ export class Vault {
         why: tried === '' ? undefined : `it was encrypted${named || ' without a vault id'}; tried: ${tried}`,
         next:
           id === undefined
-            ? `add --ask-vault-pass, or --vault-password-file ${ansibleSetting('vault_password_file') ?? 'FILE'}`
+            ? 'add --ask-vault-pass, or --vault-password-file FILE'
             : `add --vault-id ${id}@prompt, or --vault-id ${id}@FILE`,
       },
     );

@@ -1,5 +1,6 @@
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
 import { withSecrets } from '../../model/vars/values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { VarSchema } from '../project/role-vars.ts';
@@ -60,9 +61,16 @@ export class HostVars {
     return this.hidden(name, this.#complete.hosts.get(host.name)?.vars[name]);
   }
 
-  /** All variables of a host, with the values that count. */
+  /** All variables of a host, with the values that count. As in Ansible, the defaults of `ansible.cfg` are left out. */
   all(host: InventoryHost): Readonly<Record<string, unknown>> {
-    return Object.fromEntries(this.names(host).map((name) => [name, this.values(host, name).at(-1)?.value]));
+    const complete = this.#complete.hosts.get(host.name) ?? host;
+    const given = this.#playbook.given(host.name);
+    const shown = (name: string) =>
+      host.hashBehaviour === 'merge' && Object.hasOwn(complete.vars, name) && !given.has(name)
+        ? this.hidden(name, writtenVar(complete.vars, name).value)
+        : this.values(host, name).at(-1)?.value;
+    const names = this.names(host).filter((name) => !complete.isDefault?.(name));
+    return Object.fromEntries(names.map((name) => [name, shown(name)]));
   }
 
   /** A value of a variable, with `***` instead of secrets. */

@@ -1,11 +1,12 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { limitHosts } from '../../inventory/patterns/patterns.ts';
-import { isTemplate } from '../../inventory/vars/templates.ts';
+import { isTemplate, numberWarnings } from '../../inventory/vars/templates.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
 import { loadPlaybook } from '../../load/load-playbook.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { writeErr } from '../process/terminal.ts';
 import { roleVarsOf, schemasOf, shippedRoleVars } from '../project/role-vars.ts';
 import { loadSources, type SourceFlags, type Sources } from '../project/sources.ts';
 import type { Shipped } from '../shipped.ts';
@@ -45,6 +46,8 @@ export async function showInventory(
   if (words.length > most) throw inputError(`unexpected argument "${words[most]}"`, { next: USAGE });
   const sources = await loadSources(flags, playbook, `ts-play inventory -i inventory.yml …`);
   const { inventory } = sources;
+  for (const text of new Set([...inventory.hosts.values()].flatMap((each) => numberWarnings(each.vars))))
+    writeErr(`warning: ${text}\n`);
   const vars = await hostVars(sources, playbook, shipped);
   if (flags.explain !== undefined) {
     if (host === undefined) {

@@ -64,7 +64,7 @@ export function withParams(extra: ExtraVars, program: Command, { params }: Param
     loose.delete(param);
     flags.set(param, `--${param.replaceAll('_', '-')}`);
   }
-  return { vars: overlay(extra.vars, vars), loose, flags };
+  return { ...extra, vars: overlay(extra.vars, vars), loose, flags };
 }
 
 /** A key under which no other option of the program stores its value. */

@@ -106,7 +106,7 @@ export function refuseKeyFile(file: string): void {
 }
 
 /**
- * Finds private keys that can't be read. With an agent this is only a warning: the agent may have the key.
+ * Finds private keys that can't be read. This is only a warning if no host is contacted, or if an agent may have the key.
  * @param identityAgent the option of ssh; undefined for the agent of the environment
  * @throws PlayError `input` when no key can be read and there is no agent
  */
@@ -114,12 +114,13 @@ export function missingKeys(
   vars: VarReader,
   files: readonly string[],
   identityAgent: string | undefined,
+  designOnly = false,
 ): readonly string[] {
   const wrongs = files.flatMap((file) => (file === 'none' ? [] : (keyFileTrouble(file) ?? [])));
   if (wrongs.length === 0) return [];
   const sentence = wrongs.join(', ');
   const hasAgent = identityAgent === undefined ? process.env['SSH_AUTH_SOCK'] : identityAgent !== 'none';
-  if (hasAgent || wrongs.length < files.length) return [sentence];
+  if (designOnly || hasAgent || wrongs.length < files.length) return [sentence];
   throw vars.wrong(
     vars.nameOf(NAMES.keyFile) ?? vars.nameOf(NAMES.args) ?? 'ansible_ssh_private_key_file',
     sentence,

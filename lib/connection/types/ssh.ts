@@ -15,14 +15,19 @@ export const sshConnection = defineConnection({
     const openssh = opensshInstead(reader, defaults);
     if (openssh !== undefined) return openssh;
     const vars = readSshVars(reader);
-    if (defaults.privateKeyFile !== undefined && !vars.privateKeyFiles)
+    if (defaults.privateKeyFile !== undefined && !vars.privateKeyFiles && !defaults.designOnly)
       refuseKeyFile(defaults.privateKeyFile);
     const run = sshRun(defaults);
     const given = givenOptions(vars, defaults);
     const name = vars.address ?? reader.host.name;
     const config = configFor(reader, run, given.configFile);
     const { options, unsure } = config.for(name, given);
-    const missing = missingKeys(reader, vars.privateKeyFiles ?? [], options.identityAgent);
+    const missing = missingKeys(
+      reader,
+      given.identityFiles ?? [],
+      options.identityAgent,
+      defaults.designOnly,
+    );
     const { passphrase } = vars;
     const password = vars.password ?? defaults.password;
     const wanted = { host: reader.host.name, name, options: given, passphrase, password };

@@ -4,6 +4,7 @@ import { didYouMean } from '../../util/text/nearest.ts';
 import { wasEncrypted } from '../../vault/current.ts';
 import { addChild, type Definition, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
 import type { Value } from '../inventory.ts';
+import { noBreakSpace } from '../sources/pasted-text.ts';
 import { templateIn } from '../sources/plain-data.ts';
 import { expandHosts } from '../sources/ranges.ts';
 import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
@@ -60,7 +61,7 @@ class IniReader {
       if (this.#section(trimmed) || this.#kind === '') return;
       if (this.#kind === 'vars') this.#groupVar(trimmed);
       else if (this.#kind === 'children') this.#child(trimmed);
-      else this.#host(shellWords(text.trimEnd()));
+      else this.#hostLine(text.trimEnd());
     } catch (error) {
       if (!(error instanceof PlayError)) throw error;
       this.#mistakes.push(error.at(this.#place()));
@@ -119,6 +120,13 @@ class IniReader {
       this.#declare(name);
     } else if (isNew) this.#undeclared.set(name, this.#place());
     return true;
+  }
+
+  #hostLine(line: string): void {
+    // Unlike one in a value, such a space would join two words.
+    const [joined] = /^[^"'#=]*?\u00a0|^[^"'#]*?\u00a0(?=\w+=)/.exec(line) ?? [];
+    if (joined !== undefined) throw noBreakSpace(this.#place(joined.length - 1));
+    this.#host(shellWords(line));
   }
 
   #host([first, ...others]: readonly ShellWord[]): void {

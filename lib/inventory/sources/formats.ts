@@ -8,6 +8,7 @@ import { misplacedSecrets } from '../yaml/misplaced-secrets.ts';
 import { readGroups } from '../yaml/read-groups.ts';
 import { structureMistakes } from '../yaml/structure.ts';
 import { readYaml, type YamlFile } from '../yaml/yaml-file.ts';
+import { refuseFence } from './pasted-text.ts';
 import { hostVarsIn, readScriptGroups } from './script-groups.ts';
 
 /** What was read from one file, one script or one list of hosts. */
@@ -38,6 +39,7 @@ export function textPart(text: string, file: string): Part {
     return { kind: 'YAML', file, isEmpty: true, addTo: () => {} };
   }
   if (isIni(text)) {
+    refuseFence(text, file);
     return { kind: 'INI', file, isEmpty: false, addTo: (draft) => refuse(readIni(text, file, draft)) };
   }
   const yaml = readYaml(text, file);

@@ -3,9 +3,10 @@ import { dirname, join } from 'node:path';
 import { inputError } from '../../util/errors.ts';
 import { isHostList } from './host-list.ts';
 
-/** What Ansible ignores in a folder of inventories: hidden files, folders of variables, and files of other kinds. */
-const IGNORED =
-  /^\.|^(?:host_vars|group_vars|vars_plugins)$|(?:~|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|ini|cfg|retry))$/;
+/** What Ansible ignores in a folder of inventories: hidden files and folders of variables. */
+const IGNORED = /^\.|^(?:host_vars|group_vars|vars_plugins)$/;
+/** Files of other kinds, unless `ansible.cfg` has its own list. */
+const SUFFIXES = '~ .pyc .pyo .swp .bak .rpm .md .txt .rst .orig .cfg .retry'.split(' ');
 /** TypeScript's declarations contain no code. */
 const DECLARATIONS = /\.d\.[cm]?ts$/;
 
@@ -22,10 +23,10 @@ export interface Source {
  * Finds the files of an `-i`: the file itself, or the files of a folder and its subfolders, by name.
  * @throws PlayError `input` for a folder without inventories
  */
-export async function findSource(given: string): Promise<Source> {
+export async function findSource(given: string, ignored: readonly string[] = SUFFIXES): Promise<Source> {
   if (isHostList(given)) return { given };
   if (!(await isFolder(given))) return { given, files: [given], folder: dirname(given) };
-  const files = await filesIn(given);
+  const files = await filesIn(given, ignored);
   if (files.length > 0) return { given, files, folder: given };
   const names = await readdir(given);
   throw inputError(`the folder "${given}" contains no inventory`, {
@@ -35,12 +36,14 @@ export async function findSource(given: string): Promise<Source> {
   });
 }
 
-async function filesIn(folder: string): Promise<readonly string[]> {
-  const names = (await readdir(folder)).filter((name) => !IGNORED.test(name) && !DECLARATIONS.test(name));
+async function filesIn(folder: string, ignored: readonly string[]): Promise<readonly string[]> {
+  const names = (await readdir(folder)).filter(
+    (name) => !IGNORED.test(name) && !DECLARATIONS.test(name) && !ignored.some((end) => name.endsWith(end)),
+  );
   const found = await Promise.all(
     names.sort().map(async (name) => {
       const path = join(folder, name);
-      return (await isFolder(path)) ? filesIn(path) : [path];
+      return (await isFolder(path)) ? filesIn(path, ignored) : [path];
     }),
   );
   return found.flat();

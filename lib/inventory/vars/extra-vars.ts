@@ -2,11 +2,13 @@ import { resolve } from 'node:path';
 import { inputError, type Place } from '../../util/errors.ts';
 import { readAll } from '../../util/mistakes.ts';
 import type { Entry } from '../entry.ts';
-import type { Inventory, InventoryHost, Value, VarDefinition, Vars } from '../inventory.ts';
+import type { HashBehaviour, Inventory, InventoryHost, VarDefinition, Vars } from '../inventory.ts';
 import { combineMistakes } from '../mistakes.ts';
 import { readInput } from '../sources/read-input.ts';
 import { readYaml } from '../yaml/yaml-file.ts';
-import { bindTemplates, guardVars, isTemplate, overlay } from './templates.ts';
+import { varsOf } from './boolean-words.ts';
+import { mergeMaps, overridden } from './merge.ts';
+import { bindTemplates, isTemplate } from './templates.ts';
 import { readAssignment, splitAssignments } from './words.ts';
 
 /** The variables of all `-e` options of a command line; a later option overrides an earlier one. */
@@ -14,6 +16,8 @@ export interface ExtraVars {
   readonly vars: Vars;
   /** Names whose value is a string only because it came as `key=value`; a schema may convert it to its own type. */
   readonly loose: ReadonlySet<string>;
+  /** The variables that contain an unquoted `yes`, `no`, `on` or `off` in YAML, with that text in place of the boolean. */
+  readonly words?: Vars;
   /** By variable: the option that set it, when that was not `-e`. */
   readonly flags?: ReadonlyMap<string, string>;
   /** By variable: every `-e` that sets it, in order. */
@@ -35,9 +39,12 @@ export const noExtraVars: ExtraVars = { vars: {}, loose: new Set() };
  * @param cwd the directory that a relative `@file` starts from.
  * @throws PlayError of kind `input` whose place is the option, without the values, which may be secret.
  */
-export async function parseExtraVars(args: readonly string[], cwd: string): Promise<ExtraVars> {
-  const vars = new Map<string, Value>();
-  const templates = new Map<string, Place>();
+export async function parseExtraVars(
+  args: readonly string[],
+  cwd: string,
+  { hashBehaviour }: { readonly hashBehaviour?: HashBehaviour | undefined } = {},
+): Promise<ExtraVars> {
+  const vars = new Map<string, Assignment>();
   const loose = new Set<string>();
   const definitions = new Map<string, readonly VarDefinition[]>();
   const reading = args.map(async (arg) => {
@@ -47,17 +54,16 @@ export async function parseExtraVars(args: readonly string[], cwd: string): Prom
   });
   for (const { text, isLoose, entries } of await readAll(reading)) {
     for (const entry of entries) {
-      const { key: name, value, template } = entry;
-      vars.set(name, value);
+      const { key: name, value } = entry;
+      vars.set(name, hashBehaviour === 'merge' ? mergeMaps(vars.get(name), entry) : entry);
       const place = text.startsWith('@') && entry.place !== undefined ? entry.place : { file: '-e' };
       definitions.set(name, [...(definitions.get(name) ?? []), { value, place, from: '-e' }]);
-      if (template === undefined) templates.delete(name);
-      else templates.set(name, template);
       if (isLoose) loose.add(name);
       else loose.delete(name);
     }
   }
-  return { vars: guardVars(Object.fromEntries(vars), templates), loose, definitions };
+  const words = varsOf(vars, 'words');
+  return { vars: varsOf(vars), loose, definitions, ...(Object.keys(words).length > 0 && { words }) };
 }
 
 /** The inventory with variables that override those of every host; their place is `-e`. */
@@ -66,7 +72,8 @@ export function withExtraVars(inventory: Inventory, vars: Vars): Inventory {
   if (names.size === 0) return inventory;
   const over = (host: InventoryHost): InventoryHost => ({
     ...host,
-    vars: overlay(host.vars, vars),
+    vars: overridden(host, vars),
+    isDefault: (variable) => !names.has(variable) && host.isDefault?.(variable) === true,
     place: (variable) => (names.has(variable) ? { file: '-e' } : host.place(variable)),
     definitions: (variable) => [
       ...host.definitions(variable),
@@ -90,7 +97,7 @@ function extraDefinition(vars: Vars, name: string): VarDefinition {
 }
 
 /** A variable that one option sets. */
-type Assignment = Pick<Entry, 'key' | 'value' | 'template'> & Partial<Pick<Entry, 'place'>>;
+type Assignment = Pick<Entry, 'key' | 'value' | 'template' | 'words'> & Partial<Pick<Entry, 'place'>>;
 
 function assignments(text: string): Assignment[] {
   const where = optionPlace(text);

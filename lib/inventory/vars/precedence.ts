@@ -1,5 +1,6 @@
 import type { Definition, DraftGroup, DraftHost } from '../draft.ts';
-import type { VarDefinition } from '../inventory.ts';
+import type { HashBehaviour, VarDefinition } from '../inventory.ts';
+import { mergeMaps } from './merge.ts';
 
 /** Variables that have the same precedence: those of a group or host of the inventory, or of one file. */
 export interface Layer {
@@ -14,8 +15,11 @@ export interface FolderVars {
   readonly hosts: ReadonlyMap<string, readonly Layer[]>;
 }
 
-/** The folders whose `group_vars` and `host_vars` apply. */
+/** The folders whose `group_vars` and `host_vars` apply, and what `ansible.cfg` says about variables. */
 export interface VarsFolders {
+  /** Variables below all others. */
+  readonly defaults?: Layer['vars'] | undefined;
+  readonly hashBehaviour?: HashBehaviour | undefined;
   /** One for each source of the inventory, in their order. */
   readonly inventory: readonly FolderVars[];
   /** The playbook's, if there is a playbook. */
@@ -52,11 +56,23 @@ export function hostLayers(
   return lastOfEach([{ from: `host ${name}`, vars }, ...inFolders]);
 }
 
-/** The variables of all layers: later ones replace earlier ones. */
-export function merged(layers: readonly Layer[]): ReadonlyMap<string, Definition> {
+/** The variables of all layers: later ones replace earlier ones, or are merged into them. */
+export function merged(
+  layers: readonly Pick<Layer, 'vars'>[],
+  how?: HashBehaviour,
+): ReadonlyMap<string, Definition> {
+  if (how === 'merge') return withMergedMaps(layers);
   const [first, second] = layers;
   if (first !== undefined && second === undefined) return first.vars;
   return new Map(layers.flatMap(({ vars }) => [...vars]));
+}
+
+function withMergedMaps(layers: readonly Pick<Layer, 'vars'>[]): ReadonlyMap<string, Definition> {
+  const all = new Map<string, Definition>();
+  const whole = ({ before, ...own }: Definition): Definition => mergeMaps(before && whole(before), own);
+  for (const { vars } of layers)
+    for (const [name, each] of vars) all.set(name, mergeMaps(all.get(name), whole(each)));
+  return all;
 }
 
 /** Every definition of a variable, lowest precedence first. */

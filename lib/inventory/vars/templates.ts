@@ -242,3 +242,15 @@ function secretTemplate(template: Secret, scope: Scope): unknown {
     });
   }
 }
+
+/** A variable as it is written, and where its first template is. Null if it is not set. */
+export function writtenVar(vars: Vars, name: string): { readonly value: Value; readonly template?: Place } {
+  const { get, value = null } = Object.getOwnPropertyDescriptor(vars, name) ?? {};
+  const source = get && getters.get(get);
+  return source ? { value: source.raw, template: source.where } : { value };
+}
+
+/** The places of the templates directly in a list or a map. @param where its first template */
+export function templatesOf(container: object, where: Place): ReadonlyMap<string | number, Place> {
+  return templatesIn.get(container) ?? unmarked(container, where);
+}

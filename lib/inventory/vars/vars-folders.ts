@@ -1,4 +1,4 @@
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readlink, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
 import { codeOf, inputError } from '../../util/errors.ts';
 import { readAll } from '../../util/mistakes.ts';
@@ -55,14 +55,15 @@ async function readKind(
   if (entries.size === 0) return found;
   const files = await Promise.all(
     [...names].map(async (name) => {
-      const [first, ...ignored] = SUFFIXES.map((suffix) => name + suffix).filter((each) => entries.has(each));
+      const named = SUFFIXES.map((suffix) => name + suffix).filter((each) => entries.has(each));
+      const [first, ...ignored] = await withoutBrokenLinks(join(folder, kind), named, draft);
       if (first === undefined) return [];
       for (const each of ignored) {
         draft.warnings.push(
           `${join(folder, kind, each)} is ignored, as in Ansible, because ${join(folder, kind, first)} exists`,
         );
       }
-      return (await filesAt(join(kind, first), folder)).map((path) => ({ name, path }));
+      return (await filesAt(join(kind, first), folder, draft)).map((path) => ({ name, path }));
     }),
   ).then((each) => each.flat());
   for (let start = 0; start < files.length; start += AT_ONCE) {
@@ -89,9 +90,9 @@ async function entriesOf(path: string): Promise<readonly string[]> {
 }
 
 /** A file itself, or the variables files in a folder and its subfolders, by name; hidden files and backups are ignored. */
-async function filesAt(path: string, folder: string): Promise<readonly string[]> {
+async function filesAt(path: string, folder: string, draft: Draft): Promise<readonly string[]> {
   const full = join(folder, path);
-  // Reading a broken link gives the better error.
+  // Reading it gives the better error.
   const isFolder = await stat(full).then(
     (stats) => stats.isDirectory(),
     () => false,
@@ -100,8 +101,26 @@ async function filesAt(path: string, folder: string): Promise<readonly string[]>
   const names = (await readdir(full)).filter(
     (name) => !/^\.|~$/.test(name) && SUFFIXES.includes(extname(name)),
   );
-  const within = await Promise.all(names.sort().map((name) => filesAt(join(path, name), folder)));
+  const existing = await withoutBrokenLinks(full, names.sort(), draft);
+  const within = await Promise.all(existing.map((name) => filesAt(join(path, name), folder, draft)));
   return within.flat();
+}
+
+async function withoutBrokenLinks(
+  folder: string,
+  names: readonly string[],
+  draft: Draft,
+): Promise<readonly string[]> {
+  const kept: string[] = [];
+  for (const name of names) {
+    const path = join(folder, name);
+    if ((await stat(path).catch(codeOf)) !== 'ENOENT') kept.push(name);
+    else
+      draft.warnings.push(
+        `${path} is ignored, as in Ansible: it is a link to ${await readlink(path)}, which does not exist`,
+      );
+  }
+  return kept;
 }
 
 async function readLayer(folder: string, path: string, draft: Draft): Promise<Layer> {
@@ -109,8 +128,8 @@ async function readLayer(folder: string, path: string, draft: Draft): Promise<La
   const text = await readInput(file, 'variables');
   const vars = new Map<string, Definition>();
   if (isEmpty(text)) return { from: path, vars };
-  for (const { key, value, place, template } of readVars(text, file)) {
-    define(vars, key, { value, place, template });
+  for (const { key, value, place, template, words } of readVars(text, file)) {
+    define(vars, key, { value, place, template, words });
     if (key === 'ansible_group_priority') {
       draft.warnings.push(
         `ansible_group_priority (${file}:${place.line}) has no effect: set it in the inventory itself`,

@@ -82,7 +82,8 @@ class GroupReader {
 
   #variable(entry: Entry, vars: Map<string, Definition>): void {
     this.#requireString(entry, 'the variable name');
-    define(vars, entry.key, { value: entry.value, place: entry.place, template: entry.template });
+    const { key, value, place, template, words } = entry;
+    define(vars, key, { value, place, template, words });
   }
 
   #requireString({ key, isString, place }: Entry, subject: string): void {

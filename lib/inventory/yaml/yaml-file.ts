@@ -1,10 +1,9 @@
-import { LineCounter, parseDocument } from 'yaml';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { wasEncrypted } from '../../vault/current.ts';
 import type { Entry } from '../entry.ts';
 import type { Value } from '../inventory.ts';
-import { combineMistakes } from '../mistakes.ts';
-import { TOO_DEEP, YAML_OPTIONS, yamlSlips } from './yaml-slips.ts';
+import { parseYaml } from './yaml-document.ts';
+import { TOO_DEEP } from './yaml-slips.ts';
 import { YamlValues } from './yaml-values.ts';
 
 /** A YAML file as plain JSON values, with the place of each key. */
@@ -20,18 +19,12 @@ export interface YamlFile {
 }
 
 /**
- * Reads YAML 1.2 (and so JSON) with anchors and merge keys.
+ * Reads YAML 1.2 (and so JSON) with anchors, merge keys and the booleans of YAML 1.1.
  * @throws PlayError of kind `input`, with its place, when the text isn't YAML.
  */
 export function readYaml(text: string, file: string): YamlFile {
-  const lines = new LineCounter();
-  const at = (offset: number): Place => {
-    const { line, col } = lines.linePos(offset);
-    return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
-  };
   try {
-    const doc = parseDocument(text, { ...YAML_OPTIONS, lineCounter: lines });
-    if (doc.errors.length > 0) throw combineMistakes(yamlSlips(text, file));
+    const { doc, at } = parseYaml(text, file);
     const values = new YamlValues(doc.contents, at, wasEncrypted(text));
     return {
       data: doc.contents === null ? undefined : values.read(doc.contents),

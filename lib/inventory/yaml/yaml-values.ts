@@ -17,8 +17,10 @@ import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';
 import type { Entry } from '../entry.ts';
 import type { Value } from '../inventory.ts';
+import { booleanOf, wordsOf } from '../vars/boolean-words.ts';
 import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { isTemplate, markTemplates } from '../vars/templates.ts';
+import { booleanWord, isMergeKey, keyText } from './scalars.ts';
 import { nameIn, secretValue } from './secret-values.ts';
 
 /** Nested aliases can expand a small file to gigabytes; no real inventory has this many values. */
@@ -38,6 +40,8 @@ export class YamlValues {
   #template: Place | undefined;
   /** Whether the value that is being read is marked `!unsafe`, Ansible's tag for literal text. */
   #literal = false;
+  /** For lists and maps: see {@link Entry.words}. */
+  readonly #words = new Map<Value, Value | undefined>();
   readonly #root: Node | null;
   readonly #isSecret: boolean;
   readonly #secrets = new Map<Node, Secret>();
@@ -115,20 +119,20 @@ export class YamlValues {
 
   #list(node: YAMLSeq): Value {
     const items = node.items.map((item) => this.#readWithTemplate(item as Node | null));
-    return markTemplates(
-      items.map(({ value }) => value),
-      items,
-    );
+    const list = items.map(({ value }) => value);
+    this.#words.set(list, wordsOf(items));
+    return markTemplates(list, items);
   }
 
   /** A value, and where the first template in it is. */
-  #readWithTemplate(node: Node | null): Pick<Entry, 'value' | 'template'> {
+  #readWithTemplate(node: Node | null): Pick<Entry, 'value' | 'template' | 'words'> {
     const before = this.#template;
     this.#template = undefined;
     const value = this.read(node);
     const template = this.#template;
     this.#template = before ?? template;
-    return { value, template };
+    const words = typeof value === 'boolean' ? booleanWord(this.#resolve(node)) : this.#words.get(value);
+    return { value, template, words };
   }
 
   #alias(alias: Alias): Value {
@@ -143,7 +147,7 @@ export class YamlValues {
     const { source = '' } = node;
     // The parser accepts !!float only for numbers with a point.
     const isFloat = node.tag === 'tag:yaml.org,2002:float' && /^[-+]?\d+$/.test(source);
-    const value = isFloat ? Number(source) : node.value;
+    const value = isFloat ? Number(source) : (booleanOf(booleanWord(node) ?? '') ?? node.value);
     if (typeof value === 'number' && isSpecialNumber(value, source, isFloat))
       this.#template ??= markNumber(this.#place(node), source);
     else if (typeof value === 'string' && !this.#literal && isTemplate(value))
@@ -195,6 +199,7 @@ export class YamlValues {
     const map = Object.fromEntries([...entries.values()].map(({ key, value }) => [key, value]));
     const all = [...entries.values()];
     this.entries.set(map, all);
+    this.#words.set(map, wordsOf(all));
     return markTemplates(map, all);
   }
 
@@ -241,13 +246,4 @@ export class YamlValues {
     this.mistakes.push(inputError(what, { where: this.#place(node), ...rest }));
     return null;
   }
-}
-
-function isMergeKey(key: Scalar): boolean {
-  return typeof key.value === 'symbol' && key.value.description === '<<';
-}
-
-function keyText(key: Scalar | null): { key: string; isString: boolean } {
-  if (typeof key?.value === 'string') return { key: key.value, isString: true };
-  return { key: key?.source ?? '', isString: false };
 }

@@ -141,7 +141,7 @@ function parsed(text: string): unknown {
 }
 
 /** The schema of one property of an object. */
-function partOf(schema: Schema | VarsSchema, key: string): Schema | undefined {
+export function partOf(schema: Schema | VarsSchema, key: string): Schema | undefined {
   if (schema.type !== 'object') return undefined;
   return 'properties' in schema ? schema.properties[key] : schema.additionalProperties;
 }

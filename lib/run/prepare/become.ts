@@ -32,7 +32,10 @@ export function becomeUser(
   const requested = (play === true ? commandLine || play : play) ?? commandLine ?? false;
   const wanted = flag(host, 'ansible_become') ?? requested !== false;
   if (!wanted) return undefined;
-  const vars = new VarReader(host);
+  const vars = new VarReader(host, {
+    ansible_become_user: typeof requested === 'string' ? requested : undefined,
+    ansible_become_method: defaults.becomeMethod,
+  });
   const method = becomeMethod(vars, defaults);
   const user = userName(vars, method) ?? (typeof requested === 'string' ? requested : 'root');
   if (user === connections.route(host).user) return undefined;
@@ -65,7 +68,7 @@ export function sudoPassword(
 ): Secret | undefined {
   // root needs none, so that the variable may be unusable.
   if (connections.route(host).user === 'root') return undefined;
-  const vars = new VarReader(host);
+  const vars = new VarReader(host, { ansible_become_method: defaults.becomeMethod });
   return becomeMethod(vars, defaults) === 'sudo' ? passwordFor(vars, 'sudo', defaults) : undefined;
 }
 

@@ -59,6 +59,7 @@ function connectionsOf(playbook: Playbook, options: RunOptions): Connections {
       user: options.user,
       privateKeyFile: options.privateKeyFile,
       password: options.password,
+      designOnly: options.designOnly || options.syntaxCheck,
       hostKeyChecking: options.acceptNew ? 'accept-new' : undefined,
     },
   );

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Inventory } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';
-import { formerNames, withSchema } from './vars/vars.ts';
+import { formerNames, hostVar } from './vars/vars.ts';
 
 /** A variable that stands for a parameter. */
 export interface FormerParam {
@@ -27,7 +27,7 @@ export function formerParams(
       if (Object.hasOwn(extra.vars, variable)) return [{ variable, param }];
       const [value, ...others] = [...inventory.hosts.values()]
         .filter(({ vars }) => Object.hasOwn(vars, variable))
-        .map((host) => withSchema(host.vars[variable], host.textOf?.(variable), schema));
+        .map((host) => hostVar(host, extra, variable, schema));
       const isPermission = schema.type === 'boolean' && value === true && schema.default !== true;
       const isOne = value !== undefined && others.every((other) => isDeepStrictEqual(other, value));
       return isOne && !isPermission && !required.includes(param) ? [{ variable, param, value }] : [];

@@ -1,7 +1,8 @@
 import type { Inventory, InventoryHost, Vars } from '../../inventory/inventory.ts';
 import { limitHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { numberWarnings, overlay } from '../../inventory/vars/templates.ts';
+import { overridden } from '../../inventory/vars/merge.ts';
+import { numberWarnings } from '../../inventory/vars/templates.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { RoleUse, ValidateContext } from '../../model/role.ts';
@@ -115,7 +116,7 @@ function nothingToDo(plays: readonly PlannedPlay[], { limit }: Selection): PlayE
 
 /** All variables of a host, with those of `-e`. */
 export function allVars(host: InventoryHost, extra: ExtraVars): Vars {
-  return overlay(host.vars, extra.vars);
+  return overridden(host, extra.vars);
 }
 
 interface Planning {

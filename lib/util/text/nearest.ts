@@ -34,3 +34,11 @@ export function isTypo(word: string, meant: string): boolean {
 function maxEdits(word: string): number {
   return word.length < 4 ? 1 : Math.max(2, Math.floor(word.length / 3));
 }
+
+/** At most one edit; two edits in words of more than six letters, or when two letters are swapped. */
+export function isSlip(word: string, known: string): boolean {
+  const edits = distance(word, known);
+  if (edits < 2) return true;
+  const letters = (text: string) => [...text].sort().join('');
+  return edits === 2 && (word.length > 6 || letters(word) === letters(known));
+}

@@ -1,6 +1,8 @@
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
+import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
-import { hasTemplates, overlay } from '../../../inventory/vars/templates.ts';
+import { overridden } from '../../../inventory/vars/merge.ts';
+import { hasTemplates } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
@@ -8,6 +10,7 @@ import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
+import { varsWithWords, withWordText } from './word-text.ts';
 
 /**
  * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the inventory, the default.
@@ -178,9 +181,14 @@ export function extraVar(
 ): Value | undefined {
   const written = writtenName(extra.vars, name, schema);
   if (written === undefined) return undefined;
-  const vars = host !== undefined && hasTemplates(extra.vars) ? overlay(host.vars, extra.vars) : extra.vars;
+  const vars =
+    host && (hasTemplates(extra.vars) || host.hashBehaviour === 'merge')
+      ? overridden(host, extra.vars)
+      : extra.vars;
   const { [written]: value } = vars;
-  return extra.loose.has(written) && typeof value === 'string' ? fromText(value, schema) : value;
+  return extra.loose.has(written) && typeof value === 'string'
+    ? fromText(value, schema)
+    : withWordText(value, schema, () => varsWithWords(host, extra)[written]);
 }
 
 function givenValue(
@@ -195,17 +203,21 @@ function givenValue(
   if (role.given[name] !== undefined) return role.given[name];
   const own = writtenName(host.vars, name, schema);
   if (own === undefined) return undefined;
-  return withSchema(host.vars[own], host.textOf?.(own), schema);
+  return hostVar(host, extra, own, schema);
 }
 
-/** A value from INI has no type of its own: `true` is a string there, and the version `3.10` is a number. */
-export function withSchema(
-  value: Value | undefined,
-  text: string | undefined,
+/** A variable as its schema reads it. A value from INI has no type of its own: `true` is a string there, and `3.10` a number. */
+export function hostVar(
+  host: InventoryHost,
+  extra: ExtraVars,
+  name: string,
   schema: Schema,
 ): Value | undefined {
+  const value = withWordText(host.vars[name], schema, () => varsWithWords(host, extra)[name]);
+  const text = host.textOf?.(name);
   if (text === undefined) return value;
-  if (typeof value === 'string') return fromText(value, schema);
+  if (typeof value === 'string')
+    return (schema.type === 'boolean' ? booleanOf(value) : undefined) ?? fromText(value, schema);
   return schema.type === 'string' && typeof value !== 'object' ? text : value;
 }
 

@@ -1,0 +1,37 @@
+import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
+import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
+import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
+import { overridden } from '../../../inventory/vars/merge.ts';
+import { overlay } from '../../../inventory/vars/templates.ts';
+import type { Schema } from '../../../model/vars/schema.ts';
+import { partOf } from '../../../model/vars/values.ts';
+import { Secret } from '../../../util/secrets/secret.ts';
+
+/** The variables of a host and of `-e`, with unquoted `yes`, `no`, `on` and `off` as text, also through templates. */
+export function varsWithWords(host: InventoryHost | undefined, extra: ExtraVars): Vars {
+  const vars = overlay(host?.vars ?? {}, host?.words?.() ?? {});
+  return overridden({ ...host, vars }, overlay(extra.vars, extra.words ?? {}));
+}
+
+/**
+ * The value, with the word of each boolean in whose place the schema wants a string.
+ * @param words the same variable of {@link varsWithWords}; it is read only if there is such a boolean
+ */
+export function withWordText(
+  value: Value | undefined,
+  schema: Schema | undefined,
+  words: () => unknown,
+): Value | undefined {
+  if (typeof value === 'boolean' && schema?.type === 'string') {
+    const word = words();
+    return typeof word === 'string' && booleanOf(word) === value ? word : value;
+  }
+  if (schema === undefined || typeof value !== 'object' || value === null || value instanceof Secret)
+    return value;
+  const part = (key: string, item: Value) =>
+    withWordText(item, schema.type === 'array' ? schema.items : partOf(schema, key), () =>
+      Reflect.get(Object(words()), key),
+    ) ?? item;
+  if (Array.isArray(value)) return value.map((item, index) => part(String(index), item));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(key, item)]));
+}
