@@ -134,7 +134,7 @@ b: { vars: { v: b }, hosts: { x: } }
     assert.equal(host(same, 'other').vars['v'], 'group');
   });
 
-  it('reads values as YAML 1.2 does', () => {
+  it('reads values of each type', () => {
     const { vars } = host(
       read(`
 all:
@@ -162,8 +162,8 @@ all:
     assert.deepEqual(
       { ...vars },
       {
-        yes_is: 'yes',
-        no_is: 'off',
+        yes_is: true,
+        no_is: false,
         true_is: true,
         number: 12.5,
         hex: 31,

@@ -63,19 +63,21 @@ describe('the configuration of a project', function () {
     rmSync(place.path('playbooks/ts-play.config.json'));
   });
 
-  it('can still have its defaults in ansible.cfg: the errors say what to type instead', async () => {
+  it('takes further defaults from ansible.cfg, and says so', async () => {
     place.write({
-      'ansible.cfg': '[defaults]\ninventory = hosts/prod, hosts/dev ; both\nvault_password_file=.pass\n',
-      'locked.yml': 'all:\n',
+      'ansible.cfg':
+        '[defaults]\ninventory = locked.yml ; all\nvault_password_file=.pass\nremote_user = deploy\n',
+      'locked.yml': 'all: {hosts: {locked1: {tls: no}}}\n',
       '.pass': 'right',
     });
-    await place.run('vault', 'encrypt', 'locked.yml', '--vault-password-file', '.pass');
+    assert.doesNotMatch((await place.run('inventory', '--graph')).stdout, /locked1|^$/);
     rmSync(place.path('ts-play.config.ts'));
-    const { stderr } = await place.run('ping', 'all');
-    assert.match(stderr, /next: ts-play ping PATTERN -i hosts\/prod -i hosts\/dev\n/);
-    assert.match(stderr, /defineConfig\(\{ inventory: \['hosts\/prod', 'hosts\/dev'\] \}\)/);
-    const locked = await place.run('ping', 'all', '-i', 'locked.yml');
-    assert.match(locked.stderr, /or --vault-password-file \.pass\n/);
+    await place.run('vault', 'encrypt', 'locked.yml');
+    assert.match(readFileSync(place.path('locked.yml'), 'utf8'), /^\$ANSIBLE_VAULT;1\.1/);
+    const { stdout, stderr } = await place.run('inventory', '--host', 'locked1');
+    assert.equal(stderr, 'using defaults from ansible.cfg (inventory, remote_user, vault_password_file)\n');
+    assert.deepEqual(JSON.parse(stdout), { tls: false });
+    rmSync(place.path('ansible.cfg'));
     place.write({ 'ts-play.config.ts': CONFIG });
   });
 

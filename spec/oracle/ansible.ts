@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline';
 import { packageRoot } from '../../lib/util/package.ts';
 import type { Answer, Attempt, Case } from './case.ts';
 
-/** The Python that Debian's packages belong to; another one may come first in the PATH. */
-const PYTHON = '/usr/bin/python3';
+/** By default the Python that Debian's packages belong to; another one may come first in the PATH. */
+const PYTHON = process.env['TS_PLAY_ORACLE_PYTHON'] ?? '/usr/bin/python3';
 
 /** Why ansible-core can't be asked on this machine; undefined if it can. get-ansible.mjs installs it in CI. */
 export function missingAnsible(): string | undefined {
@@ -48,6 +48,7 @@ export class Ansible {
       extraVars,
       patterns,
       templated,
+      hashBehaviour: question.hashBehaviour ?? 'replace',
     };
     if (!this.#ended) this.#child.stdin?.write(`${JSON.stringify(asked)}\n`);
     const answer = this.#ended ? undefined : await line;

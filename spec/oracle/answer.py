@@ -7,24 +7,30 @@ import sys
 
 os.environ['ANSIBLE_CONFIG'] = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'ansible.cfg')
 
-from ansible import context  # noqa: E402
-from ansible.cli.inventory import INTERNAL_VARS  # noqa: E402
+from ansible import constants, context, template  # noqa: E402
+from ansible.cli import inventory as inventory_cli  # noqa: E402
 from ansible.inventory import group as groups  # noqa: E402
 from ansible.inventory.manager import InventoryManager  # noqa: E402
 from ansible.module_utils.common.collections import ImmutableDict  # noqa: E402
 from ansible.parsing.dataloader import DataLoader  # noqa: E402
-from ansible.plugins.loader import connection_loader, vars_loader  # noqa: E402
-from ansible.template import Templar  # noqa: E402
+from ansible.plugins import loader as plugins  # noqa: E402
 from ansible.utils.display import Display  # noqa: E402
+from ansible.utils.vars import load_extra_vars  # noqa: E402
 from ansible.vars.hostvars import HostVars  # noqa: E402
 from ansible.vars.manager import VariableManager  # noqa: E402
 
+# These differ between ansible-core 2.14 and 2.20.
+INTERNAL_VARS = getattr(inventory_cli, 'INTERNAL_VARS', None) or constants.INTERNAL_STATIC_VARS
+trusted = getattr(template, 'trust_as_template', str)
+if hasattr(plugins, 'init_plugin_loader'):
+    plugins.init_plugin_loader()
+
 warnings = []
-Display.warning = lambda self, text, formatted=False: warnings.append(str(text))
+Display.warning = lambda self, msg, *args, **kwargs: warnings.append(str(msg))
 Display.deprecated = lambda self, *args, **kwargs: None
 
 # Ansible searches its folders for plugins several times for each host, which takes most of the time.
-for each in (vars_loader, connection_loader):
+for each in (plugins.vars_loader, plugins.connection_loader):
     each.all = functools.lru_cache(lambda search=each.all, **options: list(search(**options)))
 
 
@@ -65,7 +71,9 @@ def attempt(work):
 
 def answer(question):
     os.chdir(question['folder'])
-    context.CLIARGS = ImmutableDict(extra_vars=tuple(question['extraVars']))
+    context.CLIARGS = ImmutableDict(extra_vars=tuple(map(trusted, question['extraVars'])))
+    constants.DEFAULT_HASH_BEHAVIOUR = question['hashBehaviour']
+    load_extra_vars.extra_vars = None
     loader = DataLoader()
     loader.set_basedir(question['folder'])
     inventory = InventoryManager(loader=loader, sources=question['sources'])
@@ -87,7 +95,7 @@ def answer(question):
     def templated(host):
         values = manager.get_vars(host=host, include_hostvars=False, stage='all')
         values['hostvars'] = HostVars(inventory=inventory, variable_manager=manager, loader=loader)
-        templar = Templar(loader=loader, variables=values)
+        templar = template.Templar(loader=loader, variables=values)
         return {name: attempt(lambda: templar.template(value)) for name, value in values.items() if is_own(name)}
 
     def plain(host):

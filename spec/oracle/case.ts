@@ -7,6 +7,7 @@ export interface Case {
   readonly playbookFolder?: string;
   /** The values of `-e`. */
   readonly extraVars?: readonly string[];
+  readonly hashBehaviour?: 'merge';
   readonly patterns?: readonly Selection[];
   /** Whether values are compared after their templates were evaluated. */
   readonly templated?: boolean;

@@ -13,12 +13,6 @@ interface Deliberate {
 
 export const deliberate: readonly Deliberate[] = [
   {
-    title: '`yes`, `no`, `on` and `off` are strings',
-    reason: 'YAML 1.2. A schema refuses them where a boolean is expected, instead of a guess',
-    value: (ours, ansible) =>
-      typeof ours === 'string' && typeof ansible === 'boolean' && /^(?:yes|no|on|off)$/i.test(ours),
-  },
-  {
     title: '`0777` is 777; `1_000`, `1:30` and `0b11` are strings',
     reason: 'YAML 1.2. In Ansible they are 511, 1000, 90 and 3, which surprises people',
     value: (ours, ansible) =>

@@ -7,7 +7,7 @@ import { addresses, limits, patterns, regexes } from './kinds/patterns.ts';
 import { ports } from './kinds/ports.ts';
 import { folder, hostList, severalSources } from './kinds/sources.ts';
 import { templates } from './kinds/templates.ts';
-import { inventoryVars, playbookVars } from './kinds/vars-folders.ts';
+import { inventoryVars, mergedMaps, playbookVars } from './kinds/vars-folders.ts';
 import { json, sameNames, yamlGroups, yamlValues } from './kinds/yaml.ts';
 
 /** All kinds of cases; each says whether it is active. */
@@ -28,6 +28,7 @@ export const kinds: readonly Kind[] = [
   iniValues,
   inventoryVars,
   playbookVars,
+  mergedMaps,
   severalSources,
   folder,
   templates,

@@ -7,22 +7,17 @@ import { formatError, PlayError } from '../../lib/util/errors.ts';
 import { absolute } from './ansible.ts';
 import type { Answer, Attempt, Case, Selection } from './case.ts';
 
-type Load = (
-  sources: string | readonly string[],
-  options?: { playbookFolder?: string },
-) => Promise<Inventory>;
-
 /** What ts-play makes of a case whose files are in the folder. */
 export async function askUs(folder: string, question: Case): Promise<Attempt<Answer>> {
   const { sources, playbookFolder, extraVars = [], patterns = [], templated = false } = question;
   try {
     const paths = sources.map((source) => absolute(folder, source));
-    const [only = ''] = paths;
-    const loaded = await (loadInventory as Load)(
-      paths.length === 1 ? only : paths,
-      playbookFolder === undefined ? {} : { playbookFolder: join(folder, playbookFolder) },
-    );
-    const extra = await parseExtraVars(extraVars, folder);
+    const { hashBehaviour } = question;
+    const loaded = await loadInventory(paths, {
+      playbookFolder: playbookFolder && join(folder, playbookFolder),
+      hashBehaviour,
+    });
+    const extra = await parseExtraVars(extraVars, folder, { hashBehaviour });
     const inventory = withExtraVars(loaded, extra.vars);
     const hosts = [...inventory.hosts.values()];
     const value: Answer = {

@@ -8,7 +8,7 @@ import { misplacedSecrets } from '../yaml/misplaced-secrets.ts';
 import { readGroups } from '../yaml/read-groups.ts';
 import { structureMistakes } from '../yaml/structure.ts';
 import { readYaml, type YamlFile } from '../yaml/yaml-file.ts';
-import { refuseFence } from './pasted-text.ts';
+import { refuseCarriageReturns, refuseFence } from './pasted-text.ts';
 import { hostVarsIn, readScriptGroups } from './script-groups.ts';
 
 /** What was read from one file, one script or one list of hosts. */
@@ -40,7 +40,12 @@ export function textPart(text: string, file: string): Part {
   }
   if (isIni(text)) {
     refuseFence(text, file);
-    return { kind: 'INI', file, isEmpty: false, addTo: (draft) => refuse(readIni(text, file, draft)) };
+    const addTo = (draft: Draft) => {
+      const mistakes = readIni(text, file, draft);
+      if (mistakes.length > 0) refuseCarriageReturns(text, file);
+      refuse(mistakes);
+    };
+    return { kind: 'INI', file, isEmpty: false, addTo };
   }
   const yaml = readYaml(text, file);
   const entries = yaml.entries(yaml.data);

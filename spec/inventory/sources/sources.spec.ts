@@ -48,17 +48,7 @@ describe('the sources of an inventory', () => {
     tree.write('site/group_vars/web.yml', 'g: 1\n');
     tree.write('site/20-more/group_vars/web.yml', 'h: 1\n');
     tree.write('site/empty.yml', '# nothing yet\n');
-    for (const name of [
-      '.hidden',
-      'old.yml~',
-      'a.ini',
-      'b.cfg',
-      'c.retry',
-      'README.md',
-      'x.bak',
-      'y.txt',
-      'z.orig',
-    ])
+    for (const name of ['.hidden', 'old.yml~', 'b.cfg', 'c.retry', 'README.md', 'x.bak', 'y.txt', 'z.orig'])
       tree.write(`site/${name}`, 'broken: [');
     const { hosts, sources } = await load('site');
     assert.deepEqual([...hosts.keys()], ['a', 'c']);

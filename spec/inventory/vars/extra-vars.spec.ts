@@ -35,10 +35,10 @@ describe('parseExtraVars', () => {
     [['a=http://x/?q="1 2"'], { a: 'http://x/?q="1 2"' }, ['a']],
     [['a=[1,2]'], { a: '[1,2]' }, ['a']],
     [['{"a": 1, "b": [true, null]}'], { a: 1, b: [true, null] }, []],
-    [['{a: yes, b: 0x10}'], { a: 'yes', b: 16 }, []],
-    [['@vars.yml'], { a: [1, 2], b: 'yes' }, []],
+    [['{a: yes, b: 0x10}'], { a: true, b: 16 }, []],
+    [['@vars.yml'], { a: [1, 2], b: true }, []],
     [['@vars.json'], { a: { deep: true } }, []],
-    [['@vars.yml', 'a=over', 'c=1'], { a: 'over', b: 'yes', c: '1' }, ['a', 'c']],
+    [['@vars.yml', 'a=over', 'c=1'], { a: 'over', b: true, c: '1' }, ['a', 'c']],
     [['a=1', '{"a": 1}'], { a: 1 }, []],
     [['__proto__=x'], { ['__proto__']: 'x' }, ['__proto__']],
   ];

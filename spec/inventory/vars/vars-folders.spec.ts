@@ -142,9 +142,9 @@ describe('group_vars and host_vars', () => {
     });
   }
 
-  it('are refused when a link is broken', async () => {
+  it('are skipped with a warning when a link is broken', async () => {
     tree.write('inventory/group_vars/db.yml', '');
     symlinkSync('gone.yml', tree.path('inventory/group_vars/web.yml'));
-    await assert.rejects(load(), /there is no variables file ".*web\.yml"/);
+    assert.match(String((await load()).warnings), /web\.yml is ignored.*gone\.yml/);
   });
 });

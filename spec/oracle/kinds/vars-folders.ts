@@ -1,5 +1,5 @@
 import { type Model, makeModel, makeVars, word } from '../model.ts';
-import { chance, pick, type Random } from '../random.ts';
+import { chance, pick, type Random, some } from '../random.ts';
 import { writeVars, writeYaml } from '../write-yaml.ts';
 import type { Kind } from './kind.ts';
 
@@ -68,6 +68,38 @@ export const playbookVars: Kind = {
       },
       sources: ['inventory/hosts.yml'],
       playbookFolder: 'play',
+    };
+  },
+};
+
+export const mergedMaps: Kind = {
+  name: 'maps with hash_behaviour = merge',
+  active: true,
+  make: (random) => {
+    const leaf = () =>
+      pick(random, [
+        word(random),
+        'no',
+        `[${word(random)}]`,
+        '"a {{ inventory_hostname }}"',
+        '!unsafe "{{ x }}"',
+      ]);
+    const map = (depth = 0): string => {
+      const entries = some(random, ['a', 'b', 'c'], 0.4).map((key) => `${key}: ${leaf()}`);
+      return `{${[...entries, ...(depth < 2 && chance(random, 0.6) ? [`m: ${map(depth + 1)}`] : [])].join(', ')}}`;
+    };
+    const hosts = () => `web: {vars: ${map()}, hosts: {w1: ${map()}, w2: }}\n`;
+    const files = ['group_vars/all', 'group_vars/web/a', 'group_vars/web/b', 'host_vars/w1'];
+    return {
+      files: {
+        'a.yml': hosts(),
+        'b.yml': hosts(),
+        ...Object.fromEntries(files.map((name) => [name, map()])),
+      },
+      sources: ['a.yml', 'b.yml'],
+      extraVars: some(random, [map(), map()], 0.4),
+      hashBehaviour: 'merge',
+      templated: true,
     };
   },
 };
