@@ -84,6 +84,8 @@ export {
   type PlaybookMade,
   type PlayHost,
 } from './model/play.ts';
+export { predicted } from './model/resources/predicted.ts';
+export type { Properties, PropertiesOf, Resource, ResourceKinds } from './model/resources/resource.ts';
 export type { EventError, HostRecap, Listener, RunEvent, Status, TaskRef } from './model/results/events.ts';
 export type { Finding, Severity, Spot } from './model/results/finding.ts';
 export {

@@ -62,8 +62,8 @@ export function handlerTask(
   const { name, timeLimit, oneAtATime } = handler;
   const markers = new Markers(role, name);
   const script = hash(role, name, identifyChange({ script: handler.script, user: undefined }));
-  const identify = ({ claims, title, probe }: Task) =>
-    hash(role, name, play, Object.keys(claims)[0] ?? `${title}\n${probe.script}`);
+  const identify = ({ claims, resources, title, probe }: Task) =>
+    hash(role, name, play, Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${probe.script}`);
   const owns = (marker: Marker) =>
     marker.script === script ||
     tasks.some(

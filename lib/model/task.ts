@@ -7,6 +7,7 @@ import type { Fact, Probe, Reply } from './fact.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import type { Keys } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
+import { type Resource } from './resources/resource.ts';
 
 /** One difference between the actual and the wanted state. */
 export interface Change {
@@ -68,6 +69,8 @@ export interface Pending {
   /** The name of its task type, as in `file`. */
   readonly type?: string;
   readonly claims: Claims;
+  /** Its resources, and then what it leaves. Read them with `predicted`. */
+  readonly resources?: readonly Resource[] | undefined;
 }
 
 /**
@@ -85,8 +88,17 @@ export interface TaskType<Want, State> {
   wait?(want: Want): Wait;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
-  /** What the task manages. */
+  /** What the task manages, in one word each. A resource with the same kind and id takes precedence. */
   claims?(want: Want): Claims;
+  /** What the task manages, by property. Two tasks of a play that want different values of one property are refused. */
+  resources?(want: Want): readonly Resource[];
+  /** For check mode: further properties that resources have after the change, such as the text of an edited file. */
+  leaves?(state: State, want: Want): readonly Resource[];
+  /**
+   * For check mode: the state that the task would find after the earlier tasks, from `predicted`. Throws if that can't be
+   * known. Without it, the task is ok if they would fulfil all its wishes, and is otherwise compared with the host.
+   */
+  predict?(state: State, want: Want, pending: readonly Pending[]): State;
   /**
    * The accounts that its changes need, as in claims: `user app`, `group app`. Check mode fails if neither the host nor an earlier
    * task has them.
@@ -194,6 +206,9 @@ export interface Task {
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];
   readonly claims: Claims;
+  readonly resources?: readonly Resource[] | undefined;
+  /** Whether its assessment includes what earlier tasks would do to its resources. */
+  readonly predicts?: boolean;
   /** The accounts that its changes need, as in claims. */
   readonly accounts?: readonly string[] | undefined;
   /** The script that reads its state. */
@@ -221,6 +236,8 @@ export interface Assessment {
   consequences?(): Fact<Assessment> | undefined;
   /** Returns the state after the changes, if the task type can predict it. */
   after?(): Predicted | undefined;
+  /** Returns all that is known of the task's resources after the changes. */
+  leaves?(): readonly Resource[];
   /** Returns the script that makes exactly these changes. */
   apply(): Apply;
 }
@@ -252,6 +269,7 @@ export function defineTask<Want, State>(
   return function make(given, options = {}) {
     const want = checked(type, given, options, make);
     const fact = type.fact(want);
+    const resources = type.resources?.(want) ?? [];
     return {
       type: type.name,
       title: options.title ?? type.title(want),
@@ -259,11 +277,14 @@ export function defineTask<Want, State>(
       wait: type.wait?.(want),
       options,
       claims: type.claims?.(want) ?? {},
+      resources,
+      predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
       probe: { script: fact.script, as: options.as ?? fact.as, joint: fact.joint },
       assess(reply, pending, predicted) {
         // The engine keeps the states of each task type apart.
-        const state = predicted ? (predicted.state as State) : fact.parse(reply);
+        const read = predicted ? (predicted.state as State) : fact.parse(reply);
+        const state = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
         const assessment = (changes: readonly Change[]): Assessment => ({
           want,
           state,
@@ -273,6 +294,7 @@ export function defineTask<Want, State>(
             return more && { ...more, parse: (answer) => assessment([...changes, ...more.parse(answer)]) };
           },
           after: () => type.after && { state: type.after(state, want, changes) },
+          leaves: () => [...resources, ...(type.leaves?.(state, want) ?? [])],
           apply() {
             const made = type.apply(want, changes, state);
             return 'script' in made ? made : { script: made };

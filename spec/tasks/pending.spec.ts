@@ -1,11 +1,27 @@
 import assert from 'node:assert/strict';
 import type { Pending, Task } from '../../lib/model/task.ts';
 import { sha256Of } from '../../lib/tasks/files/support/checksum.ts';
-import { archive, directory, file, group, line, link, service, user } from '../../lib/tasks/index.ts';
+import {
+  archive,
+  directory,
+  file,
+  group,
+  line,
+  link,
+  packages,
+  service,
+  user,
+} from '../../lib/tasks/index.ts';
+
+const isTask = (given: object): given is Task => 'assess' in given;
 
 /** What a task would change after earlier tasks, given what its probe prints. */
-function changes(task: Task, stdout: string, ...claims: readonly Pending['claims'][]): readonly string[] {
-  const pending = claims.map((each) => ({ task: 'earlier', claims: each }));
+function changes(
+  task: Task,
+  stdout: string,
+  ...earlier: readonly (Pending['claims'] | Task)[]
+): readonly string[] {
+  const pending = earlier.map((each) => ({ task: 'earlier', ...(isTask(each) ? each : { claims: each }) }));
   return task.assess({ code: 0, stdout, stderr: '' }, pending).changes.map(({ what }) => what);
 }
 
@@ -35,13 +51,18 @@ describe('what a task would change after earlier tasks', () => {
   it('fails to remove the primary group of a user', () => {
     const task = group({ name: 'dev', state: 'absent' });
     assert.throws(() => changes(task, 'dev:x:5:\nann'), /dev is the primary group of ann/);
-    assert.throws(() => changes(task, 'dev:x:5:', { 'user bob': '{"group":"dev"}' }), /primary group of bob/);
-    for (const ann of ['absent', '{"group":"ops"}'])
-      assert.deepEqual(changes(task, 'dev:x:5:\nann', { 'user ann': ann }), ['group']);
+    assert.throws(
+      () => changes(task, 'dev:x:5:', user({ name: 'bob', group: 'dev' })),
+      /primary group of bob/,
+    );
+    for (const ann of [{ 'user ann': 'absent' }, user({ name: 'ann', group: 'ops' })])
+      assert.deepEqual(changes(task, 'dev:x:5:\nann', ann), ['group']);
   });
 
   it('knows that a user with a given group gets none of its own', () => {
-    assert.deepEqual(changes(group({ name: 'app' }), 'absent', { 'user app': '{"group":"dev"}' }), ['group']);
+    assert.deepEqual(changes(group({ name: 'app' }), 'absent', user({ name: 'app', group: 'dev' })), [
+      'group',
+    ]);
   });
 
   it('knows that everything in a removed directory is gone', () => {
@@ -68,6 +89,32 @@ describe('what a task would change after earlier tasks', () => {
     const task = archive({ source, sha256: sha256Of('a'), to: '/opt/app' });
     assert.deepEqual(changes(task, 'absent'), ['archive']);
     assert.throws(() => changes(task, 'absent', { 'file /opt/app/conf': 'x' }), /no archive task unpacked/);
+  });
+
+  it('compares a user and a group with what earlier tasks make of them', () => {
+    const made = user({ name: 'ann', shell: '/bin/sh', groups: ['dev'], passwordHash: '!' });
+    assert.deepEqual(changes(made, 'absent', made), []);
+    assert.deepEqual(
+      changes(user({ name: 'ann', shell: '/bin/bash', groups: ['ops'], passwordHash: '*' }), 'absent', made),
+      ['groups', 'shell', 'password'],
+    );
+    assert.deepEqual(changes(user({ name: 'ann', state: 'absent' }), 'absent', made), ['user']);
+    assert.deepEqual(changes(made, 'absent', made, user({ name: 'ann', state: 'absent' })), ['user']);
+    assert.throws(
+      () => changes(user({ name: 'ann', uid: 7 }), 'absent', made),
+      /uid of user ann is known only after/,
+    );
+    assert.deepEqual(changes(group({ name: 'dev', gid: 5 }), 'dev:x:5:', group({ name: 'dev', gid: 6 })), [
+      'gid',
+    ]);
+  });
+
+  it('predicts each package once', () => {
+    const earlier = packages({ names: ['gcc', 'make'] });
+    assert.deepEqual(changes(packages({ names: ['gcc', 'jq'] }), 'manager|apt', earlier), ['package jq']);
+    assert.deepEqual(changes(packages({ names: 'gcc', state: 'absent' }), 'manager|apt', earlier), [
+      'package gcc',
+    ]);
   });
 
   describe('of a service', () => {
@@ -101,6 +148,13 @@ describe('what a task would change after earlier tasks', () => {
       const overridden = (folder: string) => `${loaded(`${folder}/web.service`)}\nOverridden=yes`;
       assert.deepEqual(changes(task, overridden('/lib/systemd/system')), ['unit file']);
       assert.deepEqual(changes(task, overridden('/run/systemd/transient')), []);
+    });
+
+    it('knows what an earlier task does to it', () => {
+      const off = service({ name: 'web.service', state: 'stopped', enabled: false });
+      const on = service({ name: 'web', state: 'started', enabled: true });
+      assert.deepEqual(changes(on, loaded(etc), off), ['enabled', 'running']);
+      assert.deepEqual(changes(off, loaded(etc), { [`file ${etc}`]: 'x' }, off), []);
     });
 
     it('knows that a restart starts it', () => {

@@ -1,7 +1,14 @@
 import type { Assessment, Task } from '../../model/task.ts';
 
-/** The plan of an earlier ts-play has no marks of packages. They can wait for the next run, so that the plan still applies. */
-export function forEarlierPlan(task: Task, assessment: Assessment): Assessment {
+/** The types of which earlier releases predicted more than their claims. */
+const PREDICTED = ['line', 'user', 'group'];
+
+/**
+ * Predicts like an earlier ts-play, so that its plan still applies. That knew no resources, and no marks of packages, which can
+ * wait for the next run.
+ */
+export function forEarlierPlan(task: Task, found: Assessment): Assessment {
+  const assessment = PREDICTED.includes(task.type) ? found : { ...found, leaves: () => [] };
   if (task.type !== 'package') return assessment;
   return {
     ...assessment,

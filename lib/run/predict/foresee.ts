@@ -1,21 +1,25 @@
-import { willHaveAccount } from '../../model/accounts.ts';
 import { defineFact } from '../../model/fact.ts';
-import { pendingSummary } from '../../model/pending-summary.ts';
+import { willHaveAccount } from '../../model/resources/accounts.ts';
+import { pendingSummary } from '../../model/resources/pending-summary.ts';
+import { wishesOf } from '../../model/resources/resource.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
 import { announce } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
 
-/** Tasks with other claims, or without any, can create accounts too: installing a package often does. */
-const NO_ACCOUNTS = /^(?:file|line|link|group|user|service|sysctl|handler) /;
-
+/** A package can create accounts, and so can a task that does not say what it manages. */
 const accountsOf = pendingSummary(
   () => ({ areKnown: true }),
-  (accounts, { claims }) => {
-    const names = Object.keys(claims);
-    accounts.areKnown &&= names.length > 0 && names.every((name) => NO_ACCOUNTS.test(name));
+  (accounts, task) => {
+    const wishes = wishesOf(task);
+    accounts.areKnown &&= wishes.length > 0 && wishes.every(({ kind }) => kind !== 'package');
   },
 );
+
+interface Account {
+  readonly kind: 'user' | 'group';
+  readonly name: string;
+}
 
 /**
  * For check mode: finds out whether a change could be made, as far as this is possible without making it.
@@ -31,15 +35,16 @@ export async function foresee(
   if (assessment.changes.length === 0 || task.wait) return;
   hideSecrets(assessment);
   if (!accountsOf(pending).areKnown) return;
-  const needed = (task.accounts ?? []).filter((account) => !willHaveAccount(pending, account));
+  const needed = (task.accounts ?? [])
+    .map(accountOf)
+    .filter(({ kind, name }) => !willHaveAccount(pending, kind, name));
   if (needed.length === 0) return;
   const answers = await shell.ask(needed.map(accountFact));
-  for (const [index, account] of needed.entries()) {
+  for (const [index, { kind, name }] of needed.entries()) {
     const answer = answers[index];
     const isAbsent = typeof answer === 'object' && answer.stdout === 'absent';
-    if (willHaveAccount(pending, account) ?? !isAbsent) continue;
-    const [kind, name] = account.split(/ (.*)/);
-    throw new Error(`the host has no ${account}: add ${kind}({ name: '${name}' }) before it`);
+    if (willHaveAccount(pending, kind, name) ?? !isAbsent) continue;
+    throw new Error(`the host has no ${kind} ${name}: add ${kind}({ name: '${name}' }) before it`);
   }
 }
 
@@ -52,10 +57,13 @@ function hideSecrets({ apply }: Assessment): void {
   }
 }
 
-function accountFact(account: string) {
-  const [kind = '', name = ''] = account.split(/ (.*)/);
+function accountOf(words: string): Account {
+  return { kind: words.startsWith('user ') ? 'user' : 'group', name: words.slice(words.indexOf(' ') + 1) };
+}
+
+function accountFact({ kind, name }: Account) {
   return defineFact({
-    name: account,
+    name: `${kind} ${name}`,
     script: sh`! command -v getent >/dev/null || getent ${kind === 'user' ? 'passwd' : 'group'} ${name} >/dev/null || echo absent`,
     parse: ({ stdout }) => stdout !== 'absent',
   });

@@ -1,11 +1,15 @@
+import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import { wishesOf } from '../../model/resources/resource.ts';
 import type { Pending, Predicted, Task } from '../../model/task.ts';
+import { isSameValue } from './claims.ts';
 
-type TaskClaims = Pick<Task, 'type' | 'title' | 'claims'>;
+type TaskClaims = Pick<Task, 'type' | 'title' | 'claims' | 'resources' | 'predicts'>;
 
 /** The changes that check mode predicted for one host, in all plays and roles of the run. */
 export class PendingChanges {
   readonly #pending: Pending[] = [];
-  readonly #done = new Map<string, string>();
+  /** The indexes of the pending tasks that would change something for certain. */
+  readonly #certain = new Set<number>();
   readonly #states = new Map<string, Predicted>();
   #awaited: string | undefined;
 
@@ -20,9 +24,9 @@ export class PendingChanges {
   }
 
   /** Records a task that would change something. */
-  changed({ type, title, claims }: TaskClaims): void {
-    this.unknown({ type, title, claims });
-    for (const [thing, word] of Object.entries(claims)) this.#done.set(thing, word);
+  changed(task: TaskClaims): void {
+    this.#certain.add(this.#pending.length);
+    this.unknown(task);
   }
 
   /** The state that earlier tasks of the same type and with the same probe would leave. */
@@ -37,8 +41,8 @@ export class PendingChanges {
   }
 
   /** Records a task that might change something. */
-  unknown({ type, title, claims }: TaskClaims): void {
-    this.#pending.push({ task: title, type, claims });
+  unknown({ type, title, claims, resources }: TaskClaims): void {
+    this.#pending.push({ task: title, type, claims, resources });
     this.#awaited = title;
   }
 
@@ -48,9 +52,20 @@ export class PendingChanges {
   }
 
   /** Whether earlier tasks would already have made all changes of this one. */
-  covers({ claims }: TaskClaims): boolean {
-    const entries = Object.entries(claims);
-    return entries.length > 0 && entries.every(([thing, word]) => this.#done.get(thing) === word);
+  covers(task: TaskClaims): boolean {
+    const wishes = wishesOf(task);
+    return (
+      wishes.length > 0 &&
+      wishes.every(({ kind, id, state, word, isTyped }) => {
+        const last = pendingWishes(this.#pending, kind, id).findLast(({ at }) => this.#certain.has(at));
+        if (last === undefined) return false;
+        if (!isTyped || !last.isTyped) return word !== undefined && word === last.word;
+        const known = predicted(this.#pending, kind, id);
+        return (
+          !task.predicts && Object.entries(state).every(([name, value]) => isSameValue(known?.[name], value))
+        );
+      })
+    );
   }
 }
 

@@ -35,7 +35,7 @@ export class Prediction {
   }
 
   /** Predicts the result of a task that found these differences. */
-  of(task: Task, { changes, after }: Pick<Assessment, 'changes' | 'after'>): Outcome {
+  of(task: Task, { changes, after, leaves }: Pick<Assessment, 'changes' | 'after' | 'leaves'>): Outcome {
     if (task.wait && changes.length > 0) {
       const reason = `it would wait for: ${changes.map(describeChange).join('; ')}`;
       return { status: 'unknown', changes: [], reason };
@@ -47,7 +47,7 @@ export class Prediction {
     }
     if (!isPending && (changes.length === 0 || this.#of(task).covers(task)))
       return { status: 'ok', changes: [] };
-    this.#record('changed', task);
+    this.#record('changed', { ...task, resources: leaves?.() ?? task.resources });
     this.#of(task).leaves(task, after?.());
     for (const handler of notified(task)) this.#wouldNotify.add(handler.name);
     return { status: 'changed', changes: isPending ? [{ what: 'pending', to: 'run' }] : changes };

@@ -1,6 +1,7 @@
-import { primaryUsers, willHaveAccount } from '../../model/accounts.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
+import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
@@ -29,6 +30,9 @@ export const groupType: TaskType<GroupWant, GroupState> = {
   keys: keysOf<GroupWant>({ name: true, gid: true, system: true, state: true }),
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ name, state = 'present', gid = '' }) => ({ [`group ${name}`]: `${state} ${gid}`.trim() }),
+  resources: ({ name, state, gid }) => [
+    { kind: 'group', id: name, state: { exists: state !== 'absent', gid } },
+  ],
   validate: ({ name }) => validateName('group', name, ACCOUNT),
   fact: ({ name, state }) =>
     defineFact({
@@ -37,7 +41,12 @@ export const groupType: TaskType<GroupWant, GroupState> = {
       parse: (reply) => parse(reply, name),
     }),
   diff,
-  after: ({ gid }, want) => (want.state === 'absent' ? {} : { gid: want.gid ?? gid }),
+  predict: (now, { name }, pending) =>
+    pendingWishes(pending, 'group', name).reduce(
+      (before: GroupState, { state }) =>
+        state.exists === false ? {} : { ...before, gid: state.gid ?? before.gid },
+      now,
+    ),
   apply,
 };
 
@@ -70,7 +79,7 @@ function diff(
   want: GroupWant,
   pending: readonly Pending[],
 ): readonly Change[] {
-  const exists = willHaveAccount(pending, `group ${want.name}`) ?? gid !== undefined;
+  const exists = willHaveAccount(pending, 'group', want.name) ?? gid !== undefined;
   if (want.state === 'absent') {
     if (!exists) return [];
     const [user] = primaryUsers(pending, want.name, users);

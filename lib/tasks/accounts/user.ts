@@ -1,69 +1,17 @@
-import { willHaveAccount } from '../../model/accounts.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
+import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
-import type { Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { listMounts, refuseMounts } from '../files/support/mounts.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { makeHome, passwordProbe, setPassword, validatePasswordHash } from './account.ts';
+import { userAfter, userResource } from './user-resource.ts';
+import { type UserState, type UserWant } from './user-state.ts';
 
-/** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
-export interface UserWant {
-  /** Also one of a directory, as in `ann@example.org`. */
-  readonly name: string;
-  /** Its number. Default: unchanged. */
-  readonly uid?: number | undefined;
-  /** Name of the primary group, which must exist. Default: unchanged. */
-  readonly group?: string | undefined;
-  /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */
-  readonly groups?: readonly string[] | undefined;
-  /** Leave the supplementary groups that are not in `groups`. */
-  readonly onlyGroups?: boolean | undefined;
-  /** Absolute path. The files of an old home are not moved. Default: unchanged. */
-  readonly home?: string | undefined;
-  /** Create the home directory if it is missing. Default: only for a new user that is not a system user. */
-  readonly createHome?: boolean | undefined;
-  /** The login shell. Default: unchanged. */
-  readonly shell?: string | undefined;
-  /** The full name. Default: unchanged. */
-  readonly comment?: string | undefined;
-  /** As in /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default: unchanged. */
-  readonly passwordHash?: string | Secret | undefined;
-  /** For a new user: take a uid from the system's range, without password aging. */
-  readonly system?: boolean | undefined;
-  /** Whether it must exist. Default `'present'`. */
-  readonly state?: 'present' | 'absent' | undefined;
-  /** With `state: 'absent'`: also remove the home directory. */
-  readonly removeHome?: boolean | undefined;
-}
-
-export interface Account {
-  readonly uid: number;
-  readonly comment: string;
-  readonly home: string;
-  readonly shell: string;
-  /** Name of the primary group. */
-  readonly group: string;
-  /** Names of all groups, including the primary one. */
-  readonly groups: readonly string[];
-  /** Whether the wanted home directory exists; without a wanted one, the current one. */
-  readonly hasHome: boolean;
-}
-
-/** `account` is undefined if the user does not exist. */
-export type UserState = {
-  readonly account?: Account | undefined;
-  /** Wanted groups that do not exist. */
-  readonly missing: readonly string[];
-  /** Wanted groups that `id` prints under another name: in another case, or that of a group with the same gid. */
-  readonly aliases?: ReadonlyMap<string, string>;
-  /** The mount points in a home directory that is to be removed. */
-  readonly mounts?: readonly string[];
-  readonly hasOtherPassword?: boolean;
-};
+export type { UserWant } from './user-state.ts';
 
 export const userType: TaskType<UserWant, UserState> = {
   name: 'user',
@@ -89,6 +37,10 @@ export const userType: TaskType<UserWant, UserState> = {
         ? 'absent'
         : JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) }),
   }),
+  resources: (want) => [userResource(want)],
+  leaves: ({ account }, want) =>
+    account ? [] : [userResource({ ...want, createHome: want.createHome ?? !want.system })],
+  predict: userAfter,
   validate,
   fact: (want) => {
     const { name } = want;
@@ -187,7 +139,7 @@ function diff(
   if (account) refuseMounts(account.home, mounts);
   if (want.state === 'absent') return account ? [{ what: 'user', from: 'present', to: 'absent' }] : [];
   const group = groupsOf(want).find(
-    (name) => !(willHaveAccount(pending, `group ${name}`) ?? !missing.includes(name)),
+    (name) => !(willHaveAccount(pending, 'group', name) ?? !missing.includes(name)),
   );
   if (group !== undefined)
     throw new Error(`the host has no group ${group}: add group({ name: '${group}' }) before it`);
@@ -203,7 +155,7 @@ function diff(
   if (want.groups) {
     const others = account.groups.filter(
       (name) =>
-        name !== primary && name !== account.group && willHaveAccount(pending, `group ${name}`) !== false,
+        name !== primary && name !== account.group && willHaveAccount(pending, 'group', name) !== false,
     );
     const wanted = [...new Set(want.groups.map(printed))].filter((name) => name !== primary);
     const goal = want.onlyGroups ? wanted : [...new Set([...others, ...wanted])];

@@ -8,19 +8,18 @@ import {
   type Attributes,
   accountsOf,
   attributeChanges,
-  attributeClaims,
   setChanged,
   validateAttributes,
-  withAttributes,
 } from '../files/support/attributes.ts';
 import { bytesOf, escapeBytes, textOf } from '../files/support/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { DIFF_LIMIT, textContent } from '../files/support/content.ts';
-import { type Entry, entryProbe, exists, newEntry, parseEntry } from '../files/support/entry.ts';
+import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { replaceFile, type Validate } from '../files/support/replace.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import { isPending, isRemovedWithParent, requireParent } from '../support/pending.ts';
+import { requireParent, willExist } from '../support/pending.ts';
 import { type Edit, expanded, withLine, withoutLine } from './edit.ts';
 
 /** One line of a text file. The rest of the file stays as it is. Patterns are JavaScript regular expressions. */
@@ -93,7 +92,9 @@ export const lineType: TaskType<LineWant, LineState> = {
     }),
   accounts: accountsOf,
   diff,
-  after,
+  resources: (want) => [pathResource(want.path, { exists: true, type: 'file', content: 'lines' }, want)],
+  leaves: ({ entry, text }, want) => [leftText(want, entry, edited(text, want), hidden(want))],
+  predict: (now, { path }, pending) => textAfter(pending, path, now),
   apply,
 };
 
@@ -111,7 +112,6 @@ function claims(want: LineWant): Claims {
   return {
     [`file ${path}`]: 'lines',
     [`line ${path} ${subject}`]: value,
-    ...attributeClaims(path, want),
     ...(hidden(want) ? { [`secret file ${path}`]: 'yes' } : {}),
   };
 }
@@ -158,7 +158,6 @@ function parse({ stdout }: Reply, path: string): LineState {
 }
 
 function diff({ entry, text }: LineState, want: LineWant, pending: readonly Pending[]): readonly Change[] {
-  if (want.state === 'absent' && isRemovedWithParent(pending, hostPath(want.path))) return [];
   const { path, state, create } = want;
   const after = edited(text, want);
   if (want.backrefs && edited(after, want) !== after)
@@ -167,11 +166,8 @@ function diff({ entry, text }: LineState, want: LineWant, pending: readonly Pend
     );
   if (!exists(entry)) {
     if (state === 'absent') return [];
-    const made = isPending(
-      pending,
-      (claim, value) => claim === `file ${hostPath(path)}` && value !== 'absent',
-    );
-    if (!create && !made) throw new Error(`${path} doesn't exist: set create: true to create it`);
+    if (!create && !willExist(pending, hostPath(path), false))
+      throw new Error(`${path} doesn't exist: set create: true to create it`);
     requireParent(entry, hostPath(path), pending);
     return [{ what: 'file', from: 'absent', to: 'present', ...texts(text, after, want) }];
   }
@@ -184,12 +180,6 @@ function diff({ entry, text }: LineState, want: LineWant, pending: readonly Pend
     changes.push({ what: 'line', ...direction, ...texts(text, after, want, (entry.mode & 0o004) === 0) });
   }
   return [...changes, ...attributeChanges(entry, want)];
-}
-
-function after({ entry, text }: LineState, want: LineWant): LineState {
-  const existing = exists(entry) ? entry : newEntry('file', hidden(want) ? 0o600 : 0o644);
-  const next = edited(text, want);
-  return { text: next, entry: { ...withAttributes(existing, want), size: Buffer.byteLength(next) } };
 }
 
 function apply(want: LineWant, changes: readonly Change[], { entry, text }: LineState): Script {

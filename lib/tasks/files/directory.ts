@@ -3,14 +3,16 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { pathAfter, pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import { isParent, isRemovedWithParent } from '../support/pending.ts';
+import { isParent } from '../support/pending.ts';
 import {
   type Attributes,
   accountsOf,
   attributeChanges,
   setAttributes,
   validateAttributes,
+  withAttributes,
   withOctalMode,
 } from './support/attributes.ts';
 import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
@@ -46,14 +48,20 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
     mode: true,
   }),
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
-  claims: ({ path, state, owner = '', group = '', mode = '', recurse }) => ({
-    ...(recurse &&
-      state !== 'absent' && { [`attributes in ${hostPath(path)}`]: `${owner}:${group} ${mode}` }),
+  claims: ({ path, state, owner = '', group = '', mode = '' }) => ({
     [`file ${hostPath(path)}`]:
       state === 'absent'
         ? 'absent'
         : ['directory', owner && `owner ${owner}`, group && `group ${group}`, mode].filter(Boolean).join(' '),
   }),
+  resources: (want) => [
+    pathResource(
+      want.path,
+      { exists: want.state !== 'absent', type: 'directory', recurse: want.recurse || undefined },
+      want,
+    ),
+  ],
+  predict,
   validate(want) {
     const path = hostPath(want.path);
     validateAttributes(want);
@@ -105,15 +113,35 @@ function parse({ stdout }: Reply, { path, state }: DirectoryWant): DirectoryStat
   const [kind, ...mounts] = stdout.split('\n');
   if (kind === 'full' || kind === 'empty' || kind === 'link')
     return { kind, ...(mounts.length > 0 && { mounts }) };
-  if (stdout === 'other') throw new Error(`${path} is not a directory: use file({ state: 'absent' })`);
+  if (stdout === 'other') throw notDirectory(path);
   return parseEntry(stdout, path);
 }
 
-function diff(read: DirectoryState, want: DirectoryWant, pending: readonly Pending[]): readonly Change[] {
+function predict(now: DirectoryState, want: DirectoryWant, pending: readonly Pending[]): DirectoryState {
+  const { path } = want;
+  if (want.state === 'absent') {
+    const type = typeAfter(pending, path);
+    if (type === 'file') throw notDirectory(path);
+    if (type !== 'link' && now.kind !== 'link' && isParent(pending, hostPath(path)))
+      return { ...now, kind: 'full' };
+    if (type === 'directory') return now.kind === 'absent' ? { kind: 'empty' } : now;
+    return type ? { kind: type } : now;
+  }
+  // The other kinds occur only for `absent`.
+  const { entry } = pathAfter(pending, path, { entry: now as Entry });
+  if (!('contents' in entry && 'contents' in now)) return entry;
+  const recursive = pathWishes(pending, path).filter(({ recurse }) => recurse);
+  return { ...entry, contents: now.contents.map((each) => recursive.reduce(withAttributes, each)) };
+}
+
+function notDirectory(path: string): Error {
+  return new Error(`${path} is not a directory: use file({ state: 'absent' })`);
+}
+
+function diff(now: DirectoryState, want: DirectoryWant, pending: readonly Pending[]): readonly Change[] {
   const { path, state, recurse } = want;
-  const now: DirectoryState = isRemovedWithParent(pending, hostPath(path)) ? { kind: 'absent' } : read;
   if (state === 'absent') {
-    if (now.kind === 'absent') return [];
+    if (now.kind === 'absent' || now.kind === 'orphan') return [];
     if (now.kind === 'link')
       throw new Error(`${path} is a symbolic link: use file({ state: 'absent' }) to remove it`);
     if ('mounts' in now) refuseMounts(hostPath(path), now.mounts);

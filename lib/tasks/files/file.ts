@@ -1,12 +1,13 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
-import type { Secret } from '../../util/secrets/secret.ts';
+import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { pathAfter, pathResource, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import { isRemovedWithParent, requireParent } from '../support/pending.ts';
+import { requireParent } from '../support/pending.ts';
 import {
   type Attributes,
   accountsOf,
@@ -94,6 +95,20 @@ export const fileType: TaskType<FileWant, FileState> = {
     ...(contentOf(want)?.secret ? { [`secret file ${hostPath(want.path)}`]: 'yes' } : {}),
     ...installClaim(want.path, contentOf(want)?.text),
   }),
+  resources: (want) => [
+    pathResource(
+      want.path,
+      { exists: want.state !== 'absent', type: 'file', content: fingerprint(contentOf(want)?.sha256) },
+      want,
+    ),
+  ],
+  leaves({ entry }, want) {
+    const { sha256, inline } = contentOf(want) ?? {};
+    return sha256
+      ? [pathResource(want.path, { sha256, text: inline && reveal(inline) }, wantedAttributes(want, entry))]
+      : [];
+  },
+  predict,
   localPaths: (want, absolute) =>
     want.source === undefined ? want : { ...want, source: absolute(want.source) },
   validate,
@@ -180,7 +195,7 @@ function shownSum(want: FileWant): string {
   return content?.text === undefined ? '' : content.sha256;
 }
 
-function parse({ stdout }: Reply, want: FileWant): FileState {
+function parse({ stdout }: Pick<Reply, 'stdout'>, want: FileWant): FileState {
   const [first, sha256, ...base64] = stdout.split('\n');
   if (want.state === 'absent') {
     if (first === 'directory')
@@ -195,9 +210,18 @@ function parse({ stdout }: Reply, want: FileWant): FileState {
   return { entry, sha256, text: text?.includes('\0') ? undefined : text };
 }
 
-function diff(now: FileState, want: FileWant, pending: readonly Pending[]): readonly Change[] {
-  const { sha256, text } = now;
-  const entry: Entry = isRemovedWithParent(pending, hostPath(want.path)) ? { kind: 'orphan' } : now.entry;
+function predict(now: FileState, want: FileWant, pending: readonly Pending[]): FileState {
+  if (want.state !== 'absent') return pathAfter(pending, want.path, now);
+  const type = typeAfter(pending, want.path);
+  if (type === undefined) return now;
+  return parse({ stdout: type === 'file' || type === 'link' ? 'present' : type }, want);
+}
+
+function diff(
+  { entry, sha256, text }: FileState,
+  want: FileWant,
+  pending: readonly Pending[],
+): readonly Change[] {
   if (want.state === 'absent') {
     return entry.kind === 'dangling' ? [{ what: 'file', from: 'present', to: 'absent' }] : [];
   }

@@ -2,8 +2,9 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
-import { isRemovedWithParent, requireParent } from '../support/pending.ts';
+import { requireParent } from '../support/pending.ts';
 
 /** A symbolic link. */
 export interface LinkWant {
@@ -26,6 +27,8 @@ export const linkType: TaskType<LinkWant, LinkState> = {
   keys: keysOf<LinkWant>({ path: true, to: true, force: true }),
   title: ({ path, to }) => `link ${path} → ${to}`,
   claims: ({ path, to }) => ({ [`file ${hostPath(path)}`]: `link → ${to}` }),
+  resources: ({ path, to }) => [pathResource(path, { exists: true, type: 'link', content: to })],
+  predict,
   validate({ path, to }) {
     if (hostPath(path) === '/') throw new Error(`'/' can't be a link`);
     if (to === '' || to.includes('\0')) throw new Error(`link ${path} needs a target`);
@@ -60,10 +63,15 @@ function parse({ stdout }: Reply, path: string): LinkState {
   throw new Error(`unexpected output for ${path}: '${stdout}'`);
 }
 
-function diff(now: LinkState, want: LinkWant, pending: readonly Pending[]): readonly Change[] {
-  const { kind, to }: LinkState = isRemovedWithParent(pending, hostPath(want.path))
-    ? { kind: 'orphan' }
-    : now;
+function predict(now: LinkState, { path }: LinkWant, pending: readonly Pending[]): LinkState {
+  const kind = typeAfter(pending, path);
+  if (kind === 'link')
+    return { kind, to: pathWishes(pending, path).findLast(({ type }) => type === kind)?.content };
+  if (kind === 'absent' || kind === 'orphan') return { kind };
+  return kind === undefined || now.kind === 'link' ? now : { kind: kind === 'file' ? 'other' : kind };
+}
+
+function diff({ kind, to }: LinkState, want: LinkWant, pending: readonly Pending[]): readonly Change[] {
   if (kind === 'orphan') requireParent({ kind }, hostPath(want.path), pending);
   if (kind === 'link') return to === want.to ? [] : [{ what: 'target', from: to, to: want.to }];
   if (kind === 'absent' || kind === 'orphan') return [{ what: 'link', from: 'absent', to: want.to }];

@@ -1,14 +1,13 @@
 import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
+import { pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import { willExist } from '../support/pending.ts';
 import {
   type Attributes,
   accountsOf,
   attributeChanges,
-  attributeClaims,
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
@@ -25,7 +24,8 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
   name: 'permissions',
   keys: keysOf<PermissionsWant>({ path: true, owner: true, group: true, mode: true }),
   title: ({ path }) => `permissions of ${path}`,
-  claims: (want) => attributeClaims(hostPath(want.path), want),
+  resources: (want) => [pathResource(want.path, { exists: true }, want)],
+  predict: (entry, { path }, pending) => pathAfter(pending, path, { entry }).entry,
   validate(want) {
     hostPath(want.path);
     validateAttributes(want);
@@ -51,8 +51,8 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
  */
 export const permissions = defineTask(permissionsType);
 
-function diff(entry: Entry, want: PermissionsWant, pending: readonly Pending[]): readonly Change[] {
-  if (!exists(entry) || !willExist(pending, hostPath(want.path), true))
+function diff(entry: Entry, want: PermissionsWant): readonly Change[] {
+  if (!exists(entry))
     throw new Error(`${want.path} doesn't exist: create it with file(), touch() or directory()`);
   return attributeChanges(entry, want);
 }

@@ -8,6 +8,7 @@ import {
   type TaskType,
 } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
+import { leftText, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { permissionsType } from './permissions.ts';
@@ -15,7 +16,6 @@ import {
   type Attributes,
   accountsOf,
   attributeChanges,
-  attributeClaims,
   setAttributes,
   setChanged,
   validateAttributes,
@@ -35,11 +35,9 @@ const touchType: TaskType<TouchWant, Entry> = {
   name: 'touch',
   keys: keysOf<TouchWant>({ path: true, updateTimes: true, owner: true, group: true, mode: true }),
   title: ({ path }) => `touch ${path}`,
-  // The same claim as `line`: neither decides the whole content.
-  claims: (want) => ({
-    [`file ${hostPath(want.path)}`]: 'lines',
-    ...attributeClaims(hostPath(want.path), want),
-  }),
+  resources: (want) => [pathResource(want.path, { exists: true }, want)],
+  leaves: (entry, want) => (exists(entry) ? [] : [leftText(want, entry, '', false)]),
+  predict: (entry, { path }, pending) => pathAfter(pending, path, { entry }).entry,
   validate(want) {
     hostPath(want.path);
     validateAttributes(want);
@@ -56,7 +54,7 @@ const touchType: TaskType<TouchWant, Entry> = {
 };
 
 const once = defineTask(touchType);
-const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true, claims: () => ({}) });
+const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true });
 
 /**
  * A file that exists, whatever it contains.

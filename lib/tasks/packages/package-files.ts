@@ -34,6 +34,8 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   title: ({ files }) => `package ${files.map((file) => packageOf(file).name).join(', ')} from files`,
   claims: ({ files }) =>
     Object.fromEntries(files.map((file) => [`file of package ${packageOf(file).name}`, file.sha256])),
+  resources: ({ files }) =>
+    files.map((file) => ({ kind: 'package', id: packageOf(file).name, state: { exists: true } })),
   localPaths: ({ files }, absolute) => ({
     files: files.map((file) => (file.path === undefined ? file : { ...file, path: absolute(file.path) })),
   }),

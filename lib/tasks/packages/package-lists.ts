@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { isPending } from '../support/pending.ts';
 import { definePatient } from './managers/apt-get.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { managerIn, withManager } from './managers/managers.ts';
@@ -25,7 +25,7 @@ const STAMPS: Readonly<Record<ManagerName, string>> = {
   dnf: '/var/cache/dnf/update-success-stamp',
   yum: '/var/cache/yum/update-success-stamp',
 };
-const SOURCES = /^(?:package repository |file \/etc\/(?:apt\/sources\.list|yum\.repos\.d\/))/;
+const SOURCES = ['/etc/apt/sources.list', '/etc/yum.repos.d/'];
 
 const listsType: TaskType<PackageListsWant, ListsState> = {
   name: 'package-lists',
@@ -45,7 +45,12 @@ const listsType: TaskType<PackageListsWant, ListsState> = {
     }),
   diff({ isFresh }, { maxAge }, pending) {
     const last = pending.findLastIndex(({ type }) => type === 'package-lists');
-    const hasNewSource = isPending(pending.slice(last + 1), (claim) => SOURCES.test(claim));
+    const files = pendingWishes(pending, 'file').filter(({ id }) =>
+      SOURCES.some((path) => id.startsWith(path)),
+    );
+    const hasNewSource = [...files, ...pendingWishes(pending, 'package repository')].some(
+      ({ at }) => at > last,
+    );
     return (isFresh || last >= 0) && maxAge !== 0 && !hasNewSource
       ? []
       : [{ what: 'package lists', from: 'old', to: 'fresh' }];

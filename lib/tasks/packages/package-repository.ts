@@ -55,10 +55,8 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
     state: true,
   }),
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
-  claims: (want) => ({
-    [`package repository ${want.name}`]:
-      want.state === 'absent' ? 'absent' : fingerprint(JSON.stringify({ ...want, key: keyText(want.key) })),
-  }),
+  claims: (want) => ({ [`package repository ${want.name}`]: wishOf(want) }),
+  resources: (want) => [{ kind: 'package repository', id: want.name, state: wishOf(want) }],
   localPaths: (want, absolute) => (isKey(want.key) ? want : { ...want, key: absolute(want.key) }),
   validate,
   fact: (want) =>
@@ -155,4 +153,12 @@ function apply(
       }),
     ]),
   );
+}
+
+/** The same for equal arguments in any order. */
+function wishOf({ state, key, ...rest }: PackageRepositoryWant): string {
+  const given = Object.entries(rest).filter(([, value]) => value !== undefined);
+  return state === 'absent'
+    ? state
+    : fingerprint(keyText(key), ...given.map((each) => JSON.stringify(each)).sort());
 }

@@ -1,5 +1,6 @@
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
@@ -63,6 +64,17 @@ export const packageType: TaskType<PackageWant, PackageState> = {
         ...(want.hold === undefined ? [] : [[`hold of package ${name}`, want.hold ? 'on' : 'off']]),
       ]),
     ),
+  resources: (want) =>
+    namesOf(want).map((id) => ({
+      kind: 'package',
+      id,
+      state: {
+        exists: want.state !== 'absent',
+        version: want.state === 'latest' ? want.state : want.version,
+        hold: want.hold,
+      },
+    })),
+  predict,
   validate(want) {
     const names = namesOf(want);
     if (names.length === 0) throw new Error('package needs at least one name');
@@ -120,6 +132,25 @@ function parse({ stdout }: Reply, want: PackageWant): PackageState {
   return managerOf(managerIn(stdout, want.manager)).parse(stdout.split('\n').slice(1), packagesOf(want));
 }
 
+function predict(now: PackageState, want: PackageWant, pending: readonly Pending[]): PackageState {
+  const wishes = namesOf(want)
+    .flatMap((name) => pendingWishes(pending, 'package', name))
+    .filter(({ isTyped }) => isTyped);
+  if (wishes.length === 0) return now;
+  const [installed, newer] = [new Map(now.installed), new Map(now.newer)];
+  const [broken, held, automatic] = [new Set(now.broken), new Set(now.held), new Set(now.automatic)];
+  for (const { id, state } of wishes) {
+    const { exists = true, version = installed.get(id) ?? 'latest', hold = exists && held.has(id) } = state;
+    if (exists) installed.set(id, version);
+    else installed.delete(id);
+    if (version === 'latest') newer.delete(id);
+    held[hold ? 'add' : 'delete'](id);
+    broken.delete(id);
+    automatic.delete(id);
+  }
+  return { ...now, installed, newer, broken, held, automatic };
+}
+
 function diff(state: PackageState, want: PackageWant): readonly Change[] {
   const { installed, broken, newer, held, stale, automatic } = state;
   const changes: Change[] = [];
@@ -166,7 +197,7 @@ function consequences(
   const isKnown = (name: string) =>
     (want.state === 'absent' &&
       wanted.names.some((each) => [each, each.replace(/[:.][a-z]\w*$/, '')].includes(name))) ||
-    pending.findLast(({ claims }) => `package ${name}` in claims)?.claims[`package ${name}`] === 'absent';
+    pendingWishes(pending, 'package', name).at(-1)?.state.exists === false;
   return defineFact({
     name: `simulation for ${wanted.names.join(', ')}`,
     script: manager.simulate(wanted, changes, state),

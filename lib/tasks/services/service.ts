@@ -1,4 +1,5 @@
 import { keysOf } from '../../model/keys.ts';
+import { predicted } from '../../model/resources/predicted.ts';
 import {
   type Change,
   defineTask,
@@ -30,6 +31,9 @@ export interface ServiceWant {
   readonly masked?: boolean | undefined;
 }
 
+/** A unit without an [Install] section can be neither enabled nor disabled: other units start it. */
+const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
+
 export const serviceType: TaskType<ServiceWant, UnitState> = {
   name: 'service',
   keys: keysOf<ServiceWant>({ name: true, state: true, enabled: true, masked: true }),
@@ -43,6 +47,17 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
       .filter(Boolean)
       .join(' '),
   }),
+  resources({ name, state, enabled, masked }) {
+    const running = state && state !== 'stopped';
+    return [
+      {
+        kind: 'service',
+        id: shortName(name),
+        state: { running, enabled, masked: running || enabled ? false : masked },
+      },
+    ];
+  },
+  predict,
   validate({ name, state, enabled, masked }) {
     validateName('unit', name, UNIT);
     if (masked && (enabled || (state !== undefined && state !== 'stopped'))) {
@@ -68,6 +83,24 @@ const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: t
 export function service(want: ServiceWant, options?: TaskOptions): Task {
   const again = want.state === 'restarted' || want.state === 'reloaded';
   return (again ? everyTime : lasting)(want, options);
+}
+
+function predict(now: UnitState, { name }: ServiceWant, pending: readonly Pending[]): UnitState {
+  const wanted = predicted(pending, 'service', shortName(name));
+  if (wanted === undefined) return now;
+  const { running, enabled, masked } = wanted;
+  const file = enabled ? 'enabled' : 'disabled';
+  return {
+    ...now,
+    unread: false,
+    needsReload: false,
+    ...((now.unread || masked === false) && { load: 'loaded' }),
+    ...(masked === false && now.file.startsWith('masked') && { file }),
+    ...(enabled !== undefined && !FIXED.includes(now.enablement ?? now.file) && { file, enablement: file }),
+    ...(masked && { load: 'masked', file: 'masked' }),
+    ...(running !== undefined &&
+      (running ? { active: 'active', sub: 'running' } : { active: 'inactive', sub: 'dead' })),
+  };
 }
 
 function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): readonly Change[] {
@@ -133,12 +166,10 @@ function enabledChanges(
       `${unitName(name)} is generated, for example from /etc/fstab, so systemd can't disable it`,
     );
   }
-  // A unit without an [Install] section can be neither enabled nor disabled: other units start it.
-  const fixed = ['static', 'indirect', 'generated', 'transient', 'alias'].includes(file);
   const isEnabled = file === 'enabled';
   // A linked unit does not start at boot, and `systemctl disable` would remove it.
   const isDisabled = !['enabled', 'enabled-runtime', 'partly enabled'].includes(file);
-  if (fixed || (enabled ? isEnabled : isDisabled)) return [];
+  if (FIXED.includes(file) || (enabled ? isEnabled : isDisabled)) return [];
   return [{ what: 'enabled', from: file || 'absent', to: enabled ? 'enabled' : 'disabled' }];
 }
 

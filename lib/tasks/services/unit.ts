@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Claims, Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { isPending } from '../support/pending.ts';
 
 /** A unit's full name, with `.service` as the default suffix. */
 export function unitName(name: string): string {
@@ -75,11 +75,15 @@ export function defineDropIns(): Script {
 export function unitPending(pending: readonly Pending[], name: string, whole: boolean, path = ''): boolean {
   const all = unitFiles(name);
   const files = readFiles(name, path);
-  return isPending(
-    pending,
-    (claim, value) =>
-      files.some((path) => claim === `file ${path}` && value !== 'absent') ||
-      (!whole && all.some((path) => claim.startsWith(`file ${path}.d/`))),
+  // A service task has made systemd read the files before it.
+  const read = whole
+    ? -1
+    : (pendingWishes(pending, 'service', shortName(name)).findLast(({ isTyped }) => isTyped)?.at ?? -1);
+  return pendingWishes(pending, 'file').some(
+    ({ id, state, at }) =>
+      at > read &&
+      ((files.includes(id) && state.exists !== false) ||
+        (!whole && all.some((each) => id.startsWith(`${each}.d/`)))),
   );
 }
 

@@ -15,6 +15,7 @@ import { directoryMode } from '../files/support/mode.ts';
 import { listMounts, refuseMounts } from '../files/support/mounts.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { pathResource } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
 import { replaceTree, STAMP } from './replace-tree.ts';
@@ -77,6 +78,9 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
   }),
+  resources: (want) => [
+    pathResource(want.to, { exists: true, type: 'directory', content: `archive ${stampOf(want)}` }, want),
+  ],
   localPaths: absoluteSource,
   validate,
   fact: (want) =>

@@ -7,7 +7,6 @@ import {
   type Attributes,
   accountsOf,
   attributeChanges,
-  attributeClaims,
   setChanged,
   validateAttributes,
   withOctalMode,
@@ -15,6 +14,7 @@ import {
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import {
   absoluteSource,
@@ -50,8 +50,19 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   title: ({ to }) => `download ${to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
-    ...attributeClaims(hostPath(want.to), want),
   }),
+  resources: (want) => [
+    pathResource(
+      want.to,
+      { exists: true, type: 'file', content: fingerprint(knownSum(want) ?? JSON.stringify(want.source)) },
+      want,
+    ),
+  ],
+  leaves: ({ source }, want) => [pathResource(want.to, { sha256: knownSum(want) ?? source?.sha256 })],
+  predict(now, { to }, pending) {
+    const { entry, sha256 = '' } = pathAfter(pending, to, now);
+    return { ...now, entry, sha256 };
+  },
   localPaths: absoluteSource,
   validate(want) {
     hostPath(want.to);

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { ClaimBook } from '../../../lib/run/predict/claims.ts';
-import { directory, file } from '../../../lib/tasks/index.ts';
+import {
+  directory,
+  file,
+  line,
+  packages,
+  permissions,
+  service,
+  touch,
+  user,
+} from '../../../lib/tasks/index.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { thing } from '../things.ts';
 
@@ -23,6 +32,38 @@ describe('ClaimBook', () => {
     const book = new ClaimBook();
     book.add([thing({ name: 'x', value: 'on' })]);
     book.add([thing({ name: 'x', value: 'on' })]);
+  });
+
+  const path = '/etc/a';
+  const conf = file({ path, content: 'a', mode: '0644', owner: 'root' });
+
+  it('accepts wishes that hold together, however they are written', () => {
+    new ClaimBook().add([
+      user({ name: 'app', shell: '/bin/sh', uid: 1500, groups: ['a', 'b'] }),
+      user({ uid: 1500, groups: ['b', 'a'], shell: '/bin/sh', name: 'app', state: 'present' }),
+      user({ name: 'app', groups: ['c'] }),
+      conf,
+      file({ path: '/etc//a', content: 'a', mode: '644', owner: '0' }),
+      permissions({ path, mode: 'go-w' }),
+      touch({ path }),
+      service({ name: 'web', state: 'started' }),
+      service({ name: 'web.service', enabled: true }),
+      packages({ names: 'jq' }),
+      packages({ names: 'jq', state: 'latest' }),
+    ]);
+  });
+
+  it('refuses different values of a property, whatever the types of the tasks', () => {
+    for (const [why, ...tasks] of [
+      [/mode: 0644\n.*mode: u\+x/, conf, permissions({ path, mode: 'u+x' })],
+      [/type: file\n.*type: directory/, conf, directory({ path })],
+      [/content: lines/, conf, line({ path, line: 'b' })],
+      [/wants mine/, conf, { ...thing({ name: 'x', value: '' }), claims: { [`file ${path}`]: 'mine' } }],
+      [/present\n.*absent/, touch({ path }), file({ path, state: 'absent' })],
+      [/groups/, user({ name: 'u', groups: ['a'], onlyGroups: true }), user({ name: 'u', groups: ['b'] })],
+      [/masked/, service({ name: 'web', state: 'started' }), service({ name: 'web', masked: true })],
+    ] as const)
+      assert.throws(() => new ClaimBook().add(tasks), { why });
   });
 
   it('refuses something in a directory that another task removes', () => {

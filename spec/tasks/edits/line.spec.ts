@@ -115,7 +115,7 @@ describe('line', () => {
       line({ path: '/f', line: 'b', mode }),
     ];
     new ClaimBook().add(both('644'));
-    assert.throws(() => new ClaimBook().add(both('0700')), /different states of mode of \/f/);
+    assert.throws(() => new ClaimBook().add(both('0700')), /different states of file \/f/);
   });
 
   it('keeps a secret out of changes, titles and claims', () => {

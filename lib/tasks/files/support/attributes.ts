@@ -1,4 +1,4 @@
-import type { Change, Claims } from '../../../model/task.ts';
+import type { Change } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Existing } from './entry.ts';
 import { chmodWord, directoryMode, isMode, modeAfter } from './mode.ts';
@@ -46,15 +46,6 @@ export function attributeChanges(now: Existing, want: Attributes): Change[] {
   const { mode } = withAttributes(now, want);
   if (mode !== now.mode) changes.push({ what: 'mode', from: octal(now.mode), to: octal(mode) });
   return changes;
-}
-
-/** As claims, so that two tasks can't want different attributes of one path. */
-export function attributeClaims(path: string, { owner, group, mode }: Attributes): Claims {
-  return Object.fromEntries(
-    Object.entries({ owner, group, mode: mode?.replace(/^0*(?=.)/, '') }).flatMap(([name, value]) =>
-      value === undefined ? [] : [[`${name} of ${path}`, value]],
-    ),
-  );
 }
 
 /** The accounts that must exist to set these attributes, as in claims. Numbers need none. */

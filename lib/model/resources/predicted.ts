@@ -1,0 +1,51 @@
+import type { Pending } from '../task.ts';
+import { pendingSummary } from './pending-summary.ts';
+import { type PropertiesOf, type Wish, wishesOf } from './resource.ts';
+
+/** The wish of an earlier task that check mode did not apply. */
+export interface PendingWish<Kind extends string> extends Pick<Wish, 'id' | 'isTyped' | 'word'> {
+  readonly state: PropertiesOf<Kind>;
+  /** The task's index among the pending ones. */
+  readonly at: number;
+}
+
+const indexOf = pendingSummary(
+  () => ({ count: 0, lists: new Map<string, PendingWish<string>[]>() }),
+  (index, task) => {
+    for (const wish of wishesOf(task)) {
+      for (const key of [wish.kind, `${wish.kind} ${wish.id}`]) {
+        const list = index.lists.get(key) ?? [];
+        index.lists.set(key, list);
+        list.push({ ...wish, at: index.count });
+      }
+    }
+    index.count += 1;
+  },
+);
+
+/** What earlier tasks would do to one resource, or to all of a kind, in order. */
+export function pendingWishes<Kind extends string>(
+  pending: readonly Pending[],
+  kind: Kind,
+  id?: string,
+): readonly PendingWish<Kind>[] {
+  const list = indexOf(pending).lists.get(id === undefined ? kind : `${kind} ${id}`) ?? [];
+  return list as readonly PendingWish<Kind>[];
+}
+
+/**
+ * The properties that earlier tasks would give a resource, whatever their type or play. Undefined if no task's `resources`
+ * tell; always so outside of check mode.
+ */
+export function predicted<Kind extends string>(
+  pending: readonly Pending[],
+  kind: Kind,
+  id: string,
+): PropertiesOf<Kind> | undefined {
+  let all: PropertiesOf<string> | undefined;
+  for (const { state, isTyped } of pendingWishes<string>(pending, kind, id)) {
+    const isNew = state['exists'] === false || all?.['exists'] === false;
+    all = isTyped ? { ...(isNew ? {} : all), ...state } : undefined;
+  }
+  return all as PropertiesOf<Kind> | undefined;
+}

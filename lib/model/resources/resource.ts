@@ -1,0 +1,114 @@
+/** Properties of a resource. One that is undefined stays as it is. `exists: false` means that the resource is removed. */
+export type Properties = Readonly<Record<string, unknown>>;
+
+/** The properties of the kinds of resources that the built-in task types manage. */
+export interface ResourceKinds {
+  /** Whatever is at a path. The id is absolute, without doubled or final slashes. */
+  readonly file: {
+    readonly exists?: boolean | undefined;
+    readonly type?: 'file' | 'directory' | 'link' | undefined;
+    /** Identifies what the task writes, or is the target of a link. Tasks that edit a part of the file have `lines`. */
+    readonly content?: string | undefined;
+    /** The checksum and the text of the new content, if they are known. Only for `leaves`: they may be secret. */
+    readonly sha256?: string | undefined;
+    readonly text?: string | undefined;
+    readonly owner?: string | undefined;
+    readonly group?: string | undefined;
+    readonly mode?: string | undefined;
+    /** Owner, group and mode are also those of a directory's contents. */
+    readonly recurse?: true | undefined;
+  };
+  /** A user, by name. */
+  readonly user: {
+    readonly exists?: boolean | undefined;
+    readonly uid?: number | undefined;
+    readonly group?: string | undefined;
+    readonly groups?: readonly string[] | undefined;
+    readonly onlyGroups?: true | undefined;
+    readonly home?: string | undefined;
+    readonly hasHome?: true | undefined;
+    readonly shell?: string | undefined;
+    readonly comment?: string | undefined;
+    /** Identifies the password. */
+    readonly password?: string | undefined;
+  };
+  /** A group, by name. */
+  readonly group: { readonly exists?: boolean | undefined; readonly gid?: number | undefined };
+  /** A package, by name. Its version may be `latest`. */
+  readonly package: {
+    readonly exists?: boolean | undefined;
+    readonly version?: string | undefined;
+    readonly hold?: boolean | undefined;
+  };
+  /** A systemd unit, by its name without `.service`. */
+  readonly service: {
+    readonly running?: boolean | undefined;
+    readonly enabled?: boolean | undefined;
+    readonly masked?: boolean | undefined;
+  };
+}
+
+/** The properties of a kind of resource. */
+export type PropertiesOf<Kind extends string> = Kind extends keyof ResourceKinds
+  ? ResourceKinds[Kind]
+  : Properties;
+
+/** One thing on a host that a task manages, and what the task wants of it. */
+export interface Resource<Kind extends string = string> {
+  /** One of {@link ResourceKinds}, or a word of your own. */
+  readonly kind: Kind;
+  /** Which one of its kind. */
+  readonly id: string;
+  /** Plain data, which errors show. A string stands for `{ value }`, and `'absent'` for `{ exists: false }`. */
+  readonly state: PropertiesOf<Kind> | string;
+  /** Whether this wish still holds after a task that wants another value of the property. Default: no. */
+  tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
+}
+
+/** What a task says about the things that it manages. */
+export interface Manager {
+  readonly claims: Readonly<Record<string, string>>;
+  readonly resources?: readonly Resource[] | undefined;
+}
+
+/** A resource or a claim of a task. */
+export interface Wish extends Resource {
+  /** `KIND ID`, as in claims. */
+  readonly name: string;
+  readonly state: Properties;
+  /** False for a claim without a resource: its state only tells whether the thing exists. */
+  readonly isTyped: boolean;
+  /** The word of the task's claim with this name. */
+  readonly word: string | undefined;
+}
+
+/** The resources of a task, and its other claims in the same form. */
+export function wishesOf({ claims, resources = [] }: Manager): readonly Wish[] {
+  const typed = resources.map((resource): Wish => {
+    const name = `${resource.kind} ${resource.id}`;
+    return { ...resource, name, state: propertiesOf(resource.state), isTyped: true, word: claims[name] };
+  });
+  const names = new Set(typed.map(({ name }) => name));
+  const others = Object.entries(claims).filter(([name]) => !names.has(name));
+  return [
+    ...typed,
+    ...others.map(([name, word]) => {
+      const [kind = '', ...id] = name.split(' ');
+      return { kind, id: id.join(' '), name, state: { exists: word !== 'absent' }, isTyped: false, word };
+    }),
+  ];
+}
+
+function propertiesOf(state: Resource['state']): Properties {
+  if (typeof state !== 'object')
+    return state === 'absent' ? { exists: false } : { exists: true, value: state };
+  return Object.fromEntries(Object.entries(state).filter(([, value]) => value !== undefined));
+}
+
+/** The directories above a path, without `/`. */
+export function parentsOf(path: string): readonly string[] {
+  const parents: string[] = [];
+  for (let at = path.lastIndexOf('/'); at > 0; at = path.lastIndexOf('/', at - 1))
+    parents.push(path.slice(0, at));
+  return parents;
+}

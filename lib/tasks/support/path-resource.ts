@@ -1,0 +1,109 @@
+import { pendingWishes } from '../../model/resources/predicted.ts';
+import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
+import type { Pending } from '../../model/task.ts';
+import { type Attributes, withAttributes, withOctalMode } from '../files/support/attributes.ts';
+import { bytesOf } from '../files/support/bytes.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { type Entry, exists, newEntry } from '../files/support/entry.ts';
+import { modeAfter } from '../files/support/mode.ts';
+import { hostPath } from './paths.ts';
+import { removedAt } from './pending.ts';
+
+type PathWish = ResourceKinds['file'];
+
+/** The resource of a task that manages a path. */
+export function pathResource(
+  path: string,
+  wish: PathWish,
+  { owner, group, mode }: Attributes = {},
+): Resource<'file'> {
+  const isDirectory = wish.type === 'directory';
+  const named = (account: string | undefined) => (account === '0' ? 'root' : account);
+  return {
+    kind: 'file',
+    id: hostPath(path),
+    state:
+      wish.exists === false ? { exists: false } : { ...wish, owner: named(owner), group: named(group), mode },
+    tolerates: (property, other) =>
+      property === 'mode' &&
+      [0, 0o777].every((start) => {
+        const both = modeAfter(other.mode ?? '', modeAfter(mode ?? '', start, isDirectory), isDirectory);
+        return modeAfter(mode ?? '', both, isDirectory) === both;
+      }),
+  };
+}
+
+/** What is at a path. The content is undefined if it is not known. */
+export interface PathState {
+  readonly entry: Entry;
+  readonly sha256?: string | undefined;
+  readonly text?: string | undefined;
+}
+
+/** What earlier tasks that are not applied yet want of a path, since the last one that removes it or a directory above it. */
+export function pathWishes(pending: readonly Pending[], path: string): readonly PathWish[] {
+  const all = pendingWishes(pending, 'file', hostPath(path));
+  // A claim does not say what it leaves.
+  const since = Math.max(
+    removedAt(pending, hostPath(path)),
+    all.findLast(({ isTyped }) => !isTyped)?.at ?? -1,
+  );
+  return all.filter(({ at }) => at > since).map(({ state }) => state);
+}
+
+/** The type of what these tasks leave at the path itself; undefined if they don't decide that. */
+export function typeAfter(pending: readonly Pending[], path: string): PathWish['type'] | 'absent' | 'orphan' {
+  const types = pathWishes(pending, path).flatMap(({ type }) => type ?? []);
+  // The other tasks follow a link.
+  return types.includes('link') ? 'link' : (types.at(-1) ?? removal(pending, path));
+}
+
+/**
+ * The state of a path after these tasks, with links followed.
+ * @throws Error if one of them makes it a link
+ */
+export function pathAfter(pending: readonly Pending[], path: string, now: PathState): PathState {
+  const kind = removal(pending, path);
+  return pathWishes(pending, path).reduce(
+    (before: PathState, wish) => {
+      const { type = 'file', content, sha256, text } = wish;
+      if (type === 'link') throw new Error(`what the link ${path} leads to is not known yet`);
+      if (!exists(before.entry) && (wish.type ?? content ?? text) === undefined) return before;
+      const entry = exists(before.entry) ? before.entry : newEntry(type, type === 'file' ? 0o644 : 0o755);
+      const written = (content ?? sha256 ?? text) !== undefined && { sha256, text };
+      return { ...before, ...written, entry: withAttributes(entry, wish) };
+    },
+    kind ? { entry: { kind } } : now,
+  );
+}
+
+/** `orphan` if a directory above the path is removed, `absent` if only the path is. */
+function removal(pending: readonly Pending[], path: string): 'absent' | 'orphan' | undefined {
+  const own = hostPath(path);
+  if (removedAt(pending, own) < 0) return undefined;
+  return removedAt(pending, own.slice(0, own.lastIndexOf('/'))) < 0 ? 'absent' : 'orphan';
+}
+
+/** {@link pathAfter} for a task that edits a file. @throws Error if the text is not known */
+export function textAfter(
+  pending: readonly Pending[],
+  path: string,
+  now: { readonly entry: Entry; readonly text: string },
+): typeof now {
+  const { entry, text } = pathAfter(pending, path, now);
+  if (entry === now.entry) return now;
+  if (!exists(entry)) return { entry, text: '' };
+  if (text === undefined) throw new Error(`the content of ${path} is not known yet`);
+  return { text, entry: { ...entry, size: Buffer.byteLength(text) } };
+}
+
+/** What a task leaves that writes this text. A new secret file has mode 0600 by default. */
+export function leftText(
+  want: Attributes & { readonly path: string },
+  before: Entry,
+  text: string,
+  isSecret: boolean,
+): Resource {
+  const attributes = exists(before) ? {} : withOctalMode(want, isSecret ? 0o600 : 0o644);
+  return pathResource(want.path, { text, sha256: sha256Of(bytesOf(text)) }, attributes);
+}
