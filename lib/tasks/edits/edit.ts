@@ -17,15 +17,43 @@ export function withLine(text: string, edit: Edit & { readonly line: string }): 
   const place = edit.match ? lastIndex(texts, edit.match) : -1;
   if (place >= 0) return join(rows.map((row, i) => (i === place ? { ...row, text: edit.line } : row)));
   if (texts.includes(edit.line)) return text;
-  const at = insertionPoint(texts, edit);
-  const end = usualEnd(rows);
-  const above = rows.slice(0, at).map((row) => ({ ...row, end: row.end || end }));
-  return join([...above, { text: edit.line, end }, ...rows.slice(at)]);
+  return spliced(text, insertionPoint(texts, edit), 0, [edit.line]);
 }
 
 /** Returns the text without the lines that match or are equal. */
 export function withoutLine(text: string, { line, match }: Edit): string {
   return join(split(text).filter((row) => row.text !== line && !match?.test(row.text)));
+}
+
+/** The lines of a text, without their endings. */
+export function linesOf(text: string): readonly string[] {
+  return split(text).map((row) => row.text);
+}
+
+/** Returns the text with other lines in place of `count` lines from the index `at`. */
+export function spliced(text: string, at: number, count: number, added: readonly string[]): string {
+  const rows = split(text);
+  const end = usualEnd(rows);
+  const above = rows.slice(0, at).map((row) => ({ ...row, end: row.end || end }));
+  return join([...above, ...added.map((line) => ({ text: line, end })), ...rows.slice(at + count)]);
+}
+
+/** Returns the text with each line changed, or removed for undefined. The endings stay. */
+export function mapLines(text: string, change: (line: string, index: number) => string | undefined): string {
+  return join(
+    split(text).flatMap((row, index) => {
+      const line = change(row.text, index);
+      return line === undefined ? [] : [{ ...row, text: line }];
+    }),
+  );
+}
+
+/** Returns the text with `line` in place of the first line that it stands for, or at the end, and without the others. */
+export function withOnly(text: string, isSame: (line: string) => boolean, line: string | undefined): string {
+  const all = linesOf(text);
+  const first = all.findIndex(isSame);
+  if (first < 0 && line !== undefined) return spliced(text, all.length, 0, [line]);
+  return mapLines(text, (each, index) => (index === first ? line : isSame(each) ? undefined : each));
 }
 
 /** Each line has its own ending, because a file may mix them. The last one may have none. */
@@ -51,7 +79,8 @@ function usualEnd(rows: readonly Row[]): string {
   return count('\r\n') > count('\n') ? '\r\n' : '\n';
 }
 
-function insertionPoint(rows: readonly string[], { insertAfter, insertBefore }: Edit): number {
+/** The index that a new line gets. */
+export function insertionPoint(rows: readonly string[], { insertAfter, insertBefore }: Edit): number {
   if (insertBefore === 'top') return 0;
   const before = insertBefore ? lastIndex(rows, insertBefore) : -1;
   if (before >= 0) return before;
@@ -67,7 +96,11 @@ function lastIndex(rows: readonly string[], pattern: RegExp): number {
 export function expanded(text: string, line: string, match: RegExp): string | undefined {
   const row = split(text).findLast((each) => match.test(each.text));
   const found = row && match.exec(row.text);
-  if (!found) return undefined;
+  return found ? withGroups(line, found, match) : undefined;
+}
+
+/** `line` with the groups of one match. */
+export function withGroups(line: string, found: RegExpMatchArray, match: RegExp | string): string {
   const groups = new Map([...Object.entries([...found]), ...Object.entries(found.groups ?? {})]);
   return line.replace(/\\(?:\\|(\d\d?)|g<(\w+)>)/g, (_, number?: string, name?: string) => {
     const key = number ?? name;
@@ -75,4 +108,18 @@ export function expanded(text: string, line: string, match: RegExp): string | un
     if (!groups.has(key)) throw new Error(`${match} has no group ${key}: before a digit, write \\g<1>`);
     return groups.get(key) ?? '';
   });
+}
+
+/** A user's pattern, for searches in single lines. */
+export function pattern(source: string | RegExp | undefined): RegExp | undefined {
+  if (source === undefined) return undefined;
+  // Never global or sticky: those patterns keep their last position.
+  return typeof source === 'string'
+    ? new RegExp(source)
+    : new RegExp(source.source, source.flags.replace(/[gy]/g, ''));
+}
+
+/** The arguments `insertAfter` and `insertBefore` as an edit. */
+export function placeOf(after: string | RegExp | undefined, before: string | RegExp | undefined): Edit {
+  return { insertAfter: pattern(after), insertBefore: before === 'top' ? 'top' : pattern(before) };
 }

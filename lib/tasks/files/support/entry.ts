@@ -27,7 +27,7 @@ export const STAT_FORMAT = '%s:%f:%u:%g:%U:%G';
  * Sets `$p` to the path and `$s` to a line that {@link parseEntry} reads, and prints the line. Starts one process if
  * the path exists, otherwise none.
  */
-export function entryProbe(path: string): Script {
+export function entryProbe(path: string | Script): Script {
   return sh`p=${path}
 if [ -e "$p" ]; then s=$(stat -L -c ${STAT_FORMAT} -- "$p")
 elif [ -L "$p" ]; then if readlink -f -- "$p" >/dev/null; then s=dangling; else s=broken; fi

@@ -1,0 +1,147 @@
+import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
+import { defineFact } from '../../model/fact.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import {
+  type Attributes,
+  accountsOf,
+  attributeChanges,
+  setChanged,
+  validateAttributes,
+} from '../files/support/attributes.ts';
+import { exists } from '../files/support/entry.ts';
+import type { Validate } from '../files/support/replace.ts';
+import { hostPath } from '../support/paths.ts';
+import { requireParent, willExist } from '../support/pending.ts';
+import { type HostText, parseText, shownTexts, textProbe, writeText } from './host-text.ts';
+
+/** The arguments of every task type that changes a part of a file. */
+export interface EditedFile extends Attributes {
+  /** Absolute path; a symbolic link is followed. */
+  readonly path: string;
+  /** Never show the file's content. */
+  readonly secret?: boolean | undefined;
+  /** Checks the new content before it replaces the old one, as for `file`. */
+  readonly validate?: Validate | undefined;
+  /** Keep the old file as `PATH.YYYYmmdd-HHMMSS~`. */
+  readonly backup?: boolean | undefined;
+}
+
+export const EDITED_FILE_KEYS = {
+  path: true,
+  secret: true,
+  validate: true,
+  backup: true,
+  owner: true,
+  group: true,
+  mode: true,
+} as const;
+
+/** What one task does to a file. */
+export interface FileEdit {
+  readonly file: EditedFile;
+  /** Whether the task's own text has a secret. */
+  readonly hasSecret: boolean;
+  /** Names the part of the file that the task manages. */
+  readonly part: string;
+  /** The wanted state of that part, as in claims. */
+  readonly wish: string;
+  /** What a change of the text is reported as. */
+  readonly change: Change;
+  /** What to do without a file. `fail` is for types that have no argument `create`. */
+  readonly ifMissing: 'create' | 'nothing' | 'ask for create' | 'fail';
+  /** Returns the wanted text. Throws if there is none. */
+  edit(text: string): string;
+}
+
+/** {@link FileEdit.ifMissing} for the usual arguments. */
+export function ifMissing(
+  state: 'present' | 'absent' | undefined,
+  create: boolean | undefined,
+): FileEdit['ifMissing'] {
+  if (state === 'absent') return 'nothing';
+  return create ? 'create' : 'ask for create';
+}
+
+interface EditType<Want> extends TaskType<Want, HostText> {
+  apply(want: Want, changes: readonly Change[], state: HostText): Script;
+}
+
+/** The task type for a kind of edit. */
+export function editType<Want>(
+  own: Pick<TaskType<Want, HostText>, 'name' | 'keys' | 'title' | 'validate'>,
+  editOf: (want: Want) => FileEdit,
+): EditType<Want> {
+  return {
+    ...own,
+    validate(want) {
+      own.validate?.(want);
+      const { file } = editOf(want);
+      hostPath(file.path);
+      validateAttributes(file);
+    },
+    claims(want) {
+      const edit = editOf(want);
+      const path = hostPath(edit.file.path);
+      return {
+        [`file ${path}`]: 'lines',
+        [`line ${path} ${edit.part}`]: edit.wish,
+        ...(isHidden(edit) && { [`secret file ${path}`]: 'yes' }),
+      };
+    },
+    fact(want) {
+      const { path } = editOf(want).file;
+      return defineFact({
+        name: `lines of ${path}`,
+        script: textProbe(hostPath(path)),
+        parse: ({ stdout }) => parseText(stdout.split('\n'), path),
+      });
+    },
+    accounts: (want) => accountsOf(editOf(want).file),
+    diff: (state, want, pending) => diff(state, editOf(want), pending),
+    resources(want) {
+      const { file } = editOf(want);
+      return [pathResource(file.path, { exists: true, type: 'file', content: 'lines' }, file)];
+    },
+    leaves({ entry, text }, want) {
+      const edit = editOf(want);
+      return [leftText(edit.file, entry, edit.edit(text), isHidden(edit))];
+    },
+    predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
+    apply: (want, changes, state) => apply(editOf(want), changes, state),
+  };
+}
+
+function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pending[]): readonly Change[] {
+  const path = hostPath(edit.file.path);
+  if (edit.ifMissing === 'nothing' && !exists(entry)) return [];
+  const next = edit.edit(text);
+  const isPrivate = exists(entry) && (entry.mode & 0o004) === 0;
+  const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, isPrivate);
+  if (exists(entry))
+    return [...(next === text ? [] : [{ ...edit.change, ...texts }]), ...attributeChanges(entry, edit.file)];
+  if (edit.ifMissing === 'fail') throw new Error(`${path} doesn't exist`);
+  if (edit.ifMissing !== 'create' && !willExist(pending, path, false))
+    throw new Error(`${path} doesn't exist: set create: true to create it`);
+  requireParent(entry, path, pending);
+  return [{ what: 'file', from: 'absent', to: 'present', ...texts }];
+}
+
+function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Script {
+  const { owner, group, mode, validate, backup } = edit.file;
+  const path = hostPath(edit.file.path);
+  if (!changes.some(({ what }) => what === 'file' || what === edit.change.what))
+    return setChanged(sh`${path}`, edit.file, changes);
+  const attributes = { owner, group, mode };
+  return writeText(state, edit.edit(state.text), {
+    path,
+    attributes,
+    validate,
+    backup,
+    isSecret: isHidden(edit),
+  });
+}
+
+function isHidden({ file, hasSecret }: FileEdit): boolean {
+  return hasSecret || file.secret === true;
+}
