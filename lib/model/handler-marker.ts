@@ -46,6 +46,14 @@ export class Markers {
     return sh`${makeMarkerFolder}
 echo ${notifier} >>"$folder"/${`${this.#prefix}${script}.${step}`}`;
   }
+
+  /** Takes back the last {@link Markers.write}. */
+  withdraw({ script, step }: Pick<Marker, 'script' | 'step'>): Script {
+    return sh`${makeMarkerFolder}
+marker="$folder"/${`${this.#prefix}${script}.${step}`}
+[ ! -f "$marker" ] || sed -i '$d' "$marker"
+[ -s "$marker" ] || rm -f -- "$marker"`;
+  }
 }
 
 /** Parses the output of {@link Markers.probe}. */

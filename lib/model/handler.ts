@@ -8,6 +8,8 @@ import type { Handler, Task } from './task.ts';
 export interface HandlerTask extends Task {
   /** The script that marks it as pending for a task of a running step. */
   mark(notifier: Task, step: string): Script;
+  /** The script that takes back the last mark of a running step. */
+  unmark(step: string): Script;
   /** Whether a marker with its name is for it: it has the same script, or a corrected one that the same task notifies. */
   owns(marker: Marker): boolean;
 }
@@ -83,6 +85,7 @@ export function handlerTask(
     probe: { script: markers.probe },
     owns,
     mark: (notifier, step) => markers.write({ script, step }, identify(notifier)),
+    unmark: (step) => markers.withdraw({ script, step }),
     assess({ stdout }) {
       const paths = readMarkers(stdout)
         .filter(owns)

@@ -86,6 +86,10 @@ export interface TaskType<Want, State> {
   readonly always?: true;
   /** For a type that changes nothing but waits for the wanted state: how long and how often to check. */
   wait?(want: Want): Wait;
+  /** For a type whose script says by its result whether it has failed, or has changed something. */
+  judge?(want: Want): Judge | undefined;
+  /** For a type whose change is a copy from the host to the controller. It is made after the script. */
+  download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
   /** What the task manages, in one word each. A resource with the same kind and id takes precedence. */
@@ -140,6 +144,22 @@ export interface TaskType<Want, State> {
    * interruption, and must end only when the changes have taken effect.
    */
   apply(want: Want, changes: readonly Change[], state: State): Script | Apply;
+}
+
+/** How the result of a change's script counts. */
+export interface Judge {
+  /** Returns the error in one clause, or undefined for success. Default: the exit code must be 0. */
+  readonly failure?: ((reply: Reply) => string | undefined) | undefined;
+  /** Whether the script has changed something; `false` for one that never does. Default: it has. */
+  readonly hasChanged?: false | ((reply: Reply) => boolean) | undefined;
+}
+
+/** A file of the host that is copied to the controller. */
+export interface Download {
+  /** Absolute path on the host. */
+  readonly path: string;
+  /** Absolute path on the controller. */
+  readonly to: string;
 }
 
 /** How long a task waits for its wanted state, and how often it checks. In seconds. */
@@ -200,6 +220,10 @@ export interface Task {
   readonly always: boolean;
   /** Set for a task that waits. It is never applied. */
   readonly wait?: Wait | undefined;
+  /** Set if the result of its script needs more than the exit code. */
+  readonly judge?: Judge | undefined;
+  /** Set for a task that copies a file to the controller. */
+  readonly download?: Download | undefined;
   /** Whether the pending handlers of the earlier tasks of its step run before it. */
   readonly flushesHandlers?: boolean;
   readonly options: TaskOptions;
@@ -275,6 +299,8 @@ export function defineTask<Want, State>(
       title: options.title ?? type.title(want),
       always: type.always ?? false,
       wait: type.wait?.(want),
+      judge: type.judge?.(want),
+      download: type.download?.(want),
       options,
       claims: type.claims?.(want) ?? {},
       resources,

@@ -13,7 +13,7 @@ import type { Shell } from '../schedule/hosts/shells.ts';
 import { Answers, type TaskHosts } from './answers.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
-import { failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
+import { exitFailure, failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
 import { describeChange, type TaskOutcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import { Results } from './results.ts';
@@ -143,6 +143,7 @@ class Convergence {
       return { status: 'skipped', changes: [], reason };
     }
     try {
+      this.#options.turns.downloads.reserve(task, this.#options.host);
       const assessment = await this.#assess(index, task);
       const { changes } = assessment;
       if (this.#options.check) {
@@ -205,7 +206,8 @@ class Convergence {
     assessment = await withConsequences(task, assessment, this.#shellOf(task), false);
     const { changes } = assessment;
     if (changes.length === 0) return [];
-    if ((await this.#options.confirm?.(task, changes)) === false) return undefined;
+    const isReadOnly = task.judge?.hasChanged === false;
+    if (!isReadOnly && (await this.#options.confirm?.(task, changes)) === false) return undefined;
     return this.#apply(index, task, assessment);
   }
 
@@ -233,12 +235,19 @@ class Convergence {
       });
     }
     if (reply === 'died') throw failed('the shell that made the change was killed', {});
-    if (reply.code !== 0)
-      throw failed(`the change failed with exit code ${reply.code}`, { why: lastLines(reply) });
-    if (!task.always) await this.#verify(index, task);
+    const { failure = exitFailure, hasChanged = () => true } = task.judge ?? {};
+    const what = failure(reply);
+    if (what !== undefined) throw failed(what, { why: lastLines(reply) });
+    // A download checks itself, and its source may have grown since.
+    if (task.download) await this.#shellOf(task).download(task.download.path, task.download.to);
+    else if (!task.always) await this.#verify(index, task);
     const verdict = task.options.retry?.until?.(reply) ?? true;
     if (verdict !== true) throw failed('the condition of retry.until is false', { why: verdict });
-    return assessment.changes;
+    if (hasChanged !== false && hasChanged(reply)) return assessment.changes;
+    const script = this.#markers.withdraw(task);
+    if (script)
+      await this.#answers.change(index, index + 1, { title: task.title, apply: { script }, onLine() {} });
+    return [];
   }
 
   async #verify(index: number, task: Task): Promise<void> {

@@ -22,6 +22,11 @@ export function interruptedApply(thrown: unknown, task: Task): unknown {
   }).at({ task: task.title });
 }
 
+/** The error of a script that has ended, if its exit code is not 0. */
+export function exitFailure({ code }: Reply): string | undefined {
+  return code === 0 ? undefined : `the change failed with exit code ${code}`;
+}
+
 /** The last lines that a failed script printed: from stderr, or from stdout if stderr is empty. */
 export function lastLines({ stdout, stderr }: Reply): string {
   const text = stderr.trim() || stdout.trim() || 'the script printed nothing';

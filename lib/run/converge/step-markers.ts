@@ -53,6 +53,13 @@ export class StepMarkers {
     return lines(...notified(task).map(({ name }) => this.#handlers.get(name)?.mark(task, step.id)));
   }
 
+  /** The script that takes back {@link StepMarkers.before}, for a task that turned out to change nothing. */
+  withdraw(task: Task): Script | undefined {
+    const step = this.#step;
+    if (step === undefined || notified(task).length === 0) return undefined;
+    return lines(...notified(task).map(({ name }) => this.#handlers.get(name)?.unmark(step.id)));
+  }
+
   /** The part of the answer to a task's probe that concerns this step. */
   visible(task: Task, reply: Reply): Reply {
     if (!isHandlerTask(task)) return reply;

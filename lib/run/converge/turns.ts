@@ -1,4 +1,5 @@
 import PQueue from 'p-queue';
+import { Downloads } from './downloads.ts';
 import { failed } from './failures.ts';
 import { StepOrder } from './step-markers.ts';
 
@@ -12,6 +13,7 @@ export interface HandlerOn {
 export class Turns {
   /** Which steps run at the same time. */
   readonly steps = new StepOrder();
+  readonly downloads = new Downloads();
   readonly #queues = new Map<string, PQueue>();
   /** The handler that failed in a turn, by key. */
   readonly #failed = new Map<string, HandlerOn>();

@@ -40,6 +40,10 @@ export class Prediction {
       const reason = `it would wait for: ${changes.map(describeChange).join('; ')}`;
       return { status: 'unknown', changes: [], reason };
     }
+    const hasChanged = changes.length > 0 ? task.judge?.hasChanged : undefined;
+    if (hasChanged === false)
+      return { status: 'skipped', changes: [], reason: 'it changes nothing, and check mode does not run it' };
+    if (hasChanged) return this.#unknown(task, 'it would run, and its result says whether that is a change');
     const isPending = task.type === 'handler' && this.#wouldNotify.has(task.title);
     const notifier = task.type === 'handler' ? this.#mayNotify.get(task.title) : undefined;
     if (changes.length === 0 && !isPending && notifier !== undefined) {
@@ -57,9 +61,13 @@ export class Prediction {
   failed(task: Task, error: PlayError): Outcome {
     const awaited = this.awaited(task);
     if (awaited === undefined) return { status: 'failed', changes: [], error };
+    return this.#unknown(task, `${error.what}; it may depend on "${awaited}"`);
+  }
+
+  #unknown(task: Task, reason: string): Outcome {
     this.#record('unknown', task);
     for (const { name } of notified(task)) this.#mayNotify.set(name, task.title);
-    return { status: 'unknown', changes: [], reason: `${error.what}; it may depend on "${awaited}"` };
+    return { status: 'unknown', changes: [], reason };
   }
 
   #of({ options }: Task): PendingChanges {

@@ -2,10 +2,11 @@ import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { type Judged, judgeOf } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
-/** A task without a state of its own: it runs, and counts as changed, in every run. */
-export interface ActionWant extends ScriptContext {
+/** A task without a state of its own: it runs in every run. */
+export interface ActionWant extends ScriptContext, Judged {
   /** What it does, for the report. */
   readonly title: string;
   /** Runs with `set -eu`. */
@@ -17,7 +18,16 @@ const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null }
 
 export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
-  keys: keysOf<ActionWant>({ title: true, run: true, cwd: true, env: true, stdin: true }),
+  keys: keysOf<ActionWant>({
+    title: true,
+    run: true,
+    cwd: true,
+    env: true,
+    stdin: true,
+    changedWhen: true,
+    failedWhen: true,
+  }),
+  judge: judgeOf,
   always: true,
   title: ({ title }) => title,
   validate({ title, ...context }) {
@@ -30,7 +40,7 @@ export const actionType: TaskType<ActionWant, null> = {
 };
 
 /**
- * A script that runs every time and always counts as changed. Prefer `command` with a guard.
+ * A script that runs every time and counts as changed, unless `changedWhen` says otherwise. Prefer `command` with a guard.
  * @example
  * action({ title: 'empty the cache', run: sh`bin/console cache:clear`, cwd: '/srv/app' })
  */

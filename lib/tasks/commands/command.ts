@@ -1,12 +1,20 @@
-import { defineFact } from '../../model/fact.ts';
+import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import {
+  type Change,
+  defineTask,
+  type Pending,
+  type Task,
+  type TaskOptions,
+  type TaskType,
+} from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
+import { type Judged, judgeOf } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
-interface CommandBase extends ScriptContext {
+interface CommandBase extends ScriptContext, Judged {
   /** Runs with `set -eu`. */
   readonly run: Script;
 }
@@ -22,10 +30,16 @@ interface Guards {
 
 /**
  * A command with guards that tell when it is already done; all guards must hold. If one does not hold after the command
- * ran, the task fails. For a command without a guard, use `action`.
+ * ran, the task fails. With `changedWhen` or `failedWhen` it needs no guard, and then runs every time.
  */
 export type CommandWant = CommandBase &
-  (Pick<Guards, 'unless'> | Pick<Guards, 'creates'> | Pick<Guards, 'removes'>) &
+  (
+    | Pick<Guards, 'unless'>
+    | Pick<Guards, 'creates'>
+    | Pick<Guards, 'removes'>
+    | { readonly changedWhen: boolean | ((reply: Reply) => boolean) }
+    | { readonly failedWhen: false | ((reply: Reply) => boolean) }
+  ) &
   Partial<Guards>;
 
 /** The names of the guards that don't hold. */
@@ -43,13 +57,16 @@ export const commandType: TaskType<CommandWant, CommandState> = {
     unless: true,
     creates: true,
     removes: true,
+    changedWhen: true,
+    failedWhen: true,
   }),
+  judge: judgeOf,
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
     validateContext(want);
-    if (!want.unless && want.creates === undefined && want.removes === undefined) {
+    if (!hasGuard(want) && (want.changedWhen ?? want.failedWhen) === undefined) {
       throw new Error(
-        'command needs unless, creates or removes; for a command without a guard, use action()',
+        'command needs unless, creates or removes; for a command without a guard, use action() or changedWhen',
       );
     }
     for (const path of [want.creates, want.removes]) if (path !== undefined) hostPath(path);
@@ -85,12 +102,21 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   apply: (want) => inContext(want.run, want),
 };
 
+const guarded = defineTask(commandType);
+const unguarded = defineTask({ ...commandType, always: true, diff: () => [{ what: 'run' }] });
+
 /**
- * A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done.
+ * A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done, or with `changedWhen`.
  * @example
  * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
  */
-export const command = defineTask(commandType);
+export function command(want: CommandWant, options?: TaskOptions): Task {
+  return (hasGuard(want) ? guarded : unguarded)(want, options);
+}
+
+function hasGuard({ unless, creates, removes }: Partial<Guards>): boolean {
+  return (unless ?? creates ?? removes) !== undefined;
+}
 
 /** The guards that don't hold after the earlier tasks of check mode, as far as these manage the paths. */
 function openAfter(

@@ -1,0 +1,38 @@
+import type { Reply } from '../../model/fact.ts';
+import type { Judge } from '../../model/task.ts';
+
+/** How the result of a user's script counts. */
+export interface Judged {
+  /**
+   * Whether the script has changed something; if not, the task is `ok` and notifies nothing. Check mode does not run the script:
+   * the task is `unknown`, or with `false` skipped. Default `true`.
+   */
+  readonly changedWhen?: boolean | ((reply: Reply) => boolean) | undefined;
+  /** Whether the script has failed. Default: its exit code is not 0. */
+  readonly failedWhen?: false | ((reply: Reply) => boolean) | undefined;
+}
+
+/** Throws for a condition that is neither a function nor a boolean. */
+export function judgeOf({ changedWhen = true, failedWhen }: Judged): Judge | undefined {
+  if (changedWhen === true && failedWhen === undefined) return undefined;
+  const hasFailed = failedWhen === undefined ? undefined : condition('failedWhen', failedWhen);
+  return {
+    failure:
+      hasFailed &&
+      ((reply) => (hasFailed(reply) ? `failedWhen is true; the exit code is ${reply.code}` : undefined)),
+    hasChanged:
+      changedWhen === true ? undefined : changedWhen !== false && condition('changedWhen', changedWhen),
+  };
+}
+
+function condition(name: string, given: false | ((reply: Reply) => boolean)): (reply: Reply) => boolean {
+  if (given === false) return () => false;
+  if (typeof given !== 'function')
+    throw new Error(`${name} must be false or a function, as in ({ code }) => code === 2`);
+  return (reply) => {
+    const answer = given(reply);
+    if (typeof answer !== 'boolean')
+      throw new Error(`${name} must return true or false, not a value of type ${typeof answer}`);
+    return answer;
+  };
+}
