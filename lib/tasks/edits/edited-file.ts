@@ -1,4 +1,3 @@
-import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -11,6 +10,7 @@ import {
 } from '../files/support/attributes.ts';
 import { exists } from '../files/support/entry.ts';
 import type { Validate } from '../files/support/replace.ts';
+import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from './host-text.ts';

@@ -1,5 +1,5 @@
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
+import { parentsOf, type Resource, type ResourceKinds } from '../../model/resources/resource.ts';
 import type { Pending } from '../../model/task.ts';
 import { type Attributes, withAttributes, withOctalMode } from '../files/support/attributes.ts';
 import { bytesOf } from '../files/support/bytes.ts';
@@ -60,9 +60,12 @@ export function typeAfter(pending: readonly Pending[], path: string): PathWish['
 
 /**
  * The state of a path after these tasks, with links followed.
- * @throws Error if one of them makes it a link
+ * @throws Error if one of them makes it a link, or mounts something there
  */
 export function pathAfter(pending: readonly Pending[], path: string, now: PathState): PathState {
+  for (const { id, state } of pendingWishes(pending, 'mount'))
+    if (state['mounted'] !== undefined && `${hostPath(path)}/`.startsWith(`${id}/`))
+      throw new Error(`the files in the mount point ${id} are not known yet`);
   const kind = removal(pending, path);
   return pathWishes(pending, path).reduce(
     (before: PathState, wish) => {
@@ -95,6 +98,13 @@ export function textAfter(
   if (!exists(entry)) return { entry, text: '' };
   if (text === undefined) throw new Error(`the content of ${path} is not known yet`);
   return { text, entry: { ...entry, size: Buffer.byteLength(text) } };
+}
+
+/** For a task that only reads a file. @throws Error if earlier tasks would write it, or fill a directory above it */
+export function requireUnchanged(pending: readonly Pending[], path: string): void {
+  const wishes = [path, ...parentsOf(hostPath(path))].flatMap((each) => pathWishes(pending, each));
+  if (removal(pending, path) || wishes.some(({ content, text }) => (content ?? text) !== undefined))
+    throw new Error(`the content of ${path} is not known yet`);
 }
 
 /** What a task leaves that writes this text. A new secret file has mode 0600 by default. */

@@ -1,0 +1,169 @@
+import { keysOf } from '../../model/keys.ts';
+import type { Resource } from '../../model/resources/resource.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { reveal, type Secret } from '../../util/secrets/secret.ts';
+import { linesOf, mapLines, withOnly } from '../edits/edit.ts';
+import { accountsOf } from '../files/support/attributes.ts';
+import { validateChoice } from '../support/choice.ts';
+import { ACCOUNT, validateName } from '../support/names.ts';
+import { hostPath } from '../support/paths.ts';
+import { requireParent } from '../support/pending.ts';
+import { isIgnoredBySshd, type KeyFile, keyFileFact, writeKeyFile } from './key-file.ts';
+import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
+
+/**
+ * A key is recognised by its data, whatever its options and comment. `~/.ssh` and its file become private to the user with each
+ * change, and if sshd would ignore them. Links there are followed only with the user's own rights.
+ */
+export interface AuthorizedKeyWant {
+  /** Who may log in with the keys. */
+  readonly user: string;
+  /** Public keys, one on each line, as in a `.pub` file. */
+  readonly key: string | Secret | readonly (string | Secret)[];
+  /** As in `'restrict,from="192.0.2.0/24"'`. Default: those in `key`. */
+  readonly options?: string | undefined;
+  /** The text after each key. Default: that in `key`. */
+  readonly comment?: string | undefined;
+  /** Remove all other keys; each is reported. */
+  readonly exclusive?: boolean | undefined;
+  /** Whether they must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** Another file, outside the home; an existing one keeps its owner and mode. Default `~/.ssh/authorized_keys`. */
+  readonly path?: string | undefined;
+}
+
+const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
+  name: 'authorizedKey',
+  keys: keysOf<AuthorizedKeyWant>({
+    user: true,
+    key: true,
+    options: true,
+    comment: true,
+    exclusive: true,
+    state: true,
+    path: true,
+  }),
+  title(want) {
+    const names = wantedKeys(want).map((key) => key.comment || describeKey(key));
+    return `key ${want.state === 'absent' ? 'absent for' : 'of'} ${want.user}: ${names.join(', ')}`;
+  },
+  validate(want) {
+    const { user = '', state, exclusive } = want;
+    validateName('user', user, ACCOUNT);
+    validateChoice('state', state, ['present', 'absent']);
+    if (want.path !== undefined) hostPath(want.path);
+    if (exclusive && state === 'absent')
+      throw new Error(`key of ${user} takes either exclusive or state: 'absent'`);
+    if (wantedKeys(want).length === 0) throw new Error(`key of ${user} is empty`);
+  },
+  resources,
+  accounts: ({ user, state }) => (state === 'absent' ? [] : accountsOf({ owner: user })),
+  fact: ({ user, path }) => keyFileFact(user, path),
+  diff,
+  // Without entries, later tasks find no wrong permissions.
+  after: (state, want) => ({
+    ...state,
+    text: edited(state.text, want),
+    folder: { kind: 'absent' },
+    entry: { kind: 'absent' },
+  }),
+  apply: (want, _changes, state) => writeKeyFile(state, edited(state.text, want), want.user, want.path),
+};
+
+/**
+ * SSH keys with which a user may log in, present or absent.
+ * @example
+ * authorizedKey({
+ *   user: 'deploy',
+ *   key: 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB ci',
+ *   options: 'restrict',
+ * })
+ */
+export const authorizedKey = defineTask(authorizedKeyType);
+
+function resources(want: AuthorizedKeyWant): readonly Resource[] {
+  const { user, path = user, exclusive } = want;
+  const keys = wantedKeys(want).map(({ options, comment, ...key }) => ({
+    kind: 'key',
+    id: `${describeKey({ ...key, options, comment: '' })} of ${path}`,
+    state: want.state === 'absent' ? 'absent' : { exists: true, options, comment },
+  }));
+  if (want.state === 'absent') return keys;
+  const ids = keys.map(({ id }) => id);
+  const all: Resource = {
+    kind: 'keys',
+    id: `of ${path}`,
+    state: { keys: ids, exclusive: exclusive || undefined },
+    tolerates: (_property, other) =>
+      !exclusive || [other['keys']].flat().every((id) => ids.includes(String(id))),
+  };
+  return [...keys, all];
+}
+
+/** The errors never show the text, which may be a private key. */
+function wantedKeys({ user, key = [], options, comment, state }: AuthorizedKeyWant): readonly PublicKey[] {
+  const keys = linesOf([key].flat().map(reveal).join('\n')).flatMap((line, index) => {
+    if (/^\s*(?:#|$)/.test(line)) return [];
+    const given = parseKey(line);
+    if (!given || (state !== 'absent' && !isComplete(given)))
+      throw new Error(
+        `line ${index + 1} of the key of ${user} is no complete public key: give the text of a .pub file`,
+      );
+    const text = formatKey({
+      ...given,
+      options: options ?? given.options,
+      comment: comment ?? given.comment,
+    });
+    const wanted = parseKey(text);
+    if (wanted?.data !== given.data || /[\n\r\0]/.test(text))
+      throw new Error(
+        `key of ${user}: options and comment must be one line, and spaces in options need quotes`,
+      );
+    return [wanted];
+  });
+  return [...new Map(keys.map((each) => [each.data, each])).values()];
+}
+
+function edited(text: string, want: AuthorizedKeyWant): string {
+  const wanted = wantedKeys(want);
+  const isOther = (key: PublicKey | undefined) => key && !wanted.some(({ data }) => data === key.data);
+  return wanted.reduce(
+    (rest, key) =>
+      withOnly(
+        rest,
+        (line) => parseKey(line)?.data === key.data,
+        want.state === 'absent' ? undefined : formatKey(key),
+      ),
+    mapLines(text, (line) => (want.exclusive && isOther(parseKey(line)) ? undefined : line)),
+  );
+}
+
+function diff(state: KeyFile, want: AuthorizedKeyWant, pending: readonly Pending[]): readonly Change[] {
+  const changes = keyChanges(keysIn(state.text), keysIn(edited(state.text, want)));
+  if (want.state === 'absent') return changes;
+  if (want.path !== undefined) {
+    requireParent(state.entry, hostPath(want.path), pending);
+    return changes;
+  }
+  requireParent(state.folder, `${state.account?.home}/.ssh`, pending);
+  return isIgnoredBySshd(state)
+    ? [...changes, { what: 'permissions', to: `private to ${want.user}` }]
+    : changes;
+}
+
+function keysIn(text: string): readonly PublicKey[] {
+  return linesOf(text).flatMap((line) => parseKey(line) ?? []);
+}
+
+function keyChanges(before: readonly PublicKey[], after: readonly PublicKey[]): readonly Change[] {
+  return [...new Set([...before, ...after].map(({ data }) => data))].flatMap((data) => {
+    const [from, to] = [before, after].map(
+      (keys) =>
+        keys
+          .filter((key) => key.data === data)
+          .map((key) => `${key.options} ${describeKey(key)}`.trim())
+          .join(', ') || 'absent',
+    );
+    return from === to ? [] : [{ what: 'key', from, to }];
+  });
+}

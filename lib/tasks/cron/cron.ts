@@ -1,0 +1,220 @@
+import { posix } from 'node:path';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { lines, Script, sh } from '../../util/sh.ts';
+import { editType, type FileEdit } from '../edits/edited-file.ts';
+import { type HostText, shownTexts } from '../edits/host-text.ts';
+import { accountsOf } from '../files/support/attributes.ts';
+import { bytesOf, textOf } from '../files/support/bytes.ts';
+import { sha256Of } from '../files/support/checksum.ts';
+import { textContent, writeContent } from '../files/support/content.ts';
+import { validateChoice } from '../support/choice.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { ACCOUNT, validateName } from '../support/names.ts';
+import { abort, printedLines, requireProgram } from '../support/programs.ts';
+import { withJob, withVariable } from './crontab.ts';
+import { checkedSchedule } from './schedule.ts';
+
+interface CronEntry {
+  /** Identifies the job. With `value`, the name of the variable. */
+  readonly name: string;
+  /** Whose job it is. Default: the task's user, or root with `file`. */
+  readonly user?: string | undefined;
+  /** A name in `/etc/cron.d`, or an absolute path; it is removed with its last line. Default: the user's crontab. */
+  readonly file?: string | undefined;
+  /** Keep the job as a comment. */
+  readonly disabled?: boolean | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+}
+
+interface CronLine {
+  /** Five fields as in `'30 2 * * 1-5'`, or a word such as `'@daily'` and `'@reboot'`. */
+  readonly schedule: string;
+  /** One line of shell code. `%`, at which cron would end it, is escaped unless it is already. */
+  readonly run: string | Script | Secret;
+  /** Makes the entry a variable of the whole table, such as `MAILTO`. To remove one, give any value. */
+  readonly value: string | Secret;
+}
+
+/** A job stands below the comment `#Ansible: NAME`, so Ansible and ts-play find the same one. */
+export type CronWant = CronEntry &
+  (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &
+  Partial<CronLine>;
+
+const common = {
+  name: 'cron',
+  keys: keysOf<CronWant>({
+    name: true,
+    user: true,
+    file: true,
+    disabled: true,
+    state: true,
+    schedule: true,
+    run: true,
+    value: true,
+  }),
+  title: ({ name, user, state }: CronWant) =>
+    `cron ${name}${user ? ` of ${user}` : ''}${state === 'absent' ? ' absent' : ''}`,
+  validate,
+};
+
+/** The state is the text of the table. */
+const crontabType: TaskType<CronWant, string> = {
+  ...common,
+  resources(want) {
+    const { part, wish } = editOf(want);
+    return [{ kind: 'cron', id: `${part} in ${tableName(want)}`, state: wish }];
+  },
+  accounts,
+  fact: (want) =>
+    defineFact({
+      name: tableName(want),
+      script: lines(defineTable(want), sh`table -l | base64`),
+      parse: (reply) => parseTable(reply, want),
+    }),
+  diff(text, want) {
+    const { edit, change, hasSecret } = editOf(want);
+    const next = edit(text);
+    return next === text
+      ? []
+      : [{ ...change, ...(!hasSecret && shownTexts(tableName(want), text, next, true)) }];
+  },
+  after: (text, want) => editOf(want).edit(text),
+  apply(want, _changes, text) {
+    const { edit, hasSecret } = editOf(want);
+    const sum = sha256Of(bytesOf(text));
+    return sh`${requireUser(want)}
+${defineTable(want)}
+new=$(mktemp)
+trap 'rm -f -- "$new"' EXIT
+${writeContent(textContent(edit(text), hasSecret), sh`"$new"`)}
+now=$(table -l 2>/dev/null | sha256sum)
+[ "\${now%% *}" = ${hasSecret ? new Secret(sum) : sum} ] || ${abort(`${tableName(want)} was changed by someone else in the meantime: run again`)}
+table - <"$new"`;
+  },
+};
+
+const editedFile = editType<CronWant>(common, (want) => ({
+  ...editOf(want),
+  file: { path: pathOf(want) },
+  ifMissing: want.state === 'absent' ? 'nothing' : 'create',
+}));
+
+const cronFileType: TaskType<CronWant, HostText> = {
+  ...editedFile,
+  accounts,
+  apply: (want, changes, state) =>
+    lines(
+      requireUser(want),
+      editedFile.apply(want, changes, state),
+      editOf(want).edit(state.text).trim() === '' && sh`rm -f -- ${pathOf(want)}`,
+    ),
+};
+
+const [inCrontab, inFile] = [defineTask(crontabType), defineTask(cronFileType)];
+
+/**
+ * A job or a variable in a user's crontab or in `/etc/cron.d`, present or absent.
+ * @example
+ * cron({ name: 'backup', schedule: '30 2 * * *', run: '/usr/local/bin/backup', user: 'app' })
+ */
+export function cron(want: CronWant, options?: TaskOptions): Task {
+  return (want.file === undefined ? inCrontab : inFile)(want, options);
+}
+
+function validate(want: CronWant): void {
+  const { name = '', user, file, schedule, run, value, state } = want;
+  validateChoice('state', state, ['present', 'absent']);
+  if (value === undefined) validateName('cron job', name, /^[^\n\r\0]+$/);
+  else validateName('variable', name, /^[A-Za-z_]\w*$/);
+  if (user !== undefined) validateName('user', user, ACCOUNT);
+  if (file !== undefined && !/^[\w-]+$/.test(posix.basename(file)))
+    throw new Error(`cron ignores a file named '${file}': use only letters, digits, _ and -`);
+  if (value !== undefined && (schedule ?? run ?? want.disabled) !== undefined)
+    throw new Error(`cron ${name} takes either value, or schedule and run`);
+  if (value === undefined && state !== 'absent' && (!schedule || !plain(run).trim()))
+    throw new Error(`cron ${name} needs schedule and run`);
+  if (/[\n\r\0]/.test(lineOf(want) ?? ''))
+    throw new Error(`cron ${name} must be a single line: put a longer script into a file`);
+}
+
+function plain(text: string | Script | Secret = ''): string {
+  return typeof text === 'string' ? text : text.reveal();
+}
+
+function lineOf({
+  name,
+  schedule = '',
+  run,
+  value,
+  user = 'root',
+  file,
+  disabled,
+  state,
+}: CronWant): string | undefined {
+  if (state === 'absent') return undefined;
+  if (value !== undefined) return `${name}="${plain(value)}"`;
+  const command = plain(run)
+    .trim()
+    .replace(/\\.|%/g, (each) => (each === '%' ? '\\%' : each));
+  return `${disabled ? '#' : ''}${checkedSchedule(schedule)} ${file === undefined ? '' : `${user} `}${command}`;
+}
+
+function editOf(want: CronWant): Omit<FileEdit, 'file' | 'ifMissing'> {
+  const { name, run, value } = want;
+  const line = lineOf(want);
+  const hasSecret = (value ?? run) instanceof Secret || (run instanceof Script && run.secrets.length > 0);
+  const what = value === undefined ? 'job' : 'variable';
+  return {
+    hasSecret,
+    part: `${what} ${name}`,
+    wish: hasSecret ? fingerprint(line) : (line ?? 'absent'),
+    change:
+      line === undefined ? { what, from: 'present', to: 'absent' } : { what, to: hasSecret ? '***' : line },
+    edit(text) {
+      const next = (value === undefined ? withJob : withVariable)(text, name, line);
+      // Cron ignores a table without the final newline.
+      return next === '' || next.endsWith('\n') || (line === undefined && next === text) ? next : `${next}\n`;
+    },
+  };
+}
+
+function accounts({ user, state }: CronWant): readonly string[] {
+  return state === 'absent' ? [] : accountsOf({ owner: user });
+}
+
+function requireUser({ user, state }: CronWant): Script {
+  if (user === undefined || state === 'absent') return sh`:`;
+  return sh`id -u ${user} >/dev/null 2>&1 || ${abort(`the host has no user ${user}: add user({ name: '${user}' }) before it`)}`;
+}
+
+function pathOf({ file = '' }: CronWant): string {
+  return file.startsWith('/') ? file : `/etc/cron.d/${file}`;
+}
+
+function tableName({ user }: CronWant): string {
+  return user === undefined ? 'the crontab' : `the crontab of ${user}`;
+}
+
+/** Defines `table`, which is `crontab` for the user. Only root may say `-u`. A user who does not exist yet has no jobs. */
+function defineTable({ user }: CronWant): Script {
+  const call =
+    user === undefined
+      ? sh`crontab "$1"`
+      : sh`if [ "$(id -un)" = ${user} ]; then crontab "$1"; elif id ${user} >/dev/null 2>&1; then crontab -u ${user} "$1"; fi`;
+  return lines(
+    requireProgram('crontab', 'cron'),
+    sh`table() { ${call} || { echo 'crontab failed' >&2; false; }; }`,
+  );
+}
+
+/** A table that can't be read must not pass for an empty one: its jobs would be lost. */
+function parseTable(reply: Reply, want: CronWant): string {
+  const base64 = printedLines(reply).join('');
+  if (reply.stderr.endsWith('crontab failed') && !/no crontab for|No such file/.test(reply.stderr))
+    throw new Error(`can't read ${tableName(want)}: ${reply.stderr}`);
+  return textOf(Buffer.from(base64, 'base64'));
+}

@@ -1,0 +1,100 @@
+import { keysOf } from '../../model/keys.ts';
+import { defineTask } from '../../model/task.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { validateChoice } from '../support/choice.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { withSetting } from './ini-text.ts';
+
+/**
+ * A line `key = value`. A new one takes the place of the same key in a comment, or follows the section's last setting. A line that
+ * has the value stays, whatever its spacing.
+ */
+export interface IniSettingWant extends EditedFile {
+  /** Without brackets. Default: the lines above the first section. */
+  readonly section?: string | undefined;
+  /** Required, except to remove the whole section. */
+  readonly key?: string | undefined;
+  /** Required unless it is absent. A list gives one line for each item, and `null` the key alone. */
+  readonly value?:
+    | string
+    | number
+    | boolean
+    | Secret
+    | null
+    | readonly (string | number | Secret)[]
+    | undefined;
+  /** What is written between key and value. Default `' = '`. */
+  readonly separator?: ' = ' | '=' | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** Create the file if it does not exist. Default `true`. */
+  readonly create?: boolean | undefined;
+}
+
+const iniSettingType = editType<IniSettingWant>(
+  {
+    name: 'iniSetting',
+    keys: keysOf<IniSettingWant>({
+      ...EDITED_FILE_KEYS,
+      section: true,
+      key: true,
+      value: true,
+      separator: true,
+      state: true,
+      create: true,
+    }),
+    title: (want) =>
+      `setting ${want.state === 'absent' ? 'absent from' : 'in'} ${want.path}: ${nameOf(want)}`,
+    validate,
+  },
+  fileEdit,
+);
+
+/**
+ * One key of an INI file, present or absent; comments and the rest of the file stay as they are.
+ * @example
+ * iniSetting({ path: '/etc/php/8.2/fpm/php.ini', section: 'PHP', key: 'memory_limit', value: '256M' })
+ */
+export const iniSetting = defineTask(iniSettingType);
+
+function validate(want: IniSettingWant): void {
+  const { path, section = '', key, value, state } = want;
+  validateChoice('state', state, ['present', 'absent']);
+  validateChoice('separator', want.separator, [' = ', '=']);
+  // A key that is unset, or has Ansible's name, must not remove the whole section.
+  if (key === undefined && (state !== 'absent' || section === '' || 'key' in want || 'option' in want))
+    throw new Error(`setting in ${path} needs key`);
+  if (value === undefined && state !== 'absent') throw new Error(`setting in ${path} needs value`);
+  if (/^[\s[]|\s$|[\n\r\0]/.test(section)) throw new Error(`'${section}' is not the name of a section`);
+  if (key !== undefined && /^$|^[\s[#;]|\s$|[=\n\r\0]/.test(key))
+    throw new Error(`'${key}' is not the name of a key`);
+  if (valuesOf(want).some((each) => /[\n\r\0]/.test(each ?? '')))
+    throw new Error(`the value of ${key} in ${path} must be a single line`);
+}
+
+function nameOf({ section, key }: IniSettingWant): string {
+  return [section && `[${section}]`, key].filter(Boolean).join(' ');
+}
+
+function valuesOf({ value = [], state }: IniSettingWant): readonly (string | null)[] {
+  if (state === 'absent') return [];
+  if (value === null) return [null];
+  return [value].flat().map((each) => (each instanceof Secret ? each.reveal() : String(each)).trim());
+}
+
+function fileEdit(want: IniSettingWant): FileEdit {
+  const { path, section = '', key, separator = ' = ', state, create = true } = want;
+  const values = valuesOf(want);
+  const hasSecret = want.secret === true || [want.value].flat().some((each) => each instanceof Secret);
+  const to = values.length === 0 ? 'absent' : values.join(', ');
+  return {
+    file: want,
+    hasSecret,
+    part: nameOf(want),
+    wish: hasSecret ? fingerprint(to) : to,
+    change: { what: 'setting', to: hasSecret ? '***' : to },
+    ifMissing: ifMissing(state, create),
+    edit: (text) => withSetting(text, { path, section, key, values, separator }),
+  };
+}

@@ -1,0 +1,103 @@
+import { keysOf } from '../../model/keys.ts';
+import { defineTask } from '../../model/task.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { withGroups } from './edit.ts';
+import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit } from './edited-file.ts';
+
+/**
+ * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match at each line. A replacement that a second run
+ * would repeat is refused before it is made.
+ */
+export interface ReplaceWant extends EditedFile {
+  /** Every match is replaced. */
+  readonly match: string | RegExp;
+  /** The new text. As in Ansible, `\1` and `\g<name>` stand for groups, `\n` and `\t` for white space, and `\\` for a backslash. */
+  readonly with: string | Secret;
+  /** Only after the first match of this, in which `.` also matches line ends. Without a match nothing is replaced. */
+  readonly after?: string | RegExp | undefined;
+  /** Likewise, only before the last match of this; with `after`, before the next one. */
+  readonly before?: string | RegExp | undefined;
+}
+
+const replaceType = editType<ReplaceWant>(
+  {
+    name: 'replace',
+    keys: keysOf<ReplaceWant>({ ...EDITED_FILE_KEYS, match: true, with: true, after: true, before: true }),
+    title: ({ path, match, secret }) => `replace in ${path}: ${secret ? '***' : match}`,
+    validate({ path, match, with: text }) {
+      if (!match || text === undefined) throw new Error(`replace in ${path} needs match and with`);
+      const { source, flags } = inLines(match);
+      const groups = (new RegExp(`|${source}`, flags).exec('')?.length ?? 1) - 1;
+      const number = typeof text === 'string' && !/\\[\dg]/.test(text) && /(?<!\\)\$([1-9])/.exec(text)?.[1];
+      if (number && Number(number) <= groups)
+        throw new Error(
+          `replace in ${path}: write '\\\\${number}' for the group, or '\\\\$${number}' for the text $${number}`,
+        );
+    },
+  },
+  fileEdit,
+);
+
+/**
+ * Every match of a pattern in a file, replaced; the rest of the file stays as it is.
+ * @example
+ * replace({ path: '/etc/hosts', match: /(\w+)\.old\.example$/, with: '\\1.example.org' })
+ */
+export const replace = defineTask(replaceType);
+
+const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r', '\\t': '\t', '\\$': '$' };
+
+function fileEdit(want: ReplaceWant): FileEdit {
+  const match = inLines(want.match);
+  const [after, before] = [want.after, want.before].map((each) => (each ? inLines(each, 's') : undefined));
+  const template = reveal(want.with).replace(/\\./g, (each) => ESCAPES[each] ?? each);
+  const replaced = (text: string) => {
+    const [start, end] = rangeOf(text, after, before) ?? [];
+    if (start === undefined) return text;
+    let [result, done] = ['', 0];
+    for (const found of text.slice(start, end).matchAll(match)) {
+      result += text.slice(done, start + found.index) + withGroups(template, found, want.match);
+      done = start + found.index + found[0].length;
+    }
+    return result + text.slice(done);
+  };
+  const patterns = [want.match, want.after, want.before].join(' ').trim();
+  return {
+    file: want,
+    hasSecret: want.with instanceof Secret,
+    part: `matches of ${want.secret ? fingerprint(patterns) : patterns}`,
+    wish: fingerprint(want.with),
+    change: { what: 'content' },
+    ifMissing: 'fail',
+    edit(text) {
+      const next = replaced(text);
+      if (replaced(next) === next) return next;
+      throw new Error(`a second run would change ${want.path} again: make match not fit its own result`);
+    },
+  };
+}
+
+/** A global pattern. JavaScript's own `^` and `$` would also match between CR and LF. */
+function inLines(given: string | RegExp, more = ''): RegExp {
+  const { source, flags } = new RegExp(given);
+  const anchors: Readonly<Record<string, string>> = {
+    '^': '(?<![^\\n])',
+    $: '(?:(?=\\r\\n)|(?<!\\r)(?![^\\n]))',
+    '\\A': '^',
+    '\\Z': '$',
+  };
+  return new RegExp(
+    source.replace(/\\.|\[(?:\\.|[^\]\\])*\]|[$^]/g, (token) => anchors[token] ?? token),
+    [...new Set(`g${more}${flags.replace(/[my]/g, '')}`)].join(''),
+  );
+}
+
+function rangeOf(text: string, after?: RegExp, before?: RegExp): readonly [number, number] | undefined {
+  const [first] = after ? text.matchAll(after) : [];
+  if (after && !first) return undefined;
+  const start = first ? first.index + first[0].length : 0;
+  if (!before) return [start, text.length];
+  const end = [...text.matchAll(before)].filter(({ index }) => index >= start).at(after ? 0 : -1);
+  return end && [start, end.index];
+}

@@ -1,0 +1,116 @@
+import { keysOf } from '../../model/keys.ts';
+import { defineTask } from '../../model/task.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { validateChoice } from '../support/choice.ts';
+import { fingerprint } from '../support/fingerprint.ts';
+import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
+import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+
+/**
+ * Lines between two markers. The default markers are those of Ansible's `blockinfile`, so both tools find the same block. A marker
+ * without its partner is an error. Of several copies of a block, the last one stays.
+ */
+export interface TextBlockWant extends EditedFile {
+  /** The lines; required unless the block is absent. An empty text removes the block. */
+  readonly content?: string | Secret | undefined;
+  /** One line in which `{mark}` stands for `BEGIN` and `END`; each block of a file needs its own. Default `'# {mark} ANSIBLE MANAGED BLOCK'`. */
+  readonly marker?: string | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** Where to insert a new block: after the last line that matches, or at the end if none does. */
+  readonly insertAfter?: string | RegExp | undefined;
+  /** Where to insert a new block: before the last line that matches, or at the `top`. */
+  readonly insertBefore?: string | RegExp | undefined;
+  /** Create the file if it does not exist. */
+  readonly create?: boolean | undefined;
+}
+
+const textBlockType = editType<TextBlockWant>(
+  {
+    name: 'textBlock',
+    keys: keysOf<TextBlockWant>({
+      ...EDITED_FILE_KEYS,
+      content: true,
+      marker: true,
+      state: true,
+      insertAfter: true,
+      insertBefore: true,
+      create: true,
+    }),
+    title: ({ path, state, marker }) =>
+      `block ${state === 'absent' ? 'absent from' : 'in'} ${path}${marker ? `: ${marker}` : ''}`,
+    validate,
+  },
+  fileEdit,
+);
+
+/**
+ * Several lines of a file between two markers, present or absent; the rest of the file stays as it is.
+ * @example
+ * textBlock({ path: '/etc/hosts', marker: '# {mark} databases', content: '192.0.2.5 db1\n192.0.2.6 db2\n' })
+ */
+export const textBlock = defineTask(textBlockType);
+
+function validate(want: TextBlockWant): void {
+  const { path, content, marker = '{mark}', state, insertAfter, insertBefore } = want;
+  validateChoice('state', state, ['present', 'absent']);
+  if (content === undefined && state !== 'absent') throw new Error(`block in ${path} needs content`);
+  if (!marker.includes('{mark}') || /[\n\r\0]/.test(marker))
+    throw new Error(`the marker of a block in ${path} must be one line with {mark}, as in '# {mark} app'`);
+  if (insertAfter !== undefined && insertBefore !== undefined)
+    throw new Error(`block in ${path} takes either insertAfter or insertBefore`);
+  if (bodyOf(want).some((line) => markersOf(want).some((each) => each.trim() === line.trim())))
+    throw new Error(`the content of a block in ${path} contains its marker: leave that line out`);
+}
+
+function markersOf({ marker = '# {mark} ANSIBLE MANAGED BLOCK' }: TextBlockWant): readonly [string, string] {
+  return [marker.replaceAll('{mark}', 'BEGIN'), marker.replaceAll('{mark}', 'END')];
+}
+
+function bodyOf({ content = '', state }: TextBlockWant): readonly string[] {
+  return state === 'absent' ? [] : linesOf(reveal(content));
+}
+
+function fileEdit(want: TextBlockWant): FileEdit {
+  const [begin, end] = markersOf(want);
+  const body = bodyOf(want);
+  const block = body.length === 0 ? [] : [begin, ...body, end];
+  const place = placeOf(want.insertAfter, want.insertBefore);
+  return {
+    file: want,
+    hasSecret: want.content instanceof Secret,
+    part: begin,
+    wish: body.length === 0 ? 'absent' : fingerprint(body.join('\n')),
+    change: body.length === 0 ? { what: 'block', from: 'present', to: 'absent' } : { what: 'block' },
+    ifMissing: ifMissing(want.state, want.create),
+    edit(text) {
+      const all = linesOf(text);
+      const [last, ...copies] = blocksIn(all, want).toReversed();
+      if (!last) return block.length === 0 ? text : spliced(text, insertionPoint(all, place), 0, block);
+      const isEqual = all.slice(last.at, last.at + last.count).join('\n') === block.join('\n');
+      const next = isEqual ? text : spliced(text, last.at, last.count, block);
+      return copies.reduce((rest, { at, count }) => spliced(rest, at, count, []), next);
+    },
+  };
+}
+
+/** Throws for a lone marker: the lines up to the next one may be somebody else's. */
+function blocksIn(all: readonly string[], want: TextBlockWant): readonly { at: number; count: number }[] {
+  const [begin, end] = markersOf(want).map((marker) => marker.trim());
+  const lone = (at: number) =>
+    new Error(`line ${at + 1} of ${want.path} is a marker without its partner: add that, or remove the line`);
+  const blocks = [];
+  let at: number | undefined;
+  for (const [index, line] of all.entries()) {
+    if (line.trim() === begin) {
+      if (at !== undefined) throw lone(at);
+      at = index;
+    } else if (line.trim() === end) {
+      if (at === undefined) throw lone(index);
+      blocks.push({ at, count: index - at + 1 });
+      at = undefined;
+    }
+  }
+  if (at !== undefined) throw lone(at);
+  return blocks;
+}

@@ -1,0 +1,140 @@
+// Reads a working tree and its remote, and changes neither.
+import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
+import { lines, quote, type Script, sh } from '../../util/sh.ts';
+import { abort, printedLines, requireProgram } from '../support/programs.ts';
+
+/** A repository, how to reach it, and where its files go. */
+export interface GitSource {
+  /** A URL without a password, or an absolute path on the host. */
+  readonly repo: string;
+  /** Absolute path of the working tree. It must be missing, empty or a clone. */
+  readonly path: string;
+  /** A branch, a tag, a commit, or a full name as in `refs/pull/7/head`. Default: the remote's default branch. */
+  readonly ref?: string | undefined;
+  /** False: leave an existing clone as it is. Default `true`. */
+  readonly update?: boolean | undefined;
+  /** The path on the host of a private SSH key. */
+  readonly keyFile?: string | undefined;
+  /** Trust and remember the SSH key of a server that the host does not know yet. */
+  readonly acceptHostKey?: boolean | undefined;
+  /** For https. Default `'git'`. */
+  readonly user?: string | undefined;
+  /** The password or token of `user`. Git gets it in its environment, and does not store it. */
+  readonly password?: string | Secret | undefined;
+}
+
+export interface Target {
+  /** Abbreviated, if `ref` is. */
+  readonly commit: string;
+  /** Its full name in the remote; undefined for a commit. */
+  readonly name?: string | undefined;
+}
+
+export interface Checkout {
+  readonly origin: string | undefined;
+  /** Undefined if nothing is checked out. */
+  readonly head: string | undefined;
+  /** As in `refs/heads/main`, or `HEAD` if that is detached. */
+  readonly branch: string;
+  /** Tracked files with local changes. */
+  readonly modified: readonly string[];
+  /** The branches with commits that came from no remote; `HEAD` if no branch has them either. */
+  readonly unpushed: readonly string[];
+  readonly hasOldSubmodules: boolean;
+  /** Undefined if the clone is left as it is. */
+  readonly target: Target | undefined;
+}
+
+/** Refs below this name mark the commits that were checked out. After a forced push they would pass for local work. */
+export const DEPLOYED = 'refs/ts-play';
+
+/** Lets git log in, and never ask. */
+export function gitEnvironment(
+  { repo, keyFile, acceptHostKey, user = 'git', password }: GitSource,
+  isProbe = false,
+): Script {
+  const ssh = [
+    keyFile && `-o IdentitiesOnly=yes -i ${quote(keyFile)}`,
+    acceptHostKey && '-o StrictHostKeyChecking=accept-new',
+    // ssh writes to the first file.
+    acceptHostKey && isProbe && "-o 'UserKnownHostsFile=/dev/null ~/.ssh/known_hosts'",
+  ].filter(Boolean);
+  const helper = `!f() { printf 'username=%s\\npassword=%s\\n' "$TS_PLAY_USER" "$TS_PLAY_PASSWORD"; }; f`;
+  return lines(
+    sh`unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE; export GIT_TERMINAL_PROMPT=0 GIT_OPTIONAL_LOCKS=0`,
+    ssh.length > 0 && sh`export GIT_SSH_COMMAND=${`ssh -o BatchMode=yes ${ssh.join(' ')}`}`,
+    password !== undefined &&
+      sh`export TS_PLAY_USER=${user} TS_PLAY_PASSWORD=${password}
+git() { command git -c credential.helper= -c ${`credential.${new URL(repo).origin}.helper=${helper}`} "$@"; }`,
+  );
+}
+
+export function checkoutFact(source: GitSource): Fact<Checkout> {
+  const { repo, path, ref = 'HEAD', update = true } = source;
+  const isCommit = /^[0-9a-f]{40}$/i.test(ref);
+  return defineFact({
+    name: `clone in ${path}`,
+    script: lines(
+      requireProgram('git'),
+      gitEnvironment(source, true),
+      sh`p=${path} head=
+if [ -e "$p/.git" ]; then
+  cd "$p" || exit
+  if ! top=$(git rev-parse --show-toplevel) || [ ! "$top" -ef . ]; then
+    [ -O . ] || echo "$p belongs to another user: give the task as: '$(stat -c %U .)'" >&2
+    ${abort(`git can't use the clone in ${path}`)}
+  fi
+  printf 'origin %s\n' "$(git config remote.origin.url)"
+  head=$(git rev-parse -q --verify HEAD)
+elif [ -e "$p" ] && [ -n "$(ls -A "$p/" 2>&1 | grep -vxF lost+found)" ]; then
+  ${abort(`${path} is neither empty nor a clone: move it away, or use another path`)}
+fi
+if [ -n "$head" ]; then
+  echo "head $head"
+  ${update ? sh`:` : sh`exit 0`}
+  echo "branch $(git symbolic-ref -q HEAD)"
+  status=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
+  printf '%s\n' "$status" | sed -n 's/^.../modified /p'
+  unpushed() { [ -z "$(git rev-list -1 "$1" --not \${2-} --remotes --tags --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
+  unpushed HEAD --branches
+  for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done
+  [ ! -f .gitmodules ] || git submodule status --recursive | sed -n 's/^[-+U]/submodule /p'
+fi`,
+      !isCommit && sh`git ls-remote --symref -- ${repo} ${ref} ${`${ref}^{}`}`,
+    ),
+    parse: (reply) => parse(reply, source),
+  });
+}
+
+function parse(reply: Reply, source: GitSource): Checkout {
+  const rows = printedLines(reply);
+  const all = (word: string) =>
+    rows.flatMap((row) => (row.startsWith(`${word} `) && row.slice(word.length + 1)) || []);
+  const [head] = all('head');
+  return {
+    origin: all('origin')[0],
+    head,
+    branch: all('branch')[0] ?? 'HEAD',
+    modified: all('modified'),
+    unpushed: all('unpushed'),
+    hasOldSubmodules: all('submodule').length > 0,
+    target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
+  };
+}
+
+function targetOf(printed: string, { repo, ref = 'HEAD' }: GitSource): Target {
+  const commits = new Map(
+    [...printed.matchAll(/^([0-9a-f]+)\t(.+)$/gm)].map(([, commit, name]) => [name, commit]),
+  );
+  for (const name of [ref, `refs/heads/${ref}`, `refs/tags/${ref}`]) {
+    // An annotated tag is an object of its own.
+    const commit = commits.get(`${name}^{}`) ?? commits.get(name);
+    if (commit)
+      return { commit, name: (name === 'HEAD' && /^ref: (\S+)\tHEAD$/m.exec(printed)?.[1]) || name };
+  }
+  if (/^[0-9a-f]{7,40}$/i.test(ref)) return { commit: ref.toLowerCase() };
+  throw new Error(
+    ref === 'HEAD' ? `${repo} has no default branch: give ref` : `${repo} has no branch or tag ${ref}`,
+  );
+}

@@ -1,0 +1,159 @@
+import { keysOf } from '../../model/keys.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { validateName } from '../support/names.ts';
+import { pathResource } from '../support/path-resource.ts';
+import { hostPath } from '../support/paths.ts';
+import { abort } from '../support/programs.ts';
+import {
+  type Checkout,
+  checkoutFact,
+  DEPLOYED,
+  type GitSource,
+  gitEnvironment,
+  type Target,
+} from './checkout.ts';
+
+/**
+ * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
+ * tracked files, and local commits that would be lost, are errors. Untracked files stay.
+ */
+export interface GitWant extends GitSource {
+  /** Discard local changes and commits, and untracked files that are in the way. */
+  readonly force?: boolean | undefined;
+  /** Fetch only this many commits. An abbreviated commit needs all. */
+  readonly depth?: number | undefined;
+  /** Also check out the submodules. Default `true`. */
+  readonly submodules?: boolean | undefined;
+}
+
+const gitType: TaskType<GitWant, Checkout> = {
+  name: 'git',
+  keys: keysOf<GitWant>({
+    repo: true,
+    path: true,
+    ref: true,
+    update: true,
+    keyFile: true,
+    acceptHostKey: true,
+    user: true,
+    password: true,
+    force: true,
+    depth: true,
+    submodules: true,
+  }),
+  title: ({ path, ref }) => `git ${path}${ref ? ` at ${ref}` : ''}`,
+  resources: ({ path, repo, ref = 'HEAD' }) => [
+    pathResource(path, { exists: true, type: 'directory', content: `git ${repo} at ${ref}` }),
+  ],
+  validate(want) {
+    const { repo, path, ref = 'HEAD', keyFile, user, password, depth = 1 } = want;
+    hostPath(path);
+    if (keyFile !== undefined) hostPath(keyFile);
+    if (typeof repo !== 'string' || /^\w+:\/\/[^/]*:[^/]*@/.test(repo))
+      throw new Error(
+        `git ${path} needs repo as a text without a password: use user and password for a login`,
+      );
+    if (!/^(?:\/|\w[^\s/]*:).+$/.test(repo))
+      throw new Error(`repo '${repo}' is neither a URL nor an absolute path`);
+    if ((user ?? password) !== undefined && (password === undefined || !/^https?:/.test(repo)))
+      throw new Error(
+        `git ${path}: user and password are a login for https; for the owner of the files, give the task as`,
+      );
+    if ('version' in want) throw new Error(`git ${path} has no argument version: use ref`);
+    validateName('branch, tag or commit', ref, /^(?![-+])[^\s~^:?*[\\]+$/);
+    if (!Number.isInteger(depth) || depth < 1)
+      throw new Error(`git ${path}: depth must be a positive integer`);
+  },
+  fact: checkoutFact,
+  diff,
+  apply,
+};
+
+/**
+ * A clone of a git repository at a branch, a tag or a commit.
+ * @example
+ * git({ repo: 'https://git.example.org/shop.git', path: '/srv/shop', ref: 'v1.4' }, { as: 'shop' })
+ */
+export const git = defineTask(gitType);
+
+function branchOf(name = ''): string | undefined {
+  return /^refs\/heads\/(.+)/.exec(name)?.[1];
+}
+
+function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant): readonly Change[] {
+  const { head, target, origin, modified } = now;
+  if (!target) return [];
+  const commit = { what: 'commit', from: head?.slice(0, 12) ?? 'absent', to: target.commit.slice(0, 12) };
+  if (!head) return [commit];
+  const [from, to] = [branchOf(now.branch), branchOf(target.name)];
+  const moves = !head.startsWith(target.commit);
+  const switches = to !== undefined && to !== from;
+  const lost = now.unpushed.filter((name) =>
+    name === 'HEAD' ? moves : name === target.name && (moves || switches),
+  );
+  const discarded = Object.entries({ 'local changes': modified, 'local commits': lost })
+    .filter(([, names]) => names.length > 0)
+    .map(([what, names]) => ({ what, from: names.join(', '), to: 'discarded' }));
+  const [first] = discarded;
+  if (first && !force)
+    throw new Error(
+      `${path} has ${first.what} in ${first.from}: save them, or set force: true to discard them`,
+    );
+  return [
+    ...(origin === repo ? [] : [{ what: 'origin', from: origin?.replace(/\/\/[^/]*@/, '//***@'), to: repo }]),
+    ...(moves ? [commit] : []),
+    ...(switches ? [{ what: 'branch', from: from ?? 'detached', to }] : []),
+    ...(submodules && now.hasOldSubmodules ? [{ what: 'submodules', to: 'updated' }] : []),
+    ...discarded,
+  ];
+}
+
+/** A new clone begins as an empty repository, which a later run can continue. */
+function apply(want: GitWant, _changes: readonly Change[], { target }: Checkout): Script {
+  if (!target) return sh`:`;
+  const { repo, path, ref = 'HEAD', submodules = true } = want;
+  const force = want.force ? ['--force'] : [];
+  const branch = branchOf(target.name);
+  return lines(
+    gitEnvironment(want),
+    sh`p=${path} made=
+[ -d "$p" ] || { mkdir -p -- "$p"; made=1; }
+cd "$p"
+if [ ! -e .git ]; then
+  trap 'rm -rf -- "$p/.git"; [ -z "$made" ] || rmdir -- "$p"' EXIT
+  git init -q
+fi
+git config remote.origin.url ${repo}
+git config remote.origin.fetch >/dev/null || git config remote.origin.fetch ${ALL_BRANCHES}
+${fetchTarget(target, want)}
+commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`${repo} has no commit ${target.commit}`)}
+trap - EXIT
+git checkout -q ${force} ${branch ? ['-B', branch] : '--detach'} "$commit" --
+git update-ref ${`${DEPLOYED}/${branch ? `heads/${encodeURIComponent(branch)}` : 'detached'}`} "$commit"`,
+    branch !== undefined &&
+      sh`git config branch.${branch}.remote origin
+git config branch.${branch}.merge refs/heads/${branch}`,
+    branch !== undefined && ref === 'HEAD' && sh`git remote set-head origin ${branch}`,
+    submodules &&
+      sh`if [ -f .gitmodules ]; then
+  git submodule -q sync --recursive
+  git submodule -q update --init --recursive ${force}
+fi`,
+  );
+}
+
+const ALL_BRANCHES = '+refs/heads/*:refs/remotes/origin/*';
+
+/** Forced, because tags move, too. */
+function fetchTarget({ commit, name }: Target, { depth }: GitWant): Script {
+  const fetch = sh`git fetch -q --force --no-recurse-submodules`;
+  const branch = branchOf(name);
+  const local = branch ? `refs/remotes/origin/${branch}` : name?.startsWith('refs/tags/') && name;
+  const only = local ? `${name}:${local}` : (name ?? commit);
+  if (depth !== undefined && commit.length >= 40) return sh`${fetch} --depth ${depth} origin ${only}`;
+  return sh`deepen=
+[ "$(git rev-parse --is-shallow-repository)" != true ] || deepen=--unshallow
+${fetch} $deepen --prune --tags origin ${ALL_BRANCHES}
+git cat-file -e ${commit} 2>/dev/null || ${fetch} origin ${only} || :`;
+}

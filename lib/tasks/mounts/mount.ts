@@ -1,0 +1,243 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { predicted } from '../../model/resources/predicted.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
+import { validateChoice } from '../support/choice.ts';
+import { leftText, textAfter } from '../support/path-resource.ts';
+import { hostPath } from '../support/paths.ts';
+import { abort, printedLines, requireProgram } from '../support/programs.ts';
+import { entriesOf, type FstabEntry, type FstabKey, formatEntry, withEntry } from './fstab.ts';
+
+/**
+ * The line is written only after the mount has worked, so a mistake can't stop the next boot. New options cause a remount. Another
+ * file system at the path is an error.
+ */
+export interface MountWant {
+  /** The mount point, which is created. `'none'` for swap, of which only the line is managed. */
+  readonly path: string;
+  /** A device, `UUID=…`, a share, or the directory to bind; required for `mounted` and `present`. */
+  readonly source?: string | undefined;
+  /** As in `ext4`, or `none` to bind; required for `mounted` and `present`. */
+  readonly type?: string | undefined;
+  /** With commas, or as a list. Default `'defaults'`. */
+  readonly options?: string | readonly string[] | undefined;
+  /** The fifth field of the line. Default 0. */
+  readonly dump?: number | undefined;
+  /** The order of checks at boot. Default 0. */
+  readonly pass?: number | undefined;
+  /**
+   * `present` only writes the line, and `unmounted` only unmounts. `absent` unmounts, and removes the line and the empty mount point.
+   * Default `'mounted'`.
+   */
+  readonly state?: 'mounted' | 'present' | 'unmounted' | 'absent' | undefined;
+  /** The table. Default `'/etc/fstab'`. */
+  readonly fstab?: string | undefined;
+}
+
+interface Mounted {
+  readonly type: string;
+  readonly options: readonly string[];
+  readonly source: string;
+  /** Whether the host takes it for the wanted source, which may have another name. */
+  readonly isSource: boolean;
+}
+
+interface MountState extends HostText {
+  readonly mounted?: Mounted | undefined;
+}
+
+const FSTAB = '/etc/fstab';
+/** The options that the kernel reports as they were given, with what cancels them. */
+const FLAGS = new Map(
+  Object.entries({ ro: 'rw', rw: 'ro', nosuid: 'suid', nodev: 'dev', noexec: 'exec', noatime: 'atime' }),
+);
+
+const mountType: TaskType<MountWant, MountState> = {
+  name: 'mount',
+  keys: keysOf<MountWant>({
+    path: true,
+    source: true,
+    type: true,
+    options: true,
+    dump: true,
+    pass: true,
+    state: true,
+    fstab: true,
+  }),
+  title: (want) => `mount ${nameOf(want)}${want.state ? ` ${want.state}` : ''}`,
+  validate,
+  resources(want) {
+    const { state = 'mounted', fstab = FSTAB } = want;
+    const line = state === 'absent' ? state : masked(formatEntry(entryOf(want)));
+    const mounted = state === 'present' ? undefined : state === 'mounted';
+    return [
+      {
+        kind: 'mount',
+        id: nameOf(want),
+        state: { mounted, [fstab]: state === 'unmounted' ? undefined : line },
+      },
+    ];
+  },
+  leaves: ({ entry, text }, want) => [
+    leftText({ path: want.fstab ?? FSTAB }, entry, edited(text, want), false),
+  ],
+  predict(now, want, pending) {
+    if (predicted(pending, 'mount', nameOf(want))?.['mounted'] !== undefined)
+      throw new Error(`what is mounted at ${want.path} is not known yet`);
+    return { ...now, ...textAfter(pending, want.fstab ?? FSTAB, now) };
+  },
+  fact: (want) =>
+    defineFact({
+      name: `mount ${nameOf(want)}`,
+      script: lines(
+        isSwap(want) || want.state === 'present' ? sh`echo; echo` : mountProbe(want),
+        textProbe(want.fstab ?? FSTAB),
+      ),
+      parse: (reply) => parse(reply, want),
+    }),
+  diff: (state, want) => [...mountChanges(state, want), ...lineChanges(state, want)],
+  apply,
+};
+
+/**
+ * A file system: mounted now, and by `/etc/fstab` after a reboot.
+ * @example
+ * mount({ path: '/data', source: 'LABEL=data', type: 'ext4', options: 'noatime,nofail' })
+ */
+export const mount = defineTask(mountType);
+
+function validate(want: MountWant): void {
+  const { path, source, type, options, dump, pass } = entryOf(want);
+  const { state = 'mounted', fstab = FSTAB } = want;
+  hostPath(fstab);
+  validateChoice('state', state, ['mounted', 'present', 'unmounted', 'absent']);
+  if ((state === 'mounted' || state === 'present') && !(source && type))
+    throw new Error(`mount ${path} needs source and type`);
+  if (isSwap(want) && state !== 'present' && state !== 'absent')
+    throw new Error("swap is not mounted: use state: 'present', and swapon in a command");
+  if (path === '/' && (state === 'absent' || state === 'unmounted')) throw new Error('refusing to unmount /');
+  if (/\s/.test(type) || /,\s|\s,/.test(options))
+    throw new Error(`mount ${path}: write type and options without spaces`);
+  if (![dump, pass].every((each) => Number.isInteger(each) && each >= 0))
+    throw new Error(`mount ${path}: dump and pass must be whole numbers`);
+}
+
+function isSwap({ path, type }: MountWant): boolean {
+  return type === 'swap' || path === 'none' || path === 'swap';
+}
+
+function nameOf(want: MountWant): string {
+  return isSwap(want) ? `swap ${want.source ?? ''}`.trim() : hostPath(want.path);
+}
+
+function keyOf(want: MountWant): FstabKey {
+  return isSwap(want) ? { swap: want.source } : { path: hostPath(want.path) };
+}
+
+function entryOf(want: MountWant): FstabEntry {
+  const { path, source = '', type = '', options = [], dump = 0, pass = 0 } = want;
+  return {
+    path: isSwap(want) ? path : hostPath(path),
+    source,
+    type,
+    options: [options].flat().join() || 'defaults',
+    dump,
+    pass,
+  };
+}
+
+function masked(text: string): string {
+  return text.replace(/\b(pass(?:word)?|secret)=[^\s,]+/g, '$1=***');
+}
+
+/** Prints the uppermost mount, and whether it is the source: by name or tag, as a bound directory, or as an image. */
+function mountProbe(want: MountWant): Script {
+  const { path, source } = entryOf(want);
+  return sh`${requireProgram('findmnt', 'util-linux')}
+p=${path} from=${source}
+now=$(findmnt -nrf -d backward -t noautofs -o FSTYPE,VFS-OPTIONS,SOURCE -M "$p")
+printf '%s\n' "$now"
+if [ -n "$now" ] && { [ "$from" -ef "$p" ] || findmnt -M "$p" -S "$from" ||
+  [ "$from" -ef "$(losetup -nO BACK-FILE "\${now##* }")" ]; } >/dev/null 2>&1; then echo same; else echo other; fi`;
+}
+
+function parse(reply: Reply, { fstab = FSTAB }: MountWant): MountState {
+  const [now = '', same, ...file] = printedLines(reply);
+  const [type, options = '', source = ''] = now.split(' ');
+  return {
+    ...parseText(file, fstab),
+    mounted: type ? { type, options: options.split(','), source, isSource: same === 'same' } : undefined,
+  };
+}
+
+function mountChanges({ mounted, text }: MountState, want: MountWant): readonly Change[] {
+  if ((want.state ?? 'mounted') !== 'mounted')
+    return mounted ? [{ what: 'unmount', from: mounted.source }] : [];
+  const { path, source, type, options } = entryOf(want);
+  if (!mounted) return [{ what: 'mount', to: source }];
+  const [old] = entriesOf(text, keyOf(want));
+  // The kernel may spell a share differently, and the source of a tmpfs is only a label.
+  const isLocal = /^(?:\/(?!\/)|[A-Z]+=)/.test(source);
+  const isAlias =
+    !isLocal &&
+    (type === 'tmpfs'
+      ? mounted.type === type
+      : old?.source === source && /^(?:nfs|cifs|smb|fuse|ceph)/.test(mounted.type));
+  if (!mounted.isSource && !isAlias)
+    throw new Error(
+      `${mounted.source} (${mounted.type}) is mounted at ${path}, not ${source}: unmount it first`,
+    );
+  // A remount ignores the type, but the next boot would not.
+  if (
+    isLocal &&
+    type !== 'auto' &&
+    old?.type !== type &&
+    !/\br?bind\b/.test(options) &&
+    mounted.type !== 'fuseblk' &&
+    mounted.type !== type
+  )
+    throw new Error(`the file system at ${path} is ${mounted.type}, not ${type}`);
+  const lacksFlag = options.split(',').some((flag, at, all) => {
+    const opposite = FLAGS.get(flag);
+    return opposite && !all.includes(opposite, at) && !mounted.options.includes(flag);
+  });
+  return lacksFlag || old?.options !== options ? [{ what: 'remount', to: masked(options) }] : [];
+}
+
+function edited(text: string, want: MountWant): string {
+  if (want.state === 'unmounted') return text;
+  return withEntry(text, keyOf(want), want.state === 'absent' ? undefined : entryOf(want));
+}
+
+function lineChanges({ text }: MountState, want: MountWant): readonly Change[] {
+  const next = edited(text, want);
+  if (next === text) return [];
+  const [from, to] = [text, next].map(
+    (each) => masked(entriesOf(each, keyOf(want)).map(formatEntry).join('; ')) || 'absent',
+  );
+  return [{ what: 'line', from, to, ...shownTexts(want.fstab ?? FSTAB, masked(text), masked(next), false) }];
+}
+
+function apply(want: MountWant, changes: readonly Change[], state: MountState): Script {
+  const has = (what: string) => changes.some((change) => change.what === what);
+  const { path, source, type, options } = entryOf(want);
+  const { fstab = FSTAB } = want;
+  return lines(
+    // With nofail, mount succeeds without the device.
+    has('mount') &&
+      sh`made=
+[ -e ${path} ] || { (umask 022; mkdir -p -- ${path}); made=1; }
+if ! { mount -t ${type} -o ${options} -- ${source} ${path} && findmnt -M ${path} >/dev/null; }; then
+  [ -z "$made" ] || rmdir -- ${path}
+  ${abort(`${source} was not mounted, and ${fstab} was not changed`)}
+fi`,
+    // With both source and path, mount does not add the old options.
+    has('remount') && sh`mount -o ${`remount,${options}`} -- ${source} ${path}`,
+    has('unmount') && sh`umount -- ${path}`,
+    has('line') && writeText(state, edited(state.text, want), { path: fstab, attributes: {} }),
+    has('line') && fstab === FSTAB && sh`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
+    want.state === 'absent' && !isSwap(want) && sh`rmdir -- ${path} 2>/dev/null || :`,
+  );
+}

@@ -1,0 +1,185 @@
+import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { validateName } from '../support/names.ts';
+import { hostPath } from '../support/paths.ts';
+import { requireProgram } from '../support/programs.ts';
+
+/** A request that a host sends with curl. No part of it is in a command line. */
+export interface HttpRequest {
+  /** With `http` or `https`. */
+  readonly url: string | Secret;
+  /** In capitals. Default `'GET'`. */
+  readonly method?: string | undefined;
+  /** By name. */
+  readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
+  /** Sent as it is. */
+  readonly body?: string | Secret | undefined;
+  /** A value that is sent as JSON; it may contain secrets. */
+  readonly json?: unknown;
+  /** Fields that are sent URL-encoded. */
+  readonly form?: Readonly<Record<string, string | number | Secret>> | undefined;
+  /** For basic authentication. */
+  readonly user?: string | undefined;
+  /** Of `user`. */
+  readonly password?: string | Secret | undefined;
+  /** The path on the host of the certificates to trust. Default: those of the system. */
+  readonly ca?: string | undefined;
+  /** The path on the host of the client's certificate. */
+  readonly clientCert?: string | undefined;
+  /** The path on the host of its key. */
+  readonly clientKey?: string | undefined;
+  /** Accept any certificate. */
+  readonly insecure?: boolean | undefined;
+  /** Follow up to 10 redirects. Default: for GET and HEAD. */
+  readonly followRedirects?: boolean | undefined;
+  /** The URL of a proxy, or `false` for none. Default: that of the host's environment. */
+  readonly proxy?: string | Secret | false | undefined;
+  /** Seconds for one request. Default 30. */
+  readonly timeout?: number | undefined;
+}
+
+/** The answer to an {@link HttpRequest}. */
+export interface HttpResponse {
+  /** As in 200. */
+  readonly status: number;
+  /** As UTF-8. Reading it throws if it has 1 MiB or more. */
+  readonly body: string;
+}
+
+const BODY_LIMIT = 1024 * 1024;
+
+/** The response to a GET or HEAD request, for steps and gates: `await query(hosts, httpFact({ url }))`. */
+export function httpFact(request: HttpRequest): Fact<HttpResponse> {
+  validateRequest(request);
+  if (!isReadOnly(request)) throw new Error(`a fact must change nothing: send ${request.method} with http()`);
+  return defineFact({
+    name: requestName(request),
+    script: requestScript(request),
+    fresh: true,
+    parse: responseOf,
+  });
+}
+
+export function isReadOnly({ method = 'GET' }: HttpRequest): boolean {
+  return method === 'GET' || method === 'HEAD';
+}
+
+export function requestName({ method = 'GET', url }: HttpRequest): string {
+  return `${method} ${url instanceof Secret ? '***' : url}`;
+}
+
+export function validateRequest(request: HttpRequest): void {
+  const { url, method = 'GET', headers = {}, body, json, form, timeout = 1 } = request;
+  if (typeof url === 'string' && /^\w+:\/\/[^/?#]*@/.test(url))
+    throw new Error("the URL of a request can't contain a login: use user and password");
+  const name = requestName(request);
+  if (!/^https?:\/\/\S+$/.test(reveal(url))) throw new Error(`${name}: this is not an http(s) URL`);
+  validateName('method in capitals', method, /^[A-Z]+$/);
+  for (const [header, value] of Object.entries(headers)) {
+    validateName('header', header, /^[\w.-]+$/);
+    if (value === undefined || /[\n\r\0]/.test(reveal(value)))
+      throw new Error(`${name}: the header ${header} must be one line of text`);
+  }
+  const bodies = [body, json, form].filter((each) => each !== undefined).length;
+  if (bodies > 1) throw new Error(`${name} takes only one of body, json and form`);
+  if (bodies > 0 && request.method === undefined)
+    throw new Error(`${name} has a body: give the method, as in method: 'POST'`);
+  if (request.password !== undefined && request.user === undefined)
+    throw new Error(`${name} has a password, but no user`);
+  if (!(timeout > 0)) throw new Error(`${name} needs more than 0 seconds for timeout`);
+  for (const path of [request.ca, request.clientCert, request.clientKey])
+    if (path !== undefined) hostPath(path);
+}
+
+/** Prints the body, and a line with the status and curl's exit code. */
+export function requestScript(request: HttpRequest): Script {
+  const body = composed((open) => bodyOf(request, open));
+  const config = composed((open) => configOf(request, open));
+  return lines(
+    requireProgram('curl'),
+    sh`printf %s ${body} | {
+  code=0
+  printf %s ${config} | curl -q -gsS -w '\nstatus %{http_code}' -K - || code=$?
+  echo ", exit $code"
+} 3<&0 | tail -c ${BODY_LIMIT + 100}`,
+  );
+}
+
+/** The response, or why there is none. Throws if no request could be made. */
+export function parseResponse({ stdout, stderr }: Reply): HttpResponse | string {
+  const end = /\nstatus (\d+), exit (\d+)$/.exec(stdout);
+  if (!end) throw new Error(stderr.trim());
+  if (end[2] !== '0') return stderr.trim().replace(/\n.*/s, '');
+  const body = stdout.slice(0, end.index);
+  return {
+    status: Number(end[1]),
+    get body() {
+      if (Buffer.byteLength(body) >= BODY_LIMIT)
+        throw new Error('the response has 1 MiB or more: use download()');
+      return body;
+    },
+  };
+}
+
+/** Throws if there is no response. */
+export function responseOf(reply: Reply): HttpResponse {
+  const response = parseResponse(reply);
+  if (typeof response === 'string') throw new Error(response);
+  return response;
+}
+
+type Open = (value: string | number | Secret) => string;
+
+/** A text that is secret if one of its parts is. */
+function composed(make: (open: Open) => string): string | Secret {
+  let isSecret = false;
+  const text = make((value) => {
+    isSecret ||= value instanceof Secret;
+    return value instanceof Secret ? value.reveal() : String(value);
+  });
+  return isSecret ? new Secret(text) : text;
+}
+
+function bodyOf({ body = '', json, form }: HttpRequest, open: Open): string {
+  if (form)
+    return String(
+      new URLSearchParams(Object.entries(form).map(([name, value]): [string, string] => [name, open(value)])),
+    );
+  if (json === undefined) return open(body);
+  // The replacer's value is the result of toJSON, which is *** for a secret.
+  return JSON.stringify(json, function (this: Record<string, unknown>, key, value: unknown) {
+    const given = this[key];
+    return given instanceof Secret ? open(given) : value;
+  });
+}
+
+/** In the format of `curl --config`. */
+function configOf(request: HttpRequest, open: Open): string {
+  const { method = 'GET', headers = {}, user, password = '', proxy, body, json, form } = request;
+  const hasBody = json !== undefined || (body ?? form) !== undefined || /^(?:POST|PUT|PATCH)$/.test(method);
+  const hasType = Object.keys(headers).some((name) => name.toLowerCase() === 'content-type');
+  const options: readonly (readonly [string, string | number | boolean | Secret | undefined])[] = [
+    ['url', request.url],
+    // With a named POST, curl would also post to the target of a 303.
+    method === 'HEAD' ? ['head', true] : ['request', method !== 'POST' && method],
+    ['data-binary', hasBody && '@/dev/fd/3'],
+    ['header', json !== undefined && !hasType && 'Content-Type: application/json'],
+    ...Object.entries(headers).map(([name, value]) => ['header', `${name}: ${open(value)}`] as const),
+    ['user', user !== undefined && `${user}:${open(password)}`],
+    ['cacert', request.ca],
+    ['cert', request.clientCert],
+    ['key', request.clientKey],
+    ['insecure', request.insecure],
+    ['location', request.followRedirects ?? isReadOnly(request)],
+    ['max-redirs', 10],
+    proxy === false ? ['noproxy', '*'] : ['proxy', proxy],
+    ['max-time', request.timeout ?? 30],
+  ];
+  return options
+    .flatMap(([name, value = false]) => {
+      if (typeof value === 'boolean') return value ? [name] : [];
+      return [`${name} = ${JSON.stringify(open(value))}`];
+    })
+    .join('\n');
+}

@@ -1,0 +1,133 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+import { judgeOf } from '../commands/judged.ts';
+import {
+  type HttpRequest,
+  type HttpResponse,
+  isReadOnly,
+  parseResponse,
+  requestName,
+  requestScript,
+  responseOf,
+  validateRequest,
+} from './http-request.ts';
+
+/**
+ * The host needs curl. GET and HEAD are checks: pending handlers run first, and the request may be sent several times, also ahead of
+ * its turn and in check mode. Another method, or any with `changedWhen`, is sent once in each run, and never in check mode. A step reads
+ * a response with `httpFact`.
+ */
+export interface HttpWant extends HttpRequest {
+  /** What counts as success. Default: 200 to 299. */
+  readonly status?: number | readonly number[] | undefined;
+  /** What the body must contain. */
+  readonly contains?: string | RegExp | undefined;
+  /** Checks the response: returns true, or what is wrong. */
+  readonly holds?: ((response: HttpResponse) => true | string) | undefined;
+  /** For a check: how many seconds to wait for success. Default: it fails at once. */
+  readonly within?: number | undefined;
+  /** Seconds between two checks. Default 1. */
+  readonly every?: number | undefined;
+  /** Whether the request has changed something, as for `command`. Default: true except for GET and HEAD. */
+  readonly changedWhen?: boolean | ((response: HttpResponse) => boolean) | undefined;
+}
+
+const common = {
+  name: 'http',
+  keys: keysOf<HttpWant>({
+    url: true,
+    method: true,
+    headers: true,
+    body: true,
+    json: true,
+    form: true,
+    user: true,
+    password: true,
+    ca: true,
+    clientCert: true,
+    clientKey: true,
+    insecure: true,
+    followRedirects: true,
+    proxy: true,
+    timeout: true,
+    status: true,
+    contains: true,
+    holds: true,
+    within: true,
+    every: true,
+    changedWhen: true,
+  }),
+  title: requestName,
+  validate(want: HttpWant) {
+    validateRequest(want);
+    const { within = 1, every = 1 } = want;
+    if (!(within > 0 && every > 0))
+      throw new Error(`${requestName(want)} needs more than 0 seconds for within and every`);
+    if (!isCheck(want) && (want.within ?? want.every) !== undefined)
+      throw new Error(
+        `${requestName(want)} is sent once: to repeat it, give the task retry in place of within`,
+      );
+  },
+  apply: requestScript,
+};
+
+/** The state is what is wrong with the response. */
+const checkType: TaskType<HttpWant, string | undefined> = {
+  ...common,
+  wait: ({ within = 0, every = 1 }) => ({ within, every }),
+  fact: (want) =>
+    defineFact({
+      name: requestName(want),
+      script: requestScript(want),
+      parse: (reply) => objection(reply, want),
+    }),
+  diff(what, { within }) {
+    if (what === undefined) return [];
+    if (within === undefined) throw new Error(what);
+    return [{ what }];
+  },
+};
+
+const sendType: TaskType<HttpWant, null> = {
+  ...common,
+  always: true,
+  fact: () => defineFact({ name: 'nothing', script: sh`:`, parse: () => null }),
+  diff: () => [{ what: 'request' }],
+  judge(want) {
+    const given = want.changedWhen;
+    const changedWhen = typeof given === 'function' ? (reply: Reply) => given(responseOf(reply)) : given;
+    return { ...judgeOf({ changedWhen }), failure: (reply) => objection(reply, want) };
+  },
+};
+
+const [check, send] = [defineTask(checkType), defineTask(sendType)];
+
+/**
+ * An HTTP request from the host, and what the response must be.
+ * @example
+ * http({ url: 'http://localhost:8080/health', contains: 'ok', within: 30 })
+ */
+export function http(want: HttpWant, options?: TaskOptions): Task {
+  return (isCheck(want) ? check : send)(want, options);
+}
+
+function isCheck(want: HttpWant): boolean {
+  return isReadOnly(want) && want.changedWhen === undefined;
+}
+
+function objection(reply: Reply, { status, contains, holds }: HttpWant): string | undefined {
+  const response = parseResponse(reply);
+  if (typeof response === 'string') return response;
+  const expected = [status ?? []].flat();
+  if (status === undefined ? Math.floor(response.status / 100) !== 2 : !expected.includes(response.status))
+    return `the status is ${response.status}, not ${expected.join(' or ') || '200 to 299'}`;
+  if (
+    contains &&
+    (typeof contains === 'string' ? response.body.indexOf(contains) : response.body.search(contains)) < 0
+  )
+    return `the response does not contain ${contains}`;
+  const verdict = holds ? holds(response) : true;
+  return verdict === true ? undefined : verdict || 'holds is false for the response';
+}

@@ -1,0 +1,74 @@
+import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+import { validateChoice } from '../support/choice.ts';
+import { validateName } from '../support/names.ts';
+import { abort, printedLines } from '../support/programs.ts';
+
+/** The task's host connects to the port, with bash or nc. A name that does not resolve is neither open nor closed. */
+export interface WaitForPortWant {
+  /** A TCP port. */
+  readonly port: number;
+  /** A name or an address. Default `'127.0.0.1'`. */
+  readonly host?: string | undefined;
+  /** Whether it must accept connections. Default `'open'`. */
+  readonly state?: 'open' | 'closed' | undefined;
+  /** Time limit in seconds. Default 300. */
+  readonly within?: number | undefined;
+  /** Seconds between two checks. Default 1. */
+  readonly every?: number | undefined;
+  /** Seconds for one connection. Default 5. */
+  readonly timeout?: number | undefined;
+}
+
+const LOOPBACK = '127.0.0.1';
+
+const waitForPortType: TaskType<WaitForPortWant, string> = {
+  name: 'waitForPort',
+  keys: keysOf<WaitForPortWant>({
+    port: true,
+    host: true,
+    state: true,
+    within: true,
+    every: true,
+    timeout: true,
+  }),
+  title: (want) => `wait until ${nameOf(want)} is ${want.state ?? 'open'}`,
+  validate({ port, host = LOOPBACK, state, within = 1, every = 1, timeout = 1 }) {
+    if (!Number.isInteger(port) || port < 1 || port > 65535)
+      throw new Error(`port must be a number from 1 to 65535, not ${JSON.stringify(port)}`);
+    validateName('host', host, /^[\w:][\w.:%-]*$/);
+    validateChoice('state', state, ['open', 'closed']);
+    if (!(within > 0 && every > 0 && timeout > 0))
+      throw new Error(`the wait for port ${port} needs more than 0 seconds for within, every and timeout`);
+  },
+  wait: ({ within = 300, every = 1 }) => ({ within, every }),
+  fact: ({ port, host = LOOPBACK, timeout = 5 }) =>
+    defineFact({
+      name: nameOf({ port, host }),
+      script: sh`if command -v bash >/dev/null; then set -- bash -c ': <"/dev/tcp/$0/$1"'
+elif command -v nc >/dev/null; then set -- nc -z
+else ${abort('the host has neither bash nor nc: install one')}; fi
+if timeout ${timeout} "$@" ${host} ${port} >&2; then echo open; else echo closed; fi`,
+      parse: (reply) =>
+        /not known|name resolution|No address|bad address/.test(reply.stderr)
+          ? 'unknown: the name does not resolve'
+          : printedLines(reply).join(),
+    }),
+  diff: (now, want) => (now === (want.state ?? 'open') ? [] : [{ what: `${nameOf(want)} is ${now}` }]),
+  apply() {
+    throw new Error('a wait changes nothing');
+  },
+};
+
+/**
+ * Waits until a TCP port is open, or closed. Runs the pending handlers first; never changes anything.
+ * @example
+ * waitForPort({ host: 'db1', port: 5432, within: 60 })
+ */
+export const waitForPort = defineTask(waitForPortType);
+
+function nameOf({ port, host = LOOPBACK }: WaitForPortWant): string {
+  return `port ${port} of ${host}`;
+}

@@ -1,0 +1,188 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { predicted } from '../../model/resources/predicted.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
+import { validateChoice } from '../support/choice.ts';
+import { requireUnchanged } from '../support/path-resource.ts';
+import { hostPath } from '../support/paths.ts';
+import { printedLines, requireProgram } from '../support/programs.ts';
+import { PIP_PROBE } from './pip-probe.ts';
+
+/**
+ * Needs Python 3.8, and for `latest` pip 22.2. Only `latest` asks the index when all is installed. A URL or a path is installed again
+ * when its text changes, not its content. Dependencies are checked, but not named in the report.
+ */
+export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
+  /** Requirements, as in `gunicorn`, `django>=4.2,<5` and `celery[redis]`; also URLs and paths on the host. */
+  readonly names?: readonly string[] | undefined;
+  /** The absolute path on the host of a requirements file. */
+  readonly requirements?: string | undefined;
+  /** `latest` also upgrades. Default `'present'`. */
+  readonly state?: 'present' | 'latest' | 'absent' | undefined;
+  /** The absolute path of a virtual environment, which is created. Default: the system's packages. */
+  readonly virtualenv?: string | undefined;
+  /** A new virtual environment also sees the system's packages. */
+  readonly systemPackages?: boolean | undefined;
+  /** The interpreter, also for a new virtual environment. Default `'python3'`. */
+  readonly python?: string | undefined;
+  /** More arguments of pip, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in `env`. */
+  readonly args?: readonly string[] | undefined;
+  /** Octal. Default `'022'`. */
+  readonly umask?: string | undefined;
+}
+
+const NO_ENVIRONMENT = 'no virtualenv';
+/** With these, the installed packages would not tell whether the task is done. */
+const UNSUPPORTED = /^(?:-[Utre]|--(?:upgrade|target|prefix|root|requirement|editable))(?:=|$)/;
+
+/** The state is what differs; undefined without the virtual environment. */
+const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
+  name: 'pip',
+  keys: keysOf<PipWant>({
+    names: true,
+    requirements: true,
+    state: true,
+    virtualenv: true,
+    systemPackages: true,
+    python: true,
+    args: true,
+    umask: true,
+    cwd: true,
+    env: true,
+  }),
+  title: (want) =>
+    ['pip', rowsOf(want).join(', '), want.state, want.virtualenv && `in ${want.virtualenv}`]
+      .filter(Boolean)
+      .join(' '),
+  resources: (want) => [
+    ...rowsOf(want).map((row) => ({
+      kind: 'pip',
+      id: `${row} of ${pythonOf(want)}`,
+      state: { exists: want.state !== 'absent', isLatest: want.state === 'latest' || undefined },
+    })),
+    { kind: 'python', id: pythonOf(want), state: { exists: true } },
+  ],
+  validate,
+  fact: (want) =>
+    defineFact({
+      name: `packages of ${pythonOf(want)}`,
+      script: probe(want),
+      parse: (reply) => parse(reply, want),
+    }),
+  diff,
+  apply(want, _changes, state) {
+    const { virtualenv = '', python = 'python3', systemPackages, umask = '022' } = want;
+    const create = sh`${python} -m venv ${systemPackages ? '--system-site-packages' : []} ${virtualenv}`;
+    return inContext(
+      lines(sh`umask ${umask}`, !state && create, rowsOf(want).length > 0 && callPip(want)),
+      want,
+    );
+  },
+};
+
+/**
+ * Python packages, in a virtual environment or in the system.
+ * @example
+ * pip({ requirements: '/srv/shop/requirements.txt', virtualenv: '/srv/venv' })
+ */
+export const pip = defineTask(pipType);
+
+function validate(want: PipWant): void {
+  const { names = [], requirements, virtualenv, state, args = [], umask = '022' } = want;
+  validateContext(want);
+  validateChoice('state', state, ['present', 'latest', 'absent']);
+  if ((want.names ?? requirements ?? virtualenv) === undefined)
+    throw new Error('pip needs names, requirements or virtualenv');
+  if (!Array.isArray(names) || !Array.isArray(args)) throw new Error('names and args of pip must be lists');
+  for (const path of [requirements, virtualenv]) if (path !== undefined) hostPath(path);
+  for (const name of names)
+    if (!/^[^-\s].*$/.test(name))
+      throw new Error(`'${name}' is no requirement of pip: put options into args`);
+  const wrong = args.find((arg) => UNSUPPORTED.test(arg));
+  if (wrong)
+    throw new Error(`pip can't have ${wrong} in args: use state: 'latest', virtualenv or requirements`);
+  if (typeof umask !== 'string' || !/^[0-7]{3,4}$/.test(umask))
+    throw new Error(`umask must be an octal string such as '022'`);
+}
+
+function pythonOf({ virtualenv, python = 'python3' }: PipWant): string {
+  return virtualenv === undefined ? python : `${hostPath(virtualenv)}/bin/python`;
+}
+
+/** What is wanted, as the lines of a requirements file. */
+function rowsOf({ names = [], requirements }: PipWant): readonly string[] {
+  return requirements === undefined ? names : [...names, `-r ${requirements}`];
+}
+
+function callPip(want: PipWant): Script {
+  const { names = [], requirements, state = 'present', args = [] } = want;
+  const verb = { present: ['install'], latest: ['install', '--upgrade'], absent: ['uninstall', '--yes'] }[
+    state
+  ];
+  return sh`${pythonOf(want)} -m pip --disable-pip-version-check --no-input ${verb} ${args} ${names} ${requirements ? ['-r', requirements] : []}`;
+}
+
+function probe(want: PipWant): Script {
+  const { virtualenv, state = 'present', args = [], python = 'python3' } = want;
+  const constraints = args.join('\n').match(/^(?:-c|--constraint)\n?.+/gm) ?? [];
+  const rows = [...rowsOf(want), ...constraints.map((row) => row.replace('\n', ' '))];
+  return inContext(
+    lines(
+      sh`export PYTHONDONTWRITEBYTECODE=1`,
+      // A creation that has failed leaves python without pip.
+      virtualenv === undefined
+        ? requireProgram(python)
+        : sh`if [ ! -e ${virtualenv}/bin/pip ]; then ${requireProgram(python)}; echo ${NO_ENVIRONMENT}; exit; fi`,
+      sh`unmet=$(${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([state, !args.includes('--no-deps'), rows])}) || exit
+printf '%s\n' "$unmet"`,
+      state === 'latest' &&
+        rowsOf(want).length > 0 &&
+        sh`[ "$unmet" != '[]' ] || ${callPip(want)} --dry-run --no-cache-dir --quiet --report -`,
+    ),
+    want,
+  );
+}
+
+/** Of `pip install --report`. */
+interface Report {
+  readonly install?: readonly {
+    readonly is_direct: boolean;
+    readonly metadata: { readonly name: string; readonly version: string };
+  }[];
+}
+
+function parse(reply: Reply, { state = 'present' }: PipWant): readonly Change[] | undefined {
+  const [first = '', ...report] = printedLines(reply);
+  if (first === NO_ENVIRONMENT) return undefined;
+  // Without its index, pip calls the installed version the latest.
+  if (/Retrying \(Retry\(total=0/.test(reply.stderr))
+    throw new Error("pip can't reach its index, so the latest versions are unknown");
+  const unmet = JSON.parse(first) as readonly (readonly [string, string])[];
+  const { install = [] } = JSON.parse(report.join('') || '{}') as Report;
+  return [
+    ...unmet.map(([what, from]) => ({ what, from, to: state })),
+    ...install
+      .filter((each) => !each.is_direct)
+      .map(({ metadata }) => ({ what: metadata.name, to: metadata.version })),
+  ];
+}
+
+function diff(
+  changes: readonly Change[] | undefined,
+  want: PipWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  const { requirements, state = 'present' } = want;
+  if (changes) {
+    if (requirements) requireUnchanged(pending, requirements);
+    return changes;
+  }
+  if (state === 'absent') return [];
+  const isMade = predicted(pending, 'python', pythonOf(want)) !== undefined;
+  return [
+    ...(isMade ? [] : [{ what: 'virtualenv', from: 'absent', to: 'present' }]),
+    ...rowsOf(want).map((what) => ({ what, from: 'absent', to: state })),
+  ];
+}

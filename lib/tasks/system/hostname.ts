@@ -1,0 +1,57 @@
+import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
+import { linesOf, withOnly } from '../edits/edit.ts';
+import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
+import { printedLines } from '../support/programs.ts';
+
+/** `/etc/hosts` is not changed. With cloud-init, also set its `preserve_hostname`, or a boot may undo the change. */
+export interface HostnameWant {
+  /** Short or fully qualified. */
+  readonly name: string;
+}
+
+const FILE = '/etc/hostname';
+const KERNEL = '/proc/sys/kernel/hostname';
+const isName = (line: string) => /^\s*[^#\s]/.test(line);
+
+const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string }> = {
+  name: 'hostname',
+  keys: keysOf<HostnameWant>({ name: true }),
+  title: ({ name }) => `hostname ${name}`,
+  resources: ({ name }) => [{ kind: 'hostname', id: 'of the host', state: { name } }],
+  validate({ name = '' }) {
+    // systemd would drop other characters at the next boot.
+    if (name.length > 64 || !name.split('.').every((label) => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label)))
+      throw new Error(`'${name}' is no hostname: use at most 64 letters, digits, dots and inner hyphens`);
+  },
+  fact: () =>
+    defineFact({
+      name: 'hostname',
+      script: lines(sh`cat ${KERNEL}`, textProbe(FILE)),
+      parse(reply) {
+        const [running = '', ...file] = printedLines(reply);
+        return { running, ...parseText(file, FILE) };
+      },
+    }),
+  diff: ({ running, text }, { name }) =>
+    [
+      { what: 'running name', from: running, to: name },
+      { what: 'name at boot', from: linesOf(text).find(isName)?.trim(), to: name },
+    ].filter(({ from }) => from !== name),
+  apply: ({ name }, changes, state) =>
+    lines(
+      state.running !== name &&
+        sh`if command -v hostname >/dev/null; then hostname ${name}; else printf %s ${name} >${KERNEL}; fi`,
+      changes.some(({ what }) => what === 'name at boot') &&
+        writeText(state, withOnly(state.text, isName, name), { path: FILE, attributes: {} }),
+    ),
+};
+
+/**
+ * The name of the host, in the running kernel and after a reboot.
+ * @example
+ * hostname({ name: 'web1.example.org' })
+ */
+export const hostname = defineTask(hostnameType);

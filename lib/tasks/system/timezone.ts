@@ -1,0 +1,66 @@
+import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { textContent } from '../files/support/content.ts';
+import { relabel, replaceFile } from '../files/support/replace.ts';
+import { validateName } from '../support/names.ts';
+import { abort, printedLines } from '../support/programs.ts';
+
+/** `/etc/localtime`, and `/etc/timezone` where it exists. Running services such as cron may keep the old zone until they restart. */
+export interface TimezoneWant {
+  /** As in `Europe/Berlin` or `UTC`. */
+  readonly name: string;
+}
+
+const ZONES = '/usr/share/zoneinfo';
+const LINK = '/etc/localtime';
+const FILE = '/etc/timezone';
+
+/** The state is the zone that each file names. */
+const timezoneType: TaskType<TimezoneWant, Readonly<Record<string, string>>> = {
+  name: 'timezone',
+  keys: keysOf<TimezoneWant>({ name: true }),
+  title: ({ name }) => `timezone ${name}`,
+  resources: ({ name }) => [{ kind: 'timezone', id: 'of the host', state: { name } }],
+  validate: ({ name = '' }) => validateName('time zone', name, /^(?!localtime$)\w[\w+-]*(?:\/[\w+-]+)*$/),
+  fact: ({ name }) =>
+    defineFact({
+      name: 'time zone',
+      script: sh`[ "$(head -c 4 ${ZONES}/${name} 2>/dev/null)" = TZif ] ||
+  ${abort(`the host has no time zone ${name}: see ${ZONES}, of the package tzdata`)}
+readlink ${LINK} || if cmp -s ${LINK} ${ZONES}/${name}; then echo ${name}; else echo unknown; fi
+if [ -f ${FILE} ]; then read -r zone <${FILE}; printf '%s\n' "\${zone:-unknown}"; fi`,
+      parse(reply) {
+        const [link = '', named] = printedLines(reply);
+        return { [LINK]: link.replace(/^.*\/zoneinfo\//, ''), ...(named && { [FILE]: named }) };
+      },
+    }),
+  diff: (zones, { name }) =>
+    Object.entries(zones).flatMap(([what, from]) => (from === name ? [] : [{ what, from, to: name }])),
+  apply: ({ name }, changes) =>
+    lines(
+      ...changes.map(({ what }) =>
+        what === LINK
+          ? setLink(name)
+          : replaceFile({ path: FILE, content: textContent(`${name}\n`), attributes: {} }),
+      ),
+    ),
+};
+
+/**
+ * The time zone of the host.
+ * @example
+ * timezone({ name: 'Europe/Berlin' })
+ */
+export const timezone = defineTask(timezoneType);
+
+/** timedated also tells the programs that listen. It may be missing, or remember an outdated zone and do nothing. */
+function setLink(name: string): Script {
+  return sh`timedatectl --no-ask-password set-timezone ${name} 2>/dev/null || :
+case $(readlink ${LINK} || :) in */zoneinfo/${name}) ;; *)
+  ln -sfn ${ZONES}/${name} ${LINK}.ts-play
+  mv -fT ${LINK}.ts-play ${LINK} || { rm -f ${LINK}.ts-play; exit 1; }
+  ${relabel(sh`${LINK}`)}
+esac`;
+}

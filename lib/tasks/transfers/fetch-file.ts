@@ -1,0 +1,81 @@
+import { statSync } from 'node:fs';
+import { defineFact } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import {
+  type Change,
+  defineTask,
+  type Pending,
+  type Task,
+  type TaskOptions,
+  type TaskType,
+} from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
+import { localFile } from '../files/support/checksum.ts';
+import { entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { requireUnchanged } from '../support/path-resource.ts';
+import { hostPath } from '../support/paths.ts';
+import { printedLines } from '../support/programs.ts';
+
+/** The play's user reads the file. The copy has mode 0600, and appears only when it is complete. */
+export interface FetchFileWant {
+  /** Absolute path on the host; a symbolic link is followed. */
+  readonly path: string;
+  /** The file on the controller; missing folders are created. A second host with the same path fails, so put the host's name into it. */
+  readonly to: string;
+  /** Do nothing if the host has no such file. */
+  readonly optional?: boolean | undefined;
+}
+
+/** The state is the sha256 of the host's file, if there is one. */
+const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
+  name: 'fetchFile',
+  keys: keysOf<FetchFileWant>({ path: true, to: true, optional: true }),
+  title: ({ path }) => `fetch ${path}`,
+  localPaths(want, absolute) {
+    if (!want.to || want.to.endsWith('/'))
+      throw new Error(`fetch ${want.path} needs the name of a file in to`);
+    return { ...want, to: absolute(want.to) };
+  },
+  validate: ({ path }) => void hostPath(path),
+  download: ({ path, to }) => ({ path: hostPath(path), to }),
+  fact: ({ path }) =>
+    defineFact({
+      name: `checksum of ${path}`,
+      script: lines(entryProbe(hostPath(path)), sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`),
+      parse(reply) {
+        const [first, sum] = printedLines(reply);
+        if (exists(parseEntry(first, path)) && !sum) throw new Error(`${path} is not a regular file`);
+        return sum?.split(' ')[0];
+      },
+    }),
+  diff,
+  apply: () => sh`:`,
+};
+
+const make = defineTask(fetchFileType);
+
+/**
+ * A copy on the controller of a file of the host; it is transferred only if it differs.
+ * @example
+ * fetchFile({ path: '/etc/ssl/certs/ca.pem', to: 'fetched/ca.pem' }, { once: true })
+ */
+export function fetchFile(want: FetchFileWant, options?: TaskOptions): Task {
+  if (options?.as !== undefined) throw new Error(`fetch ${want.path} can't have as: give its play become`);
+  return make(want, options);
+}
+
+function diff(
+  sha256: string | undefined,
+  { path, to, optional }: FetchFileWant,
+  pending: readonly Pending[],
+): readonly Change[] {
+  requireUnchanged(pending, path);
+  if (sha256 === undefined && optional) return [];
+  if (sha256 === undefined) throw new Error(`${path} doesn't exist: set optional: true to accept that`);
+  const copy = statSync(to, { throwIfNoEntry: false });
+  if (copy && !copy.isFile())
+    throw new Error(`${to} on the controller is no file: give the name of a file in to`);
+  return copy && localFile(to).sha256 === sha256
+    ? []
+    : [{ what: 'copy', from: copy ? 'different' : 'absent', to }];
+}
