@@ -2,6 +2,7 @@
 // larger than its arguments calls `reserve` first.
 import { inputError, type PlayError } from '../util/errors.ts';
 import { LIMITS, refuseDeep } from '../util/limits.ts';
+import { fromJavaScript } from './errors.ts';
 
 /** The size of an item in a list or a map, and of the list or map itself. A character has the size 1. */
 export const ITEM = 8;
@@ -12,11 +13,16 @@ const NEXT = 'compute the value in the playbook, or put it in a file';
 interface Measure {
   readonly size: number;
   readonly depth: number;
+  /** The value of `changes` when it was measured. */
+  readonly changes?: number;
 }
 
 /** A list can contain another one many times. */
 const measures = new WeakMap<object, Measure>();
-let used: { size: number; iterations: number } | undefined;
+let used: { size: number; iterations: number; hasChanges?: true } | undefined;
+/** How often a list or a map was changed. Each time, all others that contain it change their size. */
+let changes = 0;
+let calls = 0;
 
 /** Runs an evaluation. Those that it starts share its limits. @throws PlayError `input` past a limit, also one of JavaScript */
 export function budgeted<T>(code: () => T): T {
@@ -25,14 +31,7 @@ export function budgeted<T>(code: () => T): T {
   try {
     return code();
   } catch (thrown) {
-    // As for a map in place of a key, or for half of a surrogate pair in a URL.
-    if (thrown instanceof TypeError || thrown instanceof URIError)
-      throw inputError('an operation of the template does not work with its value', { cause: thrown });
-    if (!(thrown instanceof RangeError)) throw thrown;
-    // Its message can contain a number of a secret.
-    if (/call stack/.test(thrown.message))
-      throw inputError('the template is nested too deeply, or has too many operators', { next: NEXT });
-    throw inputError('a width, a count or another number in the template is out of range');
+    throw fromJavaScript(thrown);
   } finally {
     used = outer;
   }
@@ -61,6 +60,30 @@ export function iterated<T>(items: readonly T[]): readonly T[] {
   });
 }
 
+/** Runs a macro, a block or another file. It counts as a level and as an iteration. @throws PlayError `input` */
+export function called<T>(code: () => T): T {
+  iterated([code]);
+  refuseDeep(calls + 1, 'the chain of macros and files that use each other');
+  calls += 1;
+  try {
+    return code();
+  } finally {
+    calls -= 1;
+  }
+}
+
+/** Counts the items that are about to be put in an existing list or map. */
+export function grown(items: number): void {
+  spend(items * ITEM);
+  changes += 1;
+  if (used !== undefined) used.hasChanges = true;
+}
+
+/** Checks a value that may have grown since it was counted, or may now contain itself. */
+export function recounted<T>(value: T): T {
+  return used?.hasChanges && typeof value === 'object' ? counted(value) : value;
+}
+
 /** Counts the new parts of a computed value. @throws PlayError `input` if it is too large or too deep */
 export function counted<T>(value: T): T {
   reserve(measure(value, 1).size);
@@ -87,29 +110,29 @@ export function lettersOf(text: string): string[] {
   return [...text];
 }
 
-function measure(value: unknown, level: number): Measure {
+function measure(value: unknown, level: number, isNew = true): Measure {
   if (typeof value !== 'object' || value === null) {
     const size = typeof value === 'string' ? value.length : 0;
-    spend(size);
+    if (isNew) spend(size);
     return { size, depth: 0 };
   }
   const known = measures.get(value);
-  if (known !== undefined) return known;
+  if (known?.changes === changes) return known;
   refuseDeep(level, 'a value');
   const items: readonly unknown[] = Array.isArray(value)
     ? value
     : [...Object.keys(value), ...Object.values(value)];
   let size = CONTAINER + items.length * ITEM;
   let depth = 1;
-  spend(size);
+  if (known === undefined) spend(size);
   for (const item of items) {
-    const inner = measure(item, level + 1);
+    const inner = measure(item, level + 1, known === undefined);
     size += inner.size;
     depth = Math.max(depth, inner.depth + 1);
     reserve(size);
   }
   refuseDeep(depth, 'a value');
-  measures.set(value, { size, depth });
+  measures.set(value, { size, depth, changes });
   return { size, depth };
 }
 

@@ -1,5 +1,5 @@
 import { inputError } from '../util/errors.ts';
-import { counted, lettersOf } from './budget.ts';
+import { counted, lettersOf, recounted } from './budget.ts';
 import { undefinedError } from './errors.ts';
 import { dataFilters, mapFilters } from './filters/data-filters.ts';
 import { formatFilters } from './filters/format-filters.ts';
@@ -19,7 +19,20 @@ import type { Scope } from './scope.ts';
 import type { Args, Node } from './syntax/syntax.ts';
 import { tests } from './tests.ts';
 import { unsupported } from './unsupported.ts';
-import { isTrue, numberOf, plain, Undefined } from './values.ts';
+import {
+  BLANK,
+  entriesOf,
+  isMap,
+  isTrue,
+  itemsOf,
+  mapFrom,
+  mapOf,
+  numberOf,
+  plain,
+  text,
+  Undefined,
+  valueAt,
+} from './values.ts';
 
 const filters = {
   ...textFilters,
@@ -38,16 +51,22 @@ export const supported = {
   tests: Object.keys(tests).sort(),
 };
 
+const BUILTIN = /^ansible\.builtin\./;
+/** The key of what is called if a map is called, such as `loop`. */
+export const CALL = '__call__';
+
 /** Filters and tests by name. @throws PlayError `input` for an unknown name */
 const operations: Operations = {
-  filter(name, value, args) {
+  filter(written, value, args) {
+    const name = written.replace(BUILTIN, '');
     const special = Object.hasOwn(specialFilters, name) ? specialFilters[name] : undefined;
     if (special !== undefined) return counted(special(value, args, operations));
     const filter = Object.hasOwn(filters, name) ? filters[name] : undefined;
     if (filter !== undefined) return counted(run(filter, name, value, args));
     throw unsupported('template filter', name, supported.filters);
   },
-  test(name, value, args) {
+  test(written, value, args) {
+    const name = written.replace(BUILTIN, '');
     const test = Object.hasOwn(tests, name) ? tests[name] : undefined;
     if (test === undefined) throw unsupported('template test', name, supported.tests);
     return isTrue(run(test, name, value, args));
@@ -64,7 +83,7 @@ export function evaluate(node: Node, scope: Scope): unknown {
 }
 
 function compute(node: Node, scope: Scope): unknown {
-  const value = (each: Node) => evaluate(each, scope);
+  const value = (each: Node) => recounted(evaluate(each, scope));
   switch (node.kind) {
     case 'literal':
       return node.value;
@@ -73,9 +92,9 @@ function compute(node: Node, scope: Scope): unknown {
     case 'list':
       return node.items.map(value);
     case 'map':
-      return Object.fromEntries(node.entries.map(([key, item]) => [String(plain(value(key))), value(item)]));
+      return mapFrom(node.entries.map(([key, item]) => [value(key), value(item)]));
     case 'member':
-      return member(value(node.of), value(node.key), describe(node));
+      return member(evaluate(node.of, scope), value(node.key), describe(node));
     case 'slice':
       return slice(
         plain(value(node.of)),
@@ -104,16 +123,14 @@ function compute(node: Node, scope: Scope): unknown {
     case 'choice':
       if (isTrue(value(node.test))) return value(node.value);
       if (node.otherwise !== undefined) return value(node.otherwise);
-      return new Undefined(
-        undefinedError('the expression has no value: its "if" has no "else"', 'add an "else"'),
-      );
+      return BLANK;
   }
 }
 
 function variable(name: string, scope: Scope): unknown {
   const value = scope.read(name);
   if (value !== undefined) return value;
-  return new Undefined(undefinedError(`"${name}" is not defined`, scope.advice(name)));
+  return new Undefined(() => undefinedError(`"${name}" is not defined`, scope.advice(name)));
 }
 
 /** `and` and `or` return one of their sides, as in Python. */
@@ -125,17 +142,27 @@ function binary(sign: string, left: Node, right: Node, value: (node: Node) => un
 }
 
 function call(of: Node, args: Arguments, scope: Scope): unknown {
-  if (of.kind === 'member' && of.key.kind === 'literal') {
-    return callMethod(evaluate(of.of, scope), String(of.key.value), args);
+  if (of.kind === 'member') {
+    const [owner, name] = [evaluate(of.of, scope), text(evaluate(of.key, scope))];
+    const own = isMap(owner) ? valueAt(owner, name) : undefined;
+    return typeof own === 'function' ? own(args) : callMethod(owner, name, args);
   }
+  const value = evaluate(of, scope);
+  const own = isMap(value) ? valueAt(value, CALL) : value;
+  if (typeof own === 'function') return own(args);
   if (of.kind === 'name') return callFunction(of.name, args, scope);
   throw inputError(`${describe(of)} is not a function`);
 }
 
-function argumentsOf({ positional, named }: Args, scope: Scope): Arguments {
+function argumentsOf({ positional, named, spread = {} }: Args, scope: Scope): Arguments {
+  const value = (node: Node) => recounted(evaluate(node, scope));
+  const { '*': list, '**': map } = spread;
   return {
-    positional: positional.map((node) => evaluate(node, scope)),
-    named: new Map(named.map(([name, node]) => [name, evaluate(node, scope)])),
+    positional: [...positional.map(value), ...(list ? itemsOf(value(list)) : [])],
+    named: new Map([
+      ...named.map(([name, node]) => [name, value(node)] as const),
+      ...(map ? entriesOf(mapOf(value(map))) : []),
+    ]),
   };
 }
 

@@ -2,29 +2,43 @@ import { inputError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
 import { counted, joinTexts } from './budget.ts';
 import type { Arguments } from './operations.ts';
+import { asNamespace, dict } from './python/mutable.ts';
 import type { Scope } from './scope.ts';
 import { unsupported } from './unsupported.ts';
 import { entriesOf, isTrue, itemsOf, kindOf, mapOf, numberOf, text, Undefined } from './values.ts';
 
-/** Calls `range`, `dict`, `lookup` or `query`. @throws PlayError `input` for other functions */
-export function callFunction(name: string, args: Arguments, scope: Scope): unknown {
-  if (name === 'range') return range(args.positional.map(numberOf));
-  if (name === 'dict') {
-    return Object.fromEntries([...args.positional.flatMap(pairsOf), ...args.named]);
-  }
-  if (name === 'lookup') return joined(lookup(args, scope), args);
-  if (name === 'query' || name === 'q') return lookup(args, scope);
-  throw unsupported('template function', name, ['range', 'dict', 'lookup', 'query']);
-}
+const functions: Readonly<Record<string, (args: Arguments, scope: Scope) => unknown>> = {
+  range: (args) => range(args.positional.map(numberOf)),
+  dict,
+  lookup: (args, scope) => joined(lookup(args, scope), args),
+  query: lookup,
+  q: lookup,
+  namespace: (args) => asNamespace(dict(args)),
+  joiner({ positional: [separator = ', '], named }) {
+    let calls = 0;
+    return () => (calls++ === 0 ? '' : (named.get('sep') ?? separator));
+  },
+  cycler({ positional: items }) {
+    let at = 0;
+    const reset = () => {
+      at = 0;
+      return null;
+    };
+    return {
+      get current() {
+        return items[at % items.length];
+      },
+      next: () => items[at++ % items.length],
+      reset,
+    };
+  },
+};
 
-/** The entries of a map, or of a list of pairs: `dict(names | zip(ports))`. */
-function pairsOf(value: unknown): readonly (readonly [string, unknown])[] {
-  if (!Array.isArray(value)) return entriesOf(mapOf(value));
-  return value.map((pair) => {
-    const [key, item, ...others] = itemsOf(pair);
-    if (item !== undefined && others.length === 0) return [text(key), item];
-    throw inputError('"dict" needs a map or a list of pairs', { next: 'dict(names | zip(ports))' });
-  });
+/** Calls a function of Jinja or Ansible, such as `range`. @throws PlayError `input` for an unknown name */
+export function callFunction(name: string, args: Arguments, scope: Scope): unknown {
+  const code = Object.hasOwn(functions, name) ? functions[name] : undefined;
+  if (code === undefined) throw unsupported('template function', name, Object.keys(functions));
+  return code(args, scope);
 }
 
 function range(bounds: readonly number[]): readonly number[] {
@@ -47,6 +61,15 @@ function lookup({ positional: [kind, ...terms], named }: Arguments, scope: Scope
       return isTrue(named.get('rstrip') ?? true) ? started.trimEnd() : started;
     });
   }
+  const { rendered } = scope;
+  if (plugin === 'template' && rendered !== undefined) {
+    const unknown = [...named.keys()].find(
+      (name) => !['template_vars', 'convert_data', 'wantlist'].includes(name),
+    );
+    if (unknown !== undefined) throw inputError(`the lookup "template" has no argument "${unknown}"`);
+    const vars = new Map(entriesOf(mapOf(named.get('template_vars') ?? {})));
+    return words.map((word) => rendered(word, vars));
+  }
   if (plugin === 'vars') {
     return words.map((word) => {
       const value = scope.read(word);
@@ -60,7 +83,7 @@ function lookup({ positional: [kind, ...terms], named }: Arguments, scope: Scope
       return otherwise;
     });
   }
-  throw unsupported('lookup', plugin, ['env', 'file', 'vars']);
+  throw unsupported('lookup', plugin, ['env', 'file', 'template', 'vars']);
 }
 
 /** As in Ansible, several texts become one with commas; other values stay a list. */

@@ -13,7 +13,7 @@ export interface Arguments {
   readonly named: ReadonlyMap<string, unknown>;
 }
 
-/** A filter or a test: the names of its parameters, and its code. A missing argument is `undefined`. */
+/** A filter or a test: the names of its parameters, and its code. A missing argument is `undefined`. With `*`, the code gets all {@link Arguments} as one. */
 export type Operation = readonly [parameters: string, run: (...args: unknown[]) => unknown];
 
 /** A filter that gets its arguments as they are, and can call others. */
@@ -21,6 +21,7 @@ export type Special = (value: unknown, args: Arguments, operations: Operations) 
 
 /** Calls one operation of a table. @throws PlayError `input` for an argument that it doesn't have */
 export function run([parameters, code]: Operation, name: string, value: unknown, args: Arguments): unknown {
+  if (parameters === '*') return code(value, args);
   const known = parameters === '' ? [] : parameters.split(' ');
   if (args.positional.length > known.length) {
     throw inputError(`"${name}" takes at most ${known.length} arguments, not ${args.positional.length}`);
@@ -32,3 +33,6 @@ export function run([parameters, code]: Operation, name: string, value: unknown,
   const { positional, named } = args;
   return code(value, ...known.map((each, i) => (i < positional.length ? positional[i] : named.get(each))));
 }
+
+/** A value that a template can call: a macro, `super`, `loop.cycle`. */
+export type Callable = (args: Arguments) => unknown;

@@ -1,3 +1,8 @@
+export interface TemplateFile {
+  readonly path: string;
+  readonly text: string;
+}
+
 /** What the expressions of a template can refer to. */
 export interface Scope {
   /** The value of a variable; `undefined` if there is none. */
@@ -6,13 +11,18 @@ export interface Scope {
   advice(name: string): string | undefined;
   /** The content of a file on the controller, for `lookup('file', …)`. @throws PlayError `input` */
   file(path: string): string;
+  /** Another template, for `include` and the like; undefined if there is none. @throws PlayError `input` */
+  template?(name: string): TemplateFile | undefined;
+  /** The text that a template gives, for `lookup('template', …)`. The evaluator sets it. */
+  rendered?(name: string, vars: ReadonlyMap<string, unknown>): string;
+  /** Whether a value was missing that will be known in the next attempt: a fact. */
+  isIncomplete?(): boolean;
 }
 
 /** The scope with variables of the template itself, which come first. */
 export function withLocals(scope: Scope, locals: ReadonlyMap<string, unknown>): Scope {
   return {
+    ...scope,
     read: (name) => (locals.has(name) ? locals.get(name) : scope.read(name)),
-    advice: (name) => scope.advice(name),
-    file: (path) => scope.file(path),
   };
 }

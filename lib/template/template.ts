@@ -1,13 +1,20 @@
 import { Secret } from '../util/secrets/secret.ts';
-import { budgeted } from './budget.ts';
-import { render } from './render.ts';
-import type { Scope } from './scope.ts';
+import { budgeted, called } from './budget.ts';
+import { mayChangeValues, withCopies } from './python/mutable.ts';
+import { type Scope, type TemplateFile, withLocals } from './scope.ts';
+import { textOf } from './statements/frame.ts';
+import { noTemplate, runPage } from './statements/pages.ts';
+import { run } from './statements/render.ts';
+import { type Dialect, HEADER, USUAL, withHeader } from './syntax/dialect.ts';
 import { parseTemplate } from './syntax/parse.ts';
-import type { Part } from './syntax/syntax.ts';
+import type { Template } from './syntax/syntax.ts';
 import { finished, watchSecrets } from './values.ts';
 
 /** Parsed templates by their text: a group's variable has the same one on each host. */
-const parsed = new Map<string, readonly Part[]>();
+const parsed = new Map<string, Template>();
+/** The last version of each file, by its path and dialect. */
+const parsedFiles = new Map<string, { readonly text: string; readonly template: Template }>();
+const LINE_END = /\r\n?/g;
 
 /** Whether a text contains what Jinja would evaluate: `{{ expression }}`, `{% statement %}` or `{# comment #}`. */
 export function isTemplate(text: string): boolean {
@@ -25,17 +32,64 @@ export function evaluateTemplate(template: string, scope: Scope): unknown {
   return isSecret ? finished(result, true) : result;
 }
 
-function resultOf(template: string, scope: Scope): unknown {
-  const body = template.replace(/\n$/, '');
-  const parts = parsed.get(body) ?? parseTemplate(body);
-  parsed.set(body, parts);
-  const value = render(parts, scope);
-  // As in Ansible, line breaks at the end stay: those of a text block with |.
-  if (value instanceof Secret) return new Secret(value.reveal() + missingBreaks(template, value.reveal()));
-  return typeof value === 'string' ? value + missingBreaks(template, value) : value;
+/**
+ * The text of a template file, as Ansible's module `template` writes it. It is a Secret if it uses one.
+ * @throws PlayError `input` with the place of the expression
+ */
+export function renderFile(file: TemplateFile, scope: Scope, options: Partial<Dialect>): string | Secret {
+  const { result, isSecret } = watchSecrets(() =>
+    budgeted(() => fileText(file, scope, { ...USUAL, ...options })),
+  );
+  return isSecret ? new Secret(result) : result;
 }
 
-function missingBreaks(template: string, value: string): string {
+function resultOf(written: string, scope: Scope): unknown {
+  const template = parsed.get(written) ?? parseTemplate(written.replace(/\n$/, ''), USUAL);
+  parsed.set(written, template);
+  const pieces = piecesOf(template, mayChangeValues(written) ? withCopies(scope) : scope, USUAL);
+  const value = pieces.length === 1 ? pieces[0] : textOf(pieces);
+  if (value instanceof Secret) return new Secret(withBreaks(written, value.reveal()));
+  return typeof value === 'string' ? withBreaks(written, value) : value;
+}
+
+function fileText({ path, text }: TemplateFile, scope: Scope, given: Dialect): string {
+  const whole = text.replace(LINE_END, '\n');
+  const dialect = withHeader(given, whole, path);
+  const template = parseFile({ path, text: whole.replace(HEADER, '') }, dialect, HEADER.test(whole) ? 2 : 1);
+  const pieces = piecesOf(template, mayChangeValues(text) ? withCopies(scope) : scope, dialect);
+  return withBreaks(text, textOf(pieces), dialect.newline_sequence);
+}
+
+function piecesOf(template: Template, scope: Scope, dialect: Dialect): readonly unknown[] {
+  const loaded = new Map<string, Template | undefined>();
+  const load = (name: string) => {
+    if (!loaded.has(name)) {
+      const file = scope.template?.(name);
+      loaded.set(name, file && parseFile(file, dialect, 1));
+    }
+    return loaded.get(name);
+  };
+  const rendered: Scope['rendered'] = (name, vars) => {
+    const file = scope.template?.(name);
+    if (file === undefined) throw noTemplate(name);
+    return called(() => fileText(file, withLocals(scope, vars), USUAL));
+  };
+  return runPage(template, { ...scope, rendered }, { run, load }).output;
+}
+
+function parseFile({ path, text }: TemplateFile, dialect: Dialect, line: number): Template {
+  const key = JSON.stringify([path, dialect, line]);
+  const known = parsedFiles.get(key);
+  if (known?.text === text) return known.template;
+  const whole = text.replace(LINE_END, '\n');
+  const body = dialect.keep_trailing_newline ? whole : whole.replace(/\n$/, '');
+  const template = parseTemplate(body, dialect, { file: path, line });
+  parsedFiles.set(key, { text, template });
+  return template;
+}
+
+/** As in Ansible, a result ends with at least as many line breaks as its template. */
+function withBreaks(template: string, value: string, lineEnd = '\n'): string {
   const count = (text: string) => /(?<!\n)\n*$/.exec(text)?.[0].length ?? 0;
-  return '\n'.repeat(Math.max(0, count(template) - count(value)));
+  return value + lineEnd.repeat(Math.max(0, count(template) - count(value)));
 }

@@ -39,7 +39,7 @@ const REASONS: readonly Reason[] = [
     next: 'write the time itself, or set it with -e',
   },
   { names: /^json_query$/, why: 'it needs a library of Python', next: 'use selectattr and map, or a loop' },
-  { names: /^(?:template|first_found|fileglob|url|dig)$/, why: 'only text files can be read', next: COMPUTE },
+  { names: /^(?:first_found|fileglob|url|dig)$/, why: 'only text files can be read', next: COMPUTE },
   {
     names:
       /^(?:changed|change|failed|failure|succeeded|success|successful|skipped|skip|finished|started|reachable|unreachable)$/,

@@ -1,20 +1,26 @@
 import { inputError, type PlayError } from '../util/errors.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { CONTAINER, copied, lettersOf, spend } from './budget.ts';
-import { withoutValues } from './errors.ts';
+import { undefinedError, withoutValues } from './errors.ts';
 
 /** The value of a name or a path that leads to nothing. Only `default` and a few others accept it. */
 export class Undefined {
-  readonly #error: PlayError;
+  readonly #error: () => PlayError;
 
-  constructor(error: PlayError) {
+  /** @param error a function, because most undefined values are only tested */
+  constructor(error: () => PlayError) {
     this.#error = error;
   }
 
   fail(): never {
-    throw this.#error;
+    throw this.#error();
   }
 }
+
+/** The value of `a if test` if the test fails. It is undefined, but can be used as an empty text. */
+export const BLANK = new Undefined(() =>
+  undefinedError('the expression has no value: its "if" has no "else"', 'add an "else"'),
+);
 
 /** A float without a fraction. As text it has one, as in Python: `version: 2.0` gives `app-2.0.tar.gz`. */
 export class WholeFloat {
@@ -49,6 +55,13 @@ export class LazyMap {
     this.keys = keys;
     this.read = read;
   }
+
+  /** It can have more keys than it lists: the facts of a host. */
+  has(key: string): boolean {
+    if (this.keys().includes(key)) return true;
+    const value = this.read(key);
+    return value !== undefined && !(value instanceof Undefined);
+  }
 }
 
 export type MapValue = LazyMap | Readonly<Record<string, unknown>>;
@@ -59,7 +72,38 @@ export function isMap(value: unknown): value is MapValue {
 }
 
 export function keysOf(map: MapValue): readonly string[] {
-  return map instanceof LazyMap ? map.keys() : Object.keys(map);
+  if (map instanceof LazyMap) return map.keys();
+  const keys = typedKeys.get(map);
+  return keys ? [...keys.keys()] : Object.keys(map);
+}
+
+/** The keys of a map in their order and with their types, if JavaScript would lose these: `{443: 'https', 80: 'http'}`. */
+const typedKeys = new WeakMap<object, Map<string, unknown>>();
+
+/** A map whose keys keep their order and their types in templates. */
+export function mapFrom<T>(pairs: Iterable<readonly [key: unknown, value: T]>): Record<string, T> {
+  const map = {};
+  for (const [key, value] of pairs) putKey(map, key, value);
+  return map;
+}
+
+export function putKey(map: object, key: unknown, value: unknown): void {
+  const name = String(plain(key));
+  if (!typedKeys.has(map) && (name !== key || /^\d+$/.test(name)))
+    typedKeys.set(map, new Map(Object.keys(map).map((each) => [each, each])));
+  typedKeys.get(map)?.set(name, key);
+  Object.defineProperty(map, name, { value, enumerable: true, writable: true, configurable: true });
+}
+
+export function removeKey(map: object, name: string): void {
+  typedKeys.get(map)?.delete(name);
+  Reflect.deleteProperty(map, name);
+}
+
+/** Like {@link entriesOf}, but the keys have their types. */
+export function pairsOf(map: MapValue): readonly (readonly [unknown, unknown])[] {
+  const keys = typedKeys.get(map);
+  return keys ? entriesOf(map).map(([name, item]) => [keys.get(name), item]) : entriesOf(map);
 }
 
 /** The value of a key; `undefined` if there is none. */
@@ -94,7 +138,9 @@ export function watchSecrets<T>(code: () => T): { readonly result: T; readonly i
 
 /** The value, of a secret its text. @throws PlayError `input` for an undefined value */
 export function plain(value: unknown): unknown {
-  if (value instanceof Undefined) return value.fail();
+  if (value instanceof Undefined) return value === BLANK ? '' : value.fail();
+  if (typeof value === 'function')
+    throw inputError('a macro is used as a value', { next: 'call it: name()' });
   if (value instanceof WholeFloat) return value.value;
   if (!(value instanceof Secret)) return value;
   isTainted = true;
@@ -108,41 +154,26 @@ export function simplified(value: unknown): unknown {
   if (value instanceof WholeFloat) return value.value;
   if (Array.isArray(value)) return value.map(simplified);
   if (!isMap(value)) return value;
-  return Object.fromEntries(entriesOf(value).map(([key, item]) => [key, simplified(item)]));
+  return mapFrom(pairsOf(value).map(([key, item]) => [key, simplified(item)]));
 }
 
 /** The result of a template; `isSecret` makes all texts and numbers in it secrets. */
 export function finished(value: unknown, isSecret: boolean): unknown {
-  if (value instanceof Undefined) return value.fail();
+  if (value instanceof Undefined || typeof value === 'function') return plain(value);
   if (value === undefined) return null;
   if (Array.isArray(value)) return value.map((item) => finished(item, isSecret));
   if (isMap(value)) {
-    return Object.fromEntries(entriesOf(value).map(([key, item]) => [key, finished(item, isSecret)]));
+    return mapFrom(pairsOf(value).map(([key, item]) => [key, finished(item, isSecret)]));
   }
   const isText = typeof value === 'string' || typeof value === 'number' || value instanceof WholeFloat;
   return isSecret && isText ? new Secret(text(value)) : value;
 }
 
-/**
- * Python's `bool()`. A secret does not become known by it.
- * @throws PlayError `input` for `no` and `off`, which are false in Ansible and would be true here
- */
+/** Python's `bool()`. A secret does not become known by it. */
 export function isTrue(value: unknown): boolean {
-  if (value instanceof Undefined) return value.fail();
   if (value instanceof Secret) return value.reveal() !== '';
   if (Array.isArray(value)) return value.length > 0;
-  if (typeof value === 'string') refuseWord(value, /^(?:no|off)$/i);
-  return isMap(value) ? keysOf(value).length > 0 : Boolean(plain(value));
-}
-
-/** Refuses a word that is a boolean in Ansible's YAML, where the string would give the opposite result. */
-export function refuseWord(value: string, words = /^(?:yes|no|on|off)$/i): void {
-  if (!words.test(value)) return;
-  const isOn = /^(?:yes|on)$/i.test(value);
-  throw inputError(`"${value}" is a string, but it is used as a boolean`, {
-    why: `in Ansible, ${value} without quotes is ${isOn}`,
-    next: `write ${isOn} instead of ${value} where the variable is set, or convert it with the filter bool`,
-  });
+  return isMap(value) ? keysOf(value).length > 0 : typeof value === 'function' || Boolean(plain(value));
 }
 
 /** Python's `str()`. */
@@ -153,16 +184,18 @@ export function text(value: unknown): string {
 }
 
 /** Python's `repr()`. */
-function written(value: unknown): string {
+export function written(value: unknown): string {
   if (value instanceof WholeFloat) return String(value);
   const known = plain(value);
   if (typeof known === 'string') return quoted(known);
   if (known === null || known === undefined) return 'None';
   if (typeof known === 'boolean') return known ? 'True' : 'False';
   if (Array.isArray(known)) return `[${known.map(written).join(', ')}]`;
+  if (typeof known === 'number' && known !== 0 && Math.abs(known) < 1e-4)
+    return known.toExponential().replace(/e-(\d)$/, 'e-0$1');
   if (!isMap(known)) return String(known);
-  return `{${entriesOf(known)
-    .map(([key, item]) => `${quoted(key)}: ${written(item)}`)
+  return `{${pairsOf(known)
+    .map(([key, item]) => `${written(key)}: ${written(item)}`)
     .join(', ')}}`;
 }
 
@@ -188,7 +221,7 @@ export function itemsOf(value: unknown): readonly unknown[] {
   const known = plain(value);
   if (Array.isArray(known)) return known;
   if (typeof known === 'string') return lettersOf(known);
-  if (isMap(known)) return keysOf(known);
+  if (isMap(known)) return [...(typedKeys.get(known)?.values() ?? keysOf(known))];
   throw inputError(`expected a list, not ${kindOf(known)}`);
 }
 

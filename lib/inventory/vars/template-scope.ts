@@ -74,7 +74,7 @@ function readName(
       return readVariable(vars, name);
     } catch (thrown) {
       // The filter "default" and the test "defined" accept it.
-      if (isUndefinedError(thrown)) return new Undefined(thrown);
+      if (isUndefinedError(thrown)) return new Undefined(() => thrown);
       throw thrown;
     }
   }

@@ -2,7 +2,20 @@ import { inputError } from '../../util/errors.ts';
 import { counted } from '../budget.ts';
 import type { Operation, Special } from '../operations.ts';
 import { contains } from '../python/compare.ts';
-import { entriesOf, isMap, isTrue, itemsOf, mapOf, plain, text, Undefined, valueAt } from '../values.ts';
+import {
+  isFloat,
+  isMap,
+  isTrue,
+  itemsOf,
+  mapFrom,
+  mapOf,
+  pairsOf,
+  plain,
+  putKey,
+  text,
+  Undefined,
+  valueAt,
+} from '../values.ts';
 import { sorted } from './list-filters.ts';
 import { attribute, member } from './paths.ts';
 
@@ -33,25 +46,24 @@ export const dataFilters: Readonly<Record<string, Operation>> = {
       return ['yes', 'on', '1', 'true'].includes(String(known).toLowerCase());
     },
   ],
-  items: ['', (value) => entriesOf(mapOf(value))],
+  items: ['', (value) => pairsOf(mapOf(value))],
+  type_debug: ['', typeName],
   dict2items: [
     'key_name value_name',
     (value, key = 'key', name = 'value') =>
-      entriesOf(mapOf(value)).map(([each, item]) => ({ [text(key)]: each, [text(name)]: item })),
+      pairsOf(mapOf(value)).map(([each, item]) => ({ [text(key)]: each, [text(name)]: item })),
   ],
   items2dict: [
     'key_name value_name',
     (value, key = 'key', name = 'value') =>
-      Object.fromEntries(
-        itemsOf(value).map((item) => [text(required(item, text(key))), required(item, text(name))]),
-      ),
+      mapFrom(itemsOf(value).map((item) => [required(item, text(key)), required(item, text(name))])),
   ],
   dictsort: [
     'case_sensitive by reverse',
     (value, isSensitive = false, by = 'key', isReverse = false) => {
       const column = ['key', 'value'].indexOf(text(by));
       if (column < 0) throw inputError('"dictsort" sorts by key or by value');
-      return sorted(entriesOf(mapOf(value)), isTrue(isReverse), isTrue(isSensitive), column);
+      return sorted(pairsOf(mapOf(value)), isTrue(isReverse), isTrue(isSensitive), column);
     },
   ],
   subelements: [
@@ -72,7 +84,7 @@ export const dataFilters: Readonly<Record<string, Operation>> = {
       );
       const names = entries.map(([name]) => name);
       const twice = names.find((name, i) => names.indexOf(name) !== i);
-      if (twice === undefined || duplicates === 'overwrite') return Object.fromEntries(entries);
+      if (twice === undefined || duplicates === 'overwrite') return mapFrom(entries);
       throw inputError(`two items have the ${text(key)} "${twice}"`);
     },
   ],
@@ -91,6 +103,13 @@ export const mapFilters: Readonly<Record<string, Special>> = {
   },
 };
 
+function typeName(value: unknown): string {
+  const known = plain(value);
+  if (typeof known === 'number') return isFloat(value) ? 'float' : 'int';
+  if (typeof known !== 'object') return typeof known === 'string' ? 'str' : 'bool';
+  return known === null ? 'NoneType' : Array.isArray(known) ? 'list' : 'dict';
+}
+
 function fallback(value: unknown, otherwise: unknown = '', isForEmpty: unknown = false): unknown {
   return value instanceof Undefined || (isTrue(isForEmpty) && !isTrue(value)) ? otherwise : value;
 }
@@ -98,7 +117,7 @@ function fallback(value: unknown, otherwise: unknown = '', isForEmpty: unknown =
 /** The values of a map, or the items of a list. */
 function elementsOf(value: unknown): readonly unknown[] {
   const known = plain(value);
-  return isMap(known) ? entriesOf(known).map(([, item]) => item) : itemsOf(known);
+  return isMap(known) ? pairsOf(known).map(([, item]) => item) : itemsOf(known);
 }
 
 function required(map: unknown, key: string): unknown {
@@ -108,17 +127,12 @@ function required(map: unknown, key: string): unknown {
 }
 
 function merge(low: unknown, high: unknown, isRecursive: boolean, lists: string): unknown {
-  const result: Record<string, unknown> = Object.fromEntries(entriesOf(mapOf(low)));
-  for (const [key, value] of entriesOf(mapOf(high))) {
-    const before = Object.hasOwn(result, key) ? result[key] : undefined;
+  const result: Record<string, unknown> = mapFrom(pairsOf(mapOf(low)));
+  for (const [key, value] of pairsOf(mapOf(high))) {
+    const before = valueAt(result, String(plain(key)));
     const isMerged = isRecursive && isMap(before) && isMap(value);
     const merged = isMerged ? merge(before, value, true, lists) : mergeLists(before, value, lists);
-    Object.defineProperty(result, key, {
-      value: merged,
-      enumerable: true,
-      writable: true,
-      configurable: true,
-    });
+    putKey(result, key, merged);
   }
   return result;
 }

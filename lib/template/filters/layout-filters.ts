@@ -1,7 +1,9 @@
 import { inputError } from '../../util/errors.ts';
-import { joinTexts, lettersOf, reserve } from '../budget.ts';
+import { counted, joinTexts, lettersOf, reserve } from '../budget.ts';
 import type { Operation } from '../operations.ts';
 import { isTrue, numberOf, text } from '../values.ts';
+import { splitLines } from './text-filters.ts';
+import { wrap } from './wrap.ts';
 
 /** Filters for the layout of texts, by name. */
 export const layoutFilters: Readonly<Record<string, Operation>> = {
@@ -25,6 +27,14 @@ export const layoutFilters: Readonly<Record<string, Operation>> = {
         leeway: numberOf(leeway),
       }),
   ],
+  wordwrap: [
+    'width break_long_words wrapstring break_on_hyphens',
+    (value, width = 79, breaksWords = true, lineEnd = null, atHyphens = true) => {
+      const join = (lines: readonly string[]) => counted(joinTexts(lines, text(lineEnd ?? '\n')));
+      const wrapped = (line: string) => wrap(line, numberOf(width), isTrue(breaksWords), isTrue(atHyphens));
+      return join(splitLines(text(value)).map((line) => join(wrapped(line))));
+    },
+  ],
   wordcount: ['', (value) => (text(value).match(/[\p{L}\p{N}_]+/gu) ?? []).length],
   comment: [
     'style decoration beginning end prefix postfix prefix_count postfix_count newline',
@@ -33,17 +43,17 @@ export const layoutFilters: Readonly<Record<string, Operation>> = {
 };
 
 function indent(value: string, by: string, isFirst: boolean, isBlank: boolean): string {
-  const lines = value.split('\n');
+  const lines = splitLines(`${value}\n`);
   reserve(lines.length * by.length);
   return lines.map((line, i) => ((i === 0 ? isFirst : isBlank || line !== '') ? by + line : line)).join('\n');
 }
 
-function center(value: string, width: number): string {
-  reserve(width);
+export function center(value: string, width: number, fill = ' '): string {
+  reserve(width * fill.length);
   const missing = Math.max(0, width - lettersOf(value).length);
   // As in Python, the space that is left over is on the left if the width is odd.
   const left = Math.floor(missing / 2) + (missing & width & 1);
-  return ' '.repeat(left) + value + ' '.repeat(missing - left);
+  return fill.repeat(left) + value + fill.repeat(missing - left);
 }
 
 function truncate(

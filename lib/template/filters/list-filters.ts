@@ -6,7 +6,7 @@ import { calculate } from '../python/arithmetic.ts';
 import { isEqual, order } from '../python/compare.ts';
 import { PythonRandom, withoutSeed } from '../python/python-random.ts';
 import { isTrue, itemsOf, numberOf, plain, text, Undefined } from '../values.ts';
-import { attribute, member } from './paths.ts';
+import { attribute, member, withNames } from './paths.ts';
 
 /** Filters for lists, by name. */
 export const listFilters: Readonly<Record<string, Operation>> = {
@@ -90,6 +90,10 @@ export const listFilters: Readonly<Record<string, Operation>> = {
     'linecount fill_with',
     (value, size, filler) => batches(itemsOf(value), numberOf(size), filler ?? undefined),
   ],
+  slice: [
+    'slices fill_with',
+    (value, count, filler = null) => columns(itemsOf(value), numberOf(count), filler),
+  ],
   zip: [
     'a b c d',
     (value, ...others) => {
@@ -140,6 +144,17 @@ function batches(items: readonly unknown[], size: number, filler: unknown): read
   });
 }
 
+/** `count` lists, of which the first ones may be one item longer. */
+function columns(items: readonly unknown[], count: number, filler: unknown): readonly unknown[] {
+  reserve(count * CONTAINER);
+  const longer = items.length % count;
+  const start = (i: number) => i * Math.floor(items.length / count) + Math.min(i, longer);
+  return Array.from({ length: count }, (_, i) => [
+    ...items.slice(start(i), start(i + 1)),
+    ...(filler !== null && i >= longer ? [filler] : []),
+  ]);
+}
+
 /** @throws PlayError `input` without a seed */
 function shuffle(value: unknown, seed: unknown): readonly unknown[] {
   if (seed !== undefined && seed !== null) return new PythonRandom(plain(seed)).shuffled(itemsOf(value));
@@ -152,7 +167,7 @@ function itemAt(value: unknown, index: number, which: string): unknown {
 }
 
 function missing(which: string): Undefined {
-  return new Undefined(undefinedError(`the ${which} item of an empty list is not defined`));
+  return new Undefined(() => undefinedError(`the ${which} item of an empty list is not defined`));
 }
 
 function isIn(list: unknown): (item: unknown) => boolean {
@@ -167,7 +182,9 @@ function keyOf(item: unknown, isSensitive: boolean, path: unknown): unknown {
 }
 
 function comparer(isSensitive: boolean, path: unknown): (a: unknown, b: unknown) => number {
-  return (a, b) => order(keyOf(a, isSensitive, path), keyOf(b, isSensitive, path));
+  const paths = typeof path === 'string' ? path.split(',') : [path];
+  const keys = (item: unknown) => paths.map((each) => keyOf(item, isSensitive, each));
+  return (a, b) => order(keys(a), keys(b));
 }
 
 /** The items in order: by an attribute, or by themselves. */
@@ -194,7 +211,7 @@ function groupBy(items: readonly unknown[], path: unknown, otherwise: unknown): 
       last.items.push(item);
     } else groups.push({ value, items: [item] });
   }
-  return groups.map((group) => [group.value, group.items]);
+  return groups.map((group) => withNames([group.value, group.items], ['grouper', 'list']));
 }
 
 function unique(items: readonly unknown[], isSensitive: boolean, path?: unknown): readonly unknown[] {

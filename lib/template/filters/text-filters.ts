@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { inputError } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
 import { lettersOf, reserve } from '../budget.ts';
-import type { Operation } from '../operations.ts';
+import type { Arguments, Operation } from '../operations.ts';
 import { format } from '../python/arithmetic.ts';
 import { replaceAll, searchAll, searchFirst } from '../python/regex.ts';
 import { isTrue, itemsOf, numberOf, text } from '../values.ts';
@@ -58,13 +58,17 @@ export const textFilters: Readonly<Record<string, Operation>> = {
   sha1: ['', (value) => hash(text(value), 'sha1')],
   md5: ['', (value) => hash(text(value), 'md5')],
   format: [
-    'a b c d e f',
-    (value, ...values) =>
-      format(
-        text(value),
-        values.filter((each) => each !== undefined),
-      ),
+    '*',
+    (value, args) => {
+      const { positional, named } = args as Arguments;
+      return format(text(value), named.size > 0 ? [Object.fromEntries(named)] : positional);
+    },
   ],
+  safe: ['', text],
+  escape: ['', escapeHtml],
+  e: ['', escapeHtml],
+  normpath: ['', (value) => posix.normalize(text(value)).replace(/(?<=.)\/$/, '')],
+  relpath: ['start', (value, start = '.') => posix.relative(text(start), text(value)) || '.'],
   basename: ['', (value) => text(value).replace(/^.*\//s, '')],
   dirname: ['', (value) => dirname(text(value))],
   splitext: ['', (value) => splitExtension(text(value))],
@@ -72,7 +76,18 @@ export const textFilters: Readonly<Record<string, Operation>> = {
   path_join: ['', (value) => joinPaths(typeof value === 'string' ? [value] : itemsOf(value).map(text))],
 };
 
-function capitalize(word: string): string {
+function escapeHtml(value: unknown): string {
+  const names: Readonly<Record<string, string>> = { '&': 'amp', '<': 'lt', '>': 'gt' };
+  return text(value).replace(/[&<>'"]/g, (char) => `&${names[char] ?? `#${char.charCodeAt(0)}`};`);
+}
+
+/** Python's `splitlines`. */
+export function splitLines(value: string, keepsEnds = false): readonly string[] {
+  const lines = value.match(/[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g) ?? [];
+  return keepsEnds ? [...lines] : lines.map((line) => line.replace(/[\r\n]+/, ''));
+}
+
+export function capitalize(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1).toLowerCase();
 }
 
@@ -116,7 +131,7 @@ export function split(value: string, separator: unknown, most: unknown): readonl
     const words = value.trim().split(/\s+/).filter(Boolean);
     if (limit < 0 || words.length <= limit) return words;
     const rest = new RegExp(`^\\s*(?:\\S+\\s+){${limit}}`).exec(value)?.[0].length ?? 0;
-    return [...words.slice(0, limit), value.slice(rest).trimEnd()];
+    return [...words.slice(0, limit), value.slice(rest)];
   }
   const mark = text(separator);
   if (mark === '') throw inputError('the separator of "split" is empty');

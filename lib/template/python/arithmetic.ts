@@ -15,7 +15,7 @@ export function calculate(sign: string, left: unknown, right: unknown): unknown 
     const repeated = repeat(a, b) ?? repeat(b, a);
     if (repeated !== undefined) return repeated;
   }
-  if (sign === '%' && typeof a === 'string') return format(a, Array.isArray(b) ? b : [b]);
+  if (sign === '%' && typeof a === 'string') return format(a, Array.isArray(b) ? b : [right]);
   if (!isNumber(a) || !isNumber(b)) throw mismatch(sign, a, b);
   const result = compute(sign, Number(a), Number(b));
   return sign === '/' || isFloat(left) || isFloat(right) ? toFloat(result) : result;

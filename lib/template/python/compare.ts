@@ -1,5 +1,5 @@
 import { inputError } from '../../util/errors.ts';
-import { isMap, itemsOf, keysOf, kindOf, plain, refuseWord, text, valueAt } from '../values.ts';
+import { isMap, itemsOf, keysOf, kindOf, LazyMap, plain, text, valueAt } from '../values.ts';
 
 /** Python's `==`. */
 export function isEqual(left: unknown, right: unknown): boolean {
@@ -41,20 +41,14 @@ export function contains(list: unknown, item: unknown): boolean {
     if (typeof part === 'string') return known.includes(part);
     throw inputError(`can't look for ${kindOf(part)} in a string`);
   }
+  if (known instanceof LazyMap) return known.has(text(item));
   if (isMap(known)) return keysOf(known).includes(text(item));
   return itemsOf(known).some((each) => isEqual(each, item));
 }
 
 /** Whether one of the comparison operators of an expression holds. */
 export function compares(sign: string, left: unknown, right: unknown): boolean {
-  if (sign === '==' || sign === '!=') {
-    for (const [word, other] of [
-      [left, right],
-      [right, left],
-    ])
-      if (typeof word === 'string' && typeof other === 'boolean') refuseWord(word);
-    return isEqual(left, right) === (sign === '==');
-  }
+  if (sign === '==' || sign === '!=') return isEqual(left, right) === (sign === '==');
   if (sign === 'in') return contains(right, left);
   if (sign === 'not in') return !contains(right, left);
   const difference = order(left, right);

@@ -1,12 +1,15 @@
 import { inputError } from '../../util/errors.ts';
 import { spend } from '../budget.ts';
-import { entriesOf, isMap, plain, text, WholeFloat } from '../values.ts';
+import { isMap, pairsOf, plain, text, WholeFloat } from '../values.ts';
+import { order } from './compare.ts';
 
 interface Layout {
   /** Spaces for each level; without it everything is on one line. */
   readonly indent?: number | undefined;
   readonly isSorted?: boolean;
   readonly isAscii?: boolean;
+  /** After an item, and after a key. */
+  readonly separators?: readonly string[] | undefined;
 }
 
 /** JSON with the spaces of Python's `json.dumps`: `{"a": 1, "b": [1, 2]}`. */
@@ -15,25 +18,27 @@ export function toJson(value: unknown, layout: Layout = {}): string {
 }
 
 function written(given: unknown, layout: Layout, before: string): string {
-  spend(before.length);
+  spend(before.length + (layout.separators?.join('').length ?? 0));
   if (given instanceof WholeFloat) return String(given);
   const value = plain(given);
   if (typeof value === 'string') return quoted(value, layout.isAscii ?? true);
   const isList = Array.isArray(value);
   if (!isList && !isMap(value)) return JSON.stringify(value) ?? 'null';
   const inner = before + ' '.repeat(layout.indent ?? 0);
+  const [comma = layout.indent === undefined ? ', ' : ',', colon = ': '] = layout.separators ?? [];
   const items = isList
     ? value.map((item) => written(item, layout, inner))
-    : sorted(entriesOf(value), layout).map(
-        ([key, item]) => `${quoted(key, layout.isAscii ?? true)}: ${written(item, layout, inner)}`,
+    : sorted(pairsOf(value), layout).map(
+        ([key, item]) =>
+          `${quoted(String(plain(key)), layout.isAscii ?? true)}${colon}${written(item, layout, inner)}`,
       );
   const [open, close] = isList ? ['[', ']'] : ['{', '}'];
-  if (items.length === 0 || layout.indent === undefined) return `${open}${items.join(', ')}${close}`;
-  return `${open}\n${inner}${items.join(`,\n${inner}`)}\n${before}${close}`;
+  if (items.length === 0 || layout.indent === undefined) return `${open}${items.join(comma)}${close}`;
+  return `${open}\n${inner}${items.join(`${comma}\n${inner}`)}\n${before}${close}`;
 }
 
-function sorted(entries: readonly (readonly [string, unknown])[], { isSorted }: Layout) {
-  return isSorted ? [...entries].sort(([a], [b]) => (a < b ? -1 : 1)) : entries;
+function sorted(entries: readonly (readonly [unknown, unknown])[], { isSorted }: Layout) {
+  return isSorted ? [...entries].sort(([a], [b]) => order(a, b)) : entries;
 }
 
 function quoted(value: string, isAscii: boolean): string {

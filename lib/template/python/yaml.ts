@@ -1,6 +1,7 @@
 import { parseDocument, type ScalarTag } from 'yaml';
 import { inputError } from '../../util/errors.ts';
-import { entriesOf, isMap, plain, text, WholeFloat } from '../values.ts';
+import { isMap, pairsOf, plain, text, WholeFloat } from '../values.ts';
+import { order } from './compare.ts';
 import { YamlLines } from './yaml-lines.ts';
 import { needsQuotes, wordValue } from './yaml-words.ts';
 
@@ -10,6 +11,8 @@ export interface YamlLayout {
   /** The column after which a long text continues on the next line. */
   readonly width: number;
   readonly isSorted: boolean;
+  /** Whether it begins with `---`. */
+  readonly hasStart: boolean;
   /** Whether lists and maps have brackets; `undefined` for only those that contain no others. */
   readonly hasBrackets: boolean | undefined;
 }
@@ -35,6 +38,7 @@ class Writer {
   }
 
   document(value: unknown): string {
+    if (this.#layout.hasStart) this.#lines.mark('---');
     this.#value(value, undefined, false);
     return `${this.#lines.text}\n`;
   }
@@ -61,10 +65,10 @@ class Writer {
     }
   }
 
-  #map(entries: readonly (readonly [string, unknown])[], indent: number): void {
+  #map(entries: readonly (readonly [unknown, unknown])[], indent: number): void {
     for (const [key, value] of entries) {
       this.#lines.newLine(indent);
-      if (isSimpleKey(key)) {
+      if (isSimpleKey(text(key))) {
         this.#scalar(key, indent + this.#layout.indent, true, false);
         this.#lines.mark(':');
       } else {
@@ -99,8 +103,8 @@ class Writer {
     this.#lines.mark(close);
   }
 
-  #keyInBrackets(key: string, indent: number): void {
-    const isSimple = isSimpleKey(key);
+  #keyInBrackets(key: unknown, indent: number): void {
+    const isSimple = isSimpleKey(text(key));
     if (!isSimple) this.#lines.mark('?', { needsSpace: true });
     this.#scalar(key, indent + this.#layout.indent, isSimple, true);
     if (!isSimple && this.#lines.isFull) this.#lines.newLine(indent);
@@ -114,16 +118,18 @@ class Writer {
     this.#lines.scalar(written, { indent, isKey, isFlow, isPlain: !isText || !needsQuotes(value) });
   }
 
-  #entries(map: Parameters<typeof entriesOf>[0]): readonly (readonly [string, unknown])[] {
-    const entries = entriesOf(map);
-    return this.#layout.isSorted ? [...entries].sort(([a], [b]) => (a < b ? -1 : 1)) : entries;
+  #entries(map: Parameters<typeof pairsOf>[0]): readonly (readonly [unknown, unknown])[] {
+    const entries = pairsOf(map);
+    return this.#layout.isSorted && new Set(entries.map(([key]) => typeof key)).size === 1
+      ? [...entries].sort(([a], [b]) => order(a, b))
+      : entries;
   }
 }
 
 /** The items of a list, the keys and values of a map; `undefined` for other values. */
 function partsOf(value: unknown): readonly unknown[] | undefined {
   if (Array.isArray(value)) return value;
-  return isMap(value) ? entriesOf(value).map(([, item]) => item) : undefined;
+  return isMap(value) ? pairsOf(value).map(([, item]) => item) : undefined;
 }
 
 function isScalar(value: unknown): boolean {

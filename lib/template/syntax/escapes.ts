@@ -20,3 +20,11 @@ export function decodeEscapes(text: string): string {
     },
   );
 }
+
+/** The value of a string in a template. It also has octal escapes, and a backslash joins two lines. */
+export function decodeString(text: string): string {
+  return text.replace(/\\(?:([0-7]{1,3})|[xuU][\da-fA-F]+|[\s\S])/g, (found, octal?: string) => {
+    if (octal !== undefined) return String.fromCodePoint(Number.parseInt(octal, 8));
+    return found === '\\\n' ? '' : decodeEscapes(found);
+  });
+}

@@ -17,12 +17,12 @@ const NO_ARGS: Args = { positional: [], named: [] };
 /** Reads expressions with Jinja's grammar. Its methods throw PlayErrors `input` without a place. */
 export class Expressions extends TokenStream {
   /** An expression, or a list of several without brackets. */
-  list(): Node {
-    const first = this.expression();
+  list(hasChoice = true): Node {
+    const first = this.expression(hasChoice);
     if (!this.isSign(',')) return first;
     const items = [first];
     while (this.skip(',') !== undefined && this.peek().kind !== 'end' && !this.isSign(')')) {
-      items.push(this.expression());
+      items.push(this.expression(hasChoice));
     }
     return { kind: 'list', items };
   }
@@ -89,7 +89,7 @@ export class Expressions extends TokenStream {
         ? this.#primary()
         : { kind: 'sign', sign: sign === '-' ? '-' : '+', of: this.#signed(false) };
     const whole = this.#postfix(node);
-    return hasFilters ? this.#filtered(whole) : whole;
+    return hasFilters ? this.filtered(whole) : whole;
   }
 
   #primary(): Node {
@@ -155,13 +155,18 @@ export class Expressions extends TokenStream {
     return { kind: 'member', of, key, dotted: false };
   }
 
-  #filtered(start: Node): Node {
+  /** One filter, without the bar before it. */
+  filter(of: Node): Node {
+    const name = this.#dottedName();
+    return { kind: 'filter', of, name, args: this.isSign('(') ? this.#args() : NO_ARGS };
+  }
+
+  /** The value with the filters and tests that follow. */
+  filtered(start: Node): Node {
     let node = start;
     for (;;) {
-      if (this.skip('|') !== undefined) {
-        const name = this.#dottedName();
-        node = { kind: 'filter', of: node, name, args: this.isSign('(') ? this.#args() : NO_ARGS };
-      } else if (this.skip('is') !== undefined) {
+      if (this.skip('|') !== undefined) node = this.filter(node);
+      else if (this.skip('is') !== undefined) {
         const isNegated = this.skip('not') !== undefined;
         const name = this.#dottedName();
         node = { kind: 'test', of: node, name, args: this.#testArgs(), isNegated };
@@ -183,19 +188,25 @@ export class Expressions extends TokenStream {
   #dottedName(): string {
     let name = this.name();
     while (this.skip('.') !== undefined) name += `.${this.name()}`;
-    return name.replace(/^ansible\.builtin\./, '');
+    return name;
   }
 
   #args(): Args {
     const named: (readonly [string, Node])[] = [];
     this.expect('(');
+    const spread: Record<string, Node> = {};
     const positional = this.until(')', () => {
+      const stars = this.skip('*', '**');
+      if (stars !== undefined) {
+        spread[stars] = this.expression();
+        return [];
+      }
       if (this.peek().kind !== 'name' || this.peek(1).text !== '=') return [this.expression()];
       const name = this.name();
       this.expect('=');
       named.push([name, this.expression()]);
       return [];
     });
-    return { positional: positional.flat(), named };
+    return { positional: positional.flat(), named, spread };
   }
 }

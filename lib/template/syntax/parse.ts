@@ -1,27 +1,29 @@
 import { inputError } from '../../util/errors.ts';
 import { LIMITS, refuseDeep } from '../../util/limits.ts';
-import { within } from '../errors.ts';
+import { type Source, within } from '../errors.ts';
+import { unsupported } from '../unsupported.ts';
+import type { Dialect } from './dialect.ts';
 import { Expressions } from './expressions.ts';
-import type { Branch, Part } from './syntax.ts';
-import { type Block, splitBlocks } from './tokens.ts';
+import { type Reader, type Section, statements } from './statements.ts';
+import type { Body, Code, Part, Template } from './syntax.ts';
+import { type Block, type Origin, splitBlocks } from './tokens.ts';
 
-type Code = Exclude<Block, { kind: 'text' }>;
+type Tag = Exclude<Block, { kind: 'text' }>;
 
-/**
- * Parses a Jinja template. Supported statements: `if`, `for`, `set` and `raw`.
- * @throws PlayError `input` without a place
- */
-export function parseTemplate(template: string): readonly Part[] {
+/** Parses a Jinja template. @throws PlayError `input`, with a place if it has an origin */
+export function parseTemplate(template: string, dialect: Dialect, origin?: Origin): Template {
   if (template.length > LIMITS.templateLength) {
     throw inputError(`the template has more than ${LIMITS.templateLength} characters`, {
-      next: 'split it, or mark the value as literal text with !unsafe',
+      where: origin,
+      next: origin ? 'split it' : 'split it, or mark the value as literal text with !unsafe',
     });
   }
-  return new Parser(splitBlocks(template)).whole();
+  return new Parser(splitBlocks(template, dialect, origin)).whole();
 }
 
 class Parser {
   readonly #blocks: readonly Block[];
+  readonly #named = new Map<string, Body>();
   #at = 0;
   #depth = 0;
 
@@ -29,17 +31,18 @@ class Parser {
     this.#blocks = blocks;
   }
 
-  whole(): readonly Part[] {
-    const parts = this.#parts();
+  whole(): Template {
+    const body = this.#parts();
     const left = this.#blocks[this.#at];
-    if (left === undefined || left.kind === 'text') return parts;
+    if (left === undefined || left.kind === 'text') return { body, blocks: this.#named };
     throw inputError(`the template has a "${keyword(left)}" without its beginning`, {
-      why: `in ${left.source}`,
+      where: left.source.where,
+      why: `in ${left.source.text}`,
     });
   }
 
   /** Reads up to a statement that ends or continues a block, such as `else`. */
-  #parts(): readonly Part[] {
+  #parts(): Body {
     const parts: Part[] = [];
     for (;;) {
       const block = this.#blocks[this.#at];
@@ -48,81 +51,56 @@ class Parser {
       this.#at += 1;
       refuseDeep(this.#depth, 'the template');
       this.#depth += 1;
-      parts.push(block.kind === 'text' ? block : within(block.source, () => this.#code(block)));
+      if (block.kind === 'text') parts.push(block);
+      else parts.push({ ...within(block.source, () => this.#code(block)), source: block.source });
       this.#depth -= 1;
     }
   }
 
-  #code(block: Code): Part {
+  #code({ kind, tokens, source }: Tag): Code {
+    const words = new Expressions(tokens);
+    const name = kind === 'output' ? 'print' : words.name();
+    const statement = Object.hasOwn(statements, name) ? statements[name] : undefined;
+    if (statement === undefined) throw unsupported('template statement', name, Object.keys(statements));
+    const start = this.#at;
+    const reader: Reader = {
+      source,
+      blocks: this.#named,
+      section: (...others) => this.#section([`end${name}`, ...others], source),
+      names: () => namesIn(this.#blocks.slice(start, this.#at)),
+    };
+    const code = statement(words, reader);
+    words.end();
+    return code;
+  }
+
+  #section(ends: readonly string[], start: Source): Section {
+    const body = this.#parts();
+    const block = this.#blocks[this.#at];
+    if (block === undefined || block.kind === 'text')
+      throw inputError(`the template has no {% ${ends[0]} %}`, { why: `for ${start.text}` });
+    this.#at += 1;
     const { source } = block;
     const words = new Expressions(block.tokens);
-    if (block.kind === 'output') {
-      const of = words.list();
+    return within(source, () => {
+      const end = words.name();
+      if (!ends.includes(end))
+        throw inputError(`the template has a "${end}" in the wrong place`, {
+          why: `in the block of ${start.text}`,
+        });
+      const test = end === 'elif' ? words.list() : undefined;
+      if (end === 'endblock' && words.peek().kind === 'name') words.next();
       words.end();
-      return { kind: 'output', of, source };
-    }
-    const name = words.name();
-    if (name === 'if') return this.#if(words, block);
-    if (name === 'for') return this.#for(words, block);
-    if (name === 'set') {
-      const names = words.names();
-      words.expect('=');
-      const to = words.list();
-      words.end();
-      return { kind: 'set', names, to, source };
-    }
-    throw inputError(`the template statement "${name}" is not supported`, {
-      next: 'use if, for, set or raw, or write the value in another way',
+      return { body, end, test, source };
     });
-  }
-
-  #if(words: Expressions, { source }: Code): Part {
-    const test = words.expression();
-    words.end();
-    const branches: Branch[] = [{ test, body: this.#parts(), source }];
-    for (;;) {
-      const { name, words: rest, source: own } = this.#continuation('endif', source);
-      if (name === 'endif') return { kind: 'if', branches };
-      if (name !== 'elif' && name !== 'else') throw misplaced(name, source);
-      const next = name === 'elif' ? rest.expression() : undefined;
-      rest.end();
-      branches.push({ test: next, body: this.#parts(), source: own });
-    }
-  }
-
-  #for(words: Expressions, { source }: Code): Part {
-    const names = words.names();
-    words.expect('in');
-    const list = words.expression(false);
-    const filter = words.skip('if') === undefined ? undefined : words.expression();
-    words.end();
-    const body = this.#parts();
-    let end = this.#continuation('endfor', source);
-    let otherwise: readonly Part[] = [];
-    if (end.name === 'else') {
-      otherwise = this.#parts();
-      end = this.#continuation('endfor', source);
-    }
-    if (end.name !== 'endfor') throw misplaced(end.name, source);
-    return { kind: 'for', names, list, filter, body, otherwise, source };
-  }
-
-  /** The statement after the body of a block. */
-  #continuation(end: string, source: string) {
-    const block = this.#blocks[this.#at];
-    if (block === undefined || block.kind === 'text') {
-      throw inputError(`the template has no {% ${end} %}`, { why: `for ${source}` });
-    }
-    this.#at += 1;
-    const words = new Expressions(block.tokens);
-    return { name: words.name(), words, source: block.source };
   }
 }
 
-function keyword({ tokens }: Code): string {
+function keyword({ tokens }: Tag): string {
   return tokens[0]?.text ?? '';
 }
 
-function misplaced(name: string, source: string) {
-  return inputError(`the template has a "${name}" in the wrong place`, { why: `in the block of ${source}` });
+function namesIn(blocks: readonly Block[]): ReadonlySet<string> {
+  const tokens = blocks.flatMap((block) => (block.kind === 'text' ? [] : block.tokens));
+  return new Set(tokens.filter(({ kind }) => kind === 'name').map(({ text }) => text));
 }

@@ -1,3 +1,4 @@
+import type { Source } from '../errors.ts';
 import type { WholeFloat } from '../values.ts';
 
 /** A Jinja expression. */
@@ -40,27 +41,81 @@ export interface Comparison {
 export interface Args {
   readonly positional: readonly Node[];
   readonly named: readonly (readonly [name: string, value: Node])[];
+  /** `*list` and `**map`. */
+  readonly spread?: Readonly<Partial<Record<string, Node>>>;
 }
 
-/** A piece of a template. `source` is its text, for errors. */
-export type Part =
-  | { readonly kind: 'text'; readonly text: string }
-  | { readonly kind: 'output'; readonly of: Node; readonly source: string }
+/** What `for` and `set` assign to: a name, or several that take a list apart. */
+export type Target = string | readonly Target[];
+
+/** The name by which the filters of `set` and `filter` get the text of the block. No variable can have it. */
+export const BODY = 'the block';
+
+export type Body = readonly Part[];
+
+/** A piece of a template. */
+export type Part = { readonly kind: 'text'; readonly text: string } | (Code & { readonly source: Source });
+
+export type Code =
+  /** With a body, it is the statement `filter`. */
+  | { readonly kind: 'output'; readonly of: Node; readonly body?: Body }
   | { readonly kind: 'if'; readonly branches: readonly Branch[] }
-  | { readonly kind: 'set'; readonly names: readonly string[]; readonly to: Node; readonly source: string }
+  | {
+      readonly kind: 'set';
+      readonly target: Target;
+      /** In `set namespace.attribute`. */
+      readonly attribute?: string | undefined;
+      readonly to: Node;
+      readonly body?: Body;
+    }
+  | { readonly kind: 'do'; readonly of: Node }
+  | { readonly kind: 'with'; readonly values: readonly (readonly [Target, Node])[]; readonly body: Body }
   | {
       readonly kind: 'for';
-      readonly names: readonly string[];
+      readonly target: Target;
       readonly list: Node;
       readonly filter: Node | undefined;
-      readonly body: readonly Part[];
-      readonly otherwise: readonly Part[];
-      readonly source: string;
-    };
+      readonly isRecursive: boolean;
+      readonly body: Body;
+      readonly otherwise: Body;
+    }
+  | { readonly kind: 'macro'; readonly macro: Macro }
+  | { readonly kind: 'call'; readonly call: Extract<Node, { kind: 'call' }>; readonly caller: Macro }
+  | {
+      readonly kind: 'include';
+      readonly file: Node;
+      readonly isOptional: boolean;
+      readonly hasContext: boolean;
+    }
+  | {
+      readonly kind: 'import';
+      readonly file: Node;
+      /** The name of the whole module, or those of its parts. */
+      readonly names: string | readonly (readonly [name: string, alias: string])[];
+      readonly hasContext: boolean;
+    }
+  | { readonly kind: 'extends'; readonly file: Node }
+  | { readonly kind: 'block'; readonly name: string; readonly isScoped: boolean };
+
+export type CodeOf<K extends Code['kind']> = Extract<Code, { kind: K }>;
 
 /** A branch of an `if`; `else` has no test. */
 export interface Branch {
   readonly test: Node | undefined;
-  readonly body: readonly Part[];
-  readonly source: string;
+  readonly body: Body;
+  readonly source: Source;
+}
+
+export interface Macro {
+  readonly name: string;
+  readonly parameters: readonly (readonly [name: string, usual: Node | undefined])[];
+  /** The names in its body. With `varargs`, `kwargs` or `caller`, it takes more arguments. */
+  readonly uses: ReadonlySet<string>;
+  readonly body: Body;
+}
+
+export interface Template {
+  readonly body: Body;
+  /** The bodies of its `block` statements, by name. */
+  readonly blocks: ReadonlyMap<string, Body>;
 }

@@ -1,4 +1,5 @@
 import { inputError, type PlayError } from '../../util/errors.ts';
+import type { Target } from './syntax.ts';
 import type { Token } from './tokens.ts';
 
 const END: Token = { kind: 'end', text: '' };
@@ -40,6 +41,8 @@ export class TokenStream {
 
   /** @throws PlayError `input` if a word is left */
   end(): void {
+    // Jinja allows Python's colon: {% else: %}.
+    this.skip(':');
     if (this.peek().kind !== 'end') throw this.unexpected('the end');
   }
 
@@ -48,13 +51,22 @@ export class TokenStream {
     return this.next().text;
   }
 
-  /** `a`, `a, b` or `(a, b)`. */
-  names(): readonly string[] {
-    const hasParentheses = this.skip('(') !== undefined;
-    const names = [this.name()];
-    while (this.skip(',') !== undefined) names.push(this.name());
-    if (hasParentheses) this.expect(')');
-    return names;
+  /** `a`, `a, b` or `a, (b, c)`. */
+  target(): Target {
+    const [first, ...others] = this.separated((): Target => {
+      if (this.skip('(') === undefined) return this.name();
+      const inner = this.target();
+      this.expect(')');
+      return inner;
+    });
+    return others.length === 0 ? first : [first, ...others];
+  }
+
+  /** At least one item, with commas between them. */
+  separated<T>(item: () => T): readonly [T, ...T[]] {
+    const items: [T, ...T[]] = [item()];
+    while (this.skip(',') !== undefined) items.push(item());
+    return items;
   }
 
   /** Items with commas between them; one may follow the last item. */

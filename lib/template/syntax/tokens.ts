@@ -1,6 +1,8 @@
-import { inputError, type PlayError } from '../../util/errors.ts';
+import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { refuseDeep } from '../../util/limits.ts';
-import { decodeEscapes } from './escapes.ts';
+import { type Source, within } from '../errors.ts';
+import type { Dialect } from './dialect.ts';
+import { decodeString } from './escapes.ts';
 
 /** A word of an expression. `end` follows the last one. */
 export interface Token {
@@ -12,7 +14,7 @@ export interface Token {
 /** A piece of a template: text, `{{ an expression }}`, or `{% a statement %}`. */
 export type Block =
   | { readonly kind: 'text'; readonly text: string }
-  | { readonly kind: 'output' | 'statement'; readonly tokens: readonly Token[]; readonly source: string };
+  | { readonly kind: 'output' | 'statement'; readonly tokens: readonly Token[]; readonly source: Source };
 
 const NUMBER = String.raw`0[xX][\da-fA-F_]+|0[oO][0-7_]+|0[bB][01_]+|\d[\d_]*`;
 const FRACTION = String.raw`\d[\d_]*(?:\.\d[\d_]*(?:[eE][-+]?\d+)?|[eE][-+]?\d+)`;
@@ -24,99 +26,177 @@ const WORD = new RegExp(
 );
 /** After a dot, `0.1` is two indexes. */
 const INDEX = /(?<number>\d+)/y;
-const RAW = /\{%[-+]?\s*raw\s*(-?)%\}([\s\S]*?)\{%(-?)\+?\s*endraw\s*(?:-%\}\s*|\+%\}|%\}\n?)/y;
+const SPACE = /\s*/y;
+
+/** Where a template's text begins. The template of a variable has no origin. */
+export interface Origin {
+  readonly file: string;
+  readonly line: number;
+}
 
 /**
- * Splits a template, with Ansible's rules for white space: a line break directly after a statement or a comment is
- * removed, and a `-` next to a brace removes all white space on its side.
+ * Splits a template, with Jinja's rules for white space: a `-` next to a brace removes all of it on its side, and a `+` keeps what
+ * the dialect would remove.
  * @throws PlayError `input` for a brace that is never closed and for a character that no expression has
  */
-export function splitBlocks(template: string): readonly Block[] {
-  const blocks: Block[] = [];
-  const opening = /\{([{%#])([-+]?)/g;
-  let at = 0;
-  for (;;) {
-    opening.lastIndex = at;
-    const found = opening.exec(template);
-    const before = template.slice(at, found?.index);
-    const text = found?.[2] === '-' ? before.trimEnd() : before;
-    if (text !== '') blocks.push({ kind: 'text', text });
-    if (found === null) return blocks;
-    RAW.lastIndex = found.index;
-    const raw = RAW.exec(template);
-    if (raw !== null) {
-      const [all, after, literal = '', before] = raw;
-      const started = after === '-' ? literal.trimStart() : literal;
-      blocks.push({ kind: 'text', text: before === '-' ? started.trimEnd() : started });
-      at = found.index + all.length;
-    } else if (found[1] === '#') at = commentEnd(template, found.index);
-    else {
-      const isOutput = found[1] === '{';
-      const start = found.index + found[0].length;
-      const { tokens, end, next } = words(template, start, isOutput);
-      blocks.push({
-        kind: isOutput ? 'output' : 'statement',
-        tokens,
-        source: `${isOutput ? '{{' : '{%'} ${template.slice(start, end).trim()} ${isOutput ? '}}' : '%}'}`,
-      });
-      at = next;
+export function splitBlocks(template: string, dialect: Dialect, origin?: Origin): readonly Block[] {
+  return new Lexer(template, dialect, origin).blocks();
+}
+
+function patternsOf(dialect: Dialect) {
+  const literal = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  const end = (mark: string) =>
+    `-${literal(mark)}\\s*|\\+${literal(mark)}|${literal(mark)}${dialect.trim_blocks ? '\\n?' : ''}`;
+  const starts = [dialect.block_start_string, dialect.variable_start_string, dialect.comment_start_string];
+  const longestFirst = starts.sort((a, b) => b.length - a.length).map(literal);
+  const [block, output] = [dialect.block_end_string, dialect.variable_end_string].map(literal);
+  return {
+    opening: new RegExp(`(${longestFirst.join('|')})([-+]?)`, 'g'),
+    raw: new RegExp(`\\s*raw\\s*(?:-${block}\\s*|${block})`, 'y'),
+    endRaw: new RegExp(
+      `${literal(dialect.block_start_string)}([-+]?)\\s*endraw\\s*(?:${end(dialect.block_end_string)})`,
+      'g',
+    ),
+    comment: new RegExp(end(dialect.comment_end_string), 'g'),
+    statement: new RegExp(end(dialect.block_end_string), 'y'),
+    output: new RegExp(`-${output}\\s*|${output}`, 'y'),
+  };
+}
+
+class Lexer {
+  readonly #template: string;
+  readonly #dialect: Dialect;
+  readonly #patterns: ReturnType<typeof patternsOf>;
+  readonly #file: string | undefined;
+  readonly #blocks: Block[] = [];
+  /** The line of the last place, where it starts, and up to where lines were counted. */
+  readonly #last: { line: number; start: number; at: number };
+  #at = 0;
+
+  constructor(template: string, dialect: Dialect, origin: Origin | undefined) {
+    this.#template = template;
+    this.#dialect = dialect;
+    this.#patterns = patternsOf(dialect);
+    this.#file = origin?.file;
+    this.#last = { line: origin?.line ?? 1, start: 0, at: 0 };
+  }
+
+  blocks(): readonly Block[] {
+    const dialect = this.#dialect;
+    for (;;) {
+      const from = this.#at;
+      const found = this.#take(this.#patterns.opening);
+      const [, brace, sign] = found ?? [];
+      const isOutput = brace === dialect.variable_start_string;
+      this.#text(from, found?.index, isOutput && sign === '' ? '+' : sign);
+      if (found === null || brace === undefined) return this.#blocks;
+      if (isOutput) this.#code('output', found.index, brace, dialect.variable_end_string);
+      else if (brace === dialect.comment_start_string) {
+        if (!this.#take(this.#patterns.comment))
+          throw this.#neverClosed(found.index, brace, dialect.comment_end_string);
+      } else if (this.#take(this.#patterns.raw)) this.#raw(found.index);
+      else this.#code('statement', found.index, brace, dialect.block_end_string);
     }
   }
-}
 
-function commentEnd(template: string, start: number): number {
-  const closing = /-#\}\s*|\+#\}|#\}\n?/g;
-  closing.lastIndex = start + 2;
-  if (closing.exec(template) === null) throw neverClosed('{#', start);
-  return closing.lastIndex;
-}
-
-/** The words of an expression or a statement, where its text ends, and where the next block begins. */
-function words(template: string, start: number, isOutput: boolean) {
-  const closing = isOutput ? /-\}\}\s*|\}\}/y : /-%\}\s*|\+%\}|%\}\n?/y;
-  const tokens: Token[] = [];
-  let braces = 0;
-  let depth = 0;
-  for (let at = start; ; ) {
-    at += /^\s*/.exec(template.slice(at))?.[0].length ?? 0;
-    closing.lastIndex = at;
-    // Within a map, }} closes the map and another one.
-    if (braces === 0 && closing.test(template)) return { tokens, end: at, next: closing.lastIndex };
-    if (at >= template.length) throw neverClosed(isOutput ? '{{' : '{%', start - 2);
-    const pattern = tokens.at(-1)?.text === '.' && /\d/.test(template.charAt(at)) ? INDEX : WORD;
-    pattern.lastIndex = at;
-    const found = pattern.exec(template);
-    if (found === null) throw unexpected(template.charAt(at), at);
-    const token = tokenOf(found, isOutput);
-    if (token.kind === 'sign' && token.text === '{') braces += 1;
-    if (token.kind === 'sign' && token.text === '}') braces -= 1;
-    if (token.kind === 'sign')
-      depth += Number('([{'.includes(token.text)) - Number(')]}'.includes(token.text));
-    refuseDeep(depth, 'the template');
-    tokens.push(token);
-    at += found[0].length;
+  #take(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at;
+    const found = pattern.exec(this.#template);
+    if (found !== null) this.#at = pattern.lastIndex;
+    return found;
   }
-}
 
-function tokenOf({ 0: text, groups = {} }: RegExpExecArray, isOutput: boolean): Token {
-  if (groups['name'] !== undefined) return { kind: 'name', text };
-  if (groups['number'] !== undefined) return { kind: 'number', text: text.replaceAll('_', '') };
-  if (groups['string'] === undefined) return { kind: 'sign', text };
-  // As in Ansible: in {{ … }} a backslash is a plain character, so that regular expressions need no second one.
-  const inner = text.slice(1, -1);
-  return { kind: 'string', text: isOutput ? inner.replace(/\\(['"])/g, '$1') : decodeEscapes(inner) };
-}
+  /** @param sign what follows the next brace */
+  #text(from: number, to: number | undefined, sign: string | undefined): void {
+    let text = this.#template.slice(from, to);
+    if (sign === '-') text = text.trimEnd();
+    if (sign === '' && this.#dialect.lstrip_blocks) {
+      const line = text.lastIndexOf('\n') + 1;
+      const isAtStart = from + line === 0 || this.#template[from + line - 1] === '\n';
+      if (isAtStart && text.slice(line).trim() === '') text = text.slice(0, line);
+    }
+    if (text !== '')
+      this.#blocks.push({ kind: 'text', text: text.replaceAll('\n', this.#dialect.newline_sequence) });
+  }
 
-function neverClosed(brace: string, at: number): PlayError {
-  return inputError(`the template has a "${brace}" that is never closed`, {
-    why: `it is character ${at + 1} of the value`,
-    next: `close it with "${{ '{{': '}}', '{%': '%}', '{#': '#}' }[brace]}", or mark the value as literal text with !unsafe`,
-  });
-}
+  #raw(start: number): void {
+    const from = this.#at;
+    const end = this.#take(this.#patterns.endRaw);
+    if (end === null) throw this.#neverClosed(start, 'raw', 'endraw');
+    this.#text(from, end.index, end[1]);
+  }
 
-function unexpected(char: string, at: number): PlayError {
-  return inputError(`the template can't be read at the character ${JSON.stringify(char)}`, {
-    why: `it is character ${at + 1} of the value${/['"]/.test(char) ? ', and the quote is never closed' : ''}`,
-    next: 'correct the expression, or mark the value as literal text with !unsafe',
-  });
+  #code(kind: 'output' | 'statement', start: number, opening: string, closing: string): void {
+    const [from, where] = [this.#at, this.#place(start)];
+    const tokens: Token[] = [];
+    // Within a map, }} closes the map and another one.
+    const brackets = closing.startsWith(']') ? '[]' : '{}';
+    let [open, depth, deepest] = [0, 0, 0];
+    for (;;) {
+      this.#take(SPACE);
+      const end = this.#at;
+      if (open === 0 && this.#take(this.#patterns[kind])) {
+        const source = { text: `${opening} ${this.#template.slice(from, end).trim()} ${closing}`, where };
+        within(source, () => refuseDeep(deepest, 'the template'));
+        this.#blocks.push({ kind, tokens, source });
+        return;
+      }
+      if (end >= this.#template.length || open < 0) throw this.#neverClosed(start, opening, closing);
+      const token = this.#token(tokens.at(-1), kind);
+      tokens.push(token);
+      if (token.kind !== 'sign') continue;
+      open += Number(token.text === brackets[0]) - Number(token.text === brackets[1]);
+      depth += Number('([{'.includes(token.text)) - Number(')]}'.includes(token.text));
+      deepest = Math.max(deepest, depth);
+    }
+  }
+
+  #token(last: Token | undefined, kind: Block['kind']): Token {
+    const found = (last?.text === '.' && this.#take(INDEX)) || this.#take(WORD);
+    if (found === null) {
+      const char = this.#template.charAt(this.#at);
+      const what = `the template can't be read at the character ${JSON.stringify(char)}`;
+      const why = /['"]/.test(char) ? 'the quote is never closed' : undefined;
+      throw this.#error(this.#at, what, 'correct the expression', why);
+    }
+    const { 0: text, groups = {} } = found;
+    if (groups['name'] !== undefined) return { kind: 'name', text };
+    if (groups['number'] !== undefined) return { kind: 'number', text: text.replaceAll('_', '') };
+    if (groups['string'] === undefined) return { kind: 'sign', text };
+    // As in Ansible: in a variable's {{ … }} a backslash is a plain character, so that regular expressions need no second one.
+    const isLiteral = kind === 'output' && this.#file === undefined;
+    const inner = text.slice(1, -1);
+    return { kind: 'string', text: isLiteral ? inner.replace(/\\(['"])/g, '$1') : decodeString(inner) };
+  }
+
+  /** @param at not before the last place */
+  #place(at: number): Place | undefined {
+    if (this.#file === undefined) return undefined;
+    const last = this.#last;
+    for (; last.at < at; last.at += 1)
+      if (this.#template[last.at] === '\n') [last.line, last.start] = [last.line + 1, last.at + 1];
+    return { file: this.#file, line: last.line, column: at - last.start + 1 };
+  }
+
+  #neverClosed(at: number, opening: string, closing: string): PlayError {
+    return this.#error(
+      at,
+      `the template has a "${opening}" that is never closed`,
+      `close it with "${closing}"`,
+    );
+  }
+
+  #error(at: number, what: string, next: string, why?: string): PlayError {
+    const where = this.#place(at);
+    if (where !== undefined)
+      return inputError(what, {
+        where,
+        why,
+        next: `${next}, or put literal text between {% raw %} and {% endraw %}`,
+      });
+    return inputError(what, {
+      why: `it is character ${at + 1} of the value${why === undefined ? '' : `, and ${why}`}`,
+      next: `${next}, or mark the value as literal text with !unsafe`,
+    });
+  }
 }
