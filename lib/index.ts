@@ -6,8 +6,8 @@ export type {
   InterfaceFacts,
   NetworkFacts,
   OsFacts,
-} from './adhoc/fact-types.ts';
-export { hostFacts } from './adhoc/host-facts.ts';
+} from './model/vars/fact-types.ts';
+export { hostFacts } from './facts/host-facts.ts';
 export { inventoryPlay } from './adhoc/inventory-play.ts';
 export type { CommandOptions, Connection, Exit } from './connection/connection.ts';
 export {

@@ -3,7 +3,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { InventoryHost } from '../inventory/inventory.ts';
 import { withoutTemplates } from '../inventory/vars/templates.ts';
-import type { HostFacts } from './fact-types.ts';
+import type { HostFacts } from '../model/vars/fact-types.ts';
 
 /** Increases when the facts change, so that older files are not used. */
 const VERSION = 1;

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HostFacts } from '../../lib/adhoc/fact-types.ts';
+import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
 import { factsWork } from '../../lib/adhoc/facts.ts';
 import { factsCache } from '../../lib/adhoc/facts-cache.ts';
 import { connectLocal } from '../../lib/connection/local.ts';

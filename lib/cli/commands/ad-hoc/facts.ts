@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import type { HostFacts } from '../../../adhoc/fact-types.ts';
+import type { HostFacts } from '../../../model/vars/fact-types.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';

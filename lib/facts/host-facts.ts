@@ -1,7 +1,7 @@
 import { defineFact, type Reply } from '../model/fact.ts';
 import { sh } from '../util/sh.ts';
 import { diskFacts, networkFacts } from './device-facts.ts';
-import type { HostFacts, OsFacts } from './fact-types.ts';
+import type { HostFacts, OsFacts } from '../model/vars/fact-types.ts';
 
 /** Each part begins with a line `@NAME`. Optional programs may be missing: then their part is empty. */
 const script = sh`has() { command -v "$1" >/dev/null 2>&1; }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { hostname } from 'node:os';
 import { factsText } from '../../lib/adhoc/facts-text.ts';
-import { hostFacts } from '../../lib/adhoc/host-facts.ts';
-import { localSession } from './site.ts';
+import { hostFacts } from '../../lib/facts/host-facts.ts';
+import { localSession } from '../adhoc/site.ts';
 
 const GiB = 1024 ** 3;
 

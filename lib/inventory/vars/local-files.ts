@@ -1,0 +1,57 @@
+// The files of the controller that templates read.
+import { isUtf8 } from 'node:buffer';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { reserve } from '../../template/budget.ts';
+import type { TemplateFile } from '../../template/scope.ts';
+import { text } from '../../template/values.ts';
+import { inputError, messageOf } from '../../util/errors.ts';
+import { expandHome } from '../../util/files/home.ts';
+import { VaultedSecret } from '../../vault/current.ts';
+import { isVaultText } from '../../vault/envelope.ts';
+
+/** The text for `lookup('file', …)`. An encrypted file makes the result a secret. @throws PlayError `input` */
+export function readLookup(path: string, folders: readonly string[]): string {
+  const subject = `the file "${path}" of a lookup`;
+  const candidates = placesOf(path, folders, 'files');
+  const file = candidates.find(existsSync);
+  if (file === undefined) {
+    throw inputError(`${subject} does not exist`, {
+      why: `it is in none of these places:\n${candidates.join('\n')}`,
+      next: 'correct the path',
+    });
+  }
+  const content = bytesOf(file, subject).toString();
+  return isVaultText(content) ? text(new VaultedSecret(content, { file })) : content;
+}
+
+/** The template that another one names; undefined if it is in none of the folders. */
+export function findTemplate(name: string, folders: readonly string[]): TemplateFile | undefined {
+  const path = placesOf(name, folders, 'templates').find(existsSync);
+  return path === undefined ? undefined : readTemplate(path);
+}
+
+/** @throws PlayError `input` */
+export function readTemplate(path: string): TemplateFile {
+  const subject = `the template ${path}`;
+  const bytes = bytesOf(path, subject);
+  if (!isUtf8(bytes)) throw inputError(`${subject} is not valid UTF-8`, { next: 'convert it with iconv' });
+  const content = bytes.toString();
+  if (!isVaultText(content)) return { path, text: content };
+  throw inputError(`${subject} is encrypted`, { next: 'decrypt it, and move its secrets to encrypted variables' });
+}
+
+/** As in Ansible, the subfolder of each folder comes first. */
+function placesOf(path: string, folders: readonly string[], subfolder: string): readonly string[] {
+  const expanded = expandHome(path);
+  return [...new Set(folders.flatMap((folder) => [resolve(folder, subfolder, expanded), resolve(folder, expanded)]))];
+}
+
+function bytesOf(path: string, subject: string): Buffer {
+  try {
+    reserve(statSync(path).size);
+    return readFileSync(path);
+  } catch (cause) {
+    throw inputError(`${subject} can't be read`, { why: messageOf(cause), next: 'check the path', cause });
+  }
+}

@@ -1,0 +1,52 @@
+import { factBook } from '../../../inventory/facts/book.ts';
+import type { Vars } from '../../../inventory/inventory.ts';
+import { renderTemplate } from '../../../inventory/vars/template-file.ts';
+import type { HostScope } from '../../../inventory/vars/template-scope.ts';
+import { asRefusal, overlay } from '../../../inventory/vars/templates.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { Task } from '../../../model/task.ts';
+import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
+import { asPlayError } from '../../../util/errors.ts';
+import { Mistakes } from '../../../util/mistakes.ts';
+
+/** What the templates of a step see on one host. */
+export interface Rendering extends HostScope {
+  /** Those of `-e`. */
+  readonly extra: Vars;
+  /** The variables of the role or the play, and those that describe the run. */
+  layers(): readonly CheckedVars[];
+  /** The template of another task is not rendered: its variables may be missing. */
+  selected(task: Task): boolean;
+}
+
+/**
+ * The tasks with their templates rendered. One that lacks facts stays as it is, and the book of facts knows.
+ * @throws PlayError `input` with the mistakes of all templates
+ */
+export function renderTasks(tasks: readonly Task[], rendering: Rendering): readonly Task[] {
+  if (!tasks.some(isTemplatedTask)) return tasks;
+  const { host, extra } = rendering;
+  const vars = ([extra, ...rendering.layers()] as readonly Vars[]).reduce(overlay, host.vars);
+  const mistakes = new Mistakes();
+  const missing: string[] = [];
+  const all = tasks.map((task) => {
+    if (!isTemplatedTask(task) || !rendering.selected(task)) return task;
+    const attempt = mistakes.attempt(() => factBook().attempt(() => rendered(task, vars, rendering)));
+    missing.push(...(attempt?.missing ?? []));
+    return attempt === undefined || attempt.missing ? task : attempt.value;
+  });
+  if (mistakes.error) throw asRefusal(mistakes.error);
+  if (missing.length > 0) factBook().miss(missing, 'template');
+  return all;
+}
+
+function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: Rendering): Task {
+  const { template, title, options, blocks } = task;
+  const own = Object.entries(template.vars).filter(([name, value]) => value !== undefined && !Object.hasOwn(extra, name));
+  try {
+    const text = renderTemplate(template, overlay(vars, Object.fromEntries(own) as Vars), { host, inventory });
+    return { ...task.withText(text), title, options, ...(blocks && { blocks }) };
+  } catch (thrown) {
+    throw asPlayError(thrown, 'input', { host: host.name, task: title });
+  }
+}

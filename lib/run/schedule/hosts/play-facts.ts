@@ -1,0 +1,57 @@
+import { gatheredFacts } from '../../../facts/gathered.ts';
+import { factBook, type Gathered } from '../../../inventory/facts/book.ts';
+import type { StepMode } from '../../prepare/steps/step-context.ts';
+
+/** The facts that one batch of a play has read. Each host is asked at most once, and only if its facts are used. */
+export class PlayFacts {
+  readonly #mode: Pick<StepMode, 'query' | 'warn'>;
+  readonly #known = new Map<string, Gathered | null>();
+  readonly #reading = new Map<string, Promise<void>>();
+
+  constructor(mode: Pick<StepMode, 'query' | 'warn'>) {
+    this.#mode = mode;
+  }
+
+  /** Reads the facts of these hosts, and lets variables see all that are known. */
+  async gather(hosts: Iterable<string>): Promise<void> {
+    await Promise.all(
+      [...hosts].map((name) => {
+        if (!this.#reading.has(name)) this.#reading.set(name, this.#read(name));
+        return this.#reading.get(name);
+      }),
+    );
+    factBook().use(this.#known);
+  }
+
+  /** The result of the code when it has all facts that it asks for. */
+  async settle<T>(code: () => T): Promise<T> {
+    for (;;) {
+      factBook().use(this.#known);
+      const attempt = factBook().attempt(code);
+      if (attempt.missing === undefined) return attempt.value;
+      await this.gather(attempt.missing);
+    }
+  }
+
+  /** The same for a step. It stops at the first missing fact, so then those of all its hosts are read. */
+  async settleStep<T>(step: () => Promise<T>, hosts: readonly string[]): Promise<T> {
+    const book = factBook();
+    for (;;) {
+      book.use(this.#known);
+      const [refused, known] = [book.refused.length, this.#known.size];
+      try {
+        return await step();
+      } catch (thrown) {
+        if (book.refused.length === refused) throw thrown;
+        await this.gather([...hosts, ...book.refused.slice(refused)]);
+        if (this.#known.size === known) throw thrown;
+      }
+    }
+  }
+
+  async #read(name: string): Promise<void> {
+    const found = (await this.#mode.query([{ name }], gatheredFacts())).get(name);
+    if (found === undefined) this.#mode.warn(`the facts of ${name} can't be read, so they are undefined`);
+    this.#known.set(name, found ?? null);
+  }
+}
