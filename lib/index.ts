@@ -1,13 +1,6 @@
 /// <reference types="node" preserve="true" />
 /** The public API for playbooks, roles and programs. */
-export type {
-  DiskFacts,
-  HostFacts,
-  InterfaceFacts,
-  NetworkFacts,
-  OsFacts,
-} from './model/vars/fact-types.ts';
-export { hostFacts } from './facts/host-facts.ts';
+
 export { inventoryPlay } from './adhoc/inventory-play.ts';
 export type { CommandOptions, Connection, Exit } from './connection/connection.ts';
 export {
@@ -23,6 +16,7 @@ export type { HostKeyChecking } from './connection/ssh/target.ts';
 export { VarReader } from './connection/var-reader.ts';
 export type { Host, KnownHost, Question } from './deprecated/names.ts';
 export { defineTask, type ProbeTaskType, type TaskType } from './deprecated/task-type.ts';
+export { hostFacts } from './facts/host-facts.ts';
 export {
   defineInventory,
   type GivenValue,
@@ -83,6 +77,7 @@ export {
   type PlaybookInput,
   type PlaybookMade,
   type PlayHost,
+  type TaskHost,
 } from './model/play.ts';
 export { predicted } from './model/resources/predicted.ts';
 export type { Properties, PropertiesOf, Resource, ResourceKinds } from './model/resources/resource.ts';
@@ -113,6 +108,13 @@ export {
   uploadedPath,
   type Wait,
 } from './model/task.ts';
+export type {
+  DiskFacts,
+  HostFacts,
+  InterfaceFacts,
+  NetworkFacts,
+  OsFacts,
+} from './model/vars/fact-types.ts';
 export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
 export type { Connect, RunOptions, Selection } from './run/options.ts';
 export { type RunResult, run } from './run/run.ts';

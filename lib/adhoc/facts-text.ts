@@ -1,5 +1,5 @@
-import { aligned } from '../util/text/aligned.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
+import { aligned } from '../util/text/aligned.ts';
 
 /** The facts of hosts as text: a table, or for a single host one line for each fact. */
 export function factsText(found: ReadonlyMap<string, HostFacts>): string {

@@ -1,8 +1,8 @@
+import { hostFacts } from '../facts/host-facts.ts';
+import type { HostFacts } from '../model/vars/fact-types.ts';
 import type { HostWork } from '../run/prepare/work.ts';
 import { PlayError } from '../util/errors.ts';
-import type { HostFacts } from '../model/vars/fact-types.ts';
 import type { FactsCache } from './facts-cache.ts';
-import { hostFacts } from '../facts/host-facts.ts';
 
 /**
  * Reads the facts of each host.

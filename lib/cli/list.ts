@@ -10,6 +10,8 @@ import { stagesOf } from '../run/prepare/steps/stage.ts';
 import { TagBook } from '../run/prepare/steps/tag-book.ts';
 import { refuseUnknownTags } from '../run/prepare/steps/unknown-tags.ts';
 
+const MORE = '    (more tasks, which depend on facts of the hosts)';
+
 /** `--list-hosts`: the hosts of each play. */
 export async function listHosts(
   playbook: Playbook | ParametricPlaybook,
@@ -67,7 +69,7 @@ async function tasksOf(play: PlannedPlay, options: RunOptions, extra: ExtraVars)
     if (!begun) lines.push(isOwn ? '  tasks' : `  role ${stage.role}`);
     begun = !stage.last;
     try {
-      const { tasks } = await layOutOffline(stage, play, options);
+      const { tasks, needsFacts } = await layOutOffline(stage, play, options);
       lines.push(
         ...titles(
           tasks.map((own) =>
@@ -78,10 +80,11 @@ async function tasksOf(play: PlannedPlay, options: RunOptions, extra: ExtraVars)
           ),
         ),
       );
+      if (needsFacts) lines.push(MORE);
     } catch (thrown) {
       if (isOwn) throw thrown;
       // A step that needs facts of its hosts has no tasks yet.
-      lines.push('    (more tasks, which depend on facts of the hosts)');
+      lines.push(MORE);
     }
   }
   return lines;

@@ -1,3 +1,4 @@
+import { factBook } from '../inventory/facts/book.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
@@ -55,7 +56,7 @@ function unreadable({ hosts }: Inventory): readonly string[] {
   for (const host of hosts.values()) {
     for (const name of Object.keys(host.vars)) {
       try {
-        void host.vars[name];
+        factBook().attempt(() => host.vars[name]);
       } catch (thrown) {
         if (!(thrown instanceof PlayError)) throw thrown;
         found.add(`${filePlace(thrown.where)} ${thrown.what}; this is an error only for a play that uses it`);

@@ -66,9 +66,18 @@ function memory({ file }: Output): Facts {
 /** As in Ansible, only those of a device or a server. */
 function mounts({ typed, file }: Output): readonly Facts[] {
   return file('/proc/mounts').flatMap((line) => {
-    const [device = '', mount, fstype, options] = line.split(' ').map((word) => word.replaceAll('\\040', ' '));
+    const [device = '', mount, fstype, options] = line
+      .split(' ')
+      .map((word) => word.replaceAll('\\040', ' '));
     if (!/^\/|:\//.test(device)) return [];
     const disk = typed.disks.find((each) => each.device === device);
-    return present({ mount, device, fstype, options, size_total: disk?.size, size_available: disk?.available });
+    return present({
+      mount,
+      device,
+      fstype,
+      options,
+      size_total: disk?.size,
+      size_available: disk?.available,
+    });
   });
 }

@@ -1,7 +1,13 @@
 import { type Facts, type Output, present } from './output.ts';
 
 /** By the kernel's number for the type of a link. */
-const TYPES: Readonly<Record<string, string>> = { 1: 'ether', 32: 'infiniband', 512: 'ppp', 772: 'loopback', 65534: 'tunnel' };
+const TYPES: Readonly<Record<string, string>> = {
+  1: 'ether',
+  32: 'infiniband',
+  512: 'ppp',
+  772: 'loopback',
+  65534: 'tunnel',
+};
 
 interface Address {
   readonly device: string;
@@ -25,7 +31,15 @@ export function networkFacts(output: Output): Facts {
     const [gateway, device, address] = ['via', 'dev', 'src'].map((word) => wordAfter(word, route));
     const { macaddress, mtu, type } = links.find((link) => link['device'] === device) ?? {};
     const own = addresses.find(({ facts }) => facts.address === address)?.facts;
-    return present({ gateway, interface: device, ...own, macaddress, mtu, type, alias: isV6 ? undefined : device });
+    return present({
+      gateway,
+      interface: device,
+      ...own,
+      macaddress,
+      mtu,
+      type,
+      alias: isV6 ? undefined : device,
+    });
   };
   return {
     // As in Ansible, a host without the program `ip` has none of these.
@@ -50,7 +64,8 @@ function wordAfter(word: string, line: string): string | undefined {
 }
 
 function addressOf(line: string): readonly Address[] {
-  const [, device, six, address, prefix = '32'] = /^\d+:\s+(\S+)\s+inet(6?) ([^\s/]+)(?:\/(\d+))?/.exec(line) ?? [];
+  const [, device, six, address, prefix = '32'] =
+    /^\d+:\s+(\S+)\s+inet(6?) ([^\s/]+)(?:\/(\d+))?/.exec(line) ?? [];
   if (device === undefined || address === undefined) return [];
   if (six) return [{ device, isV6: true, facts: { address, prefix, scope: wordAfter('scope', line) } }];
   const masked = (bytes: string) =>
@@ -84,8 +99,12 @@ function linkOf(line: string, addresses: readonly Address[], { part, file }: Out
 
 function resolver(lines: readonly string[]): Facts {
   const after = (keyword: string) =>
-    lines.map((line) => line.trim().split(/\s+/)).flatMap(([first, ...rest]) => (first === keyword ? [rest] : []));
-  const options = after('options').at(-1)?.map((option) => [...option.split(':'), true]);
+    lines
+      .map((line) => line.trim().split(/\s+/))
+      .flatMap(([first, ...rest]) => (first === keyword ? [rest] : []));
+  const options = after('options')
+    .at(-1)
+    ?.map((option) => [...option.split(':'), true]);
   return present({
     nameservers: unlessEmpty(after('nameserver').flat()),
     domain: after('domain').at(-1)?.[0],

@@ -1,7 +1,7 @@
 import { defineFact, type Reply } from '../model/fact.ts';
+import type { HostFacts, OsFacts } from '../model/vars/fact-types.ts';
 import { sh } from '../util/sh.ts';
 import { diskFacts, networkFacts } from './device-facts.ts';
-import type { HostFacts, OsFacts } from '../model/vars/fact-types.ts';
 
 /** Each part begins with a line `@NAME`. Optional programs may be missing: then their part is empty. */
 const script = sh`has() { command -v "$1" >/dev/null 2>&1; }
@@ -44,7 +44,8 @@ echo @end`;
  */
 export const hostFacts = defineFact<HostFacts>({ name: 'facts of the host', script, parse });
 
-function parse({ stdout, stderr }: Reply): HostFacts {
+/** Returns a function that gives the lines after `@NAME`. */
+export function partsOf({ stdout, stderr }: Reply): (name: string) => readonly string[] {
   const parts = new Map<string, string[]>();
   let lines: string[] = [];
   for (const line of stdout.split('\n')) {
@@ -56,7 +57,11 @@ function parse({ stdout, stderr }: Reply): HostFacts {
     }
   }
   if (!parts.has('end')) throw new Error(`the host's facts are incomplete: ${stderr}`);
-  const part = (name: string) => (parts.get(name) ?? []).filter((line) => line !== '');
+  return (name) => (parts.get(name) ?? []).filter((line) => line !== '');
+}
+
+function parse(reply: Reply): HostFacts {
+  const part = partsOf(reply);
   const first = (name: string) => part(name)[0]?.trim();
   const [hostname = '', kernel = '', arch = ''] = part('uname');
   const [count = '1', model = ''] = part('cpu');

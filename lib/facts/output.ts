@@ -19,5 +19,7 @@ export function present(facts: Facts): Facts {
 
 /** The values of the lines `NAME: VALUE`. */
 export function valuesOf(lines: readonly string[], name: string): readonly string[] {
-  return lines.filter((line) => line.split(':', 1)[0]?.trim() === name).map((line) => line.replace(/^.*?:/, '').trim());
+  return lines
+    .filter((line) => line.split(':', 1)[0]?.trim() === name)
+    .map((line) => line.replace(/^.*?:/, '').trim());
 }

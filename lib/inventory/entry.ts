@@ -13,3 +13,8 @@ export interface Entry {
   /** Where the first template in the value is; templates marked `!unsafe` don't count. */
   readonly template?: Place | undefined;
 }
+
+/** The key as templates see it: `80` without quotes is a number. */
+export function typedKey({ key, isString }: Entry): string | number {
+  return !isString && String(Number(key)) === key ? Number(key) : key;
+}

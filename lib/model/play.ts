@@ -5,6 +5,7 @@ import type { Gate } from './flow/gate.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
 import type { Task } from './task.ts';
+import type { HostFacts } from './vars/fact-types.ts';
 import type { VarsOf, VarsSchema } from './vars/schema.ts';
 
 /**
@@ -12,6 +13,12 @@ import type { VarsOf, VarsSchema } from './vars/schema.ts';
  * schema declares.
  */
 export type PlayHost<V = Vars> = Omit<RoleHost<CheckedVars>, 'vars' | 'inventoryVars'> & { readonly vars: V };
+
+/** What the function of a play's tasks gets: a host with its facts. */
+export type TaskHost<V = Vars> = PlayHost<V> & {
+  /** They are read from the host when a play first uses them, in one round trip. The function is then called again. */
+  readonly facts: HostFacts;
+};
 
 /** The order of a play's hosts, as in Ansible. */
 export type HostOrder = 'inventory' | 'reverse_inventory' | 'sorted' | 'reverse_sorted' | 'shuffle';
@@ -28,7 +35,7 @@ export interface Play {
    */
   readonly vars?: VarsSchema;
   /** The play's own tasks. They run after its roles. */
-  readonly tasks?: readonly Task[] | ((host: PlayHost) => readonly Task[]);
+  readonly tasks?: readonly Task[] | ((host: TaskHost) => readonly Task[]);
   /**
    * The batch size: a number, `'30%'`, or a list of them. After a host fails, no further batch starts, unless `maxFailed`
    * allows it.
@@ -52,7 +59,7 @@ export interface Play {
   /** Conditions that must hold before the first batch, between batches and after the last one. */
   readonly gates?: readonly Gate[];
   /** Tasks that revert a batch. If a host fails, they run on all hosts of its batch. */
-  readonly undo?: readonly Task[] | ((host: PlayHost) => readonly Task[]);
+  readonly undo?: readonly Task[] | ((host: TaskHost) => readonly Task[]);
   /**
    * If a host fails or its connection is lost, the other hosts finish this play, and then the run ends. Only plays with
    * `always` still start. As in Ansible's `any_errors_fatal`, with one difference: a host that was unreachable from the start
@@ -130,7 +137,7 @@ export function definePlaybook(playbook: Playbook): Playbook {
 type PlayVars<S> = S extends VarsSchema ? (VarsSchema extends S ? Vars : VarsOf<S>) : Vars;
 
 /** Tasks of a play: a list, or a function of each host. */
-type TasksOf<S> = readonly Task[] | ((host: PlayHost<PlayVars<S>>) => readonly Task[]);
+type TasksOf<S> = readonly Task[] | ((host: TaskHost<PlayVars<S>>) => readonly Task[]);
 
 /**
  * Defines a play with typed variables for its tasks:

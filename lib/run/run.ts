@@ -1,6 +1,8 @@
 import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
+import type { Vars } from '../inventory/inventory.ts';
 import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
+import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { HostRecap, RunEvent, TaskRef } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
@@ -172,5 +174,9 @@ function secretsOf(plays: readonly PlannedPlay[]): readonly Secret[] {
     if (value instanceof Secret) return [value];
     return typeof value === 'object' && value !== null ? Object.values(value).flatMap(within) : [];
   };
-  return plays.flatMap(({ roles }) => roles.flatMap(({ vars }) => [...vars.values()].flatMap(within)));
+  return plays.flatMap(({ roles }) =>
+    roles.flatMap(({ vars, usesFacts }) =>
+      [...vars.values()].flatMap((own) => within(usesFacts ? withoutTemplates(own as Vars) : own)),
+    ),
+  );
 }

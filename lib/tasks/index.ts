@@ -10,6 +10,7 @@ export { type DirectoryWant, directory } from './files/directory.ts';
 export { type Attributes, type Backup, type FileWant, file, type Validate } from './files/file.ts';
 export { type LinkWant, link } from './files/link.ts';
 export { type PermissionsWant, permissions } from './files/permissions.ts';
+export { type TemplateWant, template } from './files/template.ts';
 export { type TouchWant, touch } from './files/touch.ts';
 export { type PackageWant, packages } from './packages/package.ts';
 export {

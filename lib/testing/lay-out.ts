@@ -2,8 +2,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, Inventory, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
+import { namedHost } from '../run/prepare/hosts-of.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
+import { renderTasks } from '../run/prepare/steps/render-tasks.ts';
 
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;
@@ -72,7 +74,11 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
   const tasks = new Map<string, Task[]>(play.hosts.map(({ name }) => [name, []]));
   for (const step of use.steps) {
     const layout = await step(context);
-    for (const host of hosts) tasks.get(host.name)?.push(...layout(host));
+    for (const view of hosts) {
+      const host = namedHost(view.name, inventory);
+      const rendering = { host, inventory, extra: {}, layers: () => [view.vars], selected: () => true };
+      tasks.get(host.name)?.push(...renderTasks(layout(view), rendering));
+    }
   }
   return {
     tasks: Object.fromEntries(tasks),

@@ -3,11 +3,11 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
 import { factsWork } from '../../lib/adhoc/facts.ts';
 import { factsCache } from '../../lib/adhoc/facts-cache.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
+import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
 import { runWork } from './site.ts';
 
 describe('saved facts', () => {

@@ -3,7 +3,8 @@ import { isTypo } from '../../util/text/nearest.ts';
 const words = (text: string): readonly string[] => text.split(/\s+/);
 
 /** The facts of Ansible that a run can read, without the prefix `ansible_`. Each network interface is one more. */
-export const FACTS = words(`all_ipv4_addresses all_ipv6_addresses apparmor architecture date_time default_ipv4 default_ipv6
+export const FACTS =
+  words(`all_ipv4_addresses all_ipv6_addresses apparmor architecture date_time default_ipv4 default_ipv6
   distribution distribution_major_version distribution_minor_version distribution_release distribution_version dns domain
   effective_group_id effective_user_id env fips fqdn hostname interfaces kernel kernel_version local lsb machine machine_id
   memfree_mb memory_mb memtotal_mb mounts nodename os_family pkg_mgr processor_cores processor_count processor_nproc
@@ -17,5 +18,9 @@ export const OTHER_FACTS =
 
 /** Whether a host may have such an interface: `eth0`, `wan`, `br_ex`. Other names, such as `admin_name`, are the user's own. */
 export function canBeInterface(name: string): boolean {
-  return name.length <= 15 && /\d|^br_|^[^_]+$/.test(name) && !FACTS.some((fact) => fact.length > 3 && isTypo(name, fact));
+  return (
+    name.length <= 15 &&
+    /\d|^br_|^[^_]+$/.test(name) &&
+    !FACTS.some((fact) => fact.length > 3 && isTypo(name, fact))
+  );
 }

@@ -1,5 +1,5 @@
 import { LazyMap, simplified, Undefined, valueAt } from '../../template/values.ts';
-import { unavailable } from '../vars/unavailable.ts';
+import { SETTINGS, unavailable } from '../vars/unavailable.ts';
 import { factBook, requireFacts } from './book.ts';
 import { canBeInterface, FACTS, OTHER_FACTS } from './names.ts';
 
@@ -10,7 +10,11 @@ export const FACT_VARS = ['facts', ...FACTS].map((name) => PREFIX + name);
 
 /** Whether a variable that nobody sets may be a fact. */
 export function canBeFact(name: string): boolean {
-  return name.startsWith(PREFIX) && (FACT_VARS.includes(name) || (!unavailable(name) && canBeInterface(name.slice(PREFIX.length))));
+  return (
+    name.startsWith(PREFIX) &&
+    (FACT_VARS.includes(name) ||
+      (!SETTINGS.test(name) && !unavailable(name) && canBeInterface(name.slice(PREFIX.length))))
+  );
 }
 
 /** The value of such a variable in a template; `undefined` if the host does not have it. */

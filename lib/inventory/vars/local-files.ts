@@ -38,13 +38,19 @@ export function readTemplate(path: string): TemplateFile {
   if (!isUtf8(bytes)) throw inputError(`${subject} is not valid UTF-8`, { next: 'convert it with iconv' });
   const content = bytes.toString();
   if (!isVaultText(content)) return { path, text: content };
-  throw inputError(`${subject} is encrypted`, { next: 'decrypt it, and move its secrets to encrypted variables' });
+  throw inputError(`${subject} is encrypted`, {
+    next: 'decrypt it, and move its secrets to encrypted variables',
+  });
 }
 
 /** As in Ansible, the subfolder of each folder comes first. */
 function placesOf(path: string, folders: readonly string[], subfolder: string): readonly string[] {
   const expanded = expandHome(path);
-  return [...new Set(folders.flatMap((folder) => [resolve(folder, subfolder, expanded), resolve(folder, expanded)]))];
+  return [
+    ...new Set(
+      folders.flatMap((folder) => [resolve(folder, subfolder, expanded), resolve(folder, expanded)]),
+    ),
+  ];
 }
 
 function bytesOf(path: string, subject: string): Buffer {

@@ -2,9 +2,9 @@ import { dirname } from 'node:path';
 import { renderFile } from '../../template/template.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import type { Vars } from '../inventory.ts';
+import { scopeWith } from './evaluation.ts';
 import { readTemplate } from './local-files.ts';
 import type { HostScope } from './template-scope.ts';
-import { scopeWith } from './templates.ts';
 
 interface Rendered {
   readonly source: string;
@@ -15,7 +15,11 @@ interface Rendered {
 }
 
 /** The text of a template file with these variables. The files are read each time. @throws PlayError `input` */
-export function renderTemplate({ source, folder, ...options }: Rendered, vars: Vars, host: HostScope): string | Secret {
+export function renderTemplate(
+  { source, folder, ...options }: Rendered,
+  vars: Vars,
+  host: HostScope,
+): string | Secret {
   const own = dirname(source);
   // The folder of an Ansible role.
   const role = /^(.*)\/templates\//.exec(source)?.[1] ?? own;

@@ -1,19 +1,22 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { reserve } from '../../template/budget.ts';
 import { isUndefinedError } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
 import { LazyMap, Undefined } from '../../template/values.ts';
-import { inputError, messageOf, type Place } from '../../util/errors.ts';
-import { expandHome } from '../../util/files/home.ts';
+import type { Place } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import { factBook } from '../facts/book.ts';
+import { canBeFact, FACT_VARS, factVar } from '../facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../inventory.ts';
+import { findTemplate, readLookup } from './local-files.ts';
 import { unavailable } from './unavailable.ts';
 
 /** A host, and the inventory with the other hosts that its templates can refer to. */
 export interface HostScope {
   readonly host: InventoryHost;
   readonly inventory: Inventory;
+  /** Only for a template file: where to look first for the files that it names. */
+  readonly folders?: readonly string[];
 }
 
 /** Variables that Ansible sets itself and that are known from the inventory alone. */
@@ -52,12 +55,30 @@ export function scopeOf(
   scope: HostScope | undefined,
   readVariable: ReadVariable,
 ): (where: Place) => Scope {
-  return (where) => ({
-    read: (name) => readName(name, vars, scope, readVariable),
-    advice: (name) =>
-      didYouMean(name, [...Object.keys(vars), ...(scope === undefined ? [] : Object.keys(MAGIC))]),
-    file: (path) => readLookup(path, where, scope?.inventory.playbookFolder),
-  });
+  return ({ file = '' }) => {
+    // As for Ansible, the folder of the playbook comes before that of the file with the template.
+    const folders = () => [...(scope?.folders ?? []), scope?.inventory.playbookFolder ?? '.', dirname(file)];
+    return {
+      read(name) {
+        const value = readName(name, vars, scope, readVariable);
+        return value === undefined ? usualValue(name, scope) : value;
+      },
+      advice: (name) =>
+        didYouMean(name, [
+          ...Object.keys(vars),
+          ...(scope === undefined ? [] : [...Object.keys(MAGIC), ...FACT_VARS]),
+        ]),
+      file: (path) => readLookup(path, folders()),
+      template: (name) => findTemplate(name, folders()),
+      isIncomplete: () => factBook().isIncomplete,
+    };
+  };
+}
+
+/** What Ansible gives to a variable that nobody sets. `hostvars` does not have it. */
+function usualValue(name: string, scope: HostScope | undefined): string | undefined {
+  if (name === 'ansible_managed') return 'Ansible managed';
+  return name === 'ansible_host' ? scope?.host.name : undefined;
 }
 
 function readName(
@@ -69,15 +90,12 @@ function readName(
   const magic = Object.hasOwn(MAGIC, name) ? MAGIC[name] : undefined;
   const value = scope && magic?.(scope, vars, readVariable);
   if (value !== undefined) return value;
-  if (Object.hasOwn(vars, name)) {
-    try {
-      return readVariable(vars, name);
-    } catch (thrown) {
-      // The filter "default" and the test "defined" accept it.
-      if (isUndefinedError(thrown)) return new Undefined(() => thrown);
-      throw thrown;
-    }
-  }
+  // The getters of facts are not enumerable.
+  if (Object.prototype.propertyIsEnumerable.call(vars, name))
+    return orUndefined(() => readVariable(vars, name));
+  if (scope && canBeFact(name)) return factVar(scope.host.name, name);
+  // Files test whether they are rendered in a loop.
+  if (scope?.folders && name === 'item') return undefined;
   const refusal = unavailable(name);
   if (refusal !== undefined) throw refusal;
   return undefined;
@@ -98,28 +116,12 @@ function inventoryFile(host: InventoryHost): string | undefined {
   return file !== undefined && existsSync(file) ? resolve(file) : undefined;
 }
 
-/** A relative path starts from the folder of the playbook, as for Ansible, or else from the file with the template. */
-function readLookup(path: string, { file = '' }: Place, playbookFolder = process.cwd()): string {
-  const expanded = expandHome(path);
-  const folders = [resolve(playbookFolder), dirname(resolve(file))];
-  const candidates = folders.flatMap((folder) => [
-    resolve(folder, 'files', expanded),
-    resolve(folder, expanded),
-  ]);
-  const found = candidates.find((each) => existsSync(each));
+/** A variable that uses an undefined one is undefined, too: the filter `default` and the test `defined` accept it. */
+export function orUndefined(read: () => unknown): unknown {
   try {
-    if (found !== undefined) {
-      reserve(statSync(found).size);
-      return readFileSync(found, 'utf8');
-    }
-  } catch (error) {
-    throw inputError(`the file "${path}" of a lookup can't be read`, {
-      why: messageOf(error),
-      cause: error,
-    });
+    return read();
+  } catch (thrown) {
+    if (isUndefinedError(thrown)) return new Undefined(() => thrown);
+    throw thrown;
   }
-  throw inputError(`the file "${path}" of a lookup does not exist`, {
-    why: `it is in none of these places:\n${[...new Set(candidates)].join('\n')}`,
-    next: 'correct the path',
-  });
 }

@@ -1,37 +1,15 @@
-import { budgeted } from '../../template/budget.ts';
-import { withPlace } from '../../template/errors.ts';
-import type { Scope } from '../../template/scope.ts';
-import { evaluateTemplate, isTemplate } from '../../template/template.ts';
-import { simplified } from '../../template/values.ts';
-import { inputError, type Place, PlayError } from '../../util/errors.ts';
-import { refuseDeep } from '../../util/limits.ts';
-import { Secret } from '../../util/secrets/secret.ts';
+import { isTemplate } from '../../template/template.ts';
+import type { Place } from '../../util/errors.ts';
 import type { Inventory, InventoryHost, Value, Vars } from '../inventory.ts';
-import { numberWarning, specialNumber } from './special-numbers.ts';
-import { type HostScope, scopeOf } from './template-scope.ts';
+import { getters, hosts, isTemplateRefusal, read, templatesIn, unmarked } from './evaluation.ts';
+import { numberWarning } from './special-numbers.ts';
 
 export { isTemplate };
 
-/** Variables with at least one template, and the errors of templates. */
+/** Variables with at least one template. */
 const templated = new WeakSet<object>();
-const failures = new WeakSet<PlayError>();
-/** The host whose variables these are. */
-const hosts = new WeakMap<object, HostScope>();
-/** What the getter of a variable evaluates. */
-const getters = new WeakMap<object, { readonly raw: Value; readonly where: Place }>();
-/** Values that were evaluated already, by name. */
-const known = new WeakMap<object, Map<string, Evaluated>>();
 /** Results of {@link overlay}, so that their values are evaluated only once. */
 const overlays = new WeakMap<object, WeakMap<object, Vars>>();
-/** For each list and map that was read from a file: the places of the templates directly in it. */
-const templatesIn = new WeakMap<object, ReadonlyMap<string | number, Place>>();
-
-interface Evaluated {
-  readonly value: Value;
-  /** The value as other templates see it: `2.0` keeps its fraction. */
-  readonly inTemplates: unknown;
-}
-
 /** An item of a list, or an entry of a map; `template` is where its first template is. */
 interface Item {
   readonly key?: string;
@@ -128,11 +106,6 @@ export function readableVars(vars: Vars): Vars {
   );
 }
 
-/** Whether an error was thrown by reading a variable that contains a template. */
-export function isTemplateRefusal(thrown: unknown): thrown is PlayError {
-  return thrown instanceof PlayError && failures.has(thrown);
-}
-
 /** Warnings for numbers of a host that have another value in Ansible, one sentence each. */
 export function numberWarnings(vars: Vars): readonly string[] {
   if (!templated.has(vars)) return [];
@@ -149,98 +122,6 @@ export function numberWarnings(vars: Vars): readonly string[] {
     const source = get && getters.get(get);
     return source === undefined ? [] : within(name, source.raw, source.where);
   });
-}
-
-/** The variables that are being evaluated, the outermost first. */
-const open: { readonly vars: Vars; readonly name: string }[] = [];
-
-function read(vars: Vars, name: string, raw: Value, where: Place): Evaluated {
-  const values = known.get(vars) ?? new Map<string, Evaluated>();
-  known.set(vars, values);
-  const before = values.get(name);
-  if (before !== undefined) return before;
-  const scope = hosts.get(vars);
-  try {
-    refuseCycle(vars, name);
-    refuseDeep(open.length + 1, 'the chain of variables that use each other');
-    open.push({ vars, name });
-    try {
-      const inTemplates = budgeted(() => evaluated(raw, where, scopeOf(vars, scope, readInTemplate)));
-      const result = { value: simplified(inTemplates) as Value, inTemplates };
-      values.set(name, result);
-      return result;
-    } finally {
-      open.pop();
-    }
-  } catch (thrown) {
-    // The error of another variable's template names that variable.
-    if (!(thrown instanceof PlayError) || failures.has(thrown)) throw thrown;
-    const what = `the variable ${name} can't be evaluated: ${thrown.what}`;
-    const placed = withPlace(thrown, { host: scope?.host.name, ...where }, what);
-    failures.add(placed);
-    throw placed;
-  }
-}
-
-function readInTemplate(vars: Vars, name: string): unknown {
-  const { [name]: value } = vars;
-  return known.get(vars)?.get(name)?.inTemplates ?? value;
-}
-
-function refuseCycle(vars: Vars, name: string): void {
-  const start = open.findIndex((each) => each.vars === vars && each.name === name);
-  if (start < 0) return;
-  const names = [...open.slice(start), { vars, name }].map((each) => {
-    const host = each.vars === vars ? undefined : hosts.get(each.vars)?.host.name;
-    return host === undefined ? each.name : `hostvars['${host}'].${each.name}`;
-  });
-  throw inputError(`it refers to itself: ${names.join(' → ')}`, {
-    next: 'give one of them a value that does not depend on the others',
-  });
-}
-
-/** A value in which all templates are evaluated. */
-function evaluated(value: unknown, where: Place, scopeAt: (where: Place) => Scope): unknown {
-  try {
-    if (value instanceof Secret) return secretTemplate(value, scopeAt(where));
-    if (typeof value === 'string') return evaluateTemplate(value, scopeAt(where));
-    if (typeof value === 'number') return specialNumber(value, where);
-  } catch (thrown) {
-    throw thrown instanceof PlayError && !failures.has(thrown) ? withPlace(thrown, where) : thrown;
-  }
-  if (typeof value !== 'object' || value === null) return value;
-  const places = templatesIn.get(value) ?? unmarked(value, where);
-  const item = (key: string | number, each: unknown) => {
-    const place = places.get(key);
-    return place === undefined ? each : evaluated(each, place, scopeAt);
-  };
-  if (Array.isArray(value)) return value.map((each, i) => item(i, each));
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, item(key, each)]));
-}
-
-/** A value that was not read from a file: every text in it can be a template. */
-function unmarked(value: object, where: Place): ReadonlyMap<string | number, Place> {
-  const hasTemplate = (item: unknown): boolean =>
-    typeof item === 'string'
-      ? isTemplate(item)
-      : typeof item === 'object' && item !== null && Object.values(item).some(hasTemplate);
-  const entries: [string | number, unknown][] = Array.isArray(value)
-    ? [...value.entries()]
-    : Object.entries(value);
-  return new Map(entries.flatMap(([key, item]) => (hasTemplate(item) ? [[key, where] as const] : [])));
-}
-
-/** A template in an encrypted file: its value is a secret, and so is the text of its expressions. */
-function secretTemplate(template: Secret, scope: Scope): unknown {
-  try {
-    const value = evaluateTemplate(template.reveal(), scope);
-    return typeof value === 'string' || typeof value === 'number' ? new Secret(String(value)) : value;
-  } catch (thrown) {
-    if (!(thrown instanceof PlayError) || failures.has(thrown)) throw thrown;
-    throw inputError('its template is wrong', {
-      why: 'the details are not shown, because the value is secret',
-    });
-  }
 }
 
 /** A variable as it is written, and where its first template is. Null if it is not set. */

@@ -1,7 +1,8 @@
 import { inputError, type PlayError } from '../../util/errors.ts';
+import { OTHER_FACTS } from '../facts/names.ts';
 
-/** Variables that may be missing: settings of connections. Other names with `ansible_` that nobody sets are facts. */
-const SETTINGS =
+/** Settings of connections: they may be missing, and are never facts. */
+export const SETTINGS =
   /^ansible_(?:ssh_(?!host_key_(?!checking$))|(?:become|sudo|su|paramiko|winrm|shell|scp|sftp|docker|podman|kubectl)_|(?:python_interpreter|host|port|user|password|pass|connection|become|private_key_file|private_key_passphrase|timeout|remote_tmp|network_os|group_priority|host_key_checking|async_dir)$)/;
 
 interface Reason {
@@ -54,22 +55,21 @@ const REASONS: readonly Reason[] = [
     next: 'write the value itself',
   },
   {
-    names: /^ansible_(?:version|config_file|playbook_python|inventory_sources|managed)$/,
+    names: /^ansible_(?:version|config_file|playbook_python|inventory_sources)$/,
     is: 'describes Ansible',
     why: 'ts-play runs without Ansible',
     next: 'write the value itself',
   },
   {
-    names: /^ansible_/,
-    is: "is a fact, and variables of an inventory can't use facts",
-    why: 'facts are known only after a host was contacted',
-    next: 'write the value itself, or read the fact in a step of a role',
+    names: OTHER_FACTS,
+    is: 'is a fact that ts-play does not read',
+    why: 'docs/templates.md lists the facts',
+    next: 'set it as a variable, or read it with defineFact in a step of a role',
   },
 ];
 
 /** The error for a name that has a value in Ansible, but not here; `undefined` for other names. */
 export function unavailable(name: string): PlayError | undefined {
-  if (SETTINGS.test(name)) return undefined;
   const reason = REASONS.find(({ names }) => names.test(name));
   return reason && inputError(`"${name}" ${reason.is}`, { why: reason.why, next: reason.next });
 }

@@ -10,12 +10,13 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import { mapFrom } from '../../template/values.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { type Secret, secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';
-import type { Entry } from '../entry.ts';
+import { type Entry, typedKey } from '../entry.ts';
 import type { Value } from '../inventory.ts';
 import { booleanOf, wordsOf } from '../vars/boolean-words.ts';
 import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
@@ -196,7 +197,7 @@ export class YamlValues {
       else this.#duplicate(entry, first);
     }
     for (const source of merged) this.#merge(source, entries);
-    const map = Object.fromEntries([...entries.values()].map(({ key, value }) => [key, value]));
+    const map = mapFrom([...entries.values()].map((entry) => [typedKey(entry), entry.value]));
     const all = [...entries.values()];
     this.entries.set(map, all);
     this.#words.set(map, wordsOf(all));

@@ -7,7 +7,9 @@ export interface TemplateUse {
   readonly source: string;
   /** The folder of the file that uses the template. */
   readonly folder: string;
-  readonly vars: Readonly<Record<string, unknown>>;
+  /** The path on the host. */
+  readonly path: string;
+  readonly vars: object;
   readonly trimBlocks: boolean;
   readonly lstripBlocks: boolean;
 }

@@ -1,3 +1,4 @@
+import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost, Vars } from '../../inventory/inventory.ts';
 import { limitHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
@@ -14,6 +15,7 @@ import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
 import { HostViews } from './vars/host-views.ts';
+import { hasLateVars } from './vars/late-vars.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
 import { refuseMalformed } from './well-formed.ts';
 import { workOf } from './work.ts';
@@ -22,6 +24,8 @@ import { workOf } from './work.ts';
 export interface PlannedRole {
   readonly use: RoleUse;
   readonly vars: ReadonlyMap<string, CheckedVars>;
+  /** Whether its variables need facts. Then it is validated before its first step. */
+  readonly usesFacts?: boolean;
 }
 
 /** A play that passed all checks that are possible without contacting a host. */
@@ -93,8 +97,8 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
     };
-    for (const { use, vars } of play.roles)
-      mistakes.attempt(() => validateTogether(use, play, vars, context));
+    for (const { use, vars, usesFacts } of play.roles)
+      if (!usesFacts) mistakes.attempt(() => validateTogether(use, play, vars, context));
   }
   const left = plays.filter(({ hosts }) => hosts.length > 0);
   if (left.length === 0 && mistakes.error === undefined) mistakes.add(nothingToDo(plays, selection));
@@ -150,7 +154,8 @@ function planPlay(
     const vars = new Map<string, CheckedVars>();
     for (const host of own ?? [])
       mistakes.attempt(() => vars.set(host.name, roleVars(use, host, extra, use.defaults?.(views.of(host)))));
-    return vars.size === own?.length ? [{ use, vars }] : [];
+    const usesFacts = factBook().reads > 0 && [...vars.values()].some(hasLateVars);
+    return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }) }] : [];
   });
   const idle = wanted.length > 0 && uses.length === 0;
   return {

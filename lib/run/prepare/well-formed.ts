@@ -42,6 +42,8 @@ export function asLayout(layout: unknown, step: string): Layout<CheckedVars> {
 export function asTasks(tasks: unknown, step: string): readonly Task[] {
   const why = notTasks(tasks);
   if (why === undefined) return tasks as readonly Task[];
+  // The mistake is reported below; it must not also cause an unhandled rejection.
+  if (tasks instanceof Promise) tasks.catch(() => {});
   throw malformed(`${step} returns ${why}`);
 }
 

@@ -18,9 +18,11 @@ import type { PlannedPlay } from '../prepare/plan.ts';
 import { FINISHED, type Omissions, type WhyOmitted } from '../prepare/steps/omissions.ts';
 import { joined, type Stage, stagesOf } from '../prepare/steps/stage.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
+import { expectedFacts } from '../prepare/vars/used-templates.ts';
 import { workOf } from '../prepare/work.ts';
 import { type Section, sectionsOf } from './branches.ts';
 import { AD_HOC_FORKS, doWork } from './do-work.ts';
+import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
 import { type Ask, lookAhead } from './look-ahead.ts';
 import { MadeChanges } from './made-changes.ts';
@@ -54,6 +56,7 @@ export class PlayRun {
   readonly #hosts: PlayHosts;
   readonly #shells: Shells;
   readonly #made: MadeChanges;
+  readonly #facts: PlayFacts;
   readonly #later: boolean;
   readonly #mayFail: number;
   readonly #omits: ReturnType<Omissions['forBatch']>;
@@ -75,6 +78,7 @@ export class PlayRun {
     this.#shells = new Shells(play, running);
     this.#made = new MadeChanges(this.#shells, running);
     this.#hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
+    this.#facts = new PlayFacts(this.#mode('facts', this.#shells, (name) => this.#hosts.has(name)));
   }
 
   /** @returns the hosts that failed or lost their connection */
@@ -92,6 +96,8 @@ export class PlayRun {
       if (refusal) throw refusal;
       if (!isInProcessPlay(this.#play.play)) await this.#shells.common(host);
     });
+    const expected = expectedFacts().get(this.#play.play) ?? [];
+    await this.#facts.gather([...expected].filter((name) => this.#hosts.has(name)));
     const stages = stagesOf(this.#play, this.#running);
     const { lookedAhead, pool } = this.#running;
     if (this.#later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
@@ -182,10 +188,13 @@ export class PlayRun {
     const { options } = this.#running;
     const tasks = new Map<string, readonly Task[]>();
     try {
-      const layout = await orAborted(stage.step(this.#context(stage, shells)), options.signal);
+      const layout = await orAborted(this.#facts.step(stage, this.#context(stage, shells)), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.#first(stage);
-      await this.#hosts.onAll(async (host) => void tasks.set(host.name, stage.layOut(host, layout, first)));
+      await this.#hosts.onAll(
+        async (host) =>
+          void tasks.set(host.name, await this.#facts.settle(() => stage.layOut(host, layout, first))),
+      );
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', { role: stage.role });
       if (error.kind === 'aborted' || options.signal?.aborted) throw error;

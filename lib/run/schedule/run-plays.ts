@@ -1,3 +1,4 @@
+import { factBook } from '../../inventory/facts/book.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
@@ -10,7 +11,9 @@ export async function runPlays(plays: readonly PlannedPlay[], running: Running):
   const holds = await preflight(plays, running);
   if (!holds) running.emit({ type: 'warning', text: 'the run was refused before its first change' });
   const sections = sectionsOf(plays, ({ play }) => play.branches, running.options);
-  await new PlayOrder(plays, !holds).run(sections, new Set(), running);
+  await new PlayOrder(plays, !holds)
+    .run(sections, new Set(), running)
+    .finally(() => factBook().use(undefined));
 }
 
 class PlayOrder {

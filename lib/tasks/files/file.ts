@@ -25,7 +25,8 @@ import { type Backup, keepOld, replaceFile, type Validate } from './support/repl
 export type { Attributes } from './support/attributes.ts';
 export type { Backup, Validate } from './support/replace.ts';
 
-interface FileOptions extends Attributes {
+/** The arguments that `file` and `template` share. */
+export interface FileOptions extends Attributes {
   /** Absolute path. If it is a symbolic link, the target is written; `absent` removes the link. */
   readonly path: string;
   /** Never show the content; not needed if the content is a Secret. */

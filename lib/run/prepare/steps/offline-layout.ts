@@ -1,3 +1,4 @@
+import { factBook } from '../../../inventory/facts/book.ts';
 import type { Task } from '../../../model/task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { Running } from '../../schedule/running.ts';
@@ -11,15 +12,36 @@ export interface OfflineLayout {
   readonly tasks: readonly (readonly Task[])[];
   /** True if a run has the same tasks: the step queries no facts and uses no handoffs. */
   readonly isComplete: boolean;
+  /** Whether the tasks of a host are missing, because its function reads facts. */
+  readonly needsFacts: boolean;
 }
 
 /** Gets the tasks of a step without contacting a host. @throws the error of the step if it needs facts */
 export async function layOutOffline(
   stage: Stage,
-  { hosts, allHosts, views }: PlannedPlay,
+  play: PlannedPlay,
   options: Pick<RunOptions, 'cacheDir'>,
 ): Promise<OfflineLayout> {
   let isComplete = true;
+  const layout = await offlineStep(stage, play, options, () => {
+    isComplete = false;
+  });
+  const first = play.hosts.find((host) => stage.includes(host))?.name;
+  const attempts = play.hosts.map((host) => factBook().attempt(() => stage.layOut(host, layout, first)));
+  return {
+    tasks: attempts.map(({ value = [] }) => value),
+    isComplete: isComplete && attempts.every(({ missing }) => !missing),
+    needsFacts: attempts.some(({ value }) => value === undefined),
+  };
+}
+
+/** Calls a step without contacting a host. @param onAsked is called if it asks for facts or handoffs */
+export function offlineStep(
+  stage: Stage,
+  { hosts, allHosts, views }: PlannedPlay,
+  options: Pick<RunOptions, 'cacheDir'>,
+  onAsked = () => {},
+): ReturnType<Stage['step']> {
   const included = hosts.filter((host) => stage.includes(host));
   const own = included.map((host) => views.withVars(host, stage.vars(host)));
   const view = {
@@ -30,12 +52,7 @@ export async function layOutOffline(
     pending: () => [],
     group: (name: string) => views.group(name),
   };
-  const mode = listMode(() => {
-    isComplete = false;
-  });
-  const layout = await stage.step(stepContext(view, mode));
-  const tasks = hosts.map((host) => stage.layOut(host, layout, included[0]?.name));
-  return { tasks, isComplete };
+  return stage.step(stepContext(view, listMode(onAsked)));
 }
 
 /** Lets the run know the secret files of later plays. A step that reads facts adds its own when its play looks ahead. */

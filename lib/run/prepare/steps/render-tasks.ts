@@ -1,13 +1,17 @@
+import { hostname } from 'node:os';
 import { factBook } from '../../../inventory/facts/book.ts';
-import type { Vars } from '../../../inventory/inventory.ts';
+import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import { asRefusal } from '../../../inventory/vars/evaluation.ts';
 import { renderTemplate } from '../../../inventory/vars/template-file.ts';
 import type { HostScope } from '../../../inventory/vars/template-scope.ts';
-import { asRefusal, overlay } from '../../../inventory/vars/templates.ts';
+import { overlay } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import type { RunOptions } from '../../options.ts';
+import type { PlannedPlay } from '../plan.ts';
 
 /** What the templates of a step see on one host. */
 export interface Rendering extends HostScope {
@@ -42,11 +46,41 @@ export function renderTasks(tasks: readonly Task[], rendering: Rendering): reado
 
 function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: Rendering): Task {
   const { template, title, options, blocks } = task;
-  const own = Object.entries(template.vars).filter(([name, value]) => value !== undefined && !Object.hasOwn(extra, name));
+  const { source, path } = template;
+  const about = {
+    template_path: source,
+    template_fullpath: source,
+    template_destpath: path,
+    template_host: hostname(),
+  };
+  const own = Object.entries({ ...about, ...template.vars }).filter(
+    ([name, value]) => value !== undefined && !Object.hasOwn(extra, name),
+  );
   try {
-    const text = renderTemplate(template, overlay(vars, Object.fromEntries(own) as Vars), { host, inventory });
+    const text = renderTemplate(template, overlay(vars, Object.fromEntries(own) as Vars), {
+      host,
+      inventory,
+    });
     return { ...task.withText(text), title, options, ...(blocks && { blocks }) };
   } catch (thrown) {
     throw asPlayError(thrown, 'input', { host: host.name, task: title });
   }
+}
+
+/** The variables by which Ansible describes a play and its run. */
+export function runVars(
+  { name, hosts, batches }: PlannedPlay,
+  host: InventoryHost,
+  { check = false }: RunOptions,
+): Vars {
+  const all = hosts.map((each) => each.name);
+  const batch = batches.find((each) => each.includes(host))?.map((each) => each.name) ?? all;
+  return {
+    ansible_play_name: name,
+    ansible_play_hosts_all: all,
+    ansible_play_hosts: all,
+    ansible_play_batch: batch,
+    play_hosts: batch,
+    ansible_check_mode: check,
+  };
 }

@@ -1,4 +1,4 @@
-import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { BranchPart } from '../../../model/flow/branch.ts';
 import { withHandlers } from '../../../model/handler.ts';
@@ -9,8 +9,10 @@ import type { Task } from '../../../model/task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
-import { taskVars } from '../vars/play-vars.ts';
+import { validateLate } from '../vars/late-vars.ts';
+import { taskHost, taskVars } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
+import { renderTasks, runVars } from './render-tasks.ts';
 import type { TagBook } from './tag-book.ts';
 
 /** One step of a role in a play, or the play's own tasks. */
@@ -25,6 +27,8 @@ export interface Stage {
   /** Whether its role applies to the host. The other hosts have no tasks. */
   includes(host: InventoryHost): boolean;
   vars(host: InventoryHost): CheckedVars;
+  /** The checks of its role that had to wait for facts. */
+  readonly validate?: ((context: StepContext<CheckedVars>) => void) | undefined;
   /** @throws PlayError `failed` if the step doesn't return a function */
   step(context: StepContext<CheckedVars>): Promise<Layout<CheckedVars>>;
   /** A host's tasks, followed by the handlers that they notify. Tasks with `once` only if `host` is `first`. */
@@ -43,18 +47,18 @@ interface Staging {
 
 /** All steps of a play's roles, in order, and then the play's own tasks. */
 export function stagesOf(
-  { name: playName, play, roles, hosts, views }: PlannedPlay,
+  planned: PlannedPlay,
   { options, extra, tags, secretFiles }: Staging,
 ): readonly Stage[] {
-  const { drift = false } = options;
-  const stages = roles.flatMap(({ use, vars }) =>
+  const { name: playName, play, roles } = planned;
+  const common = { planned, options, extra, secretFiles };
+  const stages = roles.flatMap(({ use, vars, usesFacts }) =>
     use.steps.map((step, index) =>
       stageOf({
         role: use.name,
         branches: use.branches,
-        secretFiles,
-        drift,
-        views,
+        ...common,
+        validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,
         last: index === use.steps.length - 1,
         includes: (host) => vars.has(host.name),
@@ -68,22 +72,15 @@ export function stagesOf(
   const { tasks } = play;
   // With `--role`, the play's own tasks don't run.
   if (tasks === undefined || (options.roles ?? []).length > 0) return stages;
-  const varsOf = (name: string) => {
-    const host = hosts.find((each) => each.name === name);
-    return host === undefined ? {} : taskVars(play, host, extra);
-  };
-  const layout: Layout<CheckedVars> = (host) =>
-    typeof tasks === 'function' ? tasks({ ...host, vars: varsOf(host.name) as Vars }) : tasks;
+  const layout: Layout<CheckedVars> = (host) => (typeof tasks === 'function' ? tasks(taskHost(host)) : tasks);
   const own = stageOf({
     role: 'tasks',
-    secretFiles,
+    ...common,
     play: playName,
-    drift,
-    views,
     title: `tasks of play "${playName}"`,
     last: true,
     includes: () => true,
-    vars: () => ({}),
+    vars: (host) => taskVars(play, host, extra),
     step: () => layout,
     hasContext: false,
     selected: tags.selectedBy(play.tags ?? []),
@@ -105,31 +102,35 @@ export function joined(
   return groups;
 }
 
-interface Source extends Omit<Stage, 'step' | 'layOut'> {
+interface Source extends Omit<Stage, 'step' | 'layOut'>, Omit<Staging, 'tags'> {
   /** For a play's own tasks: its name. */
   readonly play?: string;
   /** The name for errors. */
   readonly title: string;
-  readonly views: PlannedPlay['views'];
-  /** Leave out tasks that run every time. */
-  readonly drift: boolean;
-  readonly secretFiles: Staging['secretFiles'];
+  readonly planned: PlannedPlay;
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, play, step, views, drift, secretFiles, ...rest }: Source): Stage {
+function stageOf({ title, play, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
   return {
     ...rest,
     step: async (context) => (context.hosts.length === 0 ? () => [] : asLayout(await step(context), title)),
     layOut(host, layout, first) {
       if (!rest.includes(host)) return [];
-      const tasks = asTasks(layout(views.withVars(host, rest.vars(host))), title);
-      secretFiles?.add(tasks);
-      return withHandlers(
-        rest.role,
-        tasks.filter((task) => (!task.options.once || host.name === first) && !(drift && task.always)),
-        play,
+      const vars = rest.vars(host);
+      const all = asTasks(layout(planned.views.withVars(host, vars)), title);
+      const own = all.filter(
+        (task) => (!task.options.once || host.name === first) && !(options.drift && task.always),
       );
+      const tasks = renderTasks(own, {
+        host,
+        inventory: options.inventory,
+        extra: extra.vars,
+        layers: () => [vars, runVars(planned, host, options)],
+        selected: rest.selected,
+      });
+      secretFiles?.add(tasks);
+      return withHandlers(rest.role, tasks, play);
     },
   };
 }

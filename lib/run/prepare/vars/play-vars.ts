@@ -1,7 +1,10 @@
+import { requireFacts } from '../../../inventory/facts/book.ts';
+import { factGetters } from '../../../inventory/facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
-import type { CheckedVars } from '../../../model/host-view.ts';
-import type { ParametricPlaybook, Play, Playbook } from '../../../model/play.ts';
+import { overlay } from '../../../inventory/vars/templates.ts';
+import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
+import type { ParametricPlaybook, Play, Playbook, TaskHost } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
@@ -9,7 +12,7 @@ import { allVars } from '../plan.ts';
 import { formerNames, roleVars } from './vars.ts';
 
 /**
- * The variables of a host for the play's own tasks: those in the play's schema, or all if it has none.
+ * The variables of a host for the play's own tasks: those in the play's schema, or all and the facts if it has none.
  * @throws PlayError `input` with the place of a value that doesn't match the schema
  */
 export function taskVars(
@@ -17,9 +20,18 @@ export function taskVars(
   host: InventoryHost,
   extra: ExtraVars,
 ): Vars | CheckedVars {
-  if (schema === undefined) return allVars(host, extra);
+  if (schema === undefined) {
+    const vars = overlay(allVars(host, extra), {});
+    return Object.defineProperties(vars, factGetters(host.name, vars));
+  }
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
   return roleVars({ ...use, validate: () => {} }, host, extra);
+}
+
+/** The host for the function of a play's tasks. A copy of it has no `facts`, and so does not read them. */
+export function taskHost(host: RoleHost<CheckedVars>): TaskHost {
+  const get = () => requireFacts(host.name, 'facts').typed;
+  return Object.defineProperty({ ...host }, 'facts', { get }) as unknown as TaskHost;
 }
 
 /**

@@ -1,43 +1,64 @@
-import type { Vars } from '../../../inventory/inventory.ts';
+import { factBook } from '../../../inventory/facts/book.ts';
+import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
-import { hasTemplates, isTemplateRefusal } from '../../../inventory/vars/templates.ts';
+import type { Play } from '../../../model/play.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import { deferredSecrets, isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
-import { allVars, type PlannedPlay } from '../plan.ts';
+import { perRun } from '../../../util/run-scope.ts';
+import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
+import type { RunOptions } from '../../options.ts';
+import type { PlannedPlay } from '../plan.ts';
+import { offlineStep } from '../steps/offline-layout.ts';
+import { type Stage, stagesOf } from '../steps/stage.ts';
+import { TagBook } from '../steps/tag-book.ts';
 import { taskVars } from './play-vars.ts';
 
+/** For each play, the hosts whose facts it is known to use. */
+export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
+
 /**
- * Refuses a play whose own tasks read a variable with a template that can't be evaluated, or a secret that can't be decrypted.
- * It calls their function before the run, so that the error comes before an earlier play has changed anything. Only for hosts
- * that have such variables.
+ * Refuses a template that can't be evaluated, in a variable or a file, and a secret that can't be decrypted. It calls the
+ * functions that return tasks before the run, so that the error comes before an earlier play has changed anything. Steps with a
+ * context are left to the run.
  * @throws PlayError `input` with the place of the template or the secret
  */
-export function refuseUsedTemplates(plays: readonly PlannedPlay[], extra: ExtraVars): void {
+export async function refuseUsedTemplates(
+  plays: readonly PlannedPlay[],
+  options: RunOptions,
+  extra: ExtraVars,
+): Promise<void> {
   const mistakes = new Mistakes();
-  for (const { play, hosts, views } of plays) {
-    for (const host of hosts) {
-      const vars = mistakes.attempt(() => taskVars(play, host, extra) as Vars);
-      if (vars === undefined) continue;
-      const all = allVars(host, extra);
-      if (!hasTemplates(all) && deferredSecrets(Object.values(vars)).size === 0) continue;
-      for (const tasks of [play.tasks, play.undo]) {
-        if (typeof tasks === 'function')
-          mistakes.attempt(() => refuseRead(() => tasks({ ...views.of(host), vars })));
+  for (const planned of plays) {
+    const { play } = planned;
+    const hosts = planned.hosts.filter((host) => mistakes.attempt(() => taskVars(play, host, extra)));
+    const expected = new Set(
+      planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),
+    );
+    expectedFacts().set(play, expected);
+    const undo = play.undo && { ...planned, roles: [], play: { ...play, tasks: play.undo } };
+    const undoing = undo ? stagesOf(undo, { options, extra, tags: new TagBook() }) : [];
+    for (const stage of [...stagesOf(planned, { options, extra, tags: new TagBook(options) }), ...undoing]) {
+      const layout = stage.hasContext
+        ? undefined
+        : await offlineStep(stage, planned, options).catch(() => undefined);
+      if (layout === undefined) continue;
+      const first = hosts.find((host) => stage.includes(host))?.name;
+      for (const host of hosts) {
+        const missing = mistakes.attempt(() => missingFacts(stage, () => stage.layOut(host, layout, first)));
+        if (missing?.has(host.name) && !undoing.includes(stage)) expected.add(host.name);
       }
     }
   }
   mistakes.refuse();
 }
 
-function refuseRead(layOut: () => unknown): void {
+function missingFacts({ role }: Stage, layOut: () => unknown): ReadonlySet<string> | undefined {
   try {
-    const result = layOut();
-    // A promise is a mistake that the run reports. Here it must only not cause an unhandled rejection.
-    if (result instanceof Promise) result.catch(() => {});
+    return factBook().attempt(layOut).missing;
   } catch (thrown) {
     if (thrown instanceof PlayError && (isTemplateRefusal(thrown) || isSecretRefusal(thrown)))
-      throw thrown.at({ role: 'tasks' });
+      throw thrown.at({ role });
     // The run reports all other errors.
+    return undefined;
   }
 }

@@ -1,3 +1,4 @@
+import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
@@ -10,10 +11,12 @@ import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
+import { lateVar } from './late-vars.ts';
 import { varsWithWords, withWordText } from './word-text.ts';
 
 /**
  * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the inventory, the default.
+ * A variable that needs facts is checked when it is read.
  * @throws PlayError `input` with the place of an invalid value
  */
 export function roleVars(
@@ -24,10 +27,17 @@ export function roleVars(
 ): CheckedVars {
   const mistakes = new Mistakes();
   const given: Record<string, unknown> = {};
+  const late: PropertyDescriptorMap = {};
   for (const [name, schema] of Object.entries(role.schema.properties)) {
     mistakes.attempt(() => {
-      const value = givenValue(name, schema, role, host, extra);
-      given[name] = value === undefined ? defaults[name] : value;
+      const { value, missing } = factBook().attempt(() => givenValue(name, schema, role, host, extra));
+      if (missing)
+        late[name] = lateVar(
+          name,
+          () => givenValue(name, schema, role, host, extra),
+          () => roleVar(role, host, extra, name, defaults),
+        );
+      else given[name] = value === undefined ? defaults[name] : value;
     });
   }
   const { values = {}, problems = [] } = mistakes.attempt(() => checkValues(role.schema, given)) ?? {};
@@ -36,7 +46,7 @@ export function roleVars(
   for (const problem of problems)
     if (!isUnread(problem.name)) mistakes.add(variableError(role, host, extra, problem));
   mistakes.refuse();
-  return values;
+  return Object.defineProperties(values, late);
 }
 
 /**

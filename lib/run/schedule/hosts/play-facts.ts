@@ -1,5 +1,8 @@
 import { gatheredFacts } from '../../../facts/gathered.ts';
 import { factBook, type Gathered } from '../../../inventory/facts/book.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { Layout, StepContext } from '../../../model/step.ts';
+import type { Stage } from '../../prepare/steps/stage.ts';
 import type { StepMode } from '../../prepare/steps/step-context.ts';
 
 /** The facts that one batch of a play has read. Each host is asked at most once, and only if its facts are used. */
@@ -34,16 +37,17 @@ export class PlayFacts {
   }
 
   /** The same for a step. It stops at the first missing fact, so then those of all its hosts are read. */
-  async settleStep<T>(step: () => Promise<T>, hosts: readonly string[]): Promise<T> {
+  async step(stage: Stage, context: StepContext<CheckedVars>): Promise<Layout<CheckedVars>> {
     const book = factBook();
     for (;;) {
       book.use(this.#known);
       const [refused, known] = [book.refused.length, this.#known.size];
       try {
-        return await step();
+        stage.validate?.(context);
+        return await stage.step(context);
       } catch (thrown) {
         if (book.refused.length === refused) throw thrown;
-        await this.gather([...hosts, ...book.refused.slice(refused)]);
+        await this.gather([...context.hosts.map(({ name }) => name), ...book.refused.slice(refused)]);
         if (this.#known.size === known) throw thrown;
       }
     }

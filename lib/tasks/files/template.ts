@@ -1,0 +1,97 @@
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import type { TemplatedTask } from '../../model/vars/templated-task.ts';
+import { refuseDeep } from '../../util/limits.ts';
+import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { sh } from '../../util/sh.ts';
+import { callerFolder } from '../../util/stack.ts';
+import { type FileOptions, file, fileType } from './file.ts';
+import { CONTENT_LIMIT } from './support/content.ts';
+
+/**
+ * A file with the text that a Jinja template gives for the host: see [template files](templates.md#template-files). It is secret if
+ * the template uses a secret.
+ */
+export interface TemplateWant extends FileOptions {
+  /** The template on the controller; a relative path is relative to the file that calls `template`. */
+  readonly source: string;
+  /** More variables. They override those of the host, but not those of `-e`. Their strings are literal. */
+  readonly vars?: object | undefined;
+  /** Whether it must exist. Default `'present'`. */
+  readonly state?: 'present' | 'absent' | undefined;
+  /** Remove the line break after a statement. Default `true`. */
+  readonly trimBlocks?: boolean | undefined;
+  /** Remove the indentation before a statement. */
+  readonly lstripBlocks?: boolean | undefined;
+}
+
+/**
+ * A file from a Jinja template, with the variables and facts of the host.
+ * @example
+ * template({ source: 'templates/site.conf.j2', path: '/etc/nginx/conf.d/site.conf', vars: { port: 8080 } })
+ */
+export function template(want: TemplateWant, options: TaskOptions = {}): Task {
+  const { source: _, vars = {}, state, trimBlocks = true, lstripBlocks = false, ...rest } = want;
+  const { task, source } = unrendered(want, options);
+  if (state === 'absent') return file({ ...rest, state }, options);
+  const templated: TemplatedTask = {
+    ...task,
+    template: { source, folder: callerFolder(), path: want.path, vars, trimBlocks, lstripBlocks },
+    withText(content) {
+      if (Buffer.byteLength(reveal(content)) > CONTENT_LIMIT)
+        throw new Error(`the result of ${source} is too large: more than ${CONTENT_LIMIT / 1024 ** 2} MiB`);
+      return file({ ...rest, content }, options);
+    },
+  };
+  return templated;
+}
+
+/** Checks the arguments. The task is what lists show, and what a run skips. */
+function unrendered(
+  given: TemplateWant,
+  options: TaskOptions,
+): { readonly task: Task; readonly source: string } {
+  let { source } = given;
+  const refuse = () => {
+    throw new Error(`${source} is not rendered: a template needs the host of a play`);
+  };
+  const make = defineTask<TemplateWant, never>({
+    name: 'template',
+    keys: new Map([
+      ...[...(fileType.keys ?? [])].filter(([key]) => key !== 'content'),
+      ...keysOf<Omit<TemplateWant, keyof FileOptions>>({
+        source: true,
+        vars: true,
+        state: true,
+        trimBlocks: true,
+        lstripBlocks: true,
+      }),
+    ]),
+    title: ({ path }) => `template ${path}`,
+    localPaths(want, absolute) {
+      if (typeof source !== 'string' || 'content' in want)
+        throw new Error(`template ${want.path} needs source, and takes no content`);
+      source = absolute(source);
+      return { ...want, source };
+    },
+    validate(want) {
+      fileType.validate?.({ ...want, state: 'present', source: undefined, content: '' });
+      refuseOtherThanData(want.vars, 'vars');
+    },
+    fact: () => ({ name: 'template', script: sh`:`, parse: refuse }),
+    diff: refuse,
+    apply: refuse,
+  });
+  return { task: make(given, options), source };
+}
+
+/** A template would see a Map, a Date or a promise as an empty map. */
+function refuseOtherThanData(value: unknown, path: string, depth = 1): void {
+  if (Object(value) !== value || value instanceof Secret) return;
+  refuseDeep(depth, 'vars');
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (kind !== 'Object' && kind !== 'Array')
+    throw new Error(`${path} is a ${kind}: convert it to a string, an array or a plain object`);
+  for (const [key, item] of Object.entries(Object(value)))
+    refuseOtherThanData(item, `${path}.${key}`, depth + 1);
+}
