@@ -65,7 +65,7 @@ function memory({ file }: Output): Facts {
 
 /** As in Ansible, only those of a device or a server. */
 function mounts({ typed, file }: Output): readonly Facts[] {
-  return file('/proc/mounts').flatMap((line) => {
+  return file('/proc/mounts').flatMap<Facts>((line) => {
     const [device = '', mount, fstype, options] = line
       .split(' ')
       .map((word) => word.replaceAll('\\040', ' '));

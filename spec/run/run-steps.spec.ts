@@ -28,7 +28,7 @@ describe('the steps of a run', () => {
         const found = await query(hosts, question('x'));
         return ({ name }) => [thing({ name: `saw-${found.get(name)}`, value: 'new' })];
       },
-      () =>
+      (_context) =>
         ({ name }) => {
           order.push(name);
           return [];

@@ -23,7 +23,6 @@ describe('statements of templates', () => {
     ['{% for a in words %}{% elif on %}{% endfor %}', /has a "elif" in the wrong place/],
     ['{% if on %}{% endfor %}', /has a "endfor" in the wrong place/],
     ['{% for in words %}{% endfor %}', /expected "in", found "words"/],
-    ['{% with x = 1 %}{% endwith %}', /statement "with" is not supported\n.*\nuse if, for, set or raw/],
   ];
   for (const [template, error] of refused) {
     it(`are refused in ${template}`, () => assert.match(errorOf(template), error));

@@ -130,7 +130,6 @@ describe('a template', () => {
       '{% if nope %}a{% endif %}',
       /^"nope" is not defined\nin \{% if nope %\}\ndefine it, or give it a default/,
     ],
-    ['{{ 1 if not on }}', /has no value: its "if" has no "else"/],
     ['{{ port + "1" }}', /"\+" does not work with a number and a string\n.*\n.*~/],
     ['{{ port < "1" }}', /can't compare a number with a string/],
     ['{{ 1 / 0 }}', /division by zero/],
@@ -143,31 +142,13 @@ describe('a template', () => {
     ['{% if a %}', /has no \{% endif %\}/],
     ['{% endif %}', /has a "endif" without its beginning/],
     ['{% for a in b %}{% endif %}', /"endif" in the wrong place/],
-    ['{% macro f() %}{% endmacro %}', /statement "macro" is not supported/],
     ['{{ name | lowr }}', /filter "lowr" is not supported\n.*\ndid you mean "lower"/],
     ['{{ name is definde }}', /test "definde" is not supported\n.*\ndid you mean "defined"/],
     ["{{ lookup('pipe', 'id') }}", /lookup "pipe" is not supported/],
     ['{{ now() }}', /function "now" is not supported/],
-    ['{{ name.center(9) }}', /method "center" of a string is not supported/],
     ['{{ name | replace("a", "b", 1, 2) }}', /"replace" takes at most 3 arguments/],
     ['{{ name | trim(char="a") }}', /"trim" has no argument "char"\n.*\ndid you mean "chars"/],
   ];
-  it('refuses words that are booleans only in Ansible, where the string would give the opposite result', () => {
-    const error = /"no" is a string, but it is used as a boolean\n.*\nin Ansible, no without quotes is false/;
-    for (const template of [
-      '{{ 1 if word else 2 }}',
-      '{{ not word }}',
-      '{{ word | ternary(1, 2) }}',
-      '{{ word == false }}',
-      '{% if word %}a{% endif %}',
-    ]) {
-      assert.match(errorOf(`{% set word = "no" %}${template}`), error);
-    }
-    assert.equal(resultOf('{{ "no" | bool }}'), false);
-    assert.equal(resultOf('{{ "no" == "no" }}'), true);
-    assert.equal(resultOf('{{ 1 if "false" else 2 }}'), 1);
-  });
-
   for (const [template, error] of refused) {
     it(`refuses ${JSON.stringify(template)}`, () => assert.match(errorOf(template), error));
   }

@@ -164,7 +164,7 @@ describe('a template in a variable', () => {
   });
 
   it('that refers to itself is an error with the path', () => {
-    assert.match(errorOf(() => wrong['one']).what, /it refers to itself: one → two → three → one$/);
+    assert.match(errorOf(() => wrong['one']).what, /it refers to itself: one → two → three.x → one$/);
     assert.match(errorOf(() => wrong['self']).what, /self → self$/);
     const both = parseInventory(
       `all: { hosts: { a: { x: "{{ hostvars['b'].x }}" }, b: { x: "{{ hostvars['a'].x }}" } } }`,
@@ -173,8 +173,7 @@ describe('a template in a variable', () => {
     assert.match(errorOf(() => both.hosts.get('a')?.vars['x']).what, /x → hostvars\['b'\]\.x → x$/);
   });
 
-  it('is refused for what only a host or a play knows, also with a default', () => {
-    assert.match(errorOf(() => wrong['fact']).what, /"ansible_default_ipv4" is a fact/);
+  it('is refused for what only a task knows, also with a default', () => {
     assert.match(errorOf(() => wrong['left_out']).what, /"omit" leaves out an argument of a task/);
   });
 
@@ -189,7 +188,7 @@ describe('a template in a variable', () => {
       item: /belongs to the loop of a task/,
       role_path: /belongs to a play or a role/,
       ansible_version: /describes Ansible/,
-      ansible_date_time: /is a fact/,
+      ansible_devices: /is a fact that ts-play does not read/,
     };
     for (const [name, reason] of Object.entries(reasons)) {
       const vars = varsOf(`all: { hosts: { a: { x: "{{ ${name} | default(1) }}" } } }`);
@@ -202,7 +201,7 @@ describe('a template in a variable', () => {
     assert.ok('url' in wrong);
     assert.deepEqual(Object.keys(withoutTemplates(wrong)), ['text_mode', 'fine', 'hosts_file', 'hot']);
     const names = Object.keys(readableVars(wrong));
-    assert.deepEqual(names, ['falls', 'setting', 'mode', 'text_mode', 'fine', 'hosts_file', 'hot']);
+    assert.deepEqual(names, ['falls', 'fact', 'setting', 'mode', 'text_mode', 'fine', 'hosts_file', 'hot']);
   });
 
   it('is not quoted in the error, because it may be secret', () => {
@@ -210,6 +209,20 @@ describe('a template in a variable', () => {
     assert.match(formatError(error), /"secret" is not defined/);
     const open = errorOf(() => varsOf('all: { hosts: { a: { pw: "{{ x }}hunter2{{" } } }')['pw']);
     assert.doesNotMatch(formatError(open), /hunter2/);
+  });
+
+  it('reads one value of a map whose other values fail, also from within the map', () => {
+    const vars = varsOf(`all: { hosts: { a: {
+      map: { a: 1, b: "{{ x }}" }, own: { a: 2, b: "{{ own.a }}" }, one: "{{ map.a }}{{ map.b | d(3) }}", all: "{{ map }}" } } }`);
+    assert.deepEqual([vars['one'], vars['own']], ['13', { a: 2, b: 2 }]);
+    assert.match(errorOf(() => vars['all']).what, /map.b can't be evaluated: "x" is not defined/);
+  });
+
+  it('sees number keys in their order, and the name of the host as its address', () => {
+    const vars = varsOf(
+      'all: { hosts: { a: { map: { 443: "{{ ansible_host }}", 80: b }, x: "= {{ map }}" } } }',
+    );
+    assert.equal(vars['x'], "= {443: 'a', 80: 'b'}");
   });
 
   it('counts only in the definition that wins', () => {

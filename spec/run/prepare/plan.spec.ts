@@ -358,7 +358,7 @@ describe('plan', () => {
       assert.equal(of({ roles: [web({ web_names: [] })] }, loose({ web_mode: 'safe' })).length, 1);
     });
 
-    it('with a template that can’t be evaluated are found in a play’s own tasks before the run', () => {
+    it('with a template that can’t be evaluated are found in a play’s own tasks before the run', async () => {
       const templated = parseInventory('all: { hosts: { h: { a: "{{ x }}", b: 1 }, g: { a: 1 } } }', 'f');
       const use = (tasks: Play['tasks'], extra = noExtra) => {
         const plays = plan(
@@ -367,25 +367,26 @@ describe('plan', () => {
           extra,
           {},
         );
-        refuseUsedTemplates(plays, extra);
+        return refuseUsedTemplates(plays, { inventory: templated }, extra);
       };
       const reads = (name: string) => (host: PlayHost) => {
         assert.ok(host.vars[name] !== undefined, 'some other error');
         return [];
       };
-      const error = mistake(() => use(reads('a')));
-      assert.match(error.what, /variable a can't be evaluated/);
-      assert.deepEqual(error.where, { host: 'h', role: 'tasks', file: 'f', line: 1, column: 25 });
-      use(reads('b'));
-      use(reads('nothing'));
-      use(reads('a'), loose({ a: '1' }));
+      await assert.rejects(use(reads('a')), {
+        what: /variable a can't be evaluated/,
+        where: { host: 'h', role: 'tasks', file: 'f', line: 1, column: 25 },
+      });
+      await use(reads('b'));
+      await use(reads('nothing'));
+      await use(reads('a'), loose({ a: '1' }));
       const undo = plan(
         { plays: [{ name: 'p', hosts: 'all', tasks: [], undo: reads('a') }] },
         templated,
         noExtra,
         {},
       );
-      assert.match(mistake(() => refuseUsedTemplates(undo, noExtra)).what, /variable a/);
+      await assert.rejects(refuseUsedTemplates(undo, { inventory: templated }, noExtra), /variable a/);
     });
 
     it('with a leading zero are a warning', () => {

@@ -81,7 +81,7 @@ describe('the look-ahead of a play', () => {
   it('is repeated after the preflight only if something has changed', async () => {
     const callsAfter = async (tasks: readonly Task[]) => {
       let calls = 0;
-      const counted: Step<object> = () => {
+      const counted: Step<object> = (_context) => {
         calls += 1;
         return () => [];
       };
@@ -322,7 +322,7 @@ describe('the look-ahead of a play', () => {
 
     it('throws only in the trial run, because the step before it has not run yet', async () => {
       let calls = 0;
-      await between(() => {
+      await between((_context) => {
         calls += 1;
         if (calls === 1) throw new Error('too early');
         return () => things(1);
@@ -332,7 +332,7 @@ describe('the look-ahead of a play', () => {
 
     it('returns a function that throws only in the trial run', async () => {
       let calls = 0;
-      await between(() => () => {
+      await between((_context) => () => {
         calls += 1;
         if (calls === 1) throw new Error('too early');
         return things(1);

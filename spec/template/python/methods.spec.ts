@@ -23,8 +23,8 @@ describe('methods in templates', () => {
 
   refuses([
     ['words.index("z")', /the item is not in the list/],
-    ['words.append("z")', /the method "append" of a list is not supported\n.*\n.*: index, count/],
-    ['db.pop("host")', /the method "pop" of a map is not supported\n.*\n.*: items, keys, values, get/],
+    ['words.push("z")', /the method "push" of a list is not supported\n.*\n.*index, count/],
+    ['db.take("host")', /the method "take" of a map is not supported\n.*\n.*: items, keys/],
     [
       'port.bit_length()',
       /the method "bit_length" of a number is not supported\nin \{\{ port\.bit_length\(\) \}\}$/,

@@ -1,3 +1,4 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
@@ -19,7 +20,7 @@ export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
 /**
  * Refuses a template that can't be evaluated, in a variable or a file, and a secret that can't be decrypted. It calls the
  * functions that return tasks before the run, so that the error comes before an earlier play has changed anything. Steps with a
- * context are left to the run.
+ * context, and those that wait for something, are left to the run.
  * @throws PlayError `input` with the place of the template or the secret
  */
 export async function refuseUsedTemplates(
@@ -38,9 +39,11 @@ export async function refuseUsedTemplates(
     const undo = play.undo && { ...planned, roles: [], play: { ...play, tasks: play.undo } };
     const undoing = undo ? stagesOf(undo, { options, extra, tags: new TagBook() }) : [];
     for (const stage of [...stagesOf(planned, { options, extra, tags: new TagBook(options) }), ...undoing]) {
-      const layout = stage.hasContext
-        ? undefined
-        : await offlineStep(stage, planned, options).catch(() => undefined);
+      if (stage.hasContext) continue;
+      const layout = await Promise.race([
+        offlineStep(stage, planned, options).catch(() => undefined),
+        turn(),
+      ]);
       if (layout === undefined) continue;
       const first = hosts.find((host) => stage.includes(host))?.name;
       for (const host of hosts) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { action, type Gate, type Play, sh } from '../../../../lib/index.ts';
+import { action, type Gate, type HostFacts, type Play, sh } from '../../../../lib/index.ts';
 import { rabbitRestart, rollOver } from '../../../../roles/operations/rabbit-restart/index.ts';
 import { knownHost } from '../../../known-host.ts';
 
@@ -9,7 +9,7 @@ const task = action({ title: 'fetch', run: sh`:` });
 /** The tasks of a play's `undo` for a broker, each with its host. */
 function undone({ undo }: Play) {
   assert.ok(typeof undo === 'function');
-  const tasks = undo({ ...knownHost('b1'), vars: {} });
+  const tasks = undo({ ...knownHost('b1'), vars: {}, facts: {} as HostFacts });
   return tasks.map(({ type, options }) => `${type} on ${options.on ?? 'b1'}`);
 }
 
