@@ -1,9 +1,9 @@
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { OTHER_FACTS } from '../facts/names.ts';
 
-/** Settings of connections: they may be missing, and are never facts. */
+/** Settings, mostly of connections: they may be missing, and are never facts. */
 export const SETTINGS =
-  /^ansible_(?:ssh_(?!host_key_(?!checking$))|(?:become|sudo|su|paramiko|winrm|shell|scp|sftp|docker|podman|kubectl)_|(?:python_interpreter|host|port|user|password|pass|connection|become|private_key_file|private_key_passphrase|timeout|remote_tmp|network_os|group_priority|host_key_checking|async_dir)$)/;
+  /^ansible_(?:ssh_(?!host_key_(?!checking$))|(?:become|sudo|su|paramiko|winrm|shell|scp|sftp|docker|podman|kubectl)_|(?:managed|pipelining|python_interpreter|host|port|user|password|pass|connection|become|private_key_file|private_key_passphrase|timeout|remote_tmp|network_os|group_priority|host_key_checking|async_dir)$)/;
 
 interface Reason {
   readonly names: RegExp;
