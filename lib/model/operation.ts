@@ -4,7 +4,9 @@ import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
-import { asRoleUse, type RoleUse, type ValidateContext } from './role.ts';
+import { keysOf } from './keys.ts';
+import { asRoleUse, checkUseOptions, type RoleUse, type ValidateContext } from './role.ts';
+import { checkKeys } from './slips/unknown-keys.ts';
 import type { Step } from './step.ts';
 import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import { checkValues } from './vars/values.ts';
@@ -28,6 +30,15 @@ export interface OperationDefinition<S extends VarsSchema> {
   /** Returns the steps. The parameters are checked and include the defaults. */
   steps(params: VarsOf<S>): readonly Step<NoVars>[];
 }
+
+const KEYS = keysOf<OperationDefinition<VarsSchema>>({
+  name: true,
+  description: true,
+  params: true,
+  validate: true,
+  gates: true,
+  steps: true,
+});
 
 type Options = { readonly tags?: readonly string[] };
 
@@ -53,6 +64,7 @@ export function defineOperation<const S extends VarsSchema>(
   definition: OperationDefinition<S>,
 ): Operation<S> {
   const { name, params: schema } = definition;
+  const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
   const use = (...given: Given<S>): RoleUse => {
     const [values = {}, { tags = [] } = {}] = given as readonly [NoVars?, Options?];
     const unknown = Object.keys(values).find((key) => !(key in schema.properties));
@@ -82,6 +94,7 @@ export function defineOperation<const S extends VarsSchema>(
     return partOf(name, definition.steps(params), {
       params: schema,
       tags,
+      warnings: [...warnings, ...checkUseOptions(given[1], name)],
       gates: definition.gates?.(params) ?? [],
       validate: (hosts, context) => definition.validate?.(params, hosts, context),
     });
@@ -97,7 +110,7 @@ export function playSteps(name: string, steps: readonly Step<NoVars>[]): RoleUse
 function partOf(
   name: string,
   steps: readonly Step<NoVars>[],
-  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates'>,
+  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings'>,
 ): RoleUse {
   return asRoleUse({ kind: 'operation', name, prefix: '', schema: NO_VARS, given: {}, steps, ...rest });
 }

@@ -4,6 +4,7 @@ import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
+import { withOrigin } from './slips/unknown-keys.ts';
 import type { Task } from './task.ts';
 import type { HostFacts } from './vars/fact-types.ts';
 import type { VarsOf, VarsSchema } from './vars/schema.ts';
@@ -130,7 +131,7 @@ export interface ParametricPlaybook {
 
 /** Defines a playbook: the default export of a playbook file. */
 export function definePlaybook(playbook: Playbook): Playbook {
-  return playbook;
+  return withOrigin(playbook);
 }
 
 /** The variables of a play with this schema. Without one, or with one that has a mistake, they are those of an inventory. */
@@ -152,7 +153,7 @@ export function definePlay<const S extends VarsSchema | undefined = undefined>(
   },
 ): Play {
   // The engine checks every host's variables against the schema first, so they have this type.
-  return play as unknown as Play;
+  return withOrigin(play) as unknown as Play;
 }
 
 /** Defines a playbook whose plays depend on parameters: the default export of a playbook file. */

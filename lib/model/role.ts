@@ -1,8 +1,10 @@
 import { brand, isBranded } from '../util/brand.ts';
 import type { BranchPart } from './flow/branch.ts';
-import type { Gate } from './flow/gate.ts';
+import { GATE_KEYS, type Gate } from './flow/gate.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
+import { keysOf } from './keys.ts';
 import type { Finding, Spot } from './results/finding.ts';
+import { checkKeys } from './slips/unknown-keys.ts';
 import type { Step, StepContext } from './step.ts';
 import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
 
@@ -61,6 +63,8 @@ export interface RoleUse {
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
+  /** Warnings about unknown keys. */
+  readonly warnings?: readonly string[];
   /** The branches that contain the role, outermost first. Set by `parallel`. */
   readonly branches?: readonly BranchPart[];
   /** Whether the role does anything on a host. Default: always. */
@@ -89,9 +93,32 @@ export function asRoleUse(made: RoleUse): RoleUse {
   return brand(made, 'role');
 }
 
+const KEYS = keysOf<RoleDefinition<VarsSchema>>({
+  name: true,
+  description: true,
+  prefix: true,
+  otherPrefixes: true,
+  vars: true,
+  appliesTo: true,
+  defaults: true,
+  validate: true,
+  lint: true,
+  gates: GATE_KEYS,
+  steps: true,
+});
+
+/** Checks the second argument of a role or an operation. @returns warnings @throws PlayError `input` for a misspelt key */
+export function checkUseOptions(options: unknown, name: string): readonly string[] {
+  return checkKeys(options, {
+    keys: keysOf<Pick<RoleUse, 'tags'>>({ tags: true }),
+    subject: `the options of ${name}`,
+  });
+}
+
 /** Defines a role from the schema of its variables and its steps. */
 export function defineRole<const S extends VarsSchema>(definition: RoleDefinition<S>): Role<S> {
   const { name, prefix, otherPrefixes = [], vars: schema, validate, gates = [], steps } = definition;
+  const warnings = checkKeys(definition, { keys: KEYS, subject: `role ${name}` });
   const use = (given: GivenVars<S> = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
     return asRoleUse({
       name,
@@ -100,6 +127,7 @@ export function defineRole<const S extends VarsSchema>(definition: RoleDefinitio
       schema,
       given: withCurrentNames(given as CheckedVars, schema),
       tags: options.tags ?? [],
+      warnings: [...warnings, ...checkUseOptions(options, name)],
       ...(definition.defaults ? { defaults: definition.defaults } : {}),
       ...(definition.appliesTo ? { appliesTo: definition.appliesTo } : {}),
       // The engine checks every host's variables against the schema first, so they have this type.

@@ -5,9 +5,10 @@ import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
-import type { Keys } from './keys.ts';
+import { type Keys, keysOf } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
 import { type Resource } from './resources/resource.ts';
+import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
 
 /** One difference between the actual and the wanted state. */
 export interface Change {
@@ -227,6 +228,10 @@ export interface Task {
   /** Whether the pending handlers of the earlier tasks of its step run before it. */
   readonly flushesHandlers?: boolean;
   readonly options: TaskOptions;
+  /** Warnings about unknown keys. */
+  readonly warnings?: readonly string[];
+  /** @internal The arguments and the default title, to search them for unset variables. */
+  given?(): unknown;
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];
   readonly claims: Claims;
@@ -283,6 +288,24 @@ export interface Handler {
   readonly oneAtATime?: string;
 }
 
+const OPTIONS = keysOf<TaskOptions>({
+  title: true,
+  notify: keysOf<Handler>({ name: true, script: true, claims: true, timeLimit: true, oneAtATime: true }),
+  tags: true,
+  as: true,
+  oneAtATime: true,
+  timeLimit: true,
+  retry: keysOf<Retry>({ attempts: true, delay: true, until: true }),
+  ignoreFailure: true,
+  on: true,
+  once: true,
+});
+
+/** @returns warnings about unknown keys @throws PlayError `input` for a misspelt one */
+export function checkTaskOptions(options: TaskOptions, type: string): readonly string[] {
+  return checkKeys(options, { keys: OPTIONS, subject: `the options of task ${type}` });
+}
+
 /**
  * Defines the function that playbooks call: `const file = defineTask(fileType)`, then `file({ path: … })`.
  * That function throws the error of the type's `validate` for invalid arguments.
@@ -291,6 +314,7 @@ export function defineTask<Want, State>(
   type: TaskType<Want, State>,
 ): (want: Want, options?: TaskOptions) => Task {
   return function make(given, options = {}) {
+    const warnings = [...checkArguments(given, type, OPTIONS), ...checkTaskOptions(options, type.name)];
     const want = checked(type, given, options, make);
     const fact = type.fact(want);
     const resources = type.resources?.(want) ?? [];
@@ -302,6 +326,8 @@ export function defineTask<Want, State>(
       judge: type.judge?.(want),
       download: type.download?.(want),
       options,
+      warnings,
+      given: () => [want, type.title(want)],
       claims: type.claims?.(want) ?? {},
       resources,
       predicts: type.predict !== undefined,

@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
 import { Secret } from './secrets/secret.ts';
+import { UnsetValue } from './unset-value.ts';
 
 /** What `${…}` in {@link sh} accepts: values, which are quoted, and Scripts, which are inserted unchanged. */
 export type Interpolated = string | number | Secret | Script | readonly (string | number | Secret)[];
@@ -35,7 +36,7 @@ export class Script {
     literals.forEach((literal, i) => {
       all.push(literal);
       const value = values[i];
-      if (value === undefined) return;
+      if (i >= values.length) return;
       if (value instanceof Script) all.push(...value[parts]);
       else all.push(...quoteValue(value));
     });
@@ -139,7 +140,9 @@ function merged(parts: readonly ScriptPart[]): readonly ScriptPart[] {
   return all;
 }
 
-function quoteValue(value: Exclude<Interpolated, Script>): ScriptPart[] {
+function quoteValue(value: Exclude<Interpolated, Script> | undefined): ScriptPart[] {
+  // Left out, it would turn `rm -r /srv/NAME` into `rm -r /srv/`.
+  if (value === undefined) throw new UnsetValue('a value in a script');
   if (typeof value === 'string' || typeof value === 'number') return [quote(value)];
   if (value instanceof Secret) return [{ code: quote(value.reveal()), of: value }];
   return value.flatMap((item, i) => (i === 0 ? quoteValue(item) : [' ', ...quoteValue(item)]));

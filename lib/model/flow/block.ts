@@ -1,3 +1,5 @@
+import { keysOf } from '../keys.ts';
+import { checkKeys } from '../slips/unknown-keys.ts';
 import type { BlockPart, Task } from '../task.ts';
 
 /** Tasks, and what to do if one of them fails. As in Ansible. */
@@ -12,6 +14,8 @@ export interface Block {
   readonly always?: readonly Task[];
 }
 
+const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
+
 /**
  * Puts tasks in a block. Its result is a list of tasks, which is inserted with `...`:
  * `[...block({ tasks: [ … ], rescue: [ … ], always: [ … ] }), file({ … })]`. Blocks can contain blocks.
@@ -19,10 +23,18 @@ export interface Block {
  * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host (`on`)
  * still run, and the host is unreachable in any case.
  */
-export function block({ tasks, rescue = [], always = [] }: Block): readonly Task[] {
+export function block(given: Block): readonly Task[] {
+  const warnings = checkKeys(given, { keys: KEYS, subject: 'a block' });
+  const { tasks, rescue = [], always = [] } = given;
   const id = Symbol('block');
   const inPart = (part: BlockPart['part'], list: readonly Task[]) =>
-    list.map((task): Task => ({ ...task, blocks: [{ block: id, part }, ...(task.blocks ?? [])] }));
+    list.map(
+      (task): Task => ({
+        ...task,
+        warnings: [...warnings, ...(task.warnings ?? [])],
+        blocks: [{ block: id, part }, ...(task.blocks ?? [])],
+      }),
+    );
   return [...inPart('tasks', tasks), ...inPart('rescue', rescue), ...inPart('always', always)];
 }
 

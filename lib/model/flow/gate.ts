@@ -1,4 +1,5 @@
 import type { HostView } from '../host-view.ts';
+import { keysOf } from '../keys.ts';
 import type { StepContext } from '../step.ts';
 import type { HandoffContext } from './handoff.ts';
 
@@ -30,3 +31,5 @@ export interface Gate {
   /** Returns the reasons why the condition doesn't hold, one sentence each. An empty list means that it holds. */
   check(context: GateContext): Promise<readonly string[]> | readonly string[];
 }
+
+export const GATE_KEYS = keysOf<Gate>({ name: true, within: true, at: true, check: true });

@@ -32,7 +32,7 @@ export async function checkInput(
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = (text: string) => warnings.add(text);
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
-  await refuseUsedTemplates(plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));
+  await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => mistakes.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
   if (mistakes.error === undefined)
     await refuseUnknownTags(playbook, plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));

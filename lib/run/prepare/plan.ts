@@ -14,6 +14,7 @@ import type { Selection } from '../options.ts';
 import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
+import { checkPlaybookKeys } from './slips/playbook-keys.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
@@ -71,9 +72,11 @@ export interface PlanDraft {
 /** Like {@link plan}, but collects the mistakes, so that more checks can follow. @throws PlayError `input` for a malformed playbook */
 export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { inventory, extra, selection, warn, mistakes } = planning;
+  for (const text of checkPlaybookKeys(playbook)) warn(text);
   refuseMalformed(playbook);
   for (const text of inventory.warnings ?? []) warn(text);
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
+  for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text);
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra);
   const matching = patternErrors(playbook, planning);

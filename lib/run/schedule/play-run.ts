@@ -15,6 +15,7 @@ import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import { ClaimBook } from '../predict/claims.ts';
 import { PendingChanges } from '../predict/pending-changes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
+import { taskSlips } from '../prepare/slips/task-slips.ts';
 import { FINISHED, type Omissions, type WhyOmitted } from '../prepare/steps/omissions.ts';
 import { joined, type Stage, stagesOf } from '../prepare/steps/stage.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
@@ -195,6 +196,16 @@ export class PlayRun {
         async (host) =>
           void tasks.set(host.name, await this.#facts.settle(() => stage.layOut(host, layout, first))),
       );
+      const call = {
+        stage,
+        layout,
+        first,
+        tasks,
+        hosts: this.#hosts.left,
+        context: this.#context(stage, shells),
+      };
+      for (const [host, error] of await taskSlips(call, call.context.warn))
+        this.#hosts.drop(host, error.at({ role: stage.role }));
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', { role: stage.role });
       if (error.kind === 'aborted' || options.signal?.aborted) throw error;

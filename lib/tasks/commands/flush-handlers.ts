@@ -1,4 +1,4 @@
-import type { Task, TaskOptions } from '../../model/task.ts';
+import { checkTaskOptions, type Task, type TaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 
 // Skipped by its tags, it runs no handlers. Like Ansible's `meta: flush_handlers`.
@@ -14,6 +14,7 @@ export function flushHandlers(options: Pick<TaskOptions, 'title' | 'tags'> = {})
     title: options.title ?? 'flush handlers',
     always: false,
     options,
+    warnings: checkTaskOptions(options, 'flushHandlers'),
     claims: {},
     probe: { script: sh`:` },
     assess: () => ({ state: undefined, changes: [], apply: () => ({ script: sh`:` }) }),

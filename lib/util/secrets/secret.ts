@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
+import { UnsetValue } from '../unset-value.ts';
 
 /** Called with the value of a secret when it is revealed. */
 type Learn = (value: string) => void;
@@ -93,6 +94,7 @@ export function secret(
 ): Secret {
   if (typeof value === 'string') return new Secret(value);
   if (value instanceof Secret) return value;
+  if ([value, ...values].some((part) => part === undefined)) throw new UnsetValue('a value in a secret');
   return new SecretText(value, values);
 }
 

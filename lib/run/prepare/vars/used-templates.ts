@@ -3,12 +3,15 @@ import { factBook } from '../../../inventory/facts/book.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { Play } from '../../../model/play.ts';
+import { isSlipError } from '../../../model/slips/unknown-keys.ts';
+import type { Task } from '../../../model/task.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
+import { layOutEarly, taskSlips } from '../slips/task-slips.ts';
 import { offlineStep } from '../steps/offline-layout.ts';
 import { type Stage, stagesOf } from '../steps/stage.ts';
 import { TagBook } from '../steps/tag-book.ts';
@@ -18,8 +21,8 @@ import { taskVars } from './play-vars.ts';
 export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
 
 /**
- * Refuses a template that can't be evaluated, in a variable or a file, and a secret that can't be decrypted. It calls the
- * functions that return tasks before the run, so that the error comes before an earlier play has changed anything. Steps with a
+ * Refuses a template that can't be evaluated, in a variable or a file, a secret that can't be decrypted, and slips in tasks. It
+ * calls the functions that return tasks before the run, so that the error comes before an earlier play has changed anything. Steps with a
  * context, and those that wait for something, are left to the run.
  * @throws PlayError `input` with the place of the template or the secret
  */
@@ -27,6 +30,7 @@ export async function refuseUsedTemplates(
   plays: readonly PlannedPlay[],
   options: RunOptions,
   extra: ExtraVars,
+  warn: (text: string) => void = () => {},
 ): Promise<void> {
   const mistakes = new Mistakes();
   for (const planned of plays) {
@@ -46,10 +50,15 @@ export async function refuseUsedTemplates(
       ]);
       if (layout === undefined) continue;
       const first = hosts.find((host) => stage.includes(host))?.name;
+      const tasks = new Map<string, readonly Task[]>();
       for (const host of hosts) {
-        const missing = mistakes.attempt(() => missingFacts(stage, () => stage.layOut(host, layout, first)));
+        const missing = mistakes.attempt(() =>
+          missingFacts(stage, () => tasks.set(host.name, layOutEarly({ stage, layout, first }, host))),
+        );
         if (missing?.has(host.name) && !undoing.includes(stage)) expected.add(host.name);
       }
+      for (const error of (await taskSlips({ stage, layout, hosts, first, tasks }, warn)).values())
+        mistakes.add(error);
     }
   }
   mistakes.refuse();
@@ -61,6 +70,7 @@ function missingFacts({ role }: Stage, layOut: () => unknown): ReadonlySet<strin
   } catch (thrown) {
     if (thrown instanceof PlayError && (isTemplateRefusal(thrown) || isSecretRefusal(thrown)))
       throw thrown.at({ role });
+    if (isSlipError(thrown)) throw thrown;
     // The run reports all other errors.
     return undefined;
   }

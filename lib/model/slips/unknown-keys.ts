@@ -1,0 +1,106 @@
+import { readFileSync } from 'node:fs';
+import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
+import { ownPlace } from '../../util/stack.ts';
+import { didYouMean, isSlip } from '../../util/text/nearest.ts';
+import { UnsetValue } from '../../util/unset-value.ts';
+import type { Keys } from '../keys.ts';
+
+/** What an object is checked against. */
+interface Expected {
+  readonly keys: Keys;
+  /** The object in messages, as in `task file`. */
+  readonly subject: string;
+  /** Its stack has the call that got the object. Default: the present stack. */
+  readonly origin?: Error | undefined;
+  /** Advice for a key that belongs somewhere else. */
+  advice?(key: string): string | undefined;
+}
+
+/** The cause of errors about what the compiler would have found, or a schema. No state of a host can mend them. */
+export const SLIP = Symbol.for('ts-play.slip');
+
+/** Whether an error is about a misspelt key or an unset variable. */
+export function isSlipError(thrown: unknown): boolean {
+  return thrown instanceof PlayError && thrown.cause === SLIP;
+}
+
+/**
+ * Checks the keys of an object, or of a list of them. A key that is unlike all known ones may come from data that was spread
+ * into the object, so it is no error.
+ * @returns a warning for each such key
+ * @throws PlayError `input` for a misspelt key
+ */
+export function checkKeys(value: unknown, expected: Expected): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => checkKeys(item, expected));
+  if (!isPlainObject(value)) return [];
+  const { keys, subject, origin } = expected;
+  return Object.keys(value).flatMap((key) => {
+    const known = keys.get(key);
+    if (known === true || value[key] === undefined) return [];
+    if (known !== undefined)
+      return checkKeys(value[key], { keys: known, subject: `${key} of ${subject}`, origin });
+    const what = `unknown key "${key}" in ${subject}`;
+    const where = placeOfKey(key, ownPlace(origin ?? new Error()) ?? {});
+    const advice = expected.advice?.(key);
+    const meant = advice ? undefined : [...keys.keys()].find((each) => isMisspelt(key, each, each in value));
+    if (meant !== undefined) throw inputError(what, { where, next: `did you mean "${meant}"?`, cause: SLIP });
+    const next = advice ?? didYouMean(key, keys.keys()) ?? 'remove it';
+    return [`${what}${where.file ? ` (${filePlace(where)})` : ''} has no effect: ${next}`];
+  });
+}
+
+/** The same for the arguments of a task, if its type declares keys. @throws UnsetValue for `undefined` in a list */
+export function checkArguments(
+  given: unknown,
+  { name, keys }: { readonly name: string; readonly keys?: Keys },
+  options: Keys,
+): readonly string[] {
+  if (!(keys instanceof Map) || !isPlainObject(given)) return [];
+  for (const [key, value] of Object.entries(given))
+    if (keys.has(key) && Array.isArray(value) && value.includes(undefined))
+      throw new UnsetValue(`an item of ${key}`);
+  const advice = (key: string) =>
+    options.has(key) ? 'move it to the second argument, the options' : undefined;
+  return checkKeys(given, { keys, subject: `task ${name}`, advice });
+}
+
+/** False for an instance of a class, which may have fields of its own. */
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+}
+
+/** @param hasBoth beside `uid`, `gid` is a word of its own */
+function isMisspelt(key: string, known: string, hasBoth: boolean): boolean {
+  const [given, meant] = [key.toLowerCase().replaceAll(/[_-]/g, ''), known.toLowerCase()];
+  if (!isSlip(given, meant)) return false;
+  return [...given].sort().join() === [...meant].sort().join() || (!hasBoth && given.length > 2);
+}
+
+/** The first place of the key from the line of the call on, or else the last one before it, or else the call. */
+function placeOfKey(key: string, call: Place): Place {
+  const { file, line = 1 } = call;
+  if (file === undefined || !/^[\w-]+$/.test(key)) return call;
+  const pattern = new RegExp(`\\b${key}['"]?\\s*:`);
+  try {
+    const places = readFileSync(file, 'utf8')
+      .split('\n')
+      .map((text, index) => ({ file, line: index + 1, column: text.search(pattern) + 1 }))
+      .filter(({ column }) => column > 0);
+    return places.find((each) => each.line >= line) ?? places.at(-1) ?? call;
+  } catch {
+    return call;
+  }
+}
+
+const origins = new WeakMap<object, Error>();
+
+/** Remembers the present stack for an object whose keys are checked later. */
+export function withOrigin<T extends object>(value: T): T {
+  if (isPlainObject(value)) origins.set(value, new Error());
+  return value;
+}
+
+/** The stack of {@link withOrigin}. */
+export function originOf(value: object): Error | undefined {
+  return origins.get(value);
+}

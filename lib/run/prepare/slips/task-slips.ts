@@ -1,0 +1,78 @@
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import { SLIP } from '../../../model/slips/unknown-keys.ts';
+import type { Layout, StepContext } from '../../../model/step.ts';
+import type { Task } from '../../../model/task.ts';
+import { inputError, type PlayError } from '../../../util/errors.ts';
+import { perRun } from '../../../util/run-scope.ts';
+import { ownPlace } from '../../../util/stack.ts';
+import { UnsetValue } from '../../../util/unset-value.ts';
+import type { Stage } from '../steps/stage.ts';
+import { findUnsetVars } from './unset-vars.ts';
+import { watchContext, watchHost } from './watch.ts';
+
+/** A call of a step, and the tasks that it has given, by host. */
+interface StepCall {
+  readonly stage: Stage;
+  /** Without it, only the function that the step has returned is called again. */
+  readonly context?: StepContext<CheckedVars>;
+  readonly layout: Layout<CheckedVars>;
+  readonly hosts: readonly InventoryHost[];
+  /** The host with the tasks that run once. */
+  readonly first: string | undefined;
+  readonly tasks: ReadonlyMap<string, readonly Task[]>;
+}
+
+/** A step is called for each batch, and some also before the run. */
+const shown = perRun(() => new Set<string>());
+
+/** Warns about unknown keys of the tasks, once in a run. @returns by host, the error for an unset variable that has become text */
+export function taskSlips(
+  { stage, context, layout, hosts, first, tasks }: StepCall,
+  warn: (text: string) => void,
+): Promise<ReadonlyMap<string, PlayError>> {
+  const known = shown();
+  for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings)) {
+    if (!known.has(text)) warn(text);
+    known.add(text);
+  }
+  const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(stage.selected)]));
+  return findUnsetVars(selected, async (onUnset) => {
+    const again =
+      context && stage.hasContext
+        ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
+        : layout;
+    return (name) =>
+      hosts
+        .filter((host) => host.name === name)
+        .flatMap((host) => stage.layOut(host, (view) => again(watchHost(view, onUnset)), first))
+        .filter(stage.selected);
+  });
+}
+
+/**
+ * The tasks of a host before the run. An undefined value is a slip only if it comes from a variable: an earlier play may still
+ * set one of the playbook's own.
+ */
+export function layOutEarly(
+  { stage, layout, first }: Pick<StepCall, 'stage' | 'layout' | 'first'>,
+  host: InventoryHost,
+): readonly Task[] {
+  try {
+    return stage.layOut(host, layout, first);
+  } catch (thrown) {
+    if (!(thrown instanceof UnsetValue)) throw thrown;
+    const unset = new Set<string>();
+    const fill = (path: string) => {
+      unset.add(path);
+      return 'unset';
+    };
+    // It throws again if no variable is the cause.
+    stage.layOut(host, (view) => layout(watchHost(view, fill)), first);
+    throw inputError(thrown.message, {
+      where: { host: host.name, ...ownPlace(thrown) },
+      why: `not set: ${[...unset].join(', ')}`,
+      cause: SLIP,
+    });
+  }
+}

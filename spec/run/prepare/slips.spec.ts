@@ -1,0 +1,128 @@
+import assert from 'node:assert/strict';
+import {
+  action,
+  block,
+  defineRole,
+  file,
+  packages,
+  secret,
+  sh,
+  sysctl,
+  type Task,
+} from '../../../lib/index.ts';
+import { parseInventory } from '../../../lib/inventory/load.ts';
+import type { Play } from '../../../lib/model/play.ts';
+import * as shipped from '../../../lib/tasks/index.ts';
+import type { PlayError } from '../../../lib/util/errors.ts';
+import { Tree } from '../../inventory/tree.ts';
+import { role, Site } from '../site.ts';
+
+const inventory = parseInventory(
+  'web: {hosts: {h1: {port: 80, db: {name: a}, word: undefined}}}',
+  'hosts.yml',
+);
+const write = (content: string, more = {}, options = {}) => file({ path: '/a', content, ...more }, options);
+const check = (play: Partial<Play>, site = new Site()) => site.run([play], { inventory, syntaxCheck: true });
+
+describe('an unknown key', () => {
+  for (const [meant, play] of Object.entries<() => object>({
+    mode: () => ({ tasks: () => [write('', { mode: '0644', mdoe: '0600' })] }),
+    ignoreFailure: () => ({ tasks: [write('', {}, { ignore_failure: true })] }),
+    delay: () => ({ tasks: [write('', {}, { retry: { attempts: 2, dely: 1 } })] }),
+    timeLimit: () => ({ tasks: [write('', {}, { notify: [{ name: 'n', script: sh`:`, timelimit: 1 }] })] }),
+    rescue: () => ({ tasks: block({ tasks: [], ...{ resuce: [] } }) }),
+    serial: () => ({ seriall: 1 }),
+    within: () => ({ gates: [{ name: 'g', check: () => [], witin: 1 }] }),
+    tags: () => ({ roles: [role('r')({}, { tag: [] } as object)] }),
+    validate: () => defineRole({ ...role('r').definition, ...{ validat: () => {} } }),
+  }))
+    it(`is refused if it resembles ${meant}`, () =>
+      assert.rejects(async () => check(play()), { next: `did you mean "${meant}"?` }));
+
+  it('has its line and column', async () => {
+    const tree = new Tree({
+      'site.mjs': "export default (file) => file({\n  path: '/a',\n  mdoe: '0600',\n});",
+    });
+    try {
+      const { default: make } = await import(tree.path('site.mjs'));
+      assert.throws(() => make(file), { where: { file: tree.path('site.mjs'), line: 3, column: 3 } });
+    } finally {
+      tree.dispose();
+    }
+  });
+
+  it('gets one warning otherwise', async () => {
+    const site = new Site();
+    await site.run([{ tasks: () => [write('', { note: 1, tags: [] })], ...{ team: 'a' } }], {
+      tags: ['always'],
+    });
+    const warnings = site.of('warning').flatMap(({ text }) => /^unknown key "(\w+)"/.exec(text)?.[1] ?? []);
+    assert.deepEqual(warnings, ['team', 'note', 'tags']);
+  });
+
+  const others = ['closedPorts', 'packageOf', 'packagePlan', 'reload', 'restart'];
+  const usual =
+    'path name names title that run to url files maxAge full when user ports rules port zone allow';
+  for (const [name, make] of Object.entries(shipped)) {
+    if (typeof make !== 'function' || others.includes(name) || name.endsWith('Fact')) continue;
+    it(`is found by ${name}`, () => {
+      const shouted = Object.fromEntries(usual.split(' ').map((key) => [key.toUpperCase(), 'x']));
+      assert.throws(() => Reflect.apply(make, undefined, [shouted]), /unknown key/);
+    });
+  }
+});
+
+describe('an unset variable', () => {
+  type Loose = Record<'prot' | 'owner' | 'word', string> & { readonly db: { readonly user: string } };
+  const playOf = (make: (vars: Loose) => Task): Partial<Play> => ({
+    tasks: ({ vars }) => [make(vars as Loose)],
+  });
+
+  for (const [title, make, what] of [
+    ['a text', (vars) => write(`undefined ${vars.owner ?? 1} ${vars.prot}`), /variable prot is not set/],
+    ['a part of a map', ({ db }) => write(`${db.user}`.toUpperCase()), /variable db.user is/],
+    ['a text and an option', ({ owner }) => write(`${owner}`, { mode: '0600', owner }), /variable owner is/],
+    ['a secret text', ({ prot }) => file({ path: '/a', content: secret(`p=${prot}`) }), /variable prot is/],
+    [
+      'a handler',
+      ({ prot }) => write('', {}, { notify: { name: 'n', script: sh`rm ${`/${prot}`}` } }),
+      /variable prot is/,
+    ],
+    ['an argument', ({ prot }) => sysctl({ name: 'vm.x', value: prot }), /variable prot is/],
+    ['a script', ({ prot }) => action({ title: 't', run: sh`ls /srv/${prot}` }), /script is undefined/],
+    ['a secret', ({ prot }) => file({ path: '/a', content: secret`${prot}` }), /secret is undefined/],
+    ['a list', ({ prot }) => packages({ names: [prot] }), /item of names is undefined/],
+  ] satisfies [string, (vars: Loose) => Task, RegExp][])
+    it(`is refused before any contact in ${title}`, () =>
+      assert.rejects(
+        check(playOf(make)),
+        (error: PlayError) => error.kind === 'input' && what.test(error.what),
+      ));
+
+  it('is not a value that an earlier play has yet to provide', async () => {
+    const later = {} as Loose;
+    assert.equal((await check(playOf(() => action({ title: 't', run: sh`${later.word}` })))).exitCode, 0);
+  });
+
+  it('may have a default, also beside the word itself', async () => {
+    const play = playOf((vars) => {
+      const state = vars.owner === undefined ? 'is undefined' : `is ${vars.owner}`;
+      return write(
+        `${vars.prot ?? 80} ${vars.prot ?? 'undefined'} ${vars.word} ${typeof vars.prot} ${state} null`,
+      );
+    });
+    assert.equal((await check(play)).exitCode, 0);
+  });
+
+  it("fails the host before the tasks of a step that reads another host's variable", async () => {
+    const site = new Site();
+    const use = role('r', ({ group, warn }) => {
+      warn('once');
+      const text = group('web').map(({ inventoryVars }) => `port ${inventoryVars['prot']}`);
+      return () => [write(text.join())];
+    });
+    const { exitCode, tasks } = await site.run([{ roles: [use()] }], { inventory });
+    assert.deepEqual([exitCode, tasks, site.of('warning').length], [2, [], 1]);
+    assert.match(JSON.stringify(site.events), /variable prot is not set.*did you mean \\"port/);
+  });
+});
