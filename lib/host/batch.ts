@@ -5,6 +5,7 @@ import { defineBoot } from './boot.ts';
 import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange } from './lease/guard.ts';
+import { type FrameReader } from './shell/frame.ts';
 import { checkNeeds } from './shell/needs.ts';
 import { END_AS_USER, limited } from './shell/time-limit.ts';
 
@@ -15,7 +16,22 @@ export interface Part {
   readonly as?: string | undefined;
   /** True for an apply: it runs with `set -eu`, and when it fails, the rest of the batch is skipped. */
   readonly apply?: boolean;
+  /** A pattern of `case`: if the output is another, or the batch is older than {@link SERIES_SECONDS}, its rest is skipped. */
+  readonly mustPrint?: Script;
+  /** Called when all output of the earlier parts has arrived. */
+  readonly onBegin?: (frames: FrameReader) => void;
 }
+
+/** For how many seconds a batch begins further changes. So each of them has its whole time limit. */
+export const SERIES_SECONDS = 30;
+
+/** Defines `answer ID CODE`: it is like `frame`, sets `$answer` to the output, and fails if the batch must end. */
+const defineAnswer = sh`clock() { { read -r clock </proc/uptime; } 2>/dev/null || clock=0; clock=\${clock%%.*}; }
+clock; begun=$clock
+answer() {
+  mark begin "$1"; answer=$(here "$2" </dev/null); code=$?; printf '%s\n' "$answer"; mark end "$1" "$code"
+  clock; [ "$code" = 0 ] && [ $((clock - begun)) -lt ${SERIES_SECONDS} ]
+}`;
 
 /**
  * Combines the scripts of a batch into one. Each runs in a subshell of its own with an empty stdin, between lines with
@@ -40,6 +56,7 @@ export function batchScript(
         parts.map(({ script }) => script),
         needs === 'all',
       ),
+    parts.some(({ mustPrint }) => mustPrint) && defineAnswer,
     ...parts.map((part) => partScript(part, password)),
   );
 }
@@ -100,7 +117,9 @@ ${end}`;
   return isFirst && log !== undefined ? relayed(line, log, record?.terms?.graceSeconds) : line;
 }
 
-function partScript({ id, script, as, apply }: Part, password: Secret | undefined): Script {
+function partScript({ id, script, as, apply, mustPrint }: Part, password: Secret | undefined): Script {
+  if (mustPrint)
+    return sh`answer ${id} ${script.quoted()} || exit 0; case $answer in (${mustPrint}) ;; *) exit 0 ;; esac`;
   const code = apply ? lines(sh`set -eu`, script) : script;
   const run = as === undefined ? sh`here ${code.quoted()}` : callAs(as, code.quoted(), password);
   return apply ? sh`frame ${id} ${run}; [ "$code" = 0 ] || exit 0` : sh`frame ${id} ${run}`;

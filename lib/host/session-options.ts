@@ -9,11 +9,14 @@ import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
 import type { Patience } from './lease/busy.ts';
 import type { Answer, Cut } from './look.ts';
+import { type Series } from './series.ts';
 
 export interface Applied {
   /** `outdated` if nothing was changed, because another run has changed the host meanwhile: look again. */
   readonly reply: Reply | Cut | 'outdated';
   readonly answers: readonly Answer[];
+  /** Why a script that has no reply did not finish. */
+  readonly cut?: Cut;
 }
 
 export interface ApplyOptions {
@@ -24,6 +27,8 @@ export interface ApplyOptions {
   readonly timeLimit?: number | undefined;
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */
   readonly before?: Script | undefined;
+  /** The changes that follow this one in its batch. */
+  readonly series?: Series;
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
 }
 

@@ -6,7 +6,7 @@ import type { Probe, Reply } from '../model/fact.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
 import { AnswerCache } from './answer-cache.ts';
-import type { Part } from './batch.ts';
+import { type Part, SERIES_SECONDS } from './batch.ts';
 import { HostBatches } from './batches.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
 import { type Held, HostCommands } from './commands.ts';
@@ -144,8 +144,10 @@ export class HostSession {
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
-    const { title, apply, as, before, onLine } = options;
-    const timeLimit = options.timeLimit ?? APPLY_SECONDS;
+    const { apply, as, before, series } = options;
+    const title = series ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
+    const onLine = this.#linesOfApply(options);
+    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (series ? SERIES_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
@@ -155,14 +157,14 @@ export class HostSession {
     let folder: UploadFolder | undefined;
     this.#countChange();
     try {
-      const options: ChangeOptions = { record, identify, onLine: this.#linesOfApply(onLine) };
+      const options: ChangeOptions = { record, identify, onLine };
       if (uploads.length > 0) folder = await this.#upload({ uploads, as }, options);
       const steps: Part[] = [
         ...(folder?.handOver ?? []),
         ...(before ? [{ id: 'before', script: before, apply: true }] : []),
         { id: 'apply', script: folder?.resolve(apply.script) ?? apply.script, as, apply: true },
       ];
-      const all = [...steps, ...look.parts];
+      const all = [...steps, ...(series?.parts ?? []), ...look.parts];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined
@@ -173,7 +175,7 @@ export class HostSession {
       const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       look.read(result);
-      return { reply, answers: look.answers };
+      return { reply, answers: look.answers, cut: cutIn(result) };
     } catch (thrown) {
       if (thrown instanceof Waited) return { reply: thrown.reply ?? 'outdated', answers: [] };
       throw thrown;
@@ -220,9 +222,11 @@ export class HostSession {
     }
   }
 
-  #linesOfApply(onLine: ApplyOptions['onLine']): OnLine {
+  #linesOfApply({ onLine, series }: Pick<ApplyOptions, 'onLine' | 'series'>): OnLine {
     return (id, stream, line) => {
-      if (id === 'apply' && line !== '') onLine(stream, this.#redactor.clean(line));
+      if (!id.startsWith('apply') || line === '') return;
+      const clean = this.#redactor.clean(line);
+      if (!series?.take(id, stream, clean)) onLine(stream, clean);
     };
   }
 
@@ -244,7 +248,7 @@ export class HostSession {
 
   /** See {@link HostChanges.follow}. */
   follow(other: Underway, onLine: ApplyOptions['onLine']): Promise<void> {
-    return this.#changes.follow(other, { onLine: this.#linesOfApply(onLine) });
+    return this.#changes.follow(other, { onLine: this.#linesOfApply({ onLine }) });
   }
 
   /** Waits for the end of what other runs do on the host. @returns false if the user must decide that */

@@ -145,6 +145,11 @@ export interface TaskType<Want, State> {
    * interruption, and must end only when the changes have taken effect.
    */
   apply(want: Want, changes: readonly Change[], state: State): Script | Apply;
+  /**
+   * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
+   * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
+   */
+  expects?(want: Want): ((state: State) => Script) | undefined;
 }
 
 /** How the result of a change's script counts. */
@@ -238,6 +243,8 @@ export interface Task {
   readonly resources?: readonly Resource[] | undefined;
   /** Whether its assessment includes what earlier tasks would do to its resources. */
   readonly predicts?: boolean;
+  /** Whether the host can verify its change, with the assessment's `expected`. */
+  readonly isVerifiable?: boolean;
   /** The accounts that its changes need, as in claims. */
   readonly accounts?: readonly string[] | undefined;
   /** The script that reads its state. */
@@ -267,6 +274,8 @@ export interface Assessment {
   after?(): Predicted | undefined;
   /** Returns all that is known of the task's resources after the changes. */
   leaves?(): readonly Resource[];
+  /** Returns the pattern for the output of the probe after the changes. */
+  expected?(): Script | undefined;
   /** Returns the script that makes exactly these changes. */
   apply(): Apply;
 }
@@ -317,6 +326,7 @@ export function defineTask<Want, State>(
     const warnings = [...checkArguments(given, type, OPTIONS), ...checkTaskOptions(options, type.name)];
     const want = checked(type, given, options, make);
     const fact = type.fact(want);
+    const expects = type.expects?.(want);
     const resources = type.resources?.(want) ?? [];
     return {
       type: type.name,
@@ -330,6 +340,7 @@ export function defineTask<Want, State>(
       given: () => [want, type.title(want)],
       claims: type.claims?.(want) ?? {},
       resources,
+      isVerifiable: expects !== undefined,
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
       probe: { script: fact.script, as: options.as ?? fact.as, joint: fact.joint },
@@ -346,6 +357,7 @@ export function defineTask<Want, State>(
             return more && { ...more, parse: (answer) => assessment([...changes, ...more.parse(answer)]) };
           },
           after: () => type.after && { state: type.after(state, want, changes) },
+          expected: () => expects?.(state),
           leaves: () => [...resources, ...(type.leaves?.(state, want) ?? [])],
           apply() {
             const made = type.apply(want, changes, state);

@@ -42,7 +42,10 @@ export interface RunOptions extends Selection, OmitOptions {
   /** Why a host must not be changed. It then fails at the start of each play. */
   readonly refuse?: (host: string) => PlayError | undefined;
   /** Called before a task changes a host. If the result is false, the task is skipped. If it throws, the task fails. */
-  readonly confirm?: (proposal: Proposal) => Promise<boolean>;
+  readonly confirm?: ((proposal: Proposal) => Promise<boolean>) & {
+    /** Whether the result will be true. Such a change may be sent with earlier ones, before the call. */
+    readonly isCertain?: (proposal: Proposal) => boolean;
+  };
   /** Add unified diffs to `task` events. */
   readonly diff?: boolean;
   /** Emit a `script` event for each script that ran on a host. */

@@ -2,6 +2,7 @@ import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunOptions } from '../run/options.ts';
+import { type Proposal } from '../run/options.ts';
 import { run } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';
@@ -86,21 +87,21 @@ function guard(
   const repairs = new Set(plays.map(undoName));
   /** Hosts that needed another change. They get no further one, also if the playbook ignores the failure. */
   const stopped = new Map<string, PlayError>();
-  return {
-    refuse: (host) => refused.get(host),
-    async confirm(proposal) {
-      const { host, play, isRescue } = proposal;
-      // What the playbook does after a failure can't be planned.
-      if (isRescue || repairs.has(play)) return true;
-      const why = unplanned(planned.get(host) ?? [], proposal);
-      const error =
-        stopped.get(host) ??
-        (why && new PlayError({ kind: 'failed', what: 'the change is not in the plan', why, next: NEXT }));
-      if (!error) return true;
-      stopped.set(host, error);
-      throw error;
-    },
+  const confirm = async (proposal: Proposal) => {
+    const { host, play, isRescue } = proposal;
+    // What the playbook does after a failure can't be planned.
+    if (isRescue || repairs.has(play)) return true;
+    const why = unplanned(planned.get(host) ?? [], proposal);
+    const error =
+      stopped.get(host) ??
+      (why && new PlayError({ kind: 'failed', what: 'the change is not in the plan', why, next: NEXT }));
+    if (!error) return true;
+    stopped.set(host, error);
+    throw error;
   };
+  const isCertain = (proposal: Proposal) =>
+    !stopped.has(proposal.host) && unplanned(planned.get(proposal.host) ?? [], proposal) === undefined;
+  return { refuse: (host) => refused.get(host), confirm: Object.assign(confirm, { isCertain }) };
 }
 
 function playsOf(events: readonly RunEvent[]): readonly string[] {

@@ -11,6 +11,7 @@ export type OnLine = (id: FrameId, stream: 'stdout' | 'stderr', line: string) =>
 export class FrameReader {
   readonly #mark: string;
   readonly #onLine: OnLine;
+  readonly #onBegin: (id: FrameId) => void;
   readonly #endOnly: ReadonlySet<FrameId>;
   readonly #streams: Record<'stdout' | 'stderr', StreamReader>;
   readonly #codes = new Map<FrameId, number>();
@@ -27,8 +28,15 @@ export class FrameReader {
    * @param mark a random word that no script prints
    * @param onLine called with every complete line as it arrives
    * @param endOnly scripts whose output is cut at the start: a build prints a lot. The output of all others is kept in full.
+   * @param onBegin called when a script has begun on both streams
    */
-  constructor(mark: string, onLine: OnLine, endOnly: readonly FrameId[] = []) {
+  constructor(
+    mark: string,
+    onLine: OnLine,
+    endOnly: readonly FrameId[] = [],
+    onBegin: (id: FrameId) => void = () => {},
+  ) {
+    this.#onBegin = onBegin;
     this.#mark = mark;
     this.#onLine = onLine;
     this.#endOnly = new Set(endOnly);
@@ -138,6 +146,7 @@ export class FrameReader {
       reader.id = id;
       reader.texts.set(id, []);
       if (stream === 'stdout') this.#running = id;
+      if (this.#streams.stdout.texts.has(id) && this.#streams.stderr.texts.has(id)) this.#onBegin(id);
     } else if (verb === 'switch') reader.isSwitching = true;
     else if (verb === 'inside') {
       reader.isSwitching = false;

@@ -163,7 +163,8 @@ export class HostShell {
     if (signal?.aborted) throw interrupted(signal);
     const mark = randomBytes(9).toString('hex');
     const applies = parts.filter(({ apply }) => apply).map(({ id }) => id);
-    const frames = new FrameReader(mark, onLine, applies);
+    const listeners = new Map(parts.map(({ id, onBegin }) => [id, onBegin]));
+    const frames: FrameReader = new FrameReader(mark, onLine, applies, (id) => listeners.get(id)?.(frames));
     this.#frames = frames;
     const interrupt = () => this.#wake();
     signal?.addEventListener('abort', interrupt, { once: true });

@@ -1,8 +1,11 @@
 import type { Answer } from '../../host/look.ts';
+import { Series } from '../../host/series.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import type { Probe, Reply } from '../../model/fact.ts';
 import type { Task } from '../../model/task.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
+import { candidates, membersOf, type SeriesRules } from './series/members.ts';
+import { SentSeries } from './series/sent-series.ts';
 
 /** The hosts of the tasks: the host itself, or the one that a task's `on` names. */
 export interface TaskHosts {
@@ -27,21 +30,28 @@ interface Known {
 export class Answers {
   readonly #tasks: readonly Task[];
   readonly #hosts: TaskHosts;
-  readonly #selected: (task: Task) => boolean;
+  readonly #rules: SeriesRules;
   readonly #known = new Map<number, Known>();
   /** The first answer for each task. Later changes don't remove it. */
   readonly #first = new Map<number, Reply>();
   #look: number;
+  /** The series whose results the tasks are taking. `end` waits for its batch, and keeps the answers that came with it. */
+  #sent: { readonly series: SentSeries; end(): Promise<unknown> } | undefined;
 
-  constructor(tasks: readonly Task[], hosts: TaskHosts, selected: (task: Task) => boolean) {
+  constructor(tasks: readonly Task[], hosts: TaskHosts, rules: SeriesRules) {
     this.#tasks = tasks;
     this.#hosts = hosts;
-    this.#selected = selected;
+    this.#rules = rules;
     this.#look = tasks.length;
   }
 
   /** A valid answer for a task. If there is none, it is read now, together with those of the next tasks. */
   async of(index: number): Promise<Answer> {
+    if (this.#sent) {
+      const answer = await this.#sent.series.answer(index);
+      if (answer) return answer;
+      await this.endSeries();
+    }
     const known = this.#known.get(index);
     if (known !== undefined && !this.isStale(index)) return known.answer;
     if (this.#known.size > 0 || index > 0) this.#look *= 2;
@@ -78,19 +88,51 @@ export class Answers {
     this.#look = PROBES_AFTER_CHANGE;
   }
 
-  /** Makes a task's change. The same round trip also probes the next tasks on that host, beginning with `from`. */
+  /**
+   * Makes a task's change, if possible in a series with those of the next tasks. The same round trip also probes the next tasks
+   * on that host, beginning with `from`.
+   */
   async change(index: number, from: number, options: ApplyOptions): Promise<Applied['reply']> {
+    if (this.#sent) return this.#takeChange(this.#sent.series, index, options);
     const on = this.#on(index);
+    const members = membersOf(
+      candidates(this.#tasks, index, this.#rules),
+      (i) => this.#known.get(i)?.answer,
+      this.#rules,
+    );
+    const series = members.length > 1 && new Series(members);
     this.dropAfterChange();
-    const asked = this.#nextIndexes(from).filter((i) => this.#on(i) === on);
+    const asked = this.#nextIndexes(members.at(-1)?.index ?? from).filter((i) => this.#on(i) === on);
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
-    const { reply, answers } = await this.#hosts.shell(on).apply(
-      options,
-      asked.map((i) => this.#probe(i)),
-    );
-    this.#keep(asked, answers, changes);
-    return reply;
+    const probes = asked.map((i) => this.#probe(i));
+    const applied = this.#hosts.shell(on).apply(series ? { ...options, series } : options, probes);
+    const end = async () => {
+      const { reply, answers } = await applied;
+      this.#keep(asked, answers, changes);
+      return reply;
+    };
+    if (!series) return end();
+    this.#sent = { series: new SentSeries(series, applied), end };
+    return this.#takeChange(this.#sent.series, index, options);
+  }
+
+  /** Waits for the end of the series that was sent. @returns false if there is none */
+  async endSeries(): Promise<boolean> {
+    const sent = this.#sent;
+    this.#sent = undefined;
+    await sent?.end();
+    return sent !== undefined;
+  }
+
+  async #takeChange(series: SentSeries, index: number, { onLine }: ApplyOptions): Promise<Applied['reply']> {
+    let reply: Applied['reply'] | undefined;
+    try {
+      reply = await series.change(index, onLine);
+      return reply;
+    } finally {
+      if (typeof reply !== 'object' || reply.code !== 0) this.#sent = undefined;
+    }
   }
 
   async #lookFrom(index: number): Promise<void> {
@@ -117,9 +159,14 @@ export class Answers {
   /** The next selected tasks to probe together. */
   #nextIndexes(from: number): number[] {
     const indexes: number[] = [];
-    for (let i = from; i < this.#tasks.length && indexes.length < this.#look; i += 1) {
+    // The answers for a whole series, which may begin after the task that is being verified.
+    const count =
+      this.#look >= this.#tasks.length
+        ? this.#look
+        : Math.max(this.#look, 1 + candidates(this.#tasks, from + 1, this.#rules).size);
+    for (let i = from; i < this.#tasks.length && indexes.length < count; i += 1) {
       const task = this.#tasks[i];
-      if (task && this.#selected(task)) indexes.push(i);
+      if (task && this.#rules.isNext(task)) indexes.push(i);
     }
     return indexes;
   }

@@ -37,6 +37,8 @@ export interface ConvergeOptions extends TaskHosts {
   readonly basis?: BasisOf | undefined;
   /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
   readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
+  /** Whether `confirm` will agree. Only then may the changes be sent before it is called. */
+  readonly isConfirmed?: (task: Task, changes: readonly Change[]) => boolean;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Whether the run applies the plan of an earlier ts-play. */
@@ -76,7 +78,11 @@ class Convergence {
       run: (index, task) => this.#runTask(index, task),
       skip: (index, reason) => this.#results.skip(index, reason),
     });
-    this.#answers = new Answers(tasks, options, (task) => this.#blocks.isNext(task));
+    this.#answers = new Answers(tasks, options, {
+      isNext: (task) => this.#blocks.isNext(task),
+      isConfirmed: options.isConfirmed ?? (() => options.confirm === undefined),
+      before: (task) => this.#markers.before(task),
+    });
     const run = (index: number, task: Task) => this.#timed(index, task);
     this.#beforeWait = new BeforeWait({
       tasks,
@@ -163,6 +169,10 @@ class Convergence {
       const error = asPlayError(thrown, 'failed', { task: task.title });
       if (error.kind !== 'failed') throw error;
       if (this.#options.check) return this.#prediction.failed(task, error);
+      if (await this.#answers.endSeries())
+        this.#options.progress.warn(
+          `later tasks have run: the function expects of the type ${task.type} accepts a wrong state`,
+        );
       const pending = task.type === 'handler' || task.wait ? [] : this.#beforeWait.pending(index);
       return { status: 'failed', changes: [], error: withPending(error, pending) };
     }

@@ -5,7 +5,7 @@ import type { HandoffContext } from '../../model/flow/handoff.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { Layout, StepContext } from '../../model/step.ts';
-import type { Task } from '../../model/task.ts';
+import type { Change, Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { type ConvergeOptions, converge } from '../converge/converge.ts';
@@ -220,7 +220,7 @@ export class PlayRun {
   ): Promise<void> {
     const tasks = all.get(host.name) ?? [];
     const { options, emit } = this.#running;
-    const { confirm = async () => true, basisOf } = options;
+    const { confirm, basisOf } = options;
     const of = { play: this.#play.name, role: stage.role, host: host.name };
     const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
     const selected = tasks.filter(isSelected);
@@ -235,6 +235,12 @@ export class PlayRun {
     const basis: BasisOf = (assessment, task) =>
       basisOf?.({ host, role: stage.role, task, assessment }) ??
       basisOfChange(assessment, shells.targetOf(host.name, task), options.hashKey);
+    const proposal = (task: Task, changes: readonly Change[]) => ({
+      ...of,
+      task: shownTitle(task),
+      changes,
+      isRescue: isRescue(task),
+    });
     const how: Omit<ConvergeOptions, 'shell'> = {
       host: host.name,
       changes: (on) => this.#running.pool.changes(on ?? host.name),
@@ -246,8 +252,8 @@ export class PlayRun {
       whyOmitted: (task) => whyOmitted(host.name, task),
       basis: options.basis ? basis : undefined,
       onApply: (task, apply) => this.#made.add(of, task, apply),
-      confirm: (task, changes) =>
-        confirm({ ...of, task: shownTitle(task), changes, isRescue: isRescue(task) }),
+      confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
+      isConfirmed: (...given) => confirm === undefined || confirm.isCertain?.(proposal(...given)) === true,
       progress,
       signal: options.signal,
     };

@@ -10,6 +10,7 @@ import {
 } from '../files/support/attributes.ts';
 import { exists } from '../files/support/entry.ts';
 import type { Validate } from '../files/support/replace.ts';
+import { expectedText } from '../support/expected.ts';
 import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
@@ -107,6 +108,10 @@ export function editType<Want>(
       const edit = editOf(want);
       return [leftText(edit.file, entry, edit.edit(text), isHidden(edit))];
     },
+    expects:
+      (want) =>
+      ({ entry, text }) =>
+        expectedText(entry, editOf(want).file, editOf(want).edit(text)),
     predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
     apply: (want, changes, state) => apply(editOf(want), changes, state),
   };

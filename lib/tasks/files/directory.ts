@@ -3,6 +3,7 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
@@ -82,6 +83,12 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   accounts: accountsOf,
   diff,
   apply,
+  expects(want) {
+    if (want.state === 'absent') return () => sh`absent`;
+    return want.recurse
+      ? undefined
+      : (now) => expectedEntry('directory', 'mode' in now ? now : { kind: 'absent' }, want);
+  },
 };
 
 /**

@@ -4,6 +4,7 @@ import { type Apply, type Change, defineTask, type Pending, type TaskType } from
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
+import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { pathAfter, pathResource, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -123,6 +124,13 @@ export const fileType: TaskType<FileWant, FileState> = {
   accounts: accountsOf,
   diff,
   apply,
+  expects(want) {
+    const content = contentOf(want);
+    if (content === undefined) return () => sh`absent`;
+    if (content.upload) return undefined;
+    return ({ entry }) =>
+      sh`${expectedEntry('file', entry, wantedAttributes(want, entry))}${`\n${content.sha256}`}`;
+  },
 };
 
 /**

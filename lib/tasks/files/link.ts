@@ -47,6 +47,10 @@ else echo orphan; fi`,
     }),
   diff,
   apply,
+  expects:
+    ({ to }) =>
+    () =>
+      sh`${`link\n${to}`}`,
 };
 
 /**

@@ -2,6 +2,7 @@ import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
+import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import {
@@ -41,6 +42,7 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
     }),
   accounts: accountsOf,
   diff,
+  expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),
   apply: (want, changes) => setChanged(sh`${hostPath(want.path)}`, want, changes),
 };
 

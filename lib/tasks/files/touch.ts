@@ -8,6 +8,7 @@ import {
   type TaskType,
 } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
+import { expectedEntry } from '../support/expected.ts';
 import { leftText, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
@@ -45,6 +46,7 @@ const touchType: TaskType<TouchWant, Entry> = {
   fact: permissionsType.fact,
   accounts: accountsOf,
   diff,
+  expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),
   apply(want, changes, entry) {
     const path = sh`${hostPath(want.path)}`;
     if (!exists(entry))

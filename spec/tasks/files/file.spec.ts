@@ -188,10 +188,10 @@ inEveryShell('file', (box) => {
 
   it('installs an uploaded file', async () => {
     const from = box().path('from');
-    writeFileSync(from, Buffer.from([0, 1, 2, 255]));
+    writeFileSync(from, Buffer.alloc(40_000, 255));
     const path = box().path('to');
     await converge(box(), file({ path, source: from, mode: '0600' }));
-    assert.deepEqual(readFileSync(path), Buffer.from([0, 1, 2, 255]));
+    assert.deepEqual(readFileSync(path), Buffer.alloc(40_000, 255));
   });
 
   it('does not change the file if `validate` fails', async () => {

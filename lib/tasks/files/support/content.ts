@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
 import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
-import { bytesOf, escapeBytes } from './bytes.ts';
+import { bytesOf, escapeBytes, textOf } from './bytes.ts';
 import { type LocalFile, localFile, sha256Of } from './checksum.ts';
 
 /** Larger local files (in bytes) are sent over their own channel. */
 export const INLINE_LIMIT = 256 * 1024;
+/** The same for binary files, whose bytes take up to five characters each. */
+const BINARY_LIMIT = 32 * 1024;
 /** Larger texts (in bytes) are not fetched or shown as a diff. */
 export const DIFF_LIMIT = 64 * 1024;
 export const CONTENT_LIMIT = 1024 * 1024;
@@ -38,11 +40,14 @@ export function textContent(given: string | Secret, isSecret = false): Content {
   return { sha256: sha256Of(bytes), size, secret: hidden, text: shown, inline };
 }
 
-/** The content of a file on the controller. A short text is sent as part of the script, anything else separately. */
+/** The content of a file on the controller. A small one is sent as part of the script, anything else separately. */
 export function localContent(path: string, isSecret = false): Content {
   const file: LocalFile = localFile(path);
-  const text = file.size <= INLINE_LIMIT ? utf8(readFileSync(file.path)) : undefined;
+  const bytes = file.size <= INLINE_LIMIT ? readFileSync(file.path) : undefined;
+  const text = bytes && utf8(bytes);
   if (text !== undefined && !text.includes('\0')) return textContent(text, isSecret);
+  if (bytes && file.size <= BINARY_LIMIT && !isSecret)
+    return { ...textContent(textOf(bytes)), text: undefined };
   const upload = { from: file.path, sha256: file.sha256 };
   return { sha256: file.sha256, size: file.size, secret: isSecret, upload };
 }
