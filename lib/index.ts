@@ -37,7 +37,7 @@ export type {
 export { type LoadOptions, loadInventory, parseInventory } from './inventory/load.ts';
 export { selectHosts, type Warn } from './inventory/patterns/patterns.ts';
 export type { LoadModule } from './inventory/sources/module.ts';
-export type { ExtraVars } from './inventory/vars/extra-vars.ts';
+export { type ExtraVars, parseExtraVars } from './inventory/vars/extra-vars.ts';
 export { readableVars } from './inventory/vars/templates.ts';
 export { type LintOptions, lintPlaybook } from './lint/lint-playbook.ts';
 export { defineConfig, type ProjectConfig } from './model/config.ts';
@@ -83,6 +83,7 @@ export { predicted } from './model/resources/predicted.ts';
 export type { Properties, PropertiesOf, Resource, ResourceKinds } from './model/resources/resource.ts';
 export type { EventError, HostRecap, Listener, RunEvent, Status, TaskRef } from './model/results/events.ts';
 export type { Finding, Severity, Spot } from './model/results/finding.ts';
+export type { RunRequest } from './model/results/run-request.ts';
 export {
   defineRole,
   type LintContext,
@@ -119,6 +120,9 @@ export type {
 } from './model/vars/fact-types.ts';
 export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
 export type { Connect, RunOptions, Selection } from './run/options.ts';
+export { type Prepared, prepare } from './run/prepare/prepare.ts';
+export type { ListedPlay } from './run/prepare/steps/listing.ts';
+export type { RunError } from './run/result.ts';
 export { type RunResult, run } from './run/run.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export * from './tasks/index.ts';
@@ -132,3 +136,4 @@ export { didYouMean, nearest } from './util/text/nearest.ts';
 export { useVaultPasswords } from './vault/current.ts';
 export { commandSecret, environmentSecret, fileSecret } from './vault/homes.ts';
 export type { VaultOptions } from './vault/identities.ts';
+export { decryptVault, encryptVault } from './vault/texts.ts';

@@ -2,6 +2,9 @@ import { stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
+import { inNewScope } from '../util/run-scope.ts';
+import { keepPasswords, useRunPasswords } from '../vault/current.ts';
+import type { VaultOptions } from '../vault/identities.ts';
 import type { AnsibleConfig } from './ansible-cfg/config.ts';
 import type { HashBehaviour, Inventory } from './inventory.ts';
 import { draftOf, inventoryOf } from './parts.ts';
@@ -33,6 +36,8 @@ export interface LoadOptions {
   readonly hashBehaviour?: HashBehaviour | undefined;
   /** @internal What `ansible.cfg` says. */
   readonly ansible?: AnsibleConfig | undefined;
+  /** The vault passwords for this inventory, and for its runs unless they have their own. */
+  readonly vault?: VaultOptions | undefined;
 }
 
 /**
@@ -45,6 +50,12 @@ export async function loadInventory(
   given: string | readonly string[],
   options: LoadOptions = {},
 ): Promise<Inventory> {
+  const { vault } = options;
+  if (vault === undefined) return readInventory(given, options);
+  return inNewScope(() => useRunPasswords(vault).then(() => readInventory(given, options)));
+}
+
+async function readInventory(given: string | readonly string[], options: LoadOptions): Promise<Inventory> {
   const { ansible, hashBehaviour = ansible?.settings.hashBehaviour } = options;
   const sources = await readAll([given].flat().map((each) => findSource(each, ansible?.ignoredSuffixes)));
   const parts = (await readAll(sources.map((source) => readSource(source, options)))).flat();
@@ -56,11 +67,13 @@ export async function loadInventory(
     options.playbookFolder,
   );
   const paths = sources.flatMap(({ given, files }) => (files === undefined ? [] : [given]));
-  return inventoryOf(draft, {
+  const inventory = inventoryOf(draft, {
     parts,
     sources: paths,
     folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
   });
+  keepPasswords(inventory.groups);
+  return inventory;
 }
 
 /** Reads an inventory in YAML, JSON or INI from a string; `file` is its name in errors. */

@@ -1,37 +1,42 @@
 import { limitHosts } from '../inventory/patterns/patterns.ts';
-import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
 import type { CheckedVars } from '../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { type Finding, type Spot, settled } from '../model/results/finding.ts';
 import type { LintContext, LintUse, RoleUse } from '../model/role.ts';
+import { asRun } from '../run/as-run.ts';
 import type { RunOptions } from '../run/options.ts';
-import { makePlaybook } from '../run/prepare/make.ts';
-import { draftPlan, hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
-import { taskVars } from '../run/prepare/vars/play-vars.ts';
+import { hostsOf, type PlannedPlay } from '../run/prepare/plan.ts';
+import { prepareRun } from '../run/prepare/prepare.ts';
+import { listPlays } from '../run/prepare/steps/listing.ts';
 import { inputError, messageOf } from '../util/errors.ts';
-import { Mistakes } from '../util/mistakes.ts';
 
 /** A subset of the options of a run. */
-export type LintOptions = Pick<RunOptions, 'inventory' | 'extraVars' | 'limit' | 'playbookName'>;
+export type LintOptions = Pick<
+  RunOptions,
+  'inventory' | 'extraVars' | 'limit' | 'playbookName' | 'vault' | 'connections'
+>;
 
 /**
  * Checks a playbook's design with the linters of its roles. Contacts no host and writes nothing.
  * Always checks the whole playbook; a limit only filters the findings by their hosts.
- * @throws PlayError `input` with all mistakes in groups and variables
+ * @throws PlayError `input` with all mistakes that `prepare` finds
  */
-export async function lintPlaybook(
+export function lintPlaybook(
   given: Playbook | ParametricPlaybook,
-  { limit, ...givenOptions }: LintOptions,
+  options: LintOptions,
 ): Promise<readonly Finding[]> {
-  const { playbook, options } = await makePlaybook(given, { ...givenOptions, write: false });
-  const extra = options.extraVars ?? noExtraVars;
-  const inventory = withExtraVars(options.inventory, extra.vars);
-  const mistakes = new Mistakes();
-  const selection = { designOnly: true };
-  const { plays } = draftPlan(playbook, { inventory, extra, selection, warn: () => {}, mistakes });
-  for (const { play, hosts } of plays)
-    for (const host of hosts) mistakes.attempt(() => taskVars(play, host, extra));
-  mistakes.refuse();
+  return asRun(() => findingsOf(given, options));
+}
+
+/** The same within the current run. */
+export async function findingsOf(
+  given: Playbook | ParametricPlaybook,
+  { limit, ...options }: LintOptions,
+): Promise<readonly Finding[]> {
+  const prepared = await prepareRun(given, { ...options, write: false, designOnly: true });
+  await listPlays(prepared);
+  const { plays } = prepared;
+  const { inventory } = prepared.options;
   const at = (host: string, variable: string): Spot => ({
     hosts: [host],
     variable,

@@ -4,6 +4,7 @@ import { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
+import { renewable } from './flow/renewal.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
@@ -322,13 +323,13 @@ export function checkTaskOptions(options: TaskOptions, type: string): readonly s
 export function defineTask<Want, State>(
   type: TaskType<Want, State>,
 ): (want: Want, options?: TaskOptions) => Task {
-  return function make(given, options = {}) {
+  return function make(given, options = {}): Task {
     const warnings = [...checkArguments(given, type, OPTIONS), ...checkTaskOptions(options, type.name)];
     const want = checked(type, given, options, make);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
     const resources = type.resources?.(want) ?? [];
-    return {
+    return renewable(make, [want, options], {
       type: type.name,
       title: options.title ?? type.title(want),
       always: type.always ?? false,
@@ -366,7 +367,7 @@ export function defineTask<Want, State>(
         });
         return assessment(type.diff(state, want, pending));
       },
-    };
+    });
   };
 }
 

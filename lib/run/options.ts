@@ -8,6 +8,7 @@ import type { Basis, Listener, TaskRef } from '../model/results/events.ts';
 import type { Change } from '../model/task.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Secret } from '../util/secrets/secret.ts';
+import type { VaultOptions } from '../vault/identities.ts';
 import type { PredictedChange } from './predict/basis.ts';
 
 /** What a task would change on a host. */
@@ -64,6 +65,9 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly becomePassword?: Secret;
   /** Log in as this user if the inventory sets none. */
   readonly user?: string;
+  /** The vault passwords of this run. Default: those that the inventory was loaded with. */
+  readonly vault?: VaultOptions | undefined;
+  /** Gets every event. If it throws, the run stops, and its result has that error. */
   readonly onEvent?: Listener;
   /** Interrupts the run: no new task starts, and running ones are stopped. If the reason is a PlayError, an event has it. */
   readonly signal?: AbortSignal;

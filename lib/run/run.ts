@@ -1,29 +1,21 @@
 import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
-import type { Vars } from '../inventory/inventory.ts';
-import { noExtraVars, withExtraVars } from '../inventory/vars/extra-vars.ts';
-import { withoutTemplates } from '../inventory/vars/templates.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import type { HostRecap, RunEvent, TaskRef } from '../model/results/events.ts';
+import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError, type PlayError } from '../util/errors.ts';
-import { Mistakes } from '../util/mistakes.ts';
-import { type Redactor, whileLearning } from '../util/secrets/redact.ts';
-import { Secret } from '../util/secrets/secret.ts';
+import { runRedactor } from '../util/secrets/redact.ts';
+import { asRun } from './as-run.ts';
 import { Turns } from './converge/turns.ts';
 import { eventError, redacting } from './emit.ts';
 import type { Connect, RunOptions } from './options.ts';
 import { sudoPassword } from './prepare/become.ts';
-import { checkInput } from './prepare/check-input.ts';
-import { makePlaybook } from './prepare/make.ts';
-import type { PlannedPlay } from './prepare/plan.ts';
+import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { Handoffs } from './prepare/steps/handoffs.ts';
 import { findSecretFiles } from './prepare/steps/offline-layout.ts';
 import { Omissions } from './prepare/steps/omissions.ts';
 import { TagBook } from './prepare/steps/tag-book.ts';
-import { loadUsedSecrets } from './prepare/vars/load-secrets.ts';
-import { refuseUnknownExtraVars } from './prepare/vars/play-vars.ts';
-import { Warnings } from './prepare/warnings.ts';
+import { type RunResult, resultOf } from './result.ts';
 import { withLock } from './schedule/hosts/lock.ts';
 import { Pool } from './schedule/hosts/pool.ts';
 import { SecretFiles } from './schedule/hosts/secret-files.ts';
@@ -31,51 +23,39 @@ import { runPlays } from './schedule/run-plays.ts';
 import { stopOf } from './stop.ts';
 import { Tally } from './tally.ts';
 
-/** The result of a run, with the same numbers that the command line prints. */
-export interface RunResult {
-  /**
-   * The exit code of the command line: 0 ok, 1 no task has the requested tags, 2 hosts failed, 4 hosts unreachable, 130
-   * interrupted. If the signal's reason is an error other than an interrupt, the exit code of that error.
-   */
-  readonly exitCode: number;
-  readonly durationMs: number;
-  readonly hosts: Readonly<Record<string, HostRecap>>;
-  /** The results of all tasks on all hosts, in the order in which they ended. */
-  readonly tasks: readonly Extract<RunEvent, { type: 'task' }>[];
-  /**
-   * The tasks that were being applied when the run was interrupted or the connection was lost. It is unknown whether their
-   * changes were made, completely or in part.
-   */
-  readonly interrupted: readonly TaskRef[];
-}
+export type { RunResult };
 
 /**
- * Runs a playbook on the hosts of an inventory.
+ * Runs a playbook on the hosts of an inventory. Both can be used again, also by runs at the same time.
  * @throws PlayError `input` for mistakes that are found before any host is contacted; later errors are in the result and in
  * the events
  */
 export function run(requested: Playbook | ParametricPlaybook, givenOptions: RunOptions): Promise<RunResult> {
-  const options = givenOptions.drift ? { ...givenOptions, check: true } : givenOptions;
-  return whileLearning((redactor) => runHiding(redactor, requested, options));
+  return asRun(() => execute(requested, givenOptions));
 }
 
-/** @param redactor knows all secrets that were revealed since the run began */
-async function runHiding(
-  redactor: Redactor,
+/** Like {@link run}, with the secrets and caches of the current run, which has loaded the playbook. */
+export async function execute(
   requested: Playbook | ParametricPlaybook,
-  givenOptions: RunOptions,
+  given: RunOptions,
 ): Promise<RunResult> {
   const started = performance.now();
-  const { playbook, options: given } = await makePlaybook(requested, givenOptions);
-  const extra = given.extraVars ?? noExtraVars;
-  const mistakes = new Mistakes();
-  mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
+  const prepared = await prepareRun(requested, given);
+  return resultOf([given.onEvent], given.signal, (listener, signal) =>
+    runPrepared(prepared, listener, signal, started),
+  );
+}
+
+async function runPrepared(
+  prepared: PreparedRun,
+  listener: Listener,
+  signal: AbortSignal,
+  started: number,
+): Promise<void> {
+  const { playbook, extra, warnings, plays, locked, connections, contacted } = prepared;
+  const redactor = runRedactor();
   const stopping = new AbortController();
-  const signal = AbortSignal.any([stopping.signal, ...(given.signal ? [given.signal] : [])]);
-  const options = { ...given, signal, inventory: withExtraVars(given.inventory, extra.vars) };
-  const warnings = new Warnings();
-  await loadUsedSecrets(playbook, options.inventory, options);
-  const { plays, locked, connections, contacted } = await checkInput(playbook, options, mistakes, warnings);
+  const options = { ...prepared.options, signal: AbortSignal.any([stopping.signal, signal]) };
   const lock = playbook.lock && { name: playbook.lock.name, hosts: locked };
   const { ask } = options;
   if (ask && !options.connect)
@@ -84,15 +64,11 @@ async function runHiding(
   const tags = new TagBook(options);
   const omissions = new Omissions(options);
   const tally = new Tally();
-  const tasks: Extract<RunEvent, { type: 'task' }>[] = [];
   const emit = redacting((event) => {
     tally.listen(event);
-    if (event.type === 'task') tasks.push(event);
-    options.onEvent?.(event);
+    listener(event);
   }, redactor);
   const connect: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
-  for (const secret of secretsOf(plays)) redactor.add(secret);
-  if (options.password) redactor.add(options.password);
   const name = options.playbookName ?? playbook.name ?? 'playbook';
   const author = makeAuthor(name, playbook.lock?.name);
   const pool = new Pool({
@@ -111,7 +87,7 @@ async function runHiding(
     plays: plays.map(({ name, hosts }) => ({ play: name, hosts: hosts.map((host) => host.name) })),
   });
   for (const warning of warnings.events) emit(warning);
-  if (options.syntaxCheck) return { exitCode: EXIT.ok, durationMs: 0, hosts: {}, tasks, interrupted: [] };
+  if (options.syntaxCheck) return emit({ type: 'recap', exitCode: EXIT.ok, durationMs: 0, hosts: {} });
   let aborted = false;
   try {
     const running = {
@@ -166,17 +142,4 @@ async function runHiding(
   };
   const interrupted = tally.inProgress;
   emit({ type: 'recap', ...result, ...(aborted || interrupted.length > 0 ? { interrupted } : {}) });
-  return { ...result, tasks, interrupted };
-}
-
-function secretsOf(plays: readonly PlannedPlay[]): readonly Secret[] {
-  const within = (value: unknown): readonly Secret[] => {
-    if (value instanceof Secret) return [value];
-    return typeof value === 'object' && value !== null ? Object.values(value).flatMap(within) : [];
-  };
-  return plays.flatMap(({ roles }) =>
-    roles.flatMap(({ vars, usesFacts }) =>
-      [...vars.values()].flatMap((own) => within(usesFacts ? withoutTemplates(own as Vars) : own)),
-    ),
-  );
 }

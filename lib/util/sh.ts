@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
+import { perRun } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
 import { UnsetValue } from './unset-value.ts';
 
@@ -24,7 +25,6 @@ const parts: unique symbol = Symbol.for('ts-play.script.parts');
  */
 export class Script {
   readonly #parts: readonly ScriptPart[];
-  #code: string | undefined;
 
   private constructor(parts: readonly ScriptPart[]) {
     this.#parts = merged(parts);
@@ -56,7 +56,7 @@ export class Script {
   /** This script as one quoted word, for `eval` or a nested shell. */
   quoted(): Script {
     const inner = this.#parts.map((part) =>
-      typeof part === 'string' ? escapeQuotes(part) : { ...part, code: escapeQuotes(part.code) },
+      typeof part === 'string' ? escapeQuotes(part) : hidden(part.of, () => escapeQuotes(part.code)),
     );
     return new Script(["'", ...inner, "'"]);
   }
@@ -66,15 +66,14 @@ export class Script {
     const moved = (code: string) => code.replaceAll(from, to);
     return new Script(
       this.#parts.map((part) =>
-        typeof part === 'string' ? moved(part) : { ...part, code: moved(part.code) },
+        typeof part === 'string' ? moved(part) : hidden(part.of, () => moved(part.code)),
       ),
     );
   }
 
   /** The code in plain text, secrets included. */
   reveal(): string {
-    this.#code ??= this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
-    return this.#code;
+    return this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
   }
 
   /** The secrets in the code, unquoted. */
@@ -140,11 +139,23 @@ function merged(parts: readonly ScriptPart[]): readonly ScriptPart[] {
   return all;
 }
 
+/** A script that several runs use has each run's value of the secret. @throws PlayError `input` if it can't be read */
+function hidden(of: Secret, quoted: () => string): Hidden {
+  const code = perRun(quoted);
+  code();
+  return {
+    of,
+    get code() {
+      return code();
+    },
+  };
+}
+
 function quoteValue(value: Exclude<Interpolated, Script> | undefined): ScriptPart[] {
   // Left out, it would turn `rm -r /srv/NAME` into `rm -r /srv/`.
   if (value === undefined) throw new UnsetValue('a value in a script');
   if (typeof value === 'string' || typeof value === 'number') return [quote(value)];
-  if (value instanceof Secret) return [{ code: quote(value.reveal()), of: value }];
+  if (value instanceof Secret) return [hidden(value, () => quote(value.reveal()))];
   return value.flatMap((item, i) => (i === 0 ? quoteValue(item) : [' ', ...quoteValue(item)]));
 }
 

@@ -1,20 +1,48 @@
+import { createHash } from 'node:crypto';
 import { inputError, type Place } from '../util/errors.ts';
+import { perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import { isVaultText } from './envelope.ts';
-import { openVault, type VaultOptions, vaultOfEnvironment, withEnvironment } from './identities.ts';
+import {
+  hasPasswords,
+  openVault,
+  type VaultOptions,
+  vaultOfEnvironment,
+  withEnvironment,
+} from './identities.ts';
 import type { Opened, Vault } from './vault.ts';
 
-let current: Vault | undefined;
-/** Texts that were encrypted as a whole: their values are secrets. */
+let byDefault: Vault | undefined;
+const ofRun = perRun((): { vault?: Vault | undefined } => ({}));
+const ofEnvironment = perRun(vaultOfEnvironment);
+/** The passwords that something was loaded with. */
+const loadedWith = new WeakMap<object, Vault | undefined>();
+/** The hashes of texts that were encrypted as a whole: their values are secrets. */
 const decryptedTexts = new Set<string>();
 
 /**
- * Sets the passwords for all inventories and variables that this process reads from now on: those of the options and those
- * that the environment names. Without a call there are only the latter.
+ * Sets the default passwords for the inventories and variables that this process reads from now on: those of the options and
+ * those that the environment names. The option `vault` of a run or of `loadInventory` overrides them.
  * @throws PlayError `input` for a missing password file, or if there is no terminal to ask for a password
  */
 export async function useVaultPasswords(options: VaultOptions): Promise<void> {
-  current = await openVault(withEnvironment(options));
+  byDefault = await openVault(withEnvironment(options));
+}
+
+/** Sets the passwords of the current run. Without any, it has the default ones. @throws PlayError `input` */
+export async function useRunPasswords(options: VaultOptions): Promise<void> {
+  const all = withEnvironment(options);
+  if (hasPasswords(byDefault === undefined ? all : options)) ofRun().vault = await openVault(all);
+}
+
+/** Lets later runs that use this object have the passwords of the current one: see {@link inheritPasswords}. */
+export function keepPasswords(loaded: object): void {
+  loadedWith.set(loaded, ofRun().vault);
+}
+
+/** A run without passwords gets those that the object was loaded with. */
+export function inheritPasswords(loaded: object): void {
+  ofRun().vault ??= loadedWith.get(loaded);
 }
 
 /** A value that Ansible Vault has encrypted (`!vault`). It is decrypted when it is used. */
@@ -23,11 +51,12 @@ export class VaultedSecret extends DeferredSecret {
   readonly vaultText: string;
 
   constructor(text: string, where: Place) {
-    const vault = currentVault();
+    const loaded = currentVault();
+    const vault = () => ofRun().vault ?? loaded;
     const subject = 'the value';
     super({
-      read: async () => utf8(await vault.openLater(text, subject, where), subject, where),
-      readNow: () => utf8(vault.open(text, subject, where), subject, where),
+      read: async () => utf8(await vault().openLater(text, subject, where), subject, where),
+      readNow: () => utf8(vault().open(text, subject, where), subject, where),
     });
     this.vaultText = text;
   }
@@ -37,21 +66,24 @@ export class VaultedSecret extends DeferredSecret {
 export async function plainText(text: string, file: string): Promise<string> {
   if (!isVaultText(text)) return text;
   const plain = utf8(await currentVault().openLater(text, 'the file', { file }), 'the file', { file });
-  decryptedTexts.add(plain);
+  decryptedTexts.add(hashOf(plain));
   return plain;
 }
 
 /** Whether {@link plainText} has decrypted this text: no error may quote it. */
 export function wasEncrypted(text: string): boolean {
-  return decryptedTexts.has(text);
+  return decryptedTexts.size > 0 && decryptedTexts.has(hashOf(text));
+}
+
+function hashOf(text: string): string {
+  return createHash('sha256').update(text).digest('base64');
 }
 
 function currentVault(): Vault {
-  current ??= vaultOfEnvironment();
-  return current;
+  return ofRun().vault ?? byDefault ?? ofEnvironment();
 }
 
-function utf8({ plain }: Opened, subject: string, where: Place): string {
+export function utf8({ plain }: Opened, subject: string, where: Place): string {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(plain);
   } catch (cause) {

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import PQueue from 'p-queue';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
+import { isInRun, perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { callerFolder, ownPlace } from '../util/stack.ts';
@@ -11,8 +12,8 @@ import { callerFolder, ownPlace } from '../util/stack.ts';
 /** How many commands run at the same time. */
 const COMMANDS = 8;
 const turns = new PQueue({ concurrency: COMMANDS });
-/** Secrets of commands, by folder and command: each command runs once. */
-const known = new Map<string, Secret>();
+/** Secrets of commands, by folder and command: each command runs once in a run. */
+const known = perRun(() => new Map<string, DeferredSecret>());
 
 /** A secret in an environment variable of the controller: `environmentSecret('DB_PASSWORD')`. */
 export function environmentSecret(name: string): Secret {
@@ -21,7 +22,7 @@ export function environmentSecret(name: string): Secret {
 
 /**
  * A secret that a command prints, without the newline at its end: `commandSecret('pass show db')`. The command is run by
- * `sh`, in the folder of the calling file, once, and only if the secret is used.
+ * `sh`, in the folder of the calling file, once in a run, and only if the secret is used.
  */
 export function commandSecret(command: string): Secret {
   return fromCommand(command, callPlace(), callerFolder());
@@ -49,8 +50,6 @@ export function fromEnvironment(name: string, where: () => Place): Secret {
 
 export function fromCommand(command: string, where: () => Place, folder: string): Secret {
   const key = `${folder}\n${command}`;
-  const before = known.get(key);
-  if (before !== undefined) return before;
   const made = new DeferredSecret({
     read: () => turns.add(() => run(command, folder, where)),
     readNow: () => {
@@ -62,8 +61,13 @@ export function fromCommand(command: string, where: () => Place, folder: string)
       return result(command, { end: status ?? signal, stdout, stderr }, where);
     },
   });
-  known.set(key, made);
-  return made;
+  const shared = () => {
+    const first = known().get(key) ?? made;
+    if (isInRun()) known().set(key, first);
+    return first;
+  };
+  const readNow = () => shared().reveal();
+  return new DeferredSecret({ read: () => shared().load().then(readNow), readNow });
 }
 
 export function fromFile(given: string, where: () => Place, folder: string): Secret {

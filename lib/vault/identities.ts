@@ -1,5 +1,7 @@
 import { inputError } from '../util/errors.ts';
+import { checkKinds, either, flag, hidden, listOf, text, texts } from '../util/kinds.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
+import { reveal, type Secret } from '../util/secrets/secret.ts';
 import { passwordFile, readPassword } from './passwords.ts';
 import { type Identity, Vault } from './vault.ts';
 
@@ -10,6 +12,13 @@ export interface VaultOptions {
   readonly passwordFiles?: readonly string[];
   /** Ask for a password. */
   readonly ask?: boolean;
+  /** The passwords themselves. */
+  readonly passwords?: readonly (string | Secret)[];
+}
+
+/** Whether the options name a password. */
+export function hasPasswords(options: VaultOptions): boolean {
+  return sourcesOf(options).length > 0 || (options.passwords ?? []).length > 0;
 }
 
 /** A `--vault-id`, in its parts. */
@@ -41,7 +50,11 @@ export const NEW_PASSWORD: Questions = {
  * @throws PlayError `input` for a missing file, or if there is no terminal for a question
  */
 export async function openVault(options: VaultOptions, questions = KNOWN_PASSWORD): Promise<Vault> {
-  const identities: Identity[] = [];
+  const identities = (options.passwords ?? []).map((password): Identity => {
+    const bytes = Buffer.from(reveal(password));
+    if (bytes.length === 0) throw inputError('the vault password is empty');
+    return { id: 'default', from: 'given', password: () => bytes };
+  });
   for (const source of sourcesOf(options)) {
     const identity =
       source.from === 'prompt' ? await asked(source, questions) : fromFile(source, [...identities]);
@@ -62,6 +75,12 @@ export function environmentOptions(env: NodeJS.ProcessEnv = process.env): VaultO
 
 /** Both; those of the environment come first, as in Ansible. */
 export function withEnvironment(options: VaultOptions): VaultOptions {
+  checkKinds(options, 'the vault', {
+    vaultIds: texts,
+    passwordFiles: texts,
+    ask: flag,
+    passwords: listOf(either(text, hidden)),
+  });
   const { vaultIds = [], passwordFiles = [] } = environmentOptions();
   return {
     ...options,

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expandHome } from '../../util/files/home.ts';
+import { perRun } from '../../util/run-scope.ts';
 import type { ConnectionDefaults, Route } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { prepareOpenssh } from '../types/openssh.ts';
@@ -12,7 +13,7 @@ const USUAL = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 const USUAL_SECURITY_KEYS = ['id_ed25519_sk', 'id_ecdsa_sk'];
 
 /** Whether a file has the key of a security key. */
-const known = new Map<string, boolean>();
+const known = perRun(() => new Map<string, boolean>());
 
 /**
  * The route with the system's `ssh`, for a host whose key is on a security key (FIDO), which the built-in client can't use.
@@ -36,8 +37,8 @@ function onlySecurityKey(): string | undefined {
 }
 
 function isOnSecurityKey(file: string): boolean {
-  const found = known.get(file) ?? hasSecurityKey(file);
-  known.set(file, found);
+  const found = known().get(file) ?? hasSecurityKey(file);
+  known().set(file, found);
   return found;
 }
 

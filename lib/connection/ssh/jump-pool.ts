@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
+import { perRun } from '../../util/run-scope.ts';
 import { orAborted } from '../abort.ts';
 import type { LoggedIn } from './attempt.ts';
 import type { Hop, Via } from './hop.ts';
@@ -30,12 +31,13 @@ interface Shared {
 const PROHIBITED = 1;
 
 /** The open connections to jump hosts, by everything that distinguishes them. */
-const pool = new Map<string, Shared>();
+const poolOfRun = perRun(() => new Map<string, Shared>());
 
 /** Connects to what a host is reached through. All hosts behind one jump host share one connection to it. */
 export async function openGateway(via: Via, signal: AbortSignal | undefined): Promise<Gateway> {
   if (via.kind === 'command') return { dial: () => dialCommand(via.command), release: () => {} };
   const { hop } = via;
+  const pool = poolOfRun();
   const { key, shared } = use(hop);
   let isReleased = false;
   const release = () => {
@@ -58,6 +60,7 @@ export async function openGateway(via: Via, signal: AbortSignal | undefined): Pr
 
 function use(hop: Hop): { readonly key: string; readonly shared: Shared } {
   const key = keyOf(hop);
+  const pool = poolOfRun();
   const known = pool.get(key);
   if (known) {
     known.users += 1;

@@ -41,7 +41,7 @@ export const noExtraVars: ExtraVars = { vars: {}, loose: new Set() };
  */
 export async function parseExtraVars(
   args: readonly string[],
-  cwd: string,
+  cwd: string = process.cwd(),
   { hashBehaviour }: { readonly hashBehaviour?: HashBehaviour | undefined } = {},
 ): Promise<ExtraVars> {
   const vars = new Map<string, Assignment>();

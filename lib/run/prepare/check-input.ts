@@ -13,14 +13,14 @@ import { refuseUsedTemplates } from './vars/used-templates.ts';
 import type { Warnings } from './warnings.ts';
 
 /** What a run needs of its input, which has no mistakes. */
-interface CheckedInput extends PlanDraft {
+export interface CheckedInput extends PlanDraft {
   readonly connections: Connections;
   /** The hosts of the plays and of the lock. */
   readonly contacted: ReadonlySet<InventoryHost>;
 }
 
 /**
- * Everything that a run checks before it contacts a host.
+ * Checks the plays against the inventory.
  * @throws PlayError `input` with all mistakes, also those that were found earlier
  */
 export async function checkInput(

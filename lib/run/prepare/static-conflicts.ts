@@ -1,4 +1,5 @@
 import { isRescue } from '../../model/flow/block.ts';
+import { renewed } from '../../model/flow/renewal.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { RunOptions } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';
@@ -16,7 +17,9 @@ export function refuseStaticConflicts(plays: readonly PlannedPlay[], options: Ru
     if (play.tasks === undefined || typeof play.tasks === 'function') continue;
     const selected = play.tasks.filter(selectedBy(play.tags ?? [], options.tags, options.skipTags));
     try {
-      new ClaimBook().add(selected.filter((task) => task.options.on === undefined && !isRescue(task)));
+      new ClaimBook().add(
+        selected.filter((task) => task.options.on === undefined && !isRescue(task)).map(renewed),
+      );
     } catch (thrown) {
       const error = asPlayError(thrown, 'input');
       throw new PlayError({ ...error.toTrouble(), kind: 'input', what: `in play "${name}", ${error.what}` });

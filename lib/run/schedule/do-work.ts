@@ -4,7 +4,7 @@ import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { DeferredSecret } from '../../util/secrets/deferred-secret.ts';
-import { Secret } from '../../util/secrets/secret.ts';
+import { secretsIn } from '../../util/secrets/secret.ts';
 import { eventError } from '../emit.ts';
 import type { HostWork, WorkHost, WorkResult } from '../prepare/work.ts';
 import { adviseBecome } from './hosts/permission.ts';
@@ -34,7 +34,9 @@ export async function doWork(
   await hosts.connectAll(async (host) => {
     running.ids.last += 1;
     const ref = { id: `${play}/${running.ids.last}`, play, role: 'tasks', host: host.name, task: work.title };
-    running.redactor.add(...secretsIn(withoutTemplates(host.vars)));
+    running.redactor.add(
+      ...secretsIn(withoutTemplates(host.vars)).filter((each) => !(each instanceof DeferredSecret)),
+    );
     let opening: Promise<HostSession> | undefined;
     const open = async () => {
       opening = session(host);
@@ -89,11 +91,4 @@ async function reportWork(
     ...(error === undefined ? {} : { error: eventError(advise(error, complaint)) }),
   });
   return status !== 'failed';
-}
-
-/** The secrets that are known already. One that must be read first is hidden as soon as something uses it. */
-function secretsIn(value: unknown): readonly Secret[] {
-  if (value instanceof DeferredSecret) return [];
-  if (value instanceof Secret) return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(secretsIn) : [];
 }

@@ -1,6 +1,7 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
@@ -145,17 +146,17 @@ export const fileType: TaskType<FileWant, FileState> = {
  */
 export const file = defineTask(fileType);
 
-const contents = new WeakMap<FileWant, Content>();
+const contents = perRun(() => new WeakMap<FileWant, Content>());
 
 /** The content as it was first read: a run sends exactly what it compared. */
 function contentOf(want: FileWant): Content | undefined {
-  const known = contents.get(want);
+  const known = contents().get(want);
   if (known || want.state === 'absent') return known;
   const content =
     want.source === undefined
       ? textContent(want.content, want.secret)
       : localContent(want.source, want.secret);
-  contents.set(want, content);
+  contents().set(want, content);
   return content;
 }
 

@@ -1,6 +1,7 @@
+import { isInRun, perRun } from '../run-scope.ts';
 import { announce, Secret } from './secret.ts';
 
-/** Where a secret comes from. It is read at most once, and only if the secret is used. */
+/** Where a secret comes from. It is read at most once in a run, and only if the secret is used. */
 export interface SecretSource {
   /** Reads the value without blocking the program. @throws PlayError `input` */
   read(): Promise<string>;
@@ -24,11 +25,10 @@ export function hasDeferredSecrets(): boolean {
   return anyMade;
 }
 
-/** A secret that is read from its source when it is first used. If that fails, every use throws the error. */
+/** A secret that is read from its source when a run first uses it. If that fails, every use in that run throws the error. */
 export class DeferredSecret extends Secret {
   readonly #source: SecretSource;
-  #outcome: Outcome | undefined;
-  #loading: Promise<void> | undefined;
+  readonly #state = perRun((): { outcome?: Outcome | undefined; loading?: Promise<void> } => ({}));
 
   constructor(source: SecretSource) {
     super('');
@@ -37,19 +37,24 @@ export class DeferredSecret extends Secret {
   }
 
   override reveal(): string {
-    this.#outcome ??= this.#readNow();
-    if ('error' in this.#outcome) {
-      if (this.#outcome.error instanceof Error) refusals.add(this.#outcome.error);
-      throw this.#outcome.error;
+    const state = this.#state();
+    state.outcome ??= this.#readNow();
+    const { outcome } = state;
+    if ('error' in outcome) {
+      if (outcome.error instanceof Error) refusals.add(outcome.error);
+      // Nothing else would ever end the failure.
+      if (!isInRun()) state.outcome = undefined;
+      throw outcome.error;
     }
-    announce(this.#outcome.value);
-    return this.#outcome.value;
+    announce(outcome.value);
+    return outcome.value;
   }
 
   /** Reads the value in advance, so that `reveal` need not wait. It never rejects: `reveal` throws the error. */
   load(): Promise<void> {
-    this.#loading ??= this.#read();
-    return this.#loading;
+    const state = this.#state();
+    state.loading ??= this.#read();
+    return state.loading;
   }
 
   #readNow(): Outcome {
@@ -61,12 +66,13 @@ export class DeferredSecret extends Secret {
   }
 
   async #read(): Promise<void> {
-    if (this.#outcome !== undefined) return;
+    const state = this.#state();
+    if (state.outcome !== undefined) return;
     const outcome = await this.#source.read().then(
       (value) => ({ value }),
       (error: unknown) => ({ error }),
     );
-    this.#outcome ??= outcome;
+    state.outcome ??= outcome;
   }
 }
 

@@ -1,4 +1,4 @@
-import { onReveal, type Secret } from './secret.ts';
+import { perRun } from '../run-scope.ts';
 import { spellings } from './spellings.ts';
 
 /** Characters by which values are found. Shorter values would match in ordinary words. */
@@ -20,7 +20,7 @@ export class Redactor {
   readonly #short = new Set<string>();
   #shortPattern: RegExp | undefined;
 
-  add(...secrets: readonly Secret[]): void {
+  add(...secrets: readonly { reveal(): string }[]): void {
     for (const secret of secrets) this.learn(secret.reveal());
   }
 
@@ -92,39 +92,17 @@ function hash(text: string, at: number): number {
   );
 }
 
-let own: Redactor | undefined;
+/** Knows all secrets that the current run has revealed. */
+export const runRedactor: () => Redactor = perRun(() => new Redactor());
 
-/**
- * Begins to collect all secrets that this process reveals, for the output of the command line. The library does not do
- * this by itself: a program may run for years.
- */
-export function learnAllSecrets(): void {
-  if (own !== undefined) return;
-  const redactor = new Redactor();
-  onReveal((value) => redactor.learn(value));
-  own = redactor;
-}
-
-/** The text without the secrets of the command line. */
+/** The text without the secrets of the current run. */
 export function withoutSecrets(text: string): string {
-  return own?.clean(text) ?? text;
+  return runRedactor().clean(text);
 }
 
-/** A value as JSON without the secrets of the command line. Its fixed words and its keys stay. */
+/** A value as JSON without the secrets of the current run. Its fixed words and its keys stay. */
 export function jsonWithoutSecrets(value: object): string {
   return JSON.stringify(value, (key, item: unknown) =>
     typeof item === 'string' && key !== 'type' && key !== 'kind' ? withoutSecrets(item) : item,
   );
-}
-
-/** Calls `work` with a redactor that learns all secrets that are revealed in the meantime. */
-export async function whileLearning<T>(work: (redactor: Redactor) => Promise<T>): Promise<T> {
-  if (own !== undefined) return work(own);
-  const redactor = new Redactor();
-  const forget = onReveal((value) => redactor.learn(value));
-  try {
-    return await work(redactor);
-  } finally {
-    forget();
-  }
 }

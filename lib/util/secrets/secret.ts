@@ -2,26 +2,12 @@ import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
 import { UnsetValue } from '../unset-value.ts';
+import { isInRun } from '../run-scope.ts';
+import { runRedactor } from './redact.ts';
 
-/** Called with the value of a secret when it is revealed. */
-type Learn = (value: string) => void;
-
-const learners = new Set<Learn>();
-
-/**
- * Calls `learn` with each secret that is revealed from now on, so that output can be searched for it.
- * @returns a function that ends this
- */
-export function onReveal(learn: Learn): () => void {
-  learners.add(learn);
-  return () => {
-    learners.delete(learn);
-  };
-}
-
-/** Tells all listeners about a value that is no longer hidden in a {@link Secret}. */
+/** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
 export function announce(value: string): void {
-  for (const learn of learners) learn(value);
+  if (isInRun()) runRedactor().learn(value);
 }
 
 let isReplaced = false;
@@ -43,7 +29,7 @@ export class Secret {
     this.#value = value;
   }
 
-  /** The value in plain text. From now on, a run hides it in all output. */
+  /** The value in plain text. The run that calls this hides it in all output from now on. */
   reveal(): string {
     // A text of several lines is mostly a configuration file, whose lines are no secrets of their own.
     if (!this.#value.includes('\n')) announce(this.#value);
@@ -118,4 +104,10 @@ class SecretText extends Secret {
 /** The value in plain text, whether or not it is a secret. */
 export function reveal(value: string | Secret): string {
   return value instanceof Secret ? value.reveal() : value;
+}
+
+/** The secrets in a value, at any depth. */
+export function secretsIn(value: unknown): readonly Secret[] {
+  if (value instanceof Secret) return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(secretsIn) : [];
 }

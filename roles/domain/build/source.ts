@@ -75,11 +75,11 @@ export function validateSource(
 
 const hashes = new Map<string, string>();
 
-/** Hashes a file again only if its size or modification time has changed. */
+/** Hashes a file again only if its size or ctime has changed. */
 function localSha256(path: string, variable: string): string {
   try {
-    const { size, mtimeMs } = statSync(path);
-    const key = `${path}\0${size}\0${mtimeMs}`;
+    const { size, ctimeMs } = statSync(path);
+    const key = `${path}\0${size}\0${ctimeMs}`;
     const sha256 = hashes.get(key) ?? createHash('sha256').update(readFileSync(path)).digest('hex');
     hashes.set(key, sha256);
     return sha256;

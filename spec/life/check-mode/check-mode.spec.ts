@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { learnAllSecrets } from '../../../lib/util/secrets/redact.ts';
 import { freshLab } from '../../e2e/support/cluster.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
 import { seeded } from '../../oracle/random.ts';
@@ -32,8 +31,6 @@ describe('check mode on real hosts', function () {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-check-mode-'));
   let lanes: readonly Lane[] = [];
   before(async () => {
-    // All cases run in this process. What one of them shows must not depend on the secrets of the others.
-    learnAllSecrets();
     await freshLab(HOSTS);
     await Promise.all(
       HOSTS.map((host) => on(host, 'systemctl disable --now rabbitmq-server epmd.socket epmd')),

@@ -1,5 +1,4 @@
 import type { RunEvent } from '../../../lib/model/results/events.ts';
-import { withoutSecrets } from '../../../lib/util/secrets/redact.ts';
 import type { Case } from './case.ts';
 import { explain } from './inherent.ts';
 import type { Played, Seen } from './lane.ts';
@@ -69,8 +68,7 @@ function told({ status, changes, diff, error, reason }: TaskEvent): string {
   const word = status === 'would change' ? 'changed' : status;
   const list = changes.map(({ what, from, to }) => [what, from, to].join(' '));
   const lines = [word, ...list, diff, error && 'with an error', status === 'unknown' && reason];
-  // The later run knows more secrets of other cases.
-  return withoutSecrets(lines.filter(Boolean).join('\n'));
+  return lines.filter(Boolean).join('\n');
 }
 
 function settled(kind: string, { tasks, errors }: Seen): readonly Deviation[] {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
-import { onReveal, reveal, Secret, secret } from '../../../lib/util/secrets/secret.ts';
+import { inNewScope } from '../../../lib/util/run-scope.ts';
+import { withoutSecrets } from '../../../lib/util/secrets/redact.ts';
+import { reveal, Secret, secret } from '../../../lib/util/secrets/secret.ts';
 
 describe('Secret', () => {
   const hidden = secret('hunter2');
@@ -40,14 +42,13 @@ describe('Secret', () => {
     assert.equal(url.reveal(), 'amqp://admin:hunter2@h:5672');
   });
 
-  it('tells listeners what is revealed, except texts of several lines', () => {
-    const heard: string[] = [];
-    const end = onReveal((value) => heard.push(value));
-    hidden.reveal();
-    secret('a\nb').reveal();
-    end();
-    secret('later').reveal();
-    assert.deepEqual(heard, ['hunter2']);
+  it('is hidden by the run that reveals it, unless it has several lines', () => {
+    secret('earlier').reveal();
+    inNewScope(() => {
+      hidden.reveal();
+      secret('first\nsecond').reveal();
+      assert.equal(withoutSecrets('hunter2 first earlier'), '*** first earlier');
+    });
   });
 
   it('can be compared by its fingerprint', () => {

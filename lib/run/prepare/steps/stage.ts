@@ -1,6 +1,7 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { BranchPart } from '../../../model/flow/branch.ts';
+import { renewed } from '../../../model/flow/renewal.ts';
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
@@ -118,7 +119,7 @@ function stageOf({ title, play, step, planned, options, extra, secretFiles, ...r
     layOut(host, layout, first) {
       if (!rest.includes(host)) return [];
       const vars = rest.vars(host);
-      const all = asTasks(layout(planned.views.withVars(host, vars)), title);
+      const all = asTasks(layout(planned.views.withVars(host, vars)), title).map(renewed);
       const own = all.filter(
         (task) => (!task.options.once || host.name === first) && !(options.drift && task.always),
       );

@@ -21,8 +21,8 @@ const seen = new Map<string, string>();
 export function localFile(path: string): LocalFile {
   const whole = resolve(path);
   try {
-    const { size, mtimeMs, ino } = statSync(whole);
-    const key = `${whole}\0${size}\0${mtimeMs}\0${ino}`;
+    const { size, ctimeMs, ino } = statSync(whole);
+    const key = `${whole}\0${size}\0${ctimeMs}\0${ino}`;
     const sha256 = seen.get(key) ?? hashFile(whole);
     seen.set(key, sha256);
     return { path: whole, size, sha256 };

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { listTasks } from '../../../../lib/cli/list.ts';
+import { taskLines } from '../../../../lib/cli/list.ts';
 import { defineFact } from '../../../../lib/model/fact.ts';
 import type { Gate } from '../../../../lib/model/flow/gate.ts';
 import { defineHandoff } from '../../../../lib/model/flow/handoff.ts';
 import type { Step } from '../../../../lib/model/step.ts';
+import { prepare } from '../../../../lib/run/prepare/prepare.ts';
 import { sh } from '../../../../lib/util/sh.ts';
 import { inventory, names, role, Site } from '../../site.ts';
 import { thing, things } from '../../things.ts';
@@ -159,8 +160,8 @@ describe('a step that needs a missing value', () => {
 
   it('is listed without task titles', async () => {
     const playbook = { plays: [{ name: 'p', hosts: 'web', roles: [role('giving', gives, needs)()] }] };
-    const list = await listTasks(playbook, { inventory }, () => {});
-    assert.deepEqual(list.split('\n'), [
+    const list = taskLines((await prepare(playbook, { inventory })).plays);
+    assert.deepEqual(list, [
       'play p (web)',
       '  role giving',
       '    (more tasks, which depend on facts of the hosts)',

@@ -1,0 +1,82 @@
+import { type Vars } from '../../inventory/inventory.ts';
+import { withoutTemplates } from '../../inventory/vars/templates.ts';
+import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { renewed } from '../../model/flow/renewal.ts';
+import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import { inputError } from '../../util/errors.ts';
+import { Mistakes, validateAll } from '../../util/mistakes.ts';
+import { runRedactor } from '../../util/secrets/redact.ts';
+import { secretsIn } from '../../util/secrets/secret.ts';
+import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
+import { asRun } from '../as-run.ts';
+import { checkOptions } from '../check-options.ts';
+import type { RunOptions } from '../options.ts';
+import { type CheckedInput, checkInput } from './check-input.ts';
+import { makePlaybook } from './make.ts';
+import { type ListedPlay, listPlays } from './steps/listing.ts';
+import { loadUsedSecrets } from './vars/load-secrets.ts';
+import { refuseUnknownExtraVars } from './vars/play-vars.ts';
+import { Warnings } from './warnings.ts';
+import { workOf } from './work.ts';
+
+/** What a run would do, as far as it is known without a host. */
+export interface Prepared {
+  /** The plays that have hosts, in order. */
+  readonly plays: readonly ListedPlay[];
+  readonly warnings: readonly { readonly host?: string | undefined; readonly text: string }[];
+}
+
+/**
+ * Makes every check of a run that needs no host, and lists its hosts and tasks. It contacts no host and writes nothing.
+ * @throws PlayError `input` with all mistakes
+ */
+export function prepare(playbook: Playbook | ParametricPlaybook, options: RunOptions): Promise<Prepared> {
+  return asRun(async () => {
+    const prepared = await prepareRun(playbook, { ...options, write: false });
+    return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
+  });
+}
+
+/** The checked input of a run. */
+export interface PreparedRun extends CheckedInput {
+  readonly playbook: Playbook;
+  /** With the inventory as the playbook and `-e` have changed it. */
+  readonly options: RunOptions;
+  readonly extra: ExtraVars;
+  readonly warnings: Warnings;
+}
+
+/** The checks of {@link prepare}, within the current run. Runs, plans, lint, syntax check and lists all begin here. */
+export async function prepareRun(
+  requested: Playbook | ParametricPlaybook,
+  asked: RunOptions,
+): Promise<PreparedRun> {
+  checkOptions(asked);
+  if (typeof requested !== 'object' || requested === null)
+    throw inputError('the playbook must be the result of definePlaybook', {
+      next: "to run a file, use runRequest of 'ts-play/project'",
+    });
+  if (asked.vault) await useRunPasswords(asked.vault);
+  inheritPasswords(asked.inventory.groups);
+  const { playbook, options: given } = await makePlaybook(
+    requested,
+    asked.drift ? { ...asked, check: true } : asked,
+  );
+  const extra = given.extraVars ?? noExtraVars;
+  const mistakes = new Mistakes();
+  mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
+  const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
+  const warnings = new Warnings();
+  await loadUsedSecrets(playbook, options.inventory, options);
+  const checked = await checkInput(playbook, options, mistakes, warnings);
+  if (options.check && playbook.plays.some(workOf))
+    throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
+  // Also those of plays that are left out: a host may print their secrets.
+  const listed = playbook.plays.flatMap(({ tasks, undo }) =>
+    [tasks, undo].flatMap((each) => (typeof each === 'object' ? each : [])),
+  );
+  validateAll(listed.map((task) => () => renewed(task)));
+  const vars = checked.plays.flatMap(({ roles }) => roles.flatMap((role) => [...role.vars.values()].map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own))));
+  for (const secret of secretsIn([vars, options.password])) runRedactor().add(secret);
+  return { ...checked, playbook, options, extra, warnings };
+}

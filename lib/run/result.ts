@@ -1,0 +1,95 @@
+import type { EventError, HostRecap, Listener, RunEvent, TaskRef } from '../model/results/events.ts';
+import { EXIT } from '../model/results/exit-code.ts';
+import { asPlayError, messageOf, PlayError } from '../util/errors.ts';
+import { withoutSecrets } from '../util/secrets/redact.ts';
+import { eventError } from './emit.ts';
+
+/** One reason why a run failed: plain data without secrets. */
+export interface RunError extends EventError {
+  readonly host?: string | undefined;
+  readonly task?: string | undefined;
+}
+
+/** The result of a run, with the same numbers that the command line prints. */
+export interface RunResult {
+  /**
+   * The exit code of the command line: 0 ok, 1 no task has the requested tags, 2 hosts failed, 4 hosts unreachable, 130
+   * interrupted. If the signal's reason is an error other than an interrupt, the exit code of that error.
+   */
+  readonly exitCode: number;
+  /** Why the exit code is not 0, in the order in which it happened. Ignored and rescued failures are not among them. */
+  readonly errors: readonly RunError[];
+  readonly durationMs: number;
+  readonly hosts: Readonly<Record<string, HostRecap>>;
+  /** The results of all tasks on all hosts, in the order in which they ended. */
+  readonly tasks: readonly Extract<RunEvent, { type: 'task' }>[];
+  /**
+   * The tasks that were being applied when the run was interrupted or the connection was lost. It is unknown whether their
+   * changes were made, completely or in part.
+   */
+  readonly interrupted: readonly TaskRef[];
+}
+
+/**
+ * Calls `work`, passes its events on, and makes the result from them. The signal also aborts when a listener throws.
+ * @throws PlayError `failed` if the events have no recap
+ */
+export async function resultOf(
+  listeners: readonly (Listener | undefined)[],
+  given: AbortSignal | undefined,
+  work: (emit: Listener, signal: AbortSignal) => Promise<unknown>,
+): Promise<RunResult> {
+  const stopping = new AbortController();
+  const tasks: RunResult['tasks'][number][] = [];
+  const errors: RunError[] = [];
+  let recap: Extract<RunEvent, { type: 'recap' }> | undefined;
+  let lastWarning = '';
+  let thrownByListener: PlayError | undefined;
+  const onThrown = (thrown: unknown, { type }: RunEvent) => {
+    thrownByListener ??= new PlayError({
+      kind: 'failed',
+      what: `the onEvent listener threw an error for the event "${type}"`,
+      where: asPlayError(thrown, 'failed').where,
+      why: withoutSecrets(messageOf(thrown)),
+      cause: thrown ?? null,
+    });
+    stopping.abort(thrownByListener);
+  };
+  const emit: Listener = (event) => {
+    if (event.type === 'task') tasks.push(event);
+    if (event.type === 'recap') recap = event;
+    if (event.type === 'warning') lastWarning = event.text;
+    const error = errorIn(event);
+    if (error) errors.push(error);
+    for (const listener of listeners) {
+      try {
+        const returned: unknown = listener?.(event);
+        if (returned instanceof Promise) returned.catch((thrown: unknown) => onThrown(thrown, event));
+      } catch (thrown) {
+        onThrown(thrown, event);
+      }
+    }
+  };
+  await work(emit, AbortSignal.any([stopping.signal, ...(given ? [given] : [])]));
+  if (recap === undefined) throw new PlayError({ kind: 'failed', what: 'the run ended without a recap' });
+  const { durationMs, hosts, interrupted = [] } = recap;
+  const exitCode = thrownByListener ? EXIT.unexpected : recap.exitCode;
+  const late = thrownByListener && eventError(thrownByListener);
+  if (late && !errors.some(({ what }) => what === late.what)) errors.push(late);
+  if (exitCode === EXIT.aborted) errors.push({ kind: 'aborted', what: 'interrupted' });
+  // A selection that matches no task ends with a warning, and drift has no event of its own.
+  if (errors.length === 0 && exitCode === EXIT.input) errors.push({ kind: 'input', what: lastWarning });
+  if (errors.length === 0 && exitCode === EXIT.failed)
+    errors.push({ kind: 'failed', what: 'hosts are not in their wanted state' });
+  return { exitCode, errors, durationMs, hosts, tasks, interrupted };
+}
+
+function errorIn(event: RunEvent): RunError | undefined {
+  if (event.type === 'gate' && event.reasons.length > 0) {
+    const what = `the gate "${event.gate}" of play "${event.play}" does not hold`;
+    return { kind: 'failed', what, why: event.reasons.join('\n') };
+  }
+  if (!('error' in event) || event.error === undefined || event.error.kind === 'aborted') return undefined;
+  if (event.type !== 'task') return { ...event.error, host: event.host };
+  return event.status === 'failed' ? { ...event.error, host: event.host, task: event.task } : undefined;
+}

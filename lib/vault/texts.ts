@@ -1,0 +1,24 @@
+import { inputError } from '../util/errors.ts';
+import { reveal, Secret } from '../util/secrets/secret.ts';
+import { utf8 } from './current.ts';
+import { hasPasswords, NEW_PASSWORD, openVault, type VaultOptions, withEnvironment } from './identities.ts';
+import { seal } from './vault.ts';
+
+/**
+ * Encrypts a text as `ansible-vault` does. The result is the content of a file, or the value after `!vault |`.
+ * @throws PlayError `input` unless there is exactly one password
+ */
+export async function encryptVault(plain: string | Secret, options: VaultOptions): Promise<string> {
+  const all = withEnvironment(options);
+  const { identities } = await openVault(hasPasswords(options) ? options : all, NEW_PASSWORD);
+  const [identity] = identities;
+  if (identity === undefined || identities.length > 1)
+    throw inputError(`encrypting needs one vault password, but there are ${identities.length}`);
+  return seal(Buffer.from(reveal(plain)), identity, identity.id);
+}
+
+/** Decrypts a text of Ansible Vault. @throws PlayError `input` if no password fits */
+export async function decryptVault(encrypted: string, options: VaultOptions): Promise<Secret> {
+  const vault = await openVault(withEnvironment(options));
+  return new Secret(utf8(await vault.openLater(encrypted, 'the text', {}), 'the text', {}));
+}
