@@ -1,20 +1,15 @@
 // The program `ts-play`: the command line of the engine, with the roles, linters and the demo that are shipped with it.
+
 import { readFile } from 'node:fs/promises';
 import { main as commandLine } from '../lib/cli/main.ts';
 import type { Shipped } from '../lib/cli/shipped.ts';
+import { lazyModules } from './modules.ts';
 
 export { hasRun } from '../lib/cli/main.ts';
 
 /** Everything that is shipped with the engine. Each part is imported on first use, so that the other commands start fast. */
 export const shipped: Shipped = {
-  async modules() {
-    const { shippedModules } = await import('./index.ts');
-    return shippedModules;
-  },
-  async deprecatedModules() {
-    const { deprecatedModules } = await import('./deprecated/modules.ts');
-    return deprecatedModules;
-  },
+  ...lazyModules,
   fileLinters: [
     {
       option: 'keepalived',

@@ -45,14 +45,17 @@ export type AdHocFlags = Omit<RunFlags, 'role' | 'tags' | 'skipTags' | 'write'>;
 export async function runAdHoc(
   playbook: Playbook,
   { flags, showsResults = false }: AdHocRun,
-  { shipped }: Pick<CommandContext, 'shipped'>,
+  { args }: Pick<CommandContext, 'args'>,
 ): Promise<number> {
   const { runCommand } = await import('./run-command.ts');
-  const all: RunFlags = { ...flags, role: [], tags: [], skipTags: [], write: true };
-  return runCommand(playbook.name ?? 'ad hoc', all, shipped, {
-    playbook,
-    usage: `ts-play ${playbook.name} PATTERN`,
-    extraVars: (extra) => extra,
-    reporter: (options: ReporterOptions) => adHocReporter(options, showsResults),
-  });
+  return runCommand(
+    playbook.name ?? 'ad hoc',
+    { ...flags, journal: false },
+    {
+      playbook,
+      usage: `ts-play ${playbook.name} PATTERN`,
+      args,
+      reporter: (options: ReporterOptions) => adHocReporter(options, showsResults),
+    },
+  );
 }

@@ -1,5 +1,7 @@
 import type { Command } from 'commander';
+import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output } from '../report/options.ts';
+import type { VaultFlags } from './options/vault-options.ts';
 import type { Shipped } from './shipped.ts';
 
 /** What a command gets when it is added to the program. */
@@ -15,44 +17,13 @@ export interface CommandContext {
   addCommands(program: Command, used: string | undefined): Promise<void>;
 }
 
-/** The flags of `ts-play PLAYBOOK`, as commander gives them. */
-export interface RunFlags {
-  readonly inventory?: readonly string[];
-  readonly limit?: string;
-  readonly role: readonly string[];
-  readonly tags: readonly string[];
-  readonly skipTags: readonly string[];
-  readonly check?: boolean;
-  readonly startAtTask?: string;
+/** The flags of `ts-play PLAYBOOK`, as commander gives them. Most are fields of the request. */
+export interface RunFlags extends Omit<RunRequest, 'playbook' | keyof VaultFlags>, VaultFlags {
+  readonly role?: readonly string[];
   readonly step?: boolean;
-  /** The number or the journal of a run. */
-  readonly resume?: string;
-  readonly diff?: boolean;
-  readonly extraVars: readonly string[];
-  readonly forks?: number;
-  readonly user?: string;
-  readonly privateKey?: string;
-  readonly askPass?: boolean;
-  readonly become?: boolean;
-  readonly becomeUser?: string;
-  readonly becomeMethod?: string;
-  readonly askBecomePass?: boolean;
-  readonly acceptNew?: boolean;
-  readonly wait?: boolean;
-  readonly follow?: boolean;
-  readonly verbose: number;
+  readonly verbose?: number;
   readonly output?: Output;
-  /** False with `--no-write`. */
-  readonly write: boolean;
   readonly listHosts?: boolean;
   readonly listTasks?: boolean;
   readonly syntaxCheck?: boolean;
-  /** The file for the HTML page of the run. */
-  readonly report?: string;
-  /** The file for the JUnit report of the run. */
-  readonly junit?: string;
-  /** Only a setting: the folder for journals, or false. */
-  readonly journal?: string | false;
-  /** Set by `ts-play drift`. */
-  readonly drift?: boolean;
 }

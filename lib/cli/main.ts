@@ -1,15 +1,16 @@
 import { type Command, CommanderError } from 'commander';
-import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
+import { setUpLoader } from '../load/loader.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { Output } from '../report/options.ts';
 import { printable } from '../report/text/printable.ts';
 import type { PlayError } from '../util/errors.ts';
-import { learnAllSecrets } from '../util/secrets/redact.ts';
+import { inProcessScope } from '../util/run-scope.ts';
 import { addCommands } from './commands.ts';
 import type { RunFlags } from './context.ts';
 import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
-import { guarded } from './process/guard.ts';
+import { guarded, whileLoading } from './process/guard.ts';
+import { writeErr } from './process/terminal.ts';
 import type { Shipped } from './shipped.ts';
 
 let ran = false;
@@ -22,9 +23,9 @@ export function hasRun(): boolean {
 /** The command line. @returns the process's exit code, see {@link EXIT} */
 export function main(args: readonly string[], shipped: Shipped): Promise<number> {
   showStacksFor(args);
-  learnAllSecrets();
+  setUpLoader({ ...shipped, whileLoading, notice: (text) => writeErr(`${text}\n`) });
   const failed = (error: PlayError) => failedCommand(error, outputOf(args));
-  return guarded(failed, () => runMain(args, shipped));
+  return inProcessScope(() => guarded(failed, () => runMain(args, shipped)));
 }
 
 async function runMain(args: readonly string[], shipped: Shipped): Promise<number> {
@@ -43,7 +44,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
         return;
       }
       const { runCommand } = await import('./run-command.ts');
-      exitCode = await runCommand(playbook, flags, shipped, undefined, args);
+      exitCode = await runCommand(playbook, flags, { args });
       ran = worked(flags, exitCode);
     });
   const exit = (code: number) => {
@@ -59,7 +60,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
     await program.parseAsync([...args], { from: 'user' });
   } catch (thrown) {
     const playbook = playbookBefore(thrown, program);
-    if (playbook !== undefined) return runWithParams(playbook, args, shipped);
+    if (playbook !== undefined) return runWithParams(playbook, args);
     flush();
     return codeOf(thrown, args);
   }
@@ -81,21 +82,19 @@ function playbookBefore(thrown: unknown, program: Command): string | undefined {
 }
 
 /** Runs a playbook whose parameters are also options of the command line. */
-async function runWithParams(given: string, args: readonly string[], shipped: Shipped): Promise<number> {
-  const { loadGiven, runCommand } = await import('./run-command.ts');
-  const { addParams, withParams } = await import('./options/params.ts');
+async function runWithParams(given: string, args: readonly string[]): Promise<number> {
+  const { openPlaybook } = await import('../load/load-playbook.ts');
+  const { runCommand } = await import('./run-command.ts');
+  const { addParams, paramsIn } = await import('./options/params.ts');
   let exitCode = 0;
   try {
-    const playbook = await loadGiven(given, shipped);
+    const { playbook } = await openPlaybook(given);
     const program = runProgram(args);
     const hasParams = 'make' in playbook;
     if (hasParams) addParams(program, playbook);
     program.action(async (path: string, flags: RunFlags) => {
-      const loaded = {
-        playbook,
-        extraVars: (extra: ExtraVars) => (hasParams ? withParams(extra, program, playbook) : extra),
-      };
-      exitCode = await runCommand(path, flags, shipped, loaded, args);
+      const params = hasParams && { vars: paramsIn(program, playbook) };
+      exitCode = await runCommand(path, { ...flags, ...params }, { playbook, args });
       ran = worked(flags, exitCode);
     });
     await program.parseAsync([...args], { from: 'user' });

@@ -2,22 +2,21 @@ import { isatty } from 'node:tty';
 import type { EventError, Listener } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { Verbosity } from '../report/options.ts';
-import { createReporter, type Output, type Reporter, type ReporterOptions } from '../report/reporter.ts';
+import {
+  createReporter,
+  hasColour,
+  type Output,
+  type Reporter,
+  type ReporterOptions,
+} from '../report/reporter.ts';
 import { Sink } from '../report/stream/sink.ts';
 import { describeError } from '../report/text/describe.ts';
 import { painter } from '../report/text/paint.ts';
 import { forTerminal, printable } from '../report/text/printable.ts';
-import { asPlayError } from '../util/errors.ts';
-import { lastEvents, printError } from './process/failed.ts';
+import { printError } from './process/failed.ts';
 import { whatStopped, whileUnderWay } from './process/guard.ts';
 import { whileRead } from './process/outputs.ts';
 import { writeErr } from './process/terminal.ts';
-
-/** The listener and the signal that a run takes. */
-export interface Reported {
-  readonly onEvent: Listener;
-  readonly signal: AbortSignal;
-}
 
 export interface ReportedOptions {
   readonly output: Output;
@@ -29,14 +28,12 @@ export interface ReportedOptions {
   readonly reporter?: ((options: ReporterOptions) => Reporter) | undefined;
   /** As for reporters. */
   readonly expected?: ReporterOptions['expected'];
-  /** It gets all events, too, and writes files. */
-  readonly records?: Reporter | undefined;
 }
 
 /** Calls `work` and reports its events on stdout. Ctrl-C, SIGTERM and SIGHUP abort it. */
 export async function reported<T>(
-  { output, verbosity, diff, printsReports = false, reporter: custom, expected, records }: ReportedOptions,
-  work: (reported: Reported) => Promise<T>,
+  { output, verbosity, diff, printsReports = false, reporter: custom, expected }: ReportedOptions,
+  work: (view: Reporter, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const documents: string[] = [];
   const isPrinted = printsReports && output !== 'json';
@@ -47,7 +44,7 @@ export async function reported<T>(
     verbosity,
     diff,
     expected,
-    colour: stdout.isTTY === true && process.env['NO_COLOR'] === undefined,
+    colour: hasColour(stdout),
   };
   const reporter =
     custom === undefined || output === 'json'
@@ -86,18 +83,16 @@ export async function reported<T>(
     if (isUnread && event.type === 'output') return;
     if (isPrinted && event.type === 'report') documents.push(event.text);
     else reporter.onEvent(event);
-    records?.onEvent(event);
+  };
+  let ended: Promise<void> | undefined;
+  const end = () => {
+    ended ??= reporter.end();
+    return ended;
   };
   try {
-    return await work({ onEvent, signal: interrupt.signal });
-  } catch (thrown) {
-    // The run has begun, but has no recap.
-    const last = release === undefined ? [] : lastEvents(asPlayError(thrown, 'failed'));
-    for (const event of last) records?.onEvent(event);
-    throw thrown;
+    return await work({ onEvent, end }, interrupt.signal);
   } finally {
-    await reporter.end();
-    await records?.end();
+    await end();
     await print(documents);
     release?.();
     ignoreReaders();

@@ -1,143 +1,113 @@
-import { refuseKeyFile } from '../connection/ssh/vars.ts';
-import { type ExtraVars, parseExtraVars } from '../inventory/vars/extra-vars.ts';
-import { inPlaybook } from '../inventory/vars/templates.ts';
 import { expectedDurations } from '../journal/expected.ts';
-import { hashKey } from '../journal/key.ts';
-import { withSettings } from '../load/configuration.ts';
-import { findPlaybook, playbookFolder, shippedPlaybook } from '../load/find-playbook.ts';
-import { withTypes } from '../load/load-code.ts';
-import { type LoadedPlaybook, loadPlaybook } from '../load/load-playbook.ts';
-import { misspeltVars } from '../load/misspelt-vars.ts';
-import { noInventory, openInventory } from '../load/open-inventory.ts';
-import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import type { RunDocument } from '../report/documents.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output, Verbosity } from '../report/options.ts';
-import { defaultCacheDir } from '../run/options.ts';
-import { run } from '../run/run.ts';
-import { inputError } from '../util/errors.ts';
-import { readAll } from '../util/mistakes.ts';
+import type { RequestContext } from '../request/check-request.ts';
+import type { Job, Opening } from '../request/job.ts';
+import { openJob } from '../request/job.ts';
+import type { RequestResult } from '../request/perform.ts';
+import { perform } from '../request/perform.ts';
+import { prepareRun } from '../run/prepare/prepare.ts';
+import { listPlays } from '../run/prepare/steps/listing.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
+import { withoutSecrets } from '../util/secrets/redact.ts';
+import { quote } from '../util/sh.ts';
 import { confirmer } from './confirm.ts';
 import type { RunFlags } from './context.ts';
-import { listHosts, listTasks } from './list.ts';
-import { hiddenArgs } from './options/hidden-args.ts';
-import { failedCommand } from './process/failed.ts';
+import { hostLines, taskLines } from './list.ts';
+import { requestFields } from './options/request.ts';
+import { failedCommand, printError } from './process/failed.ts';
 import { writeErr, writeOut } from './process/terminal.ts';
-import { recordsOf } from './records.ts';
-import { type ReportedOptions, reported } from './reported.ts';
-import { finishedBy } from './resume.ts';
-import type { Shipped } from './shipped.ts';
-import { syntaxCheck } from './syntax-check.ts';
+import type { ReportedOptions } from './reported.ts';
+import { reported } from './reported.ts';
+import { syntaxLines, unreadable } from './syntax-check.ts';
 
-/** The settings of a project that a run has. */
-const SETTINGS = [
-  'inventory',
-  'forks',
-  'user',
-  'privateKey',
-  'become',
-  'becomeUser',
-  'output',
-  'diff',
-  'acceptNew',
-  'journal',
-] as const;
-
-/** A playbook that is loaded already, because its parameters are options of the command line. */
-export interface LoadedGiven {
-  readonly playbook: Playbook | ParametricPlaybook;
-  /** Adds the parameters that were given as options to the variables of `-e`. */
-  extraVars(extra: ExtraVars): ExtraVars;
-  /** What to type before `-i`, if it is not `ts-play PLAYBOOK`. */
-  readonly usage?: string;
+/** In what a command differs from others that run a playbook. */
+export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'>, Pick<Opening, 'usage'> {
+  /** The words of the command line, for the journal and the reports. */
+  readonly args: readonly string[];
   /** Shows the run on a terminal or in a log, instead of the usual reporter. */
   readonly reporter?: ReportedOptions['reporter'];
-  /** Runs the playbook instead of {@link run}. */
-  readonly run?: typeof run;
-  /** Files that describe the run, in addition to those of the flags. */
-  readonly documents?: readonly RunDocument[];
+  /** Default: {@link openJob}. */
+  open?(request: RunRequest, opening: Opening): Promise<Job>;
 }
 
-/**
- * Runs a playbook with the flags of the command line.
- * @param args the words of the command line, for the journal; without them, the run has none
- * @returns the exit code
- */
-export async function runCommand(
-  given: string,
-  givenFlags: RunFlags,
-  shipped: Shipped,
-  loaded?: LoadedGiven,
-  args?: readonly string[],
-): Promise<number> {
-  let flags = givenFlags;
+/** Makes a request of the flags, has the library perform it, and prints. @returns the exit code */
+export async function runCommand(playbook: string, flags: RunFlags, command: RunCommand): Promise<number> {
+  let output = outputOf(flags);
   try {
-    flags = await withSettings(givenFlags, playbookFolder(given), SETTINGS);
-    return await runPlaybook(given, flags, outputOf(flags), shipped, loaded, args);
+    const job = await (command.open ?? openJob)(
+      { playbook, ...requestFields(flags) },
+      {
+        ...command,
+        onSettled({ settings }) {
+          output = outputOf(flags, settings.output);
+        },
+      },
+    );
+    if (flags.listHosts || flags.listTasks || flags.syntaxCheck) return await printPrepared(job, flags);
+    return await runJob(job, flags, output, command);
   } catch (thrown) {
-    return failedCommand(thrown, outputOf(flags));
+    return failedCommand(thrown, output);
   }
 }
 
 /** The live view has no room for scripts. Without a terminal it is the same as plain. */
-function outputOf({ output, verbose, step }: RunFlags): Output {
+function outputOf({ output: given, verbose = 0, step }: RunFlags, setting?: Output): Output {
+  const output = given ?? setting;
   // It would draw over the questions.
   if (step && output !== 'json') return 'plain';
   return output ?? (verbose >= 3 ? 'plain' : 'live');
 }
 
-async function runPlaybook(
-  given: string,
+async function printPrepared(
+  { playbook, options }: Job,
+  { listHosts, listTasks }: RunFlags,
+): Promise<number> {
+  const prepared = await prepareRun(playbook, { ...options, designOnly: true, syntaxCheck: true });
+  const plays = listHosts ? [] : await listPlays(prepared);
+  const warnings = prepared.warnings.events.map(({ host, text }) =>
+    host === undefined ? text : `${host}: ${text}`,
+  );
+  if (!listHosts && !listTasks) warnings.push(...unreadable(prepared.options.inventory));
+  for (const text of warnings) writeErr(`warning: ${withoutSecrets(text)}\n`);
+  const lines = listHosts ? hostLines(prepared) : listTasks ? taskLines(plays) : syntaxLines(plays, options);
+  writeOut(`${lines.join('\n')}\n`);
+  return EXIT.ok;
+}
+
+async function runJob(
+  given: Job,
   flags: RunFlags,
   output: Output,
-  shipped: Shipped,
-  loaded: LoadedGiven | undefined,
-  args: readonly string[] | undefined,
+  { args, reporter, executor }: RunCommand,
 ): Promise<number> {
-  if (loaded === undefined) findPlaybook(given);
-  if (flags.inventory === undefined) {
-    throw noInventory(`${loaded?.usage ?? `ts-play ${given}`} -i inventory.yml`);
-  }
-  if (flags.becomeUser !== undefined && !flags.become) {
-    throw inputError('--become-user has no effect without -b', {
-      next: `ts-play ${given} -b --become-user ${flags.becomeUser} …`,
-    });
-  }
-  const cacheDir = defaultCacheDir();
-  const [playbook, inventory, givenVars] = await readAll([
-    loaded?.playbook ?? loadGiven(given, shipped),
-    openInventory(flags.inventory, given),
-    parseExtraVars([...flags.extraVars], process.cwd()),
-  ]);
-  const extra = loaded?.extraVars(givenVars) ?? givenVars;
-  const finished =
-    flags.resume === undefined ? undefined : await finishedBy(flags.resume, given, flags.journal);
-  const options = {
-    inventory: inPlaybook(inventory, playbookFolder(given)),
-    playbookName: given,
-    extraVars: extra,
-    limit: flags.limit,
-    roles: flags.role,
-    tags: flags.tags,
-    skipTags: flags.skipTags,
-    cacheDir,
-    write: flags.write,
+  const { request, playbook, options } = given;
+  // With questions, hosts take turns: the output of others would be between them.
+  const job = flags.step
+    ? { ...given, options: { ...options, confirm: confirmer(options.check), forks: 1 } }
+    : given;
+  const passwords = await askPasswords(request);
+  const shown = {
+    output,
+    verbosity: Math.min(flags.verbose ?? 0, 3) as Verbosity,
+    diff: request.diff ?? false,
+    printsReports: playbook.printsReports,
+    reporter,
+    expected: expectedDurations(request.journal, request.playbook),
   };
-  if (flags.listHosts || flags.listTasks) {
-    const warnings = new Set<string>();
-    const list = flags.listHosts ? listHosts : listTasks;
-    const listed = await list(playbook, options, (text) => warnings.add(text));
-    for (const text of warnings) writeErr(`warning: ${text}\n`);
-    return print(listed);
-  }
+  return reported(shown, async (view, signal) => {
+    const result = await perform(job, { ...passwords, executor, reporters: [view], signal }, args);
+    printRecords(job, result);
+    return result.exitCode;
+  });
+}
 
-  const confirm = flags.step ? confirmer(flags.check) : undefined;
-  if (flags.privateKey !== undefined) refuseKeyFile(flags.privateKey);
-  const password = flags.askPass
+async function askPasswords({ askPass, askBecomePass }: RunRequest): Promise<RequestContext> {
+  const password = askPass
     ? await askSecret('SSH password: ', 'set ansible_password in the inventory instead of -k', true)
     : undefined;
-  const becomePassword = flags.askBecomePass
+  const becomePassword = askBecomePass
     ? await askSecret(
         // As in Ansible.
         password === undefined ? 'BECOME password: ' : 'BECOME password [defaults to SSH password]: ',
@@ -146,76 +116,21 @@ async function runPlaybook(
         password,
       )
     : undefined;
-  const records =
-    args === undefined || flags.syntaxCheck
-      ? undefined
-      : recordsOf(flags, {
-          given,
-          args: () => hiddenArgs(args, playbook, extra),
-          documents: loaded?.documents ?? [],
-        });
-  const shown = {
-    output,
-    verbosity: Math.min(flags.verbose, 3) as Verbosity,
-    diff: flags.diff ?? false,
-    printsReports: playbook.printsReports,
-    reporter: loaded?.reporter,
-    expected: expectedDurations(flags.journal, given),
-    records,
+  const ask = (question: string) =>
+    askSecret(question, 'use an agent, or set ansible_ssh_private_key_passphrase');
+  return {
+    ...(password && { password }),
+    ...(becomePassword && { becomePassword }),
+    ...(process.stdin.isTTY && process.stderr.isTTY && { ask }),
   };
-  const { exitCode } = await reported(shown, ({ onEvent, signal }) =>
-    (flags.syntaxCheck ? syntaxCheck : (loaded?.run ?? run))(playbook, {
-      ...options,
-      check: flags.check ?? false,
-      drift: flags.drift ?? false,
-      // The page shows diffs in any case; the other output only with -D.
-      diff: flags.diff || flags.report !== undefined,
-      scripts: flags.verbose >= 3,
-      startAtTask: flags.startAtTask,
-      ...finished,
-      // Only plans and journals have hashes.
-      hashKey: loaded?.run || (records && flags.journal !== false) ? hashKey : undefined,
-      ...(flags.forks === undefined ? {} : { forks: flags.forks }),
-      // With questions, hosts take turns: the output of others would be between them.
-      ...(confirm === undefined ? {} : { confirm, forks: 1 }),
-      ...(flags.user === undefined ? {} : { user: flags.user }),
-      ...(flags.become ? { become: flags.becomeUser ?? true } : {}),
-      ...(flags.becomeMethod === undefined ? {} : { becomeMethod: flags.becomeMethod }),
-      ...(becomePassword === undefined ? {} : { becomePassword }),
-      ...(flags.privateKey === undefined ? {} : { privateKeyFile: flags.privateKey }),
-      ...(password === undefined ? {} : { password }),
-      ...(process.stdin.isTTY && process.stderr.isTTY
-        ? {
-            ask: (question: string) =>
-              askSecret(question, 'use an agent, or set ansible_ssh_private_key_passphrase'),
-          }
-        : {}),
-      acceptNew: flags.acceptNew ?? false,
-      wait: flags.wait ?? false,
-      follow: flags.follow ?? false,
-      onEvent,
-      signal,
-    }),
-  );
-  return exitCode || (records?.isIncomplete ? EXIT.unexpected : EXIT.ok);
 }
 
-/** The playbook that a command line names, with checked types. @throws PlayError `input` */
-export async function loadGiven(given: string, shipped: Shipped): Promise<Playbook | ParametricPlaybook> {
-  return (await loadWithFiles(given, shipped)).playbook;
-}
-
-/** The same, with the files of the playbook. @throws PlayError `input` */
-export function loadWithFiles(given: string, shipped: Shipped): Promise<LoadedPlaybook> {
-  const path = findPlaybook(given);
-  if (shippedPlaybook(given) !== undefined) writeErr(`using the shipped playbook ${path}\n`);
-  const cacheDir = defaultCacheDir();
-  return withTypes(path, cacheDir, loadPlaybook(path, cacheDir, shipped), (loaded) =>
-    misspeltVars(loaded.playbook, loaded.files),
-  );
-}
-
-function print(text: string): number {
-  writeOut(`${text}\n`);
-  return 0;
+function printRecords({ appliesPlan }: Job, { journal, retryFile, warning, unwritten }: RequestResult): void {
+  if (warning !== undefined) writeErr(`warning: ${warning}\n`);
+  // Logs and programs don't continue runs.
+  if (journal && retryFile && process.stderr.isTTY && !appliesPlan)
+    writeErr(
+      `to continue: ts-play resume ${journal.id}; only the unfinished hosts: --limit ${quote(`@${retryFile}`)}\n`,
+    );
+  for (const error of unwritten) printError(error);
 }

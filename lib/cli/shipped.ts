@@ -1,3 +1,4 @@
+import type { ShippedModules } from '../load/loader.ts';
 import type { Finding } from '../model/results/finding.ts';
 
 /** A linter for configuration files: a repeatable option of `ts-play lint` that takes a file. */
@@ -66,11 +67,7 @@ export interface ProjectTemplate {
 }
 
 /** What the command line offers in addition to the engine, which knows no products. */
-export interface Shipped {
-  /** The modules that a playbook can import, by specifier: `ts-play/roles/NAME`. Called when a playbook is loaded. */
-  modules(): Promise<Readonly<Record<string, object>>>;
-  /** Further modules that a playbook can import. Schemas and completion don't offer their variables. */
-  deprecatedModules?(): Promise<Readonly<Record<string, object>>>;
+export interface Shipped extends ShippedModules {
   readonly fileLinters: readonly FileLinter[];
   readonly templates?: readonly ProjectTemplate[];
   readonly demo?: Demo;

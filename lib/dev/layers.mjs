@@ -27,9 +27,10 @@ const ALLOWED = {
   adhoc: 'facts inventory model host tasks run',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
   testing: 'inventory connection model host run index',
-  load: 'vault inventory model run index cli',
-  'saved-plan': 'model report journal run index load cli',
-  cli: 'load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
+  load: 'vault inventory model run index',
+  'saved-plan': 'model report journal run index load',
+  request: 'vault inventory connection model host report journal run load saved-plan',
+  cli: 'request load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
 };
 
 /** @param {string} file */

@@ -1,5 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
+import { LIMITS } from '../util/limits.ts';
 import { runFile } from './folder.ts';
 import { readEventLine } from './format.ts';
 import { readStart, runIds } from './read.ts';
@@ -26,7 +27,7 @@ async function summaryOf(id: number, file: string): Promise<RunSummary> {
   const handle = await open(file);
   try {
     const { size } = await handle.stat();
-    const start = readStart(await firstLine(handle), file);
+    const start = readStart(await firstLine(handle, size), file);
     const line = await lastLine(handle, size, BLOCK);
     return { id, start, last: line === undefined ? undefined : readEventLine(line) };
   } finally {
@@ -34,8 +35,10 @@ async function summaryOf(id: number, file: string): Promise<RunSummary> {
   }
 }
 
-async function firstLine(handle: FileHandle): Promise<string> {
-  const text = await textAt(handle, 0, BLOCK);
+async function firstLine(handle: FileHandle, size: number, length = BLOCK): Promise<string> {
+  const text = await textAt(handle, 0, length);
+  if (!text.includes('\n') && length < Math.min(size, LIMITS.wholeJournal))
+    return firstLine(handle, size, length * 16);
   return text.slice(0, text.indexOf('\n'));
 }
 

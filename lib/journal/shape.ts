@@ -33,7 +33,7 @@ function schemas(): Readonly<Record<RunEvent['type'] | 'journal', object>> {
   return {
     journal: record(
       { ...all(text, 'program started folder playbook'), ...all(list(text), 'args inventory'), check: flag },
-      { limit: text, sources: byName(text) },
+      { limit: text, sources: byName(text), request: record({ playbook: text }) },
     ),
     run: event({ playbook: text, check: flag, plays: list(record(play)) }),
     play: event(play),

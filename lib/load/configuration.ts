@@ -1,6 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
-import { namesPasswords } from '../cli/options/vault-options.ts';
 import { type AnsibleSettings, readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import { shortPath } from '../inventory/ansible-cfg/reader.ts';
 import { isHostList } from '../inventory/sources/host-list.ts';
@@ -9,35 +8,10 @@ import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
-import { useVaultPasswords } from '../vault/current.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';
 
 const NAMES = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `ts-play.config.${suffix}`);
-
-/**
- * The flags of a command, completed with the settings of the project: an option overrides its environment variable, which
- * overrides the configuration file.
- * @param start the folder from which the configuration file is searched upwards
- * @param names the settings that the command has
- * @throws PlayError `input`
- */
-export async function withSettings<F extends object>(
-  flags: F,
-  start: string,
-  names: readonly (keyof ProjectConfig)[],
-): Promise<F> {
-  const settings = await projectSettings(start);
-  const given = new Map(Object.entries(flags));
-  const isGiven = (name: string) => {
-    const value: unknown = given.get(name);
-    return value !== undefined && !(Array.isArray(value) && value.length === 0);
-  };
-  if (settings.vaultId !== undefined && !namesPasswords(flags))
-    await useVaultPasswords({ vaultIds: [settings.vaultId].flat() });
-  const added = names.filter((name) => settings[name] !== undefined && !isGiven(name));
-  return { ...flags, ...Object.fromEntries(added.map((name) => [name, settings[name]])) };
-}
 
 /** The settings for a folder: the environment overrides the configuration file, which overrides `ansible.cfg`. @throws PlayError `input` */
 export async function projectSettings(

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
-import { whileLoading } from '../cli/process/guard.ts';
-import { reasonOf } from '../cli/process/uncaught.ts';
 import * as library from '../index.ts';
-import { inputError, type Place, PlayError } from '../util/errors.ts';
+import { inputError, type Place, PlayError, reasonOf } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
+import { perRun } from '../util/run-scope.ts';
 import { ownPlace } from '../util/stack.ts';
 import { codeCache, withPrivateCode } from './code-cache.ts';
+import { loader } from './loader.ts';
 import { missingModule } from './missing-module.ts';
 
 /** A file of the user's code. */
@@ -21,6 +21,9 @@ export interface ImportedCode {
 
 /** Files are loaded one after the other, so that an error in a timer belongs to one of them. */
 let last: Promise<unknown> = Promise.resolve();
+/** The user's files that the current run has loaded, and those of the run that loaded last. */
+const filesOfRun = perRun(() => new Set<string>());
+let cached = new Set<string>();
 
 /**
  * Imports a TypeScript or JavaScript file; caches the compiled code in `cacheDir`.
@@ -36,16 +39,28 @@ export async function importCode(
 ): Promise<ImportedCode> {
   const jiti = loaderFor(path, cacheDir, modules);
   const load = last.then(() =>
-    withPrivateCode(cacheDir, () => whileLoading(path, () => jiti.import<{ default?: unknown }>(path))),
+    withPrivateCode(cacheDir, () =>
+      afresh(jiti.cache, () => loader().whileLoading(path, () => jiti.import<{ default?: unknown }>(path))),
+    ),
   );
   last = load.catch(() => {});
   const loaded = await load.catch((thrown: unknown) => {
     throw thrownBy(thrown, path, what, ['ts-play', ...Object.keys(modules)]);
   });
-  const files = Object.keys(jiti.cache).filter(
-    (file) => !file.includes('/node_modules/') && existsSync(file),
-  );
-  return { exported: loaded.default, files: [...new Set([path, ...files])] };
+  return { exported: loaded.default, files: [...new Set([path, ...filesOfRun()])] };
+}
+
+/** Modules are cached for the whole process. Those of other runs are forgotten first: their files may have changed. */
+async function afresh<T>(cache: Record<string, unknown>, load: () => Promise<T>): Promise<T> {
+  if (cached !== filesOfRun()) for (const file of cached) delete cache[file];
+  cached = filesOfRun();
+  const before = new Set(Object.keys(cache));
+  try {
+    return await load();
+  } finally {
+    for (const file of Object.keys(cache))
+      if (!before.has(file) && !file.includes('/node_modules/') && existsSync(file)) cached.add(file);
+  }
 }
 
 /** Loads modules for a file of the user. */

@@ -1,7 +1,12 @@
-import type { Shipped } from '../cli/shipped.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import { defaultCacheDir } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
+import { findPlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
+import { withTypes } from './load-code.ts';
+import type { ShippedModules } from './loader.ts';
+import { loader } from './loader.ts';
+import { misspeltVars } from './misspelt-vars.ts';
 
 /** A playbook, and the user's files that it was loaded from. */
 export interface LoadedPlaybook {
@@ -17,7 +22,7 @@ export interface LoadedPlaybook {
 export async function loadPlaybook(
   path: string,
   cacheDir: string,
-  shipped: Pick<Shipped, 'modules' | 'deprecatedModules'>,
+  shipped: ShippedModules,
 ): Promise<LoadedPlaybook> {
   const modules = { ...(await shipped.modules()), ...(await shipped.deprecatedModules?.()) };
   const { exported, files } = await importCode(path, 'playbook', cacheDir, modules);
@@ -28,6 +33,16 @@ export async function loadPlaybook(
     });
   }
   return { path, playbook: exported, files };
+}
+
+/** The playbook that a request names, with checked types. @throws PlayError `input` */
+export async function openPlaybook(given: string): Promise<LoadedPlaybook> {
+  const path = findPlaybook(given);
+  if (shippedPlaybook(given) !== undefined) loader().notice(`using the shipped playbook ${path}`);
+  const cacheDir = defaultCacheDir();
+  return withTypes(path, cacheDir, loadPlaybook(path, cacheDir, loader()), (loaded) =>
+    misspeltVars(loaded.playbook, loaded.files),
+  );
 }
 
 function isPlaybook(value: unknown): value is Playbook | ParametricPlaybook {

@@ -1,13 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { loadSeconds } from '../cli/process/guard.ts';
-import { writeErr } from '../cli/process/terminal.ts';
 import { readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadInventory } from '../inventory/load.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { playbookFolder } from './find-playbook.ts';
 import { loadCode } from './load-code.ts';
+import { loader, loadSeconds } from './loader.ts';
 
 /** Bytes of an inventory that takes seconds to read. */
 const LARGE = 1e6;
@@ -28,7 +27,7 @@ export function noInventory(usage: string): PlayError {
 export async function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
   await Promise.all([given].flat().map(announceLarge));
   const ansible = readAnsibleConfig();
-  if (ansible.summary !== undefined) writeErr(`${ansible.summary}\n`);
+  if (ansible.summary !== undefined) loader().notice(ansible.summary);
   return loadInventory(given, {
     ansible,
     playbookFolder: playbookFolder(playbook),
@@ -41,5 +40,5 @@ export async function openInventory(given: string | readonly string[], playbook 
 async function announceLarge(source: string): Promise<void> {
   // A list of hosts is no file. The loader reports other errors.
   const { size } = await stat(source).catch(() => ({ size: 0 }));
-  if (size >= LARGE) writeErr(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …\n`);
+  if (size >= LARGE) loader().notice(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …`);
 }

@@ -8,7 +8,7 @@ import { renewable } from './flow/renewal.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
-import { type Resource } from './resources/resource.ts';
+import type { Resource } from './resources/resource.ts';
 import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
 
 /** One difference between the actual and the wanted state. */

@@ -21,6 +21,7 @@ export type Stream = Writable & {
   readonly rows?: number | undefined;
 };
 
+/** Where a reporter writes, and how much. */
 export interface ReporterOptions {
   readonly stdout: Stream;
   readonly stderr: Stream;

@@ -14,6 +14,11 @@ export async function createReporter(output: Output, options: ReporterOptions): 
   return forTerminal(liveReporter(options));
 }
 
-function canRedraw({ stdout }: ReporterOptions): boolean {
+/** Whether output has colours by default. */
+export function hasColour({ isTTY }: ReporterOptions['stdout']): boolean {
+  return isTTY === true && process.env['NO_COLOR'] === undefined;
+}
+
+export function canRedraw({ stdout }: ReporterOptions): boolean {
   return stdout.isTTY === true && process.env['TERM'] !== 'dumb';
 }

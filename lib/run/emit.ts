@@ -1,6 +1,8 @@
 import type { EventError, Listener, RunEvent } from '../model/results/events.ts';
-import { filePlace, type PlayError, sourceLine } from '../util/errors.ts';
+import { exitCodeOf } from '../model/results/exit-code.ts';
+import { errorsIn, filePlace, MOST_ERRORS, type PlayError, sourceLine } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
+import { jsonWithoutSecrets } from '../util/secrets/redact.ts';
 
 export type Emit = Listener;
 
@@ -41,4 +43,16 @@ function cleaned(value: unknown, redactor: Redactor): unknown {
     );
   }
   return value;
+}
+
+/** The last events of a run that ended with an error, without secrets. */
+export function lastEvents(error: PlayError): readonly RunEvent[] {
+  const causes = errorsIn(error)
+    .slice(0, MOST_ERRORS)
+    .map((each) => {
+      const { host } = each.where;
+      return { type: 'error', ...(host === undefined ? {} : { host }), error: eventError(each) };
+    });
+  const recap: RunEvent = { type: 'recap', exitCode: exitCodeOf(error), durationMs: 0, hosts: {} };
+  return [...causes.map((cause) => JSON.parse(jsonWithoutSecrets(cause)) as RunEvent), recap];
 }

@@ -3,7 +3,7 @@ import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunOptions } from '../run/options.ts';
 import { type Proposal } from '../run/options.ts';
-import { run } from '../run/run.ts';
+import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';
 import { withComparableSecrets } from './secrets.ts';
@@ -11,11 +11,11 @@ import { withComparableSecrets } from './secrets.ts';
 const NEXT = 'make a new plan';
 
 /**
- * Returns a function that runs a playbook like {@link run}, but makes only the changes of a plan. First it runs the playbook in
+ * Returns a function that runs a playbook like {@link execute}, but makes only the changes of a plan. First it runs the playbook in
  * check mode: a host whose prediction is not that of the plan fails before anything changes it.
  * @param isLimited whether hosts of the plan may be missing
  */
-export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Migration): typeof run {
+export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Migration): typeof execute {
   const planned = plan.events.map(({ event }) => event);
   const tasks = [...predictedBy(planned).values()].flat();
   const earlierPlan = migration && new Map(tasks.map(({ task, changes }) => [task, changes]));
@@ -30,7 +30,7 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Mig
       scripts: false,
       basisOf: migration?.basisOf,
     };
-    const checked = await run(playbook, { ...options, ...check, onEvent: (event) => now.push(event) });
+    const checked = await execute(playbook, { ...options, ...check, onEvent: (event) => now.push(event) });
     const hosts = hostsOf(now);
     const missing = [...hostsOf(planned)].filter((host) => !hosts.has(host));
     if (missing.length > 0 && !isLimited)
@@ -40,19 +40,21 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Mig
     const before = predictedBy(migration?.events(planned, now) ?? planned);
     const { predicted, warnings } = await withComparableSecrets(before, predictedBy(now), async () => {
       const again: RunEvent[] = [];
-      await run(playbook, { ...options, ...check, onEvent: (event) => again.push(event) });
+      await execute(playbook, { ...options, ...check, onEvent: (event) => again.push(event) });
       return predictedBy(again);
     });
     const onEvent = (event: RunEvent) => {
       options.onEvent?.(event);
-      if (event.type === 'run') for (const text of warnings) options.onEvent?.({ type: 'warning', text });
+      if (event.type === 'run')
+        for (const text of [migration?.warning ?? [], warnings].flat())
+          options.onEvent?.({ type: 'warning', text });
     };
     const refused = refusals(before, predicted, now);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
-      return run(playbook, { ...options, onEvent, ...guard(before, refused, playsOf(planned)) });
+      return execute(playbook, { ...options, onEvent, ...guard(before, refused, playsOf(planned)) });
     // There is nothing to change, or the user has interrupted the run.
-    for (const event of now) options.onEvent?.(event);
+    for (const event of now) onEvent(event);
     return checked;
   };
 }

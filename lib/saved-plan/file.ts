@@ -49,11 +49,6 @@ export function refuseOtherSources({ start }: RecordedRun, playbook: LoadedPlayb
   });
 }
 
-/** Whether a command line applied a plan. Such a run can't be resumed: the plan no longer fits. */
-export function appliedPlan([command]: readonly string[]): boolean {
-  return command === 'apply';
-}
-
 function sourcesOf({ path, files }: LoadedPlaybook): Readonly<Record<string, string>> {
   const folder = dirname(resolve(path));
   return Object.fromEntries(

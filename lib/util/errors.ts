@@ -177,3 +177,23 @@ function indent(text: string): string {
 function known(place: Place): Place {
   return Object.fromEntries(Object.entries(place).filter(([, value]) => value !== undefined));
 }
+
+/** The message of a thrown value, which need not be an Error. */
+export function reasonOf(thrown: unknown): string {
+  if (thrown instanceof Error) return thrown.message || thrown.name;
+  if (
+    typeof thrown === 'object' &&
+    thrown !== null &&
+    'message' in thrown &&
+    typeof thrown.message === 'string'
+  )
+    return thrown.message;
+  return `${named(thrown)} was thrown, which is not an Error: its line is unknown`;
+}
+
+/** A short description of a value; the content of an object may be secret. */
+function named(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'function') return 'a function';
+  return typeof value === 'object' && value !== null ? 'an object' : String(value);
+}

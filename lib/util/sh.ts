@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
 import { perRun } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
+import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
 
 /** What `${…}` in {@link sh} accepts: values, which are quoted, and Scripts, which are inserted unchanged. */
@@ -157,11 +158,6 @@ function quoteValue(value: Exclude<Interpolated, Script> | undefined): ScriptPar
   if (typeof value === 'string' || typeof value === 'number') return [quote(value)];
   if (value instanceof Secret) return [hidden(value, () => quote(value.reveal()))];
   return value.flatMap((item, i) => (i === 0 ? quoteValue(item) : [' ', ...quoteValue(item)]));
-}
-
-/** Escapes a text for use between single quotes. */
-export function escapeQuotes(text: string): string {
-  return text.replaceAll("'", "'\\''");
 }
 
 /** Unescapes only backticks and `${`, which a template literal forces us to escape; the shell gets all other escapes. */

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Command, Option } from 'commander';
-import { addParams, withParams } from '../../lib/cli/options/params.ts';
+import { addParams, paramsIn } from '../../lib/cli/options/params.ts';
 import type { ExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { defineParametricPlaybook } from '../../lib/model/play.ts';
+import { withVars } from '../../lib/request/sources.ts';
 import { Workplace } from './command.ts';
 
 const INVENTORY = `all:
@@ -214,7 +215,11 @@ describe('the options that parameters become', () => {
     return program;
   };
   const read = (args: readonly string[], extra = none) => {
-    const { vars, loose, flags } = withParams(extra, programFor().parse(args, { from: 'user' }), playbook);
+    const { vars, loose, flags } = withVars(
+      extra,
+      paramsIn(programFor().parse(args, { from: 'user' }), playbook),
+      playbook,
+    );
     return { vars: { ...vars }, loose: [...loose], flags: Object.fromEntries(flags ?? []) };
   };
 

@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import { loadInventory } from '../../inventory/load.ts';
 import { loadPlaybook } from '../../load/load-playbook.ts';
 import { defaultCacheDir } from '../../run/options.ts';
-import { type RunResult, run } from '../../run/run.ts';
+import { execute, type RunResult } from '../../run/run.ts';
 import { PlayError } from '../../util/errors.ts';
 import { packageRoot } from '../../util/package.ts';
 import type { CommandContext } from '../context.ts';
@@ -57,12 +57,13 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
   async function runOnLab(lab: string, path: string): Promise<RunResult> {
     const { playbook } = await loadPlaybook(join(packageRoot, path), defaultCacheDir(), shipped);
     const inventory = await loadInventory(join(packageRoot, demo.inventory));
-    return reported({ output: 'live', verbosity: 0, diff: false }, (shown) =>
-      run(playbook, {
+    return reported({ output: 'live', verbosity: 0, diff: false }, ({ onEvent }, signal) =>
+      execute(playbook, {
         inventory,
         playbookName: path,
         extraVars: { vars: { lab_name: lab }, loose: new Set() },
-        ...shown,
+        onEvent,
+        signal,
       }),
     );
   }

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { driftReporter } from '../../report/drift.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { withOptionsOfRun } from '../options/run-options.ts';
-import { failedCommand } from '../process/failed.ts';
+import { runCommand } from '../run-command.ts';
 
 /** Options of a run that make no sense for a look that changes nothing. */
 const LEFT_OUT = new Set(['--check', '--no-write', '--list-hosts', '--list-tasks', '--syntax-check']);
@@ -12,25 +12,13 @@ Changes nothing. Exit codes: 0 no drift, 2 drift or failed hosts, 4 unreachable 
 Parameters of the playbook are given with -e name=value.`;
 
 /** `ts-play drift`. */
-export function driftCommand({ shipped, exit }: CommandContext): Command {
+export function driftCommand({ args, exit }: CommandContext): Command {
   const command = new Command('drift')
     .argument('<playbook>', 'the playbook that describes the wanted state')
     .addHelpText('after', HELP)
     .action(async (given: string, flags: RunFlags) => {
-      try {
-        const { loadGiven, runCommand } = await import('../run-command.ts');
-        const all = { ...flags, check: true, drift: true, write: false };
-        exit(
-          await runCommand(given, all, shipped, {
-            playbook: await loadGiven(given, shipped),
-            usage: `ts-play drift ${given}`,
-            extraVars: (extra) => extra,
-            reporter: driftReporter,
-          }),
-        );
-      } catch (thrown) {
-        exit(failedCommand(thrown, flags.output ?? 'plain'));
-      }
+      const how = { args, usage: `ts-play drift ${given}`, reporter: driftReporter };
+      exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
   return withOptionsOfRun(command, (long) => LEFT_OUT.has(long));
 }

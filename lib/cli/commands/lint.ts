@@ -1,19 +1,19 @@
 import { Command, Option } from 'commander';
 import { formatFindings } from '../../lint/format.ts';
-import { lintPlaybook } from '../../lint/lint-playbook.ts';
+import { findingsOf } from '../../lint/lint-playbook.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { type Finding, settled } from '../../model/results/finding.ts';
 import { painter } from '../../report/text/paint.ts';
 import { printable } from '../../report/text/printable.ts';
+import { openJob } from '../../request/job.ts';
 import { inputError } from '../../util/errors.ts';
-import { readAll } from '../../util/mistakes.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
 import type { CommandContext } from '../context.ts';
 import { collect, oneInventory } from '../options/program.ts';
+import { requestFields } from '../options/request.ts';
 import { addVaultOptions } from '../options/vault-options.ts';
 import { failedCommand } from '../process/failed.ts';
-import { loadSources } from '../project/sources.ts';
-import { loadGiven } from '../run-command.ts';
+import { writeErr } from '../process/terminal.ts';
 import type { FileLinter, Shipped } from '../shipped.ts';
 
 /** The flags, as commander gives them. */
@@ -39,7 +39,7 @@ export function lintCommand({ shipped, exit }: CommandContext): Command {
     .option('-e, --extra-vars <vars>', 'key=value, {json} or @file', collect, [])
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
     .action(async (playbook: string | undefined, flags: LintFlags) => {
-      exit(await lint(playbook, flags, givenFiles(shipped, command), shipped));
+      exit(await lint(playbook, flags, givenFiles(shipped, command)));
     });
   for (const { option, description } of shipped.fileLinters)
     command.option(`--${option} <file>`, description, collect, []);
@@ -64,11 +64,10 @@ async function lint(
   playbook: string | undefined,
   flags: LintFlags,
   given: readonly GivenFiles[],
-  shipped: Shipped,
 ): Promise<number> {
   try {
     const findings = settled([
-      ...(playbook === undefined && given.length > 0 ? [] : await ofPlaybook(playbook, flags, shipped)),
+      ...(playbook === undefined && given.length > 0 ? [] : await ofPlaybook(playbook, flags)),
       ...(await Promise.all(given.map(({ linter, files }) => linter.lint(files)))).flat(),
     ]);
     print(
@@ -84,19 +83,14 @@ async function lint(
   }
 }
 
-async function ofPlaybook(
-  given: string | undefined,
-  flags: LintFlags,
-  shipped: Shipped,
-): Promise<readonly Finding[]> {
+async function ofPlaybook(given: string | undefined, flags: LintFlags): Promise<readonly Finding[]> {
   if (given === undefined) {
     throw inputError('nothing to check', { next: 'ts-play lint site.ts -i inventory.yml' });
   }
-  const [playbook, { inventory, extra }] = await readAll([
-    loadGiven(given, shipped),
-    loadSources(flags, given, `ts-play lint ${given} -i inventory.yml`),
-  ]);
-  return lintPlaybook(playbook, { inventory, extraVars: extra, limit: flags.limit, playbookName: given });
+  const request = { playbook: given, ...requestFields(flags) };
+  const { playbook, options } = await openJob(request, { usage: `ts-play lint ${given}` });
+  for (const text of options.inventory.warnings ?? []) writeErr(`warning: ${text}\n`);
+  return findingsOf(playbook, options);
 }
 
 function print(text: string): void {

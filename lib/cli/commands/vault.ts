@@ -15,6 +15,7 @@ import {
 } from '../../vault/actions.ts';
 import { editText } from '../../vault/editor.ts';
 import {
+  hasPasswords,
   KNOWN_PASSWORD,
   NEW_PASSWORD,
   openVault,
@@ -22,13 +23,7 @@ import {
   withEnvironment,
 } from '../../vault/identities.ts';
 import { type Identity, seal, type Vault } from '../../vault/vault.ts';
-import {
-  namesPasswords,
-  several,
-  type VaultFlags,
-  vaultOptions,
-  withVaultFlags,
-} from '../options/vault-options.ts';
+import { addVaultOptions, several, type VaultFlags, vaultOptions } from '../options/vault-options.ts';
 import { page } from '../process/page.ts';
 import { writeErr } from '../process/terminal.ts';
 
@@ -63,7 +58,7 @@ export function vaultCommand(): Command {
       done('encrypted', files, flags);
     });
 
-  withVaultFlags(vault.command('decrypt').argument('[files...]'))
+  addVaultOptions(vault.command('decrypt').argument('[files...]'))
     .description('decrypt files in place; without a file, or with -, from stdin to stdout')
     .option('--output <file>', 'write the result to this file; - is stdout')
     .action(async (files: string[], flags: Flags) => {
@@ -72,7 +67,7 @@ export function vaultCommand(): Command {
       done('decrypted', files, flags);
     });
 
-  withVaultFlags(vault.command('view').argument('<files...>'))
+  addVaultOptions(vault.command('view').argument('<files...>'))
     .description('show the content of encrypted files')
     .action(async (files: string[], flags: Flags) => {
       const contents = readEncrypted(files);
@@ -80,7 +75,7 @@ export function vaultCommand(): Command {
       await page(Buffer.concat(plain.map(({ bytes }) => bytes)));
     });
 
-  withVaultFlags(vault.command('edit').argument('<files...>'))
+  addVaultOptions(vault.command('edit').argument('<files...>'))
     .description('open encrypted files in $EDITOR and encrypt them again')
     .action(async (files: string[], flags: Flags) => {
       const contents = readEncrypted(files);
@@ -89,7 +84,7 @@ export function vaultCommand(): Command {
         say(`${(await editFile(content, opened)) ? 'changed' : 'unchanged'}: ${content.file}`);
     });
 
-  withVaultFlags(vault.command('create').argument('<file>'))
+  addVaultOptions(vault.command('create').argument('<file>'))
     .description('write a new encrypted file in $EDITOR')
     .option('--encrypt-vault-id <id>', 'the vault id to encrypt with, if there are several')
     .action(async (file: string, flags: Flags) => {
@@ -101,7 +96,7 @@ export function vaultCommand(): Command {
       say(`encrypted: ${file}`);
     });
 
-  withVaultFlags(vault.command('rekey').argument('<files...>'))
+  addVaultOptions(vault.command('rekey').argument('<files...>'))
     .description('encrypt files with another password')
     .option('--new-vault-id <id@source>', 'the new password: NAME@FILE, NAME@prompt or FILE')
     .option('--new-vault-password-file <file>', 'file with the new password, or a program that prints it')
@@ -131,7 +126,7 @@ export function vaultCommand(): Command {
 }
 
 function writing(vault: Command, name: string, argument: string): Command {
-  return withVaultFlags(vault.command(name).argument(argument))
+  return addVaultOptions(vault.command(name).argument(argument))
     .option('--output <file>', 'write the result to this file; - is stdout')
     .option('--encrypt-vault-id <id>', 'the vault id to encrypt with, if there are several');
 }
@@ -143,7 +138,7 @@ function knownPasswords(flags: Flags): Promise<Vault> {
 
 async function passwords(flags: Flags, questions: Questions): Promise<Vault> {
   const ofProject = async () => ({ vaultId: [(await projectSettings('.')).vaultId ?? []].flat() });
-  const given = withEnvironment(vaultOptions(namesPasswords(flags) ? flags : await ofProject()));
+  const given = withEnvironment(vaultOptions(hasPasswords(vaultOptions(flags)) ? flags : await ofProject()));
   const isNone = !given.ask && given.vaultIds?.length === 0 && given.passwordFiles?.length === 0;
   return openVault(isNone ? { ask: true } : given, questions);
 }

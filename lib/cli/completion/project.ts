@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
 import type { Inventory } from '../../inventory/inventory.ts';
-import { withSettings } from '../../load/configuration.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
 import { type LoadedPlaybook, loadPlaybook } from '../../load/load-playbook.ts';
 import { openInventory } from '../../load/open-inventory.ts';
 import { isRoleUse } from '../../model/role.ts';
+import { settle } from '../../request/sources.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { tagsOf } from '../../run/prepare/steps/tags-of.ts';
 import { EMPTY, playsOf } from '../project/plays.ts';
@@ -66,8 +65,8 @@ export class TypedProject {
   }
 
   async #inventory(): Promise<Inventory> {
-    const start = this.#playbookFile === undefined ? '.' : dirname(this.#playbookFile);
-    const { inventory } = await withSettings({ inventory: this.#given }, start, ['inventory']);
+    const { request } = await settle({ playbook: this.#playbookFile ?? '', inventory: this.#given });
+    const { inventory = [] } = request;
     const usual = USUAL.filter((file) => existsSync(file)).slice(0, 1);
     const sources = inventory.length > 0 ? inventory : usual;
     return sources.length === 0 ? EMPTY : openInventory(sources, this.#playbookFile);

@@ -2,9 +2,9 @@ import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { extraVarPlace, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { writtenVar } from '../../inventory/vars/templates.ts';
 import { withSecrets } from '../../model/vars/values.ts';
+import type { Sources } from '../../request/sources.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { VarSchema } from '../project/role-vars.ts';
-import type { Sources } from '../project/sources.ts';
 import type { SetValue } from './explain.ts';
 import { noPlaybookValues, type PlaybookValues } from './playbook-values.ts';
 

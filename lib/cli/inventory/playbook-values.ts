@@ -3,11 +3,11 @@ import { relative } from 'node:path';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { HostView } from '../../model/host-view.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
+import type { Sources } from '../../request/sources.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
 import { HostViews } from '../../run/prepare/vars/host-views.ts';
 import type { Place } from '../../util/errors.ts';
-import type { Sources } from '../project/sources.ts';
 import type { SetValue } from './explain.ts';
 
 /** What the roles of a playbook add to the variables of hosts. */

@@ -3,12 +3,13 @@ import { limitHosts } from '../../inventory/patterns/patterns.ts';
 import { isTemplate, numberWarnings } from '../../inventory/vars/templates.ts';
 import { findPlaybook } from '../../load/find-playbook.ts';
 import { loadPlaybook } from '../../load/load-playbook.ts';
+import type { Sources } from '../../request/sources.ts';
 import { defaultCacheDir } from '../../run/options.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { writeErr } from '../process/terminal.ts';
 import { roleVarsOf, schemasOf, shippedRoleVars } from '../project/role-vars.ts';
-import { loadSources, type SourceFlags, type Sources } from '../project/sources.ts';
+import { loadSources, type SourceFlags } from '../project/sources.ts';
 import type { Shipped } from '../shipped.ts';
 import { explained } from './explain.ts';
 import { graphOf, shown } from './graph.ts';
@@ -44,7 +45,7 @@ export async function showInventory(
   const [host, playbook] = flags.explain === undefined ? [flags.host, words[0]] : [words[0], words[1]];
   const most = flags.explain === undefined ? 1 : 2;
   if (words.length > most) throw inputError(`unexpected argument "${words[most]}"`, { next: USAGE });
-  const sources = await loadSources(flags, playbook, `ts-play inventory -i inventory.yml …`);
+  const sources = await loadSources(flags, playbook, 'ts-play inventory …');
   const { inventory } = sources;
   for (const text of new Set([...inventory.hosts.values()].flatMap((each) => numberWarnings(each.vars))))
     writeErr(`warning: ${text}\n`);

@@ -1,7 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Value } from '../../inventory/inventory.ts';
-import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { overlay } from '../../inventory/vars/templates.ts';
 import type { ParametricPlaybook } from '../../model/play.ts';
 import type { Schema, VarsSchema } from '../../model/vars/schema.ts';
 import { fromText } from '../../run/prepare/vars/vars.ts';
@@ -52,19 +50,15 @@ export function addParams(program: Command, { name, params }: ParametricPlaybook
   }
 }
 
-/** The variables of `-e`, overridden by the parameters that were given as options. */
-export function withParams(extra: ExtraVars, program: Command, { params }: ParametricPlaybook): ExtraVars {
+/** The parameters that were given as options. */
+export function paramsIn(program: Command, { params }: ParametricPlaybook): Record<string, Value> {
   const vars: Record<string, Value> = {};
-  const loose = new Set(extra.loose);
-  const flags = new Map<string, string>();
   for (const [param, schema] of Object.entries(params.properties)) {
     const given: unknown = program.getOptionValue(keyOf(param));
     if (given === undefined) continue;
     vars[param] = typeof given === 'boolean' ? given : readWords([given].flat().map(String), schema);
-    loose.delete(param);
-    flags.set(param, `--${param.replaceAll('_', '-')}`);
   }
-  return { ...extra, vars: overlay(extra.vars, vars), loose, flags };
+  return vars;
 }
 
 /** A key under which no other option of the program stores its value. */

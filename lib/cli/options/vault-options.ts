@@ -1,5 +1,4 @@
 import { type Command, Option } from 'commander';
-import { useVaultPasswords } from '../../vault/current.ts';
 import type { VaultOptions } from '../../vault/identities.ts';
 
 /** The flags, as commander gives them. */
@@ -11,16 +10,8 @@ export interface VaultFlags {
   readonly askVaultPassword?: boolean;
 }
 
-/** Adds the options that say where vault passwords come from. The command then reads encrypted inventories and variables. */
+/** Adds the options that say where vault passwords come from. */
 export function addVaultOptions(command: Command): Command {
-  return withVaultFlags(command).hook('preAction', async (owner, used) => {
-    // A subcommand has options of its own.
-    if (owner === used) await useVaultPasswords(vaultOptions(owner.opts<VaultFlags>()));
-  });
-}
-
-/** The same options without their effect, for commands that need the passwords themselves. */
-export function withVaultFlags(command: Command): Command {
   return command
     .option('--vault-id <id@source>', 'vault password: NAME@FILE, NAME@prompt or FILE; repeatable', several)
     .option(
@@ -40,12 +31,6 @@ export function vaultOptions(flags: VaultFlags): VaultOptions {
     passwordFiles: [...(flags.vaultPasswordFile ?? []), ...(flags.vaultPassFile ?? [])],
     ask: flags.askVaultPass ?? flags.askVaultPassword ?? false,
   };
-}
-
-/** Whether the flags say where vault passwords come from. */
-export function namesPasswords(flags: VaultFlags): boolean {
-  const { vaultIds = [], passwordFiles = [], ask } = vaultOptions(flags);
-  return vaultIds.length > 0 || passwordFiles.length > 0 || ask === true;
 }
 
 /** For repeatable options. */

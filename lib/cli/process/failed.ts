@@ -1,9 +1,8 @@
-import type { RunEvent } from '../../model/results/events.ts';
 import { exitCodeOf } from '../../model/results/exit-code.ts';
 import type { Output } from '../../report/options.ts';
-import { eventError } from '../../run/emit.ts';
-import { asPlayError, errorsIn, formatError, MOST_ERRORS, type PlayError } from '../../util/errors.ts';
-import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
+import { lastEvents } from '../../run/emit.ts';
+import { asPlayError, formatError, type PlayError } from '../../util/errors.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { stackLines } from '../../util/stack.ts';
 import { writeErr, writeOut } from './terminal.ts';
 
@@ -42,16 +41,4 @@ export function printError(error: PlayError, text = formatError(error)): void {
     else if (error.kind !== 'input' && error.next === undefined) lines.push('  next: -vvv shows the stack');
   }
   writeErr(`${withoutSecrets(lines.filter(Boolean).join('\n'))}\n`);
-}
-
-/** The last events of a run that ended with an error, without secrets. */
-export function lastEvents(error: PlayError): readonly RunEvent[] {
-  const causes = errorsIn(error)
-    .slice(0, MOST_ERRORS)
-    .map((each) => {
-      const { host } = each.where;
-      return { type: 'error', ...(host === undefined ? {} : { host }), error: eventError(each) };
-    });
-  const recap: RunEvent = { type: 'recap', exitCode: exitCodeOf(error), durationMs: 0, hosts: {} };
-  return [...causes.map((cause) => JSON.parse(jsonWithoutSecrets(cause)) as RunEvent), recap];
 }

@@ -1,17 +1,13 @@
 // The code of a playbook runs in the process of the program and could end it without a message. This module prevents
 // that. Only the command line uses it: the library must not change the process of a program that imports it.
+
 import { syncBuiltinESMExports } from 'node:module';
+import { loadTimer } from '../../load/loader.ts';
 import { EXIT, exitCodeOf } from '../../model/results/exit-code.ts';
-import { inputError, type PlayError } from '../../util/errors.ts';
+import type { PlayError } from '../../util/errors.ts';
 import { isEngineError } from '../../util/stack.ts';
 import { watchOutputs, written } from './outputs.ts';
-import { type Current, endedEarly, exitCalled, loadsTooLong, neverSettles, uncaught } from './uncaught.ts';
-
-/** Seconds that a playbook may take to load. */
-const LOAD_SECONDS = 60;
-/** The longest delay that a timer supports. */
-const MOST_MS = 2 ** 31 - 1;
-const LOAD_VARIABLE = 'TS_PLAY_LOAD_SECONDS';
+import { type Current, endedEarly, exitCalled, neverSettles, uncaught } from './uncaught.ts';
 
 /** Reports the error that stopped the program. @returns the exit code */
 type Failed = (error: PlayError) => number;
@@ -47,12 +43,8 @@ export async function guarded(report: Failed, program: () => Promise<number>): P
 
 /** Loads a playbook, with a time limit. */
 export async function whileLoading<T>(file: string, load: () => Promise<T>): Promise<T> {
-  const seconds = loadSeconds();
+  const timer = loadTimer(file, stop);
   current = { file, loading: true };
-  const timer = setTimeout(
-    () => stop(loadsTooLong(file, seconds, LOAD_VARIABLE)),
-    Math.min(seconds * 1000, MOST_MS),
-  );
   // The timer must not keep the process alive when nothing else does.
   timer.unref();
   try {
@@ -127,16 +119,4 @@ function onIdle(): void {
 function onExit(): void {
   if (ended !== undefined || failed === undefined) return;
   process.exitCode = failed(stopped ?? endedEarly(current));
-}
-
-/** How long the user's code may take to load, in seconds. @throws PlayError `input` for an invalid variable */
-export function loadSeconds(): number {
-  const given = process.env[LOAD_VARIABLE];
-  if (given === undefined || given === '') return LOAD_SECONDS;
-  const seconds = Number(given);
-  if (Number.isFinite(seconds) && seconds > 0) return seconds;
-  throw inputError(`${LOAD_VARIABLE} must be a number of seconds, but it is ${JSON.stringify(given)}`, {
-    where: { file: 'the environment' },
-    next: `${LOAD_VARIABLE}=${LOAD_SECONDS * 5}`,
-  });
 }

@@ -1,4 +1,4 @@
-import { inputError, type Place, PlayError } from '../../util/errors.ts';
+import { inputError, type Place, PlayError, reasonOf } from '../../util/errors.ts';
 import { isEngineError, ownPlace } from '../../util/stack.ts';
 
 /** The playbook whose code may be running, and whether it is still being loaded. */
@@ -77,35 +77,6 @@ export function endedEarly(current: Current | undefined): PlayError {
     where: placeOf(current),
     next: 'look for code in the playbook that ends processes',
   });
-}
-
-/** The playbook exceeded the time limit for loading. */
-export function loadsTooLong(file: string, seconds: number, variable: string): PlayError {
-  return inputError(`the playbook did not load within ${seconds} seconds`, {
-    where: { file },
-    why: 'its code is still waiting for something',
-    next: `add a time limit to what it waits for, or allow more seconds: ${variable}=${seconds * 5}`,
-  });
-}
-
-/** The message of a thrown value, which need not be an Error. */
-export function reasonOf(thrown: unknown): string {
-  if (thrown instanceof Error) return thrown.message || thrown.name;
-  if (
-    typeof thrown === 'object' &&
-    thrown !== null &&
-    'message' in thrown &&
-    typeof thrown.message === 'string'
-  )
-    return thrown.message;
-  return `${named(thrown)} was thrown, which is not an Error: its line is unknown`;
-}
-
-/** A short description of a value; the content of an object may be secret. */
-function named(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value);
-  if (typeof value === 'function') return 'a function';
-  return typeof value === 'object' && value !== null ? 'an object' : String(value);
 }
 
 function placeOf(current: Current | undefined): Place {

@@ -1,12 +1,9 @@
 import type { Command } from 'commander';
-import type { Inventory } from '../../inventory/inventory.ts';
-import { type ExtraVars, parseExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { withSettings } from '../../load/configuration.ts';
-import { playbookFolder } from '../../load/find-playbook.ts';
-import { noInventory, openInventory } from '../../load/open-inventory.ts';
-import { readAll } from '../../util/mistakes.ts';
+import type { Sources } from '../../request/sources.ts';
+import { readSources, settle } from '../../request/sources.ts';
 import type { RunFlags } from '../context.ts';
 import { runProgram } from '../options/program.ts';
+import { requestFields } from '../options/request.ts';
 import { addVaultOptions } from '../options/vault-options.ts';
 import { writeErr } from '../process/terminal.ts';
 
@@ -15,12 +12,6 @@ const SHARED: readonly string[] = ['--inventory', '--limit', '--extra-vars'];
 
 /** The values of the options that `addSourceOptions` adds. */
 export type SourceFlags = Pick<RunFlags, 'inventory' | 'limit' | 'extraVars'>;
-
-/** The inventory, and the variables of `-e`. */
-export interface Sources {
-  readonly inventory: Inventory;
-  readonly extra: ExtraVars;
-}
 
 /** Adds `-i`, `-l`, `-e` and the options for vault passwords to a command, with the same meaning and the same checks as for a run. */
 export function addSourceOptions(command: Command): Command {
@@ -39,13 +30,8 @@ export async function loadSources(
   playbook: string | undefined,
   usage: string,
 ): Promise<Sources> {
-  const start = playbook === undefined ? process.cwd() : playbookFolder(playbook);
-  const { inventory: given, extraVars } = await withSettings(flags, start, ['inventory']);
-  if (given === undefined) throw noInventory(usage);
-  const [inventory, extra] = await readAll([
-    openInventory(given, playbook),
-    parseExtraVars([...extraVars], process.cwd()),
-  ]);
+  const request = { playbook: playbook ?? '', ...requestFields(flags) };
+  const { inventory, extra } = await readSources(await settle(request), usage);
   for (const text of inventory.warnings ?? []) writeErr(`warning: ${text}\n`);
   return { inventory, extra };
 }

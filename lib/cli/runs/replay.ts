@@ -1,6 +1,6 @@
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
 import type { Output, Verbosity } from '../../report/options.ts';
-import { createReporter } from '../../report/reporter.ts';
+import { createReporter, hasColour } from '../../report/reporter.ts';
 import { describeError } from '../../report/text/describe.ts';
 import { painter } from '../../report/text/paint.ts';
 import { printable } from '../../report/text/printable.ts';
@@ -18,7 +18,7 @@ export async function replay(
   { output, verbosity, diff }: ReplayOptions,
 ): Promise<void> {
   const { stdout, stderr } = process;
-  const colour = stdout.isTTY === true && process.env['NO_COLOR'] === undefined;
+  const colour = hasColour(stdout);
   let now = 0;
   const reporter = await createReporter(output, {
     ...{ stdout, stderr, verbosity, colour, diff },

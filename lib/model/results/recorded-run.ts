@@ -1,15 +1,20 @@
 import type { RunEvent } from './events.ts';
+import type { RunRequest } from './run-request.ts';
 
-/** How a run of the command line was started. */
+/** How a run was started. */
 export interface RunStart {
   /** The version of ts-play. */
   readonly program: string;
   /** ISO 8601, in UTC. */
   readonly started: string;
-  /** The folder in which the command line was typed. */
+  /** The working directory. */
   readonly folder: string;
-  /** The words after `ts-play`. Secrets are replaced with `***`. */
+  /** The words after `ts-play`, with `***` for secrets. Empty if a program started the run. */
   readonly args: readonly string[];
+  /** Without secrets. Earlier releases stored only `args`. */
+  readonly request?: RunRequest | undefined;
+  /** Whether the run made the changes of a plan. */
+  readonly appliesPlan?: boolean | undefined;
   readonly playbook: string;
   readonly inventory: readonly string[];
   readonly limit?: string | undefined;

@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
-import type { Shipped } from '../../cli/shipped.ts';
+import type { ShippedModules } from '../../load/loader.ts';
 import { notified } from '../../model/handler.ts';
 import type { Basis, RunEvent } from '../../model/results/events.ts';
 import type { Handler } from '../../model/task.ts';
@@ -21,7 +21,7 @@ const WARNING =
   'the plan is from an earlier ts-play, so some arguments that it does not show are not compared, such as the shell of a new user: if variables have changed, make a new plan';
 
 /** The migration for one apply of such a plan. */
-export async function firstBasis(shipped: Pick<Shipped, 'modules'>): Promise<Migration> {
+export async function firstBasis(shipped: ShippedModules): Promise<Migration> {
   const shippedRoles = new Set(Object.values(await shipped.modules()).flatMap(roleNames));
   const handlers = new Map<string, Map<string, Handler>>();
   const basisOf = (change: PredictedChange): Basis => {

@@ -1,4 +1,4 @@
-import { escapeQuotes } from '../sh.ts';
+import { escapeQuotes } from '../text/escape-quotes.ts';
 
 /** Longer values (in characters) are only searched for line by line: the whole of a large file is never printed encoded. */
 const MOST = 8192;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exitCalled, reasonOf, uncaught } from '../../../lib/cli/process/uncaught.ts';
+import { exitCalled, uncaught } from '../../../lib/cli/process/uncaught.ts';
 import { exitCodeOf } from '../../../lib/model/results/exit-code.ts';
-import { PlayError } from '../../../lib/util/errors.ts';
+import { PlayError, reasonOf } from '../../../lib/util/errors.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { isEngineError, ownPlace, stackLines } from '../../../lib/util/stack.ts';
 

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { Command, InvalidArgumentError } from 'commander';
+import { execPlaybook } from '../../../adhoc/index.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { hasTerminal } from '../../../util/secrets/ask-secret.ts';
 import type { Script } from '../../../util/sh.ts';
@@ -32,12 +33,8 @@ export function execCommand(context: CommandContext): Command {
       try {
         refuseAmbiguous(words, context.args);
         const { script, title } = await scriptOf(words, flags);
-        const [{ execWork }, { workPlaybook }] = await Promise.all([
-          import('../../../adhoc/exec.ts'),
-          import('../../../adhoc/play.ts'),
-        ]);
-        const work = execWork({ title, script, timeLimit: flags.timeLimit });
-        context.exit(await runAdHoc(workPlaybook('exec', pattern, work), { flags }, context));
+        const playbook = execPlaybook(pattern, script, { title, timeLimit: flags.timeLimit });
+        context.exit(await runAdHoc(playbook, { flags }, context));
       } catch (thrown) {
         context.exit(failedCommand(thrown, flags.output ?? 'plain'));
       }

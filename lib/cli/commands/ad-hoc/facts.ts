@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import type { HostFacts } from '../../../model/vars/fact-types.ts';
-import { defaultCacheDir } from '../../../run/options.ts';
+import { factsText } from '../../../adhoc/facts-text.ts';
+import { factsPlaybook } from '../../../adhoc/index.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';
 import { writeOut } from '../../process/terminal.ts';
@@ -25,15 +26,8 @@ export function factsCommand(context: CommandContext): Command {
 
 /** With `--output json`, stdout has one object with the facts of each host. Errors are on stderr. */
 async function showFacts(pattern: string, flags: FactsFlags, context: CommandContext): Promise<number> {
-  const [{ factsWork }, { factsCache }, { factsText }, { workPlaybook }] = await Promise.all([
-    import('../../../adhoc/facts.ts'),
-    import('../../../adhoc/facts-cache.ts'),
-    import('../../../adhoc/facts-text.ts'),
-    import('../../../adhoc/play.ts'),
-  ]);
   const found = new Map<string, HostFacts>();
-  const cache = flags.maxAge === undefined ? undefined : factsCache(defaultCacheDir(), flags.maxAge);
-  const playbook = workPlaybook('facts', pattern, factsWork(found, cache));
+  const playbook = factsPlaybook(pattern, found, flags.maxAge);
   const exitCode = await runAdHoc(playbook, { flags: { ...flags, output: 'plain' } }, context);
   if (flags.listHosts) return exitCode;
   const sorted = new Map(

@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { fetchPlaybook } from '../../../adhoc/index.ts';
 import { type AdHocFlags, runAdHoc, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';
 import { failedCommand } from '../../process/failed.ts';
@@ -11,12 +12,7 @@ export function fetchCommand(context: CommandContext): Command {
     .argument('<folder>', 'a folder on this machine; the file of a host is saved as FOLDER/HOST/PATH')
     .action(async (pattern: string, file: string, folder: string, flags: AdHocFlags) => {
       try {
-        const [{ fetchWork }, { workPlaybook }] = await Promise.all([
-          import('../../../adhoc/fetch.ts'),
-          import('../../../adhoc/play.ts'),
-        ]);
-        const playbook = workPlaybook('fetch', pattern, fetchWork(file, folder));
-        context.exit(await runAdHoc(playbook, { flags }, context));
+        context.exit(await runAdHoc(fetchPlaybook(pattern, file, folder), { flags }, context));
       } catch (thrown) {
         context.exit(failedCommand(thrown, flags.output ?? 'plain'));
       }

@@ -2,9 +2,9 @@ import { Command } from 'commander';
 import { readRun } from '../../../journal/read.ts';
 import { pageAt, writeDocument } from '../../../report/documents.ts';
 import { htmlPage } from '../../../report/html/assets.ts';
+import { runsFolder } from '../../../request/runs-folder.ts';
 import { inputError } from '../../../util/errors.ts';
 import type { CommandContext } from '../../context.ts';
-import { runsFolder } from '../../runs/runs-folder.ts';
 
 /** `ts-play report`. */
 export function reportCommand(_context: CommandContext): Command {

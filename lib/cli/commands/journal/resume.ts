@@ -1,12 +1,16 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { readRun } from '../../../journal/read.ts';
+import type { RecordedRun } from '../../../model/results/recorded-run.ts';
+import { openJob } from '../../../request/job.ts';
+import { refuseResume } from '../../../request/resume.ts';
+import { runsFolder } from '../../../request/runs-folder.ts';
+import { requestOf } from '../../../request/stored.ts';
 import { inputError, messageOf } from '../../../util/errors.ts';
 import { quote } from '../../../util/sh.ts';
 import type { CommandContext } from '../../context.ts';
 import { writeErr } from '../../process/terminal.ts';
-import { resumingArgs } from '../../resume.ts';
-import { runsFolder } from '../../runs/runs-folder.ts';
+import { runCommand } from '../../run-command.ts';
 
 /** `ts-play resume`. */
 export function resumeCommand({ run, exit }: CommandContext): Command {
@@ -20,7 +24,8 @@ variables or roles, run the playbook again instead: that takes only seconds more
     )
     .action(async (given: string | undefined) => {
       const recorded = await readRun(given, await runsFolder());
-      const args = resumingArgs(recorded, resolve(recorded.file));
+      const resume = resolve(recorded.file);
+      const args = resumingArgs(recorded, resume);
       try {
         process.chdir(recorded.start.folder);
       } catch (thrown) {
@@ -28,7 +33,31 @@ variables or roles, run the playbook again instead: that takes only seconds more
           why: messageOf(thrown),
         });
       }
+      if (recorded.start.args.length === 0) {
+        // A program has started the run.
+        const request = requestOf(recorded.start, { resume });
+        return exit(
+          await runCommand(
+            request.playbook,
+            {},
+            { args: [], open: (_, opening) => openJob(request, opening) },
+          ),
+        );
+      }
       writeErr(`ts-play ${args.map(quote).join(' ')}\n`);
       exit(await run(args));
     });
+}
+
+/** The command line that resumes a run. @throws PlayError `input` if the run can't be resumed */
+function resumingArgs(recorded: RecordedRun, run: string): readonly string[] {
+  refuseResume(recorded, run);
+  const { args, folder } = recorded.start;
+  // A run that resumed another one has finished what that one did.
+  const own = args.filter((word, index) => !/^--resume(?:=|$)/.test(word) && args[index - 1] !== '--resume');
+  const resuming = [...own, '--resume', run];
+  if (!own.some((word) => word.includes('***'))) return resuming;
+  throw inputError(`the command line of run ${run} had secrets, and journals don't contain them`, {
+    next: `type it again, with the secrets instead of ***: cd ${quote(folder)} && ts-play ${resuming.map(quote).join(' ')}`,
+  });
 }

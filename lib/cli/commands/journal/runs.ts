@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander';
 import { listRuns } from '../../../journal/list.ts';
+import { runsFolder } from '../../../request/runs-folder.ts';
 import type { CommandContext } from '../../context.ts';
 import { writeErr, writeOut } from '../../process/terminal.ts';
-import { runsFolder } from '../../runs/runs-folder.ts';
 import { runsTable } from '../../runs/table.ts';
 
 /** `ts-play runs`. */

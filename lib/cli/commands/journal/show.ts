@@ -1,12 +1,12 @@
 import { Command, Option } from 'commander';
 import { readRun } from '../../../journal/read.ts';
 import type { Verbosity } from '../../../report/options.ts';
+import { runsFolder } from '../../../request/runs-folder.ts';
 import { quote } from '../../../util/sh.ts';
 import type { CommandContext } from '../../context.ts';
 import { counted } from '../../options/program.ts';
 import { writeOut } from '../../process/terminal.ts';
 import { type ReplayOptions, replay } from '../../runs/replay.ts';
-import { runsFolder } from '../../runs/runs-folder.ts';
 
 interface ShowFlags extends Pick<ReplayOptions, 'output'> {
   readonly verbose: number;
@@ -22,10 +22,11 @@ export function showCommand(_: CommandContext): Command {
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
     .action(async (given: string | undefined, { output, verbose, diff = false }: ShowFlags) => {
       const run = await readRun(given, await runsFolder());
-      const { started, folder, args } = run.start;
+      const { started, folder, args, playbook } = run.start;
       if (output === 'plain') {
         const time = new Date(started).toLocaleString('sv');
-        writeOut(`${time} in ${folder}: ts-play ${args.map(quote).join(' ')}\n`);
+        const how = args.length === 0 ? `${playbook}, by a program` : `ts-play ${args.map(quote).join(' ')}`;
+        writeOut(`${time} in ${folder}: ${how}\n`);
       }
       await replay(run, {
         output,

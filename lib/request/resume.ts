@@ -5,9 +5,7 @@ import { readRun } from '../journal/read.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { OmitOptions } from '../run/options.ts';
-import { appliedPlan } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
-import { quote } from '../util/sh.ts';
 
 /**
  * What an earlier run finished, for the option `--resume`.
@@ -32,24 +30,12 @@ export async function finishedBy(
   return { finished: (...of) => progress.finished(...of), made: (...of) => progress.made(...of) };
 }
 
-/** The command line that resumes a run. @throws PlayError `input` if the run can't be resumed */
-export function resumingArgs(recorded: RecordedRun, run: string): readonly string[] {
-  refuseResume(recorded, run);
-  const { args, folder } = recorded.start;
-  // A run that resumed another one has finished what that one did.
-  const own = args.filter((word, index) => !/^--resume(?:=|$)/.test(word) && args[index - 1] !== '--resume');
-  const resuming = [...own, '--resume', run];
-  if (!own.some((word) => word.includes('***'))) return resuming;
-  throw inputError(`the command line of run ${run} had secrets, and journals don't contain them`, {
-    next: `type it again, with the secrets instead of ***: cd ${quote(folder)} && ts-play ${resuming.map(quote).join(' ')}`,
-  });
-}
-
-function refuseResume({ start, events }: RecordedRun, run: string): void {
+/** @throws PlayError `input` if the run can't be resumed */
+export function refuseResume({ start, events }: RecordedRun, run: string): void {
   const last = events.at(-1)?.event;
   const why = start.check
     ? 'it was in check mode and changed nothing'
-    : appliedPlan(start.args)
+    : start.appliesPlan || start.args[0] === 'apply'
       ? 'it applied a plan, which no longer fits'
       : last?.type === 'recap' && last.exitCode === EXIT.ok && 'it finished everything';
   if (why) throw inputError(`can't resume run ${run}: ${why}`, { next: 'run the playbook again instead' });

@@ -1,6 +1,6 @@
-import { defaultRunsFolder } from '../../journal/folder.ts';
-import { projectSettings } from '../../load/configuration.ts';
-import { inputError } from '../../util/errors.ts';
+import { defaultRunsFolder } from '../journal/folder.ts';
+import { projectSettings } from '../load/configuration.ts';
+import { inputError } from '../util/errors.ts';
 
 /** The folder with the journals of the project in the current folder. @throws PlayError `input` if it has none */
 export async function runsFolder(): Promise<string> {

@@ -1,0 +1,51 @@
+/** `ts-play/adhoc`: the ad hoc commands, as playbooks for `run`. `pattern` selects the hosts. */
+
+import type { Playbook } from '../model/play.ts';
+import { defaultCacheDir } from '../run/options.ts';
+import { quote, Script } from '../util/sh.ts';
+import { commandScript } from './command-script.ts';
+import { execWork } from './exec.ts';
+import type { HostFacts } from '../model/vars/fact-types.ts';
+import { factsWork } from './facts.ts';
+import { factsCache } from './facts-cache.ts';
+import { fetchWork } from './fetch.ts';
+import { pingWork } from './ping.ts';
+import { workPlaybook } from './play.ts';
+
+export { type Copy, copyPlaybook } from './copy.ts';
+
+/**
+ * Runs a command. Its lines are `output` events, and its exit code is the `code` of each host's task.
+ * @param command code for the host's shell, or a program and its arguments
+ * @param options `timeLimit` is in seconds
+ */
+export function execPlaybook(
+  pattern: string,
+  command: string | Script | readonly string[],
+  options: { readonly title?: string; readonly timeLimit?: number | undefined } = {},
+): Playbook {
+  const script =
+    command instanceof Script
+      ? command
+      : commandScript(typeof command === 'string' ? [command] : [command.map(quote).join(' ')]);
+  return workPlaybook('exec', pattern, execWork({ title: [command].flat().join(' '), ...options, script }));
+}
+
+/** Checks the login, become and the shell. */
+export function pingPlaybook(pattern: string): Playbook {
+  return workPlaybook('ping', pattern, pingWork);
+}
+
+/** Saves a file of each host as `FOLDER/HOST/PATH`. @throws PlayError `input` for a relative path */
+export function fetchPlaybook(pattern: string, path: string, folder: string): Playbook {
+  return workPlaybook('fetch', pattern, fetchWork(path, folder));
+}
+
+/**
+ * Reads the facts of the hosts into `found`, by host.
+ * @param maxAge use saved facts of at most this many seconds, and save new ones
+ */
+export function factsPlaybook(pattern: string, found: Map<string, HostFacts>, maxAge?: number): Playbook {
+  const cache = maxAge === undefined ? undefined : factsCache(defaultCacheDir(), maxAge);
+  return workPlaybook('facts', pattern, factsWork(found, cache));
+}

@@ -1,0 +1,56 @@
+import type { Vars } from '../../inventory/inventory.ts';
+
+/**
+ * What to run, as data that survives JSON. A field means the same as the option of the command line with its name. Missing ones
+ * come from the project's configuration. Relative paths start in the working directory.
+ */
+export interface RunRequest {
+  /** The version of this format. Default 1. */
+  readonly version?: 1;
+  /** The path of a playbook, or the name of a shipped one. */
+  readonly playbook: string;
+  readonly inventory?: string | readonly string[];
+  /** As for `-e`: `name=value`, `{json}` or `@file`. Templates in them are evaluated. */
+  readonly extraVars?: readonly string[];
+  /** Variables and parameters of the playbook as literal values. They override `extraVars`. */
+  readonly vars?: Vars;
+  /** True if secrets in the variables were replaced with `***`. The request runs only if they are given again. */
+  readonly redacted?: boolean;
+  readonly limit?: string;
+  readonly roles?: readonly string[];
+  readonly tags?: readonly string[];
+  readonly skipTags?: readonly string[];
+  readonly startAtTask?: string;
+  /** The number or the journal of an earlier run, whose finished roles are skipped. */
+  readonly resume?: string;
+  readonly check?: boolean;
+  /** Like `ts-play drift`. */
+  readonly drift?: boolean;
+  readonly diff?: boolean;
+  /** Emit the scripts that ran, like `-vvv`. */
+  readonly scripts?: boolean;
+  /** False is `--no-write`. */
+  readonly write?: boolean;
+  readonly forks?: number;
+  readonly wait?: boolean;
+  readonly follow?: boolean;
+  readonly user?: string;
+  readonly privateKey?: string;
+  readonly acceptNew?: boolean;
+  readonly become?: boolean;
+  readonly becomeUser?: string;
+  readonly becomeMethod?: string;
+  /** The run needs a login password: the command line asks for it, and a program passes `password`. */
+  readonly askPass?: boolean;
+  /** The same for `becomePassword`. */
+  readonly askBecomePass?: boolean;
+  readonly vaultId?: string | readonly string[];
+  readonly vaultPasswordFile?: string | readonly string[];
+  readonly askVaultPass?: boolean;
+  /** The folder for the journal, or false for none. */
+  readonly journal?: string | false;
+  /** The file for the HTML page of the run. */
+  readonly report?: string;
+  /** The file for its JUnit report. */
+  readonly junit?: string;
+}

@@ -1,0 +1,71 @@
+/** `ts-play/reporters`: the views of the command line. A reporter shows one run, by default on the streams of the process. */
+import type { Kinds } from '../util/kinds.ts';
+import { callback, checkKinds, flag, having } from '../util/kinds.ts';
+import { adHocReporter as adHoc } from './ad-hoc.ts';
+import { driftReporter as drift } from './drift.ts';
+import { jsonReporter as json } from './json.ts';
+import { liveReporter as live } from './live/reporter.ts';
+import type { Reporter, ReporterOptions } from './options.ts';
+import { plainReporter as plain } from './plain.ts';
+import { canRedraw, hasColour } from './reporter.ts';
+import { forTerminal } from './text/printable.ts';
+
+export { htmlPage as htmlReport } from './html/assets.ts';
+export { junitReport } from './junit.ts';
+export type { Reporter, ReporterOptions };
+
+/** The Listr2 view, which redraws a terminal. On other streams it is {@link plainReporter}. */
+export function liveReporter(options: Partial<ReporterOptions> = {}): Reporter {
+  return started(options, (all) => forTerminal(canRedraw(all) ? live(all) : plain(all)));
+}
+
+/** Lines for logs. */
+export function plainReporter(options: Partial<ReporterOptions> = {}): Reporter {
+  return started(options, (all) => forTerminal(plain(all)));
+}
+
+/** One line of JSON for each event. */
+export function jsonReporter(options: Partial<ReporterOptions> = {}): Reporter {
+  return started(options, json);
+}
+
+/** What differs on each host, like `ts-play drift`. */
+export function driftReporter(options: Partial<ReporterOptions> = {}): Reporter {
+  return started(options, (all) => forTerminal(drift(all)));
+}
+
+/** The output of each host, like `ts-play exec`. */
+export function adHocReporter(options: Partial<ReporterOptions> = {}): Reporter {
+  return started(options, (all) => forTerminal(adHoc(all, false)));
+}
+
+const stream = having('a writable stream', 'write');
+const KINDS: Kinds<ReporterOptions> = {
+  stdout: stream,
+  stderr: stream,
+  verbosity: [(value) => [0, 1, 2, 3].some((each) => each === value), '0, 1, 2 or 3'],
+  diff: flag,
+  colour: flag,
+  expected: callback,
+  clock: callback,
+};
+
+/** The reporter starts with the first event, so a run that is refused leaves no listener on the streams. */
+function started(options: Partial<ReporterOptions>, create: (all: ReporterOptions) => Reporter): Reporter {
+  checkKinds(options, 'a reporter', KINDS);
+  const {
+    stdout = process.stdout,
+    stderr = process.stderr,
+    verbosity = 0,
+    diff = false,
+    colour = hasColour(stdout),
+  } = options;
+  let reporter: Reporter | undefined;
+  return {
+    onEvent(event) {
+      reporter ??= create({ ...options, stdout, stderr, verbosity, diff, colour });
+      reporter.onEvent(event);
+    },
+    end: async () => reporter?.end(),
+  };
+}

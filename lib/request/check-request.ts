@@ -1,0 +1,121 @@
+import { BECOME_METHODS } from '../host/become/become-user.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import type { Reporter } from '../report/options.ts';
+import { RUN_OPTIONS } from '../run/check-options.ts';
+import type { RunOptions } from '../run/options.ts';
+import type { Kind, Kinds } from '../util/kinds.ts';
+import {
+  callback,
+  checkKinds,
+  count,
+  either,
+  flag,
+  having,
+  listOf,
+  object,
+  text,
+  texts,
+} from '../util/kinds.ts';
+
+/** The options of a run that are no data, or that are secret. */
+const PASSED = [
+  'signal',
+  'onEvent',
+  'vault',
+  'password',
+  'becomePassword',
+  'ask',
+  'confirm',
+  'connections',
+  'connect',
+] as const;
+
+/**
+ * Does the work of a run, here or elsewhere. It passes all events to `options.onEvent`, from `run` to `recap`, and stops when
+ * `options.signal` aborts. Result, view, journal and reports are made from these events.
+ * @param request has the project's settings and no secrets, and has passed the checks of `prepare`
+ */
+export type Executor = (
+  playbook: Playbook | ParametricPlaybook,
+  options: RunOptions,
+  request: RunRequest,
+) => Promise<unknown>;
+
+/** What a run needs beside its request. None of it is stored. */
+export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]> {
+  /** They get all events, and are ended with the run. */
+  readonly reporters?: readonly Reporter[] | undefined;
+  /** A playbook that the program has made. The `playbook` of the request is then only its name. */
+  readonly playbook?: Playbook | ParametricPlaybook | undefined;
+  /** Default: this process. */
+  readonly executor?: Executor | undefined;
+}
+
+const name: Kind = [
+  (value) => typeof value === 'string' && value.trim() !== '',
+  'a string that is not empty',
+];
+const names = either(name, listOf(name));
+
+const FIELDS: Kinds<RunRequest> = {
+  version: [(value) => value === 1, '1, the only version that this ts-play reads'],
+  becomeMethod: [(value) => BECOME_METHODS.some((each) => each === value), BECOME_METHODS.join(' or ')],
+  journal: either(name, [(value) => value === false, 'false']),
+  extraVars: [texts[0], "a list such as ['name=value']; vars takes an object"],
+  playbook: text,
+  limit: text,
+  vars: object,
+  forks: count,
+  startAtTask: name,
+  resume: name,
+  user: name,
+  privateKey: name,
+  becomeUser: name,
+  report: name,
+  junit: name,
+  inventory: names,
+  vaultId: names,
+  vaultPasswordFile: names,
+  roles: texts,
+  tags: texts,
+  skipTags: texts,
+  redacted: flag,
+  check: flag,
+  drift: flag,
+  diff: flag,
+  scripts: flag,
+  write: flag,
+  wait: flag,
+  follow: flag,
+  acceptNew: flag,
+  become: flag,
+  askPass: flag,
+  askBecomePass: flag,
+  askVaultPass: flag,
+};
+
+/** @throws PlayError `input` for unknown fields and wrong values */
+export function checkRequest(request: RunRequest): void {
+  checkKinds(request, 'a request', FIELDS, 'playbook');
+}
+
+/** @throws PlayError `input` for unknown fields and wrong values */
+export function checkContext(context: RequestContext): void {
+  checkKinds(context, "a request's context", {
+    ...Object.fromEntries(PASSED.map((key) => [key, RUN_OPTIONS[key]])),
+    reporters: listOf(having('a reporter', 'onEvent', 'end')),
+    playbook: object,
+    executor: callback,
+  });
+}
+
+/** The values of flags or settings that are fields of a request, without those that are not set. */
+export function fieldsIn(values: object): Partial<RunRequest> {
+  return Object.fromEntries(
+    Object.entries(values).filter(
+      ([key, value]) =>
+        Object.hasOwn(FIELDS, key) && value !== undefined && !(Array.isArray(value) && value.length === 0),
+    ),
+  );
+}

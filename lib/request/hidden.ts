@@ -1,0 +1,59 @@
+import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
+import { isTemplate, withoutTemplates } from '../inventory/vars/templates.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import { Redactor, withoutSecrets } from '../util/secrets/redact.ts';
+import { Secret, secretsIn } from '../util/secrets/secret.ts';
+
+/** Names of variables whose values are never written to a disk, even if no schema calls them secret. */
+const SECRET_NAME = /pass|pwd|secret|token|credential|cookie|(?:^|_)(?:pw|pin|key)$|api_?key|private_?key/i;
+
+/** Returns a function that replaces the secrets that a run's variables have in plain text. Call it when the run knows its own. */
+export function hider(
+  playbook: Playbook | ParametricPlaybook,
+  { vars, definitions }: ExtraVars,
+): (text: string) => string {
+  const params = 'make' in playbook ? playbook.params.properties : {};
+  const isSecret = (name: string) => {
+    const schema = Object.hasOwn(params, name) ? params[name] : undefined;
+    return (
+      SECRET_NAME.test(name) || (schema !== undefined && 'format' in schema && schema.format === 'secret')
+    );
+  };
+  const redactor = new Redactor();
+  // Also the values that a later one overrides.
+  const given = [...(definitions ?? [])].map(([name, all]) => ({
+    [name]: all.map(({ value }) => value).filter((value) => typeof value === 'string' && !isTemplate(value)),
+  }));
+  for (const value of textsOf([withoutTemplates(vars), given], isSecret, false)) redactor.learn(value);
+  return (text) => redactor.clean(withoutSecrets(text));
+}
+
+/** The request as it is stored or sent. */
+export function storedRequest(request: RunRequest, hide: (text: string) => string): RunRequest {
+  const { extraVars, vars } = request;
+  let redacted = request.redacted || secretsIn(vars).length > 0;
+  const hidden = JSON.stringify({ extraVars, vars }, (_, value: unknown) => {
+    if ((typeof value !== 'string' && typeof value !== 'number') || hide(String(value)) === String(value))
+      return value;
+    redacted = true;
+    return hide(String(value));
+  });
+  return { version: 1, ...request, ...JSON.parse(hidden), ...(redacted && { redacted }) };
+}
+
+/** Whether a value of a stored request has no secrets any more. One that was decrypted now is complete. */
+export function isHidden(value: unknown): boolean {
+  if (typeof value === 'string') return value.includes('***');
+  return typeof value === 'object' && value !== null && !(value instanceof Secret)
+    ? Object.values(value).some(isHidden)
+    : false;
+}
+
+/** All texts at any depth of a value whose name is secret. */
+function textsOf(value: unknown, isSecret: (name: string) => boolean, hidden: boolean): readonly string[] {
+  if (typeof value === 'object' && value !== null) {
+    return Object.entries(value).flatMap(([name, item]) => textsOf(item, isSecret, hidden || isSecret(name)));
+  }
+  return hidden && (typeof value === 'string' || typeof value === 'number') ? [String(value)] : [];
+}

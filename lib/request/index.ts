@@ -1,0 +1,118 @@
+import { resolve } from 'node:path';
+import type { RunSummary } from '../journal/list.ts';
+import { listRuns as listJournals } from '../journal/list.ts';
+import { readRun as readJournal } from '../journal/read.ts';
+import { openPlaybook } from '../load/load-playbook.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RecordedRun } from '../model/results/recorded-run.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import { asRun } from '../run/as-run.ts';
+import { inputError } from '../util/errors.ts';
+import type { RequestContext } from './check-request.ts';
+import { checkContext } from './check-request.ts';
+import type { Job, Project } from './job.ts';
+import { openJob } from './job.ts';
+import type { RequestResult } from './perform.ts';
+import { perform } from './perform.ts';
+import type { PlanChanges } from './plans.ts';
+import { openApplying, openPlanning } from './plans.ts';
+import { refuseResume } from './resume.ts';
+import { runsFolder } from './runs-folder.ts';
+import { requestOf } from './stored.ts';
+
+export type { Executor } from './check-request.ts';
+export type { PlanChanges, Project, RecordedRun, RequestContext, RequestResult, RunRequest, RunSummary };
+
+/**
+ * Runs a request like `ts-play PLAYBOOK`: with the project's configuration, checked types, a journal and reports.
+ * @throws PlayError `input` for mistakes that are found before any host is contacted
+ */
+export function runRequest(request: RunRequest, context: RequestContext = {}): Promise<RequestResult> {
+  return performed(context, () => openJob(request, context));
+}
+
+/** Like `ts-play plan`: changes nothing, and writes what the request would change to a file. @throws PlayError `input` */
+export function savePlan(
+  request: RunRequest,
+  file: string,
+  context: RequestContext = {},
+): Promise<RequestResult> {
+  return performed(context, () => openPlanning(request, file, context));
+}
+
+/** Like `ts-play apply`: makes the changes of a plan, and no others. @throws PlayError `input` */
+export function applyPlan(
+  file: string,
+  changes: PlanChanges = {},
+  context: RequestContext = {},
+): Promise<RequestResult> {
+  return performed(context, () => openApplying(file, changes, context));
+}
+
+/**
+ * Like `ts-play resume`: repeats the request of a run, without the roles that it finished.
+ * @param run its number, or the path of its journal
+ * @throws PlayError `input`
+ */
+export function resumeRun(
+  run: number | string,
+  changes: Partial<RunRequest> = {},
+  context: RequestContext = {},
+): Promise<RequestResult> {
+  return performed(context, async () => {
+    const recorded = await readRun(run, changes.journal || undefined);
+    refuseResume(recorded, String(run));
+    const { start, file } = recorded;
+    if (start.folder !== process.cwd())
+      throw inputError(`can't resume run ${run} here: its paths start in ${start.folder}`, {
+        next: 'start the program in that folder',
+      });
+    return openJob(requestOf(start, { ...changes, resume: resolve(file) }), {
+      ...context,
+      origin: 'the journal',
+    });
+  });
+}
+
+/** Loads the configuration, the playbook, the inventory and the variables of a request. @throws PlayError `input` */
+export function loadProject(
+  asked: RunRequest,
+  context: Pick<RequestContext, 'playbook' | 'vault'> = {},
+): Promise<Project> {
+  return asRun(async () => {
+    checkContext(context);
+    const { request, playbook, options } = await openJob(asked, context);
+    return { request, playbook, options };
+  });
+}
+
+/** Loads a playbook as it is now, and checks its types. @throws PlayError `input` */
+export function loadPlaybook(path: string): Promise<Playbook | ParametricPlaybook> {
+  return asRun(async () => (await openPlaybook(path)).playbook);
+}
+
+/**
+ * Reads a journal or a plan.
+ * @param run the number of a run, or a path; default: the last run
+ * @param folder has the journals; default: that of the project in the working directory
+ * @throws PlayError `input`
+ */
+export async function readRun(
+  run?: number | string,
+  folder?: string,
+): Promise<RecordedRun & { readonly file: string }> {
+  const isPath = typeof run === 'string' && /\D/.test(run);
+  return readJournal(run?.toString(), isPath ? '' : (folder ?? (await asRun(runsFolder))));
+}
+
+/** The runs that have a journal, the newest first. @throws PlayError `input` */
+export async function listRuns(folder?: string): Promise<readonly RunSummary[]> {
+  return listJournals(folder ?? (await asRun(runsFolder)));
+}
+
+function performed(context: RequestContext, open: () => Promise<Job>): Promise<RequestResult> {
+  return asRun(async () => {
+    checkContext(context);
+    return perform(await open(), context);
+  });
+}

@@ -1,0 +1,90 @@
+import { refuseKeyFile } from '../connection/ssh/vars.ts';
+import { hashKey } from '../journal/key.ts';
+import { EXIT } from '../model/results/exit-code.ts';
+import { eventError, lastEvents, redacting } from '../run/emit.ts';
+import type { RunOptions } from '../run/options.ts';
+import { prepareRun } from '../run/prepare/prepare.ts';
+import type { RunResult } from '../run/result.ts';
+import { resultOf } from '../run/result.ts';
+import { execute } from '../run/run.ts';
+import { allEnded } from '../util/all-ended.ts';
+import { asPlayError, inputError } from '../util/errors.ts';
+import { runRedactor } from '../util/secrets/redact.ts';
+import type { Executor, RequestContext } from './check-request.ts';
+import { hider, storedRequest } from './hidden.ts';
+import type { Job } from './job.ts';
+import type { Recorded } from './records.ts';
+import { recordsOf } from './records.ts';
+
+/** The result of a run, and what was written about it. */
+export interface RequestResult extends RunResult, Recorded {}
+
+/**
+ * Runs a job within the current run, and records it.
+ * @param args the command line, if the run has one
+ * @throws PlayError `input` for mistakes that are found before any host is contacted
+ */
+export async function perform(
+  job: Job,
+  context: RequestContext,
+  args: readonly string[] = [],
+): Promise<RequestResult> {
+  // The job has the playbook, and the run has the vault passwords.
+  const { reporters = [], executor, playbook: _playbook, vault: _vault, ...passed } = context;
+  if (executor && job.execute)
+    throw inputError("plans are made and applied in this process, so they can't have an executor");
+  if (executor === undefined) refuseLogin(job, context);
+  const records = recordsOf(job, args);
+  let isOpen = false;
+  const listeners: RunOptions['onEvent'][] = [
+    (event) => {
+      isOpen = event.type !== 'recap';
+      records.onEvent(event);
+    },
+    ...reporters.map((reporter) => reporter.onEvent.bind(reporter)),
+    context.onEvent,
+  ];
+  let result: RunResult;
+  let recorded: Recorded;
+  try {
+    result = await resultOf(listeners, context.signal, (onEvent, signal) => {
+      // Only plans and journals have hashes.
+      const hasHashes = job.execute !== undefined || job.request.journal !== false;
+      const options = { ...job.options, ...passed, ...(hasHashes && { hashKey }), onEvent, signal };
+      if (executor === undefined) return (job.execute ?? execute)(job.playbook, options);
+      return delegate(job, executor, { ...options, onEvent: redacting(onEvent, runRedactor()) });
+    });
+  } catch (thrown) {
+    if (isOpen) for (const event of lastEvents(asPlayError(thrown, 'failed'))) records.onEvent(event);
+    throw thrown;
+  } finally {
+    try {
+      await allEnded(reporters.map((reporter) => reporter.end()));
+    } finally {
+      recorded = await records.end();
+    }
+  }
+  const { unwritten } = recorded;
+  const exitCode = result.exitCode || (unwritten.length > 0 ? EXIT.unexpected : EXIT.ok);
+  return { ...result, ...recorded, exitCode, errors: [...result.errors, ...unwritten.map(eventError)] };
+}
+
+async function delegate(
+  { playbook, request }: Job,
+  executor: Executor,
+  options: RunOptions,
+): Promise<unknown> {
+  // This also tells which variables are secret.
+  const { extra } = await prepareRun(playbook, { ...options, write: false, designOnly: true });
+  return executor(playbook, options, storedRequest(request, hider(playbook, extra)));
+}
+
+function refuseLogin({ request, asked }: Job, { password, becomePassword }: RequestContext): void {
+  if (request.privateKey !== undefined) refuseKeyFile(request.privateKey);
+  const missing =
+    asked.askPass && !password ? 'password' : asked.askBecomePass && !becomePassword && 'becomePassword';
+  if (missing)
+    throw inputError('the request needs a password', {
+      next: `pass it beside the request: { ${missing}: secret(…) }`,
+    });
+}

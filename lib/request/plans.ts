@@ -1,0 +1,83 @@
+import { openPlaybook } from '../load/load-playbook.ts';
+import { loader } from '../load/loader.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import { execute } from '../run/run.ts';
+import { runOfPlan } from '../saved-plan/apply.ts';
+import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
+import { inputError } from '../util/errors.ts';
+import { checkRequest } from './check-request.ts';
+import type { Job, Opening } from './job.ts';
+import { openJob } from './job.ts';
+import { requestOf } from './stored.ts';
+
+/** What `apply` may change of its plan's request. The plan decides on the playbook and on its tasks. */
+export type PlanChanges = Partial<Omit<RunRequest, (typeof FIXED)[number]>>;
+
+const FIXED = [
+  'playbook',
+  'roles',
+  'tags',
+  'skipTags',
+  'startAtTask',
+  'resume',
+  'check',
+  'drift',
+  'write',
+] as const;
+
+/** The job that writes the plan of a request to a file. @throws PlayError `input` */
+export async function openPlanning(request: RunRequest, file: string, opening: Opening): Promise<Job> {
+  checkRequest(request);
+  refuseFields(request, ['resume', 'drift'], opening);
+  // Before the configuration and the inventory, whose files are not the playbook's.
+  const loaded = await openPlaybook(request.playbook);
+  const job = await openJob(
+    { ...request, check: true, write: false },
+    { ...opening, playbook: loaded.playbook },
+  );
+  return {
+    ...job,
+    execute: (playbook, options) => execute(playbook, { ...options, basis: true, diff: true }),
+    documents: [planAt(file, loaded)],
+  };
+}
+
+/** The job that makes the changes of a plan, and no others. @throws PlayError `input` */
+export async function openApplying(file: string, changes: PlanChanges, opening: Opening): Promise<Job> {
+  refuseFields(changes, FIXED, opening);
+  const plan = await readPlan(file);
+  // These said how the plan was made and shown.
+  const {
+    check: _check,
+    write: _write,
+    diff: _diff,
+    scripts: _scripts,
+    report: _report,
+    junit: _junit,
+    ...planned
+  } = requestOf(plan.start);
+  const request = requestOf({ ...plan.start, request: planned }, changes);
+  const loaded = await openPlaybook(request.playbook);
+  refuseOtherSources(plan, loaded);
+  const migration =
+    plan.start.basisVersion === undefined
+      ? await (await import('../saved-plan/first-basis/migration.ts')).firstBasis(loader())
+      : undefined;
+  const job = await openJob(request, {
+    ...opening,
+    playbook: loaded.playbook,
+    origin: 'the plan',
+    usage: `ts-play apply ${file}`,
+  });
+  return { ...job, execute: runOfPlan(plan, changes.limit !== undefined, migration), appliesPlan: true };
+}
+
+function refuseFields(
+  given: Partial<RunRequest>,
+  fields: readonly (keyof RunRequest)[],
+  { playbook }: Opening,
+): void {
+  if (playbook) throw inputError('a plan needs a playbook in a file, to notice its changes');
+  const found = fields.find((field) => given[field] !== undefined);
+  if (found) throw inputError(`the option ${found} can't be used with a plan`, { next: 'remove it' });
+}

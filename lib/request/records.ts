@@ -1,0 +1,112 @@
+import { writeFileSync } from 'node:fs';
+import { noExtraVars } from '../inventory/vars/extra-vars.ts';
+import { defaultRunsFolder, retryFile, runFile } from '../journal/folder.ts';
+import { OutputCap } from '../journal/output-cap.ts';
+import { Progress } from '../journal/progress.ts';
+import { journalWriter } from '../journal/write.ts';
+import type { Listener } from '../model/results/events.ts';
+import { EXIT } from '../model/results/exit-code.ts';
+import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
+import { junitAt, pageAt, refuseUnwritable, writeDocument } from '../report/documents.ts';
+import type { PlayError } from '../util/errors.ts';
+import { asPlayError, messageOf } from '../util/errors.ts';
+import { version } from '../util/package.ts';
+import { hider, storedRequest } from './hidden.ts';
+import type { Job } from './job.ts';
+
+/** What was written about a run. */
+export interface Recorded {
+  /** The number of the run, and its journal. */
+  readonly journal?: { readonly id: number; readonly file: string };
+  /** A file with the hosts that the run did not finish, for the limit `@FILE`. */
+  readonly retryFile?: string;
+  /** Why the journal or that file is missing. The run does not depend on them. */
+  readonly warning?: string;
+  /** An error for each report or plan that could not be written. The exit code is then not 0. */
+  readonly unwritten: readonly PlayError[];
+}
+
+/**
+ * Writes the journal and the reports of a run from its events.
+ * @param args the command line, if the run has one
+ * @throws PlayError `input` if a report can't be written
+ */
+export function recordsOf(
+  job: Job,
+  args: readonly string[],
+): { onEvent: Listener; end(): Promise<Recorded> } {
+  const { playbook, journal, report, junit, inventory = [], limit } = job.request;
+  const { check = false, extraVars = noExtraVars } = job.options;
+  const documents = [
+    ...(job.documents ?? []),
+    ...(report === undefined ? [] : [pageAt(report)]),
+    ...(junit === undefined ? [] : [junitAt(junit)]),
+  ];
+  for (const document of documents) refuseUnwritable(document);
+  const began = performance.now();
+  const started = new Date().toISOString();
+  const start = (): RunStart => {
+    const hide = hider(job.playbook, extraVars);
+    return {
+      program: version(),
+      started,
+      folder: process.cwd(),
+      args: args.map(hide),
+      request: storedRequest(job.asked, hide),
+      appliesPlan: job.appliesPlan,
+      playbook,
+      inventory: [inventory].flat(),
+      limit,
+      check,
+    };
+  };
+  const folder = journal === false ? undefined : (journal ?? defaultRunsFolder());
+  const writer = folder === undefined ? undefined : journalWriter(folder, start);
+  const progress = new Progress();
+  const events: RecordedEvent[] = [];
+  const cap = new OutputCap((recorded) => {
+    writer?.take(recorded);
+    // The reports have no room for scripts.
+    if (documents.length > 0 && recorded.event.type !== 'script') events.push(recorded);
+  });
+  let exitCode: number = EXIT.ok;
+
+  async function endJournal(): Promise<Omit<Recorded, 'unwritten'>> {
+    const failure = await writer?.end();
+    if (failure !== undefined) {
+      const advice = 'TS_PLAY_JOURNAL=FOLDER chooses another folder, TS_PLAY_JOURNAL=false none';
+      return { warning: `can't write the journal of this run: ${failure.message}\n  next: ${advice}` };
+    }
+    if (folder === undefined || writer?.id === undefined) return {};
+    const written = { journal: { id: writer.id, file: runFile(folder, writer.id) } };
+    const hosts = progress.unfinishedHosts;
+    if (check || exitCode === EXIT.ok || hosts.length === 0) return written;
+    const file = retryFile(folder, writer.id);
+    try {
+      writeFileSync(file, `${hosts.join('\n')}\n`, { mode: 0o600 });
+      return { ...written, retryFile: file };
+    } catch (thrown) {
+      return { ...written, warning: `can't write ${file}: ${messageOf(thrown)}` };
+    }
+  }
+
+  return {
+    onEvent(event) {
+      if (writer === undefined && documents.length === 0) return;
+      cap.take({ at: Math.round(performance.now() - began), event });
+      progress.take(event);
+      if (event.type === 'recap') exitCode = event.exitCode;
+    },
+    async end() {
+      cap.end();
+      const ofJournal = await endJournal();
+      const unwritten: PlayError[] = [];
+      // Without events, nothing has begun.
+      for (const document of events.length === 0 ? [] : documents)
+        await writeDocument(document, { start: start(), events }).catch((thrown: unknown) =>
+          unwritten.push(asPlayError(thrown, 'failed')),
+        );
+      return { ...ofJournal, unwritten };
+    },
+  };
+}

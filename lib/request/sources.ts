@@ -1,0 +1,94 @@
+import type { Inventory, Vars } from '../inventory/inventory.ts';
+import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
+import { parseExtraVars } from '../inventory/vars/extra-vars.ts';
+import { overlay } from '../inventory/vars/templates.ts';
+import { projectSettings } from '../load/configuration.ts';
+import { playbookFolder } from '../load/find-playbook.ts';
+import { noInventory, openInventory } from '../load/open-inventory.ts';
+import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import { inputError } from '../util/errors.ts';
+import { readAll } from '../util/mistakes.ts';
+import { useRunPasswords } from '../vault/current.ts';
+import type { VaultOptions } from '../vault/identities.ts';
+import { fieldsIn } from './check-request.ts';
+import { isHidden } from './hidden.ts';
+
+/** A request with the settings of its project. */
+export interface Settled {
+  readonly request: RunRequest;
+  readonly settings: Awaited<ReturnType<typeof projectSettings>>;
+}
+
+/** The inventory, and the variables of `-e`. */
+export interface Sources {
+  readonly inventory: Inventory;
+  readonly extra: ExtraVars;
+}
+
+/** Whether a request says where vault passwords come from. */
+export function namesPasswords({ vaultId, vaultPasswordFile, askVaultPass }: Partial<RunRequest>): boolean {
+  return Boolean(vaultId ?? vaultPasswordFile ?? askVaultPass);
+}
+
+/**
+ * Completes a request with the settings of its project, and gives the current run its vault passwords.
+ * @param vault replaces those of the request
+ * @throws PlayError `input`
+ */
+export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<Settled> {
+  const settings = await projectSettings(playbookFolder(asked.playbook));
+  const defaults = fieldsIn(namesPasswords(asked) ? { ...settings, vaultId: undefined } : settings);
+  const request = { playbook: asked.playbook, ...defaults, ...fieldsIn(asked) };
+  const { vaultId = [], vaultPasswordFile = [], askVaultPass: ask = false } = request;
+  await useRunPasswords(
+    vault ?? { vaultIds: [vaultId].flat(), passwordFiles: [vaultPasswordFile].flat(), ask },
+  );
+  return { request, settings };
+}
+
+/** Reads the inventory and the variables of `-e`. @param usage what to type before `-i` @throws PlayError `input` */
+export async function readSources({ request, settings }: Settled, usage: string): Promise<Sources> {
+  if (request.inventory === undefined) throw noInventory(`${usage} -i inventory.yml`);
+  const [inventory, extra] = await readAll([
+    openInventory(request.inventory, request.playbook),
+    parseExtraVars(request.extraVars ?? [], process.cwd(), settings),
+  ]);
+  return { inventory, extra };
+}
+
+/** The variables of `-e`, overridden by literal ones. Errors name a parameter by its option. */
+export function withVars(extra: ExtraVars, vars: Vars, playbook: Playbook | ParametricPlaybook): ExtraVars {
+  const names = Object.keys(vars);
+  if (names.length === 0) return extra;
+  const isParam = (name: string) => 'make' in playbook && Object.hasOwn(playbook.params.properties, name);
+  return {
+    ...extra,
+    vars: overlay(extra.vars, vars),
+    loose: new Set([...extra.loose].filter((name) => !names.includes(name))),
+    flags: new Map(names.map((name) => [name, isParam(name) ? `--${name.replaceAll('_', '-')}` : 'vars'])),
+  };
+}
+
+/**
+ * The literal variables of a request, without the redacted ones that `-e` gives again.
+ * @param origin where the request was stored
+ * @throws PlayError `input` if a secret is still missing: hosts would get `***`
+ */
+export function restoredVars(
+  { vars = {}, redacted }: RunRequest,
+  { definitions }: ExtraVars,
+  origin: string,
+  usage: string,
+): Vars {
+  if (!redacted) return vars;
+  const kept = Object.entries(vars).filter(([name, value]) => !(isHidden(value) && definitions?.has(name)));
+  const last = [...(definitions ?? [])].map(([name, all]) => [name, all.at(-1)?.value] as const);
+  const missing = [...new Map<string, unknown>([...last, ...kept])].flatMap(([name, value]) =>
+    isHidden(value) ? name : [],
+  );
+  if (missing.length === 0) return Object.fromEntries(kept);
+  throw inputError(`${origin} does not contain the secrets of its command line: ${missing.join(', ')}`, {
+    next: `give them again: ${usage} ${missing.map((name) => `-e ${name}=…`).join(' ')}`,
+  });
+}

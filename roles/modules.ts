@@ -1,0 +1,13 @@
+import type { ShippedModules } from '../lib/load/loader.ts';
+
+/** The shipped modules that a playbook can import. They are loaded with the first playbook. */
+export const lazyModules: ShippedModules = {
+  async modules() {
+    const { shippedModules } = await import('./index.ts');
+    return shippedModules;
+  },
+  async deprecatedModules() {
+    const { deprecatedModules } = await import('./deprecated/modules.ts');
+    return deprecatedModules;
+  },
+};
