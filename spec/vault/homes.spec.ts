@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PlayError } from '../../lib/util/errors.ts';
+import { inNewScope } from '../../lib/util/run-scope.ts';
 import type { DeferredSecret } from '../../lib/util/secrets/deferred-secret.ts';
 import { commandSecret, environmentSecret, fileSecret, fromCommand } from '../../lib/vault/homes.ts';
 
@@ -42,13 +43,16 @@ describe('the homes of secrets', () => {
     assert.throws(() => fileSecret('/proc/self/mem').reveal(), /can't be read: EIO/);
   });
 
-  it('include a command, which runs once, in the folder of the file that names it', async () => {
+  it('include a command, which runs once in a run, in the folder of the file that names it', async () => {
     const command = 'echo x >>runs; echo "$PWD"';
     const [first, second] = [0, 1].map(() => fromCommand(command, where, folder) as DeferredSecret);
-    assert.equal(first, second);
-    await first?.load();
-    assert.equal(first?.reveal(), folder);
-    assert.equal(readFileSync(path('runs'), 'utf8'), 'x\n');
+    for (const runs of ['x\n', 'x\nx\n']) {
+      await inNewScope(async () => {
+        await first?.load();
+        assert.deepEqual([first?.reveal(), second?.reveal()], [folder, folder]);
+      });
+      assert.equal(readFileSync(path('runs'), 'utf8'), runs);
+    }
     assert.equal(commandSecret('basename "$PWD"').reveal(), 'vault');
   });
 
