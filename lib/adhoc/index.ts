@@ -1,11 +1,11 @@
 /** `ts-play/adhoc`: the ad hoc commands, as playbooks for `run`. `pattern` selects the hosts. */
 
 import type { Playbook } from '../model/play.ts';
+import type { HostFacts } from '../model/vars/fact-types.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { quote, Script } from '../util/sh.ts';
 import { commandScript } from './command-script.ts';
 import { execWork } from './exec.ts';
-import type { HostFacts } from '../model/vars/fact-types.ts';
 import { factsWork } from './facts.ts';
 import { factsCache } from './facts-cache.ts';
 import { fetchWork } from './fetch.ts';

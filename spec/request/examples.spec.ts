@@ -29,7 +29,7 @@ describe('the programs in docs/library.md', function () {
       'inventory.yml': 'all:\n  hosts:\n    web1: { ansible_connection: local }\n',
       'site.ts': `import { action, definePlaybook, file, sh } from 'ts-play';
 export default definePlaybook({ plays: [{ name: 'site', hosts: 'all', tasks: ({ vars }) => [
-  action({ title: 'fail once', script: sh\`! mkdir ${cwd}/tried\` }),
+  action({ title: 'fail once', run: sh\`! mkdir ${cwd}/tried\` }),
   file({ path: '${cwd}/release', content: String(vars.release) }),
 ] }] });`,
     });

@@ -39,7 +39,7 @@ describe('runs in one process', function () {
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   const write = (name: string, content: unknown) =>
     file({ path: place.path(name), content: content instanceof Secret ? content : String(content) });
-  const show = (name: string) => action({ title: 'show', script: sh`cat ${place.path(name)}; echo` });
+  const show = (name: string) => action({ title: 'show', run: sh`cat ${place.path(name)}; echo` });
   async function output(
     tasks: NonNullable<Play['tasks']>,
     options: Partial<RunOptions> = {},
@@ -63,7 +63,7 @@ describe('runs in one process', function () {
         tasks: [write('a', password)],
         always: [file({ path: place.path('b'), source: place.path('source') })],
       }),
-      action({ title: 'script', script: sh`printf %s ${password} >${place.path('c')}` }),
+      action({ title: 'script', run: sh`printf %s ${password} >${place.path('c')}` }),
     ];
     for (const value of ["it's one", "it's one", "it's two"]) {
       place.write({ pw: value, source: value.toUpperCase() });

@@ -1,6 +1,6 @@
 import { type Vars } from '../../inventory/inventory.ts';
-import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';
@@ -76,7 +76,11 @@ export async function prepareRun(
     [tasks, undo].flatMap((each) => (typeof each === 'object' ? each : [])),
   );
   validateAll(listed.map((task) => () => renewed(task)));
-  const vars = checked.plays.flatMap(({ roles }) => roles.flatMap((role) => [...role.vars.values()].map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own))));
+  const vars = checked.plays.flatMap(({ roles }) =>
+    roles.flatMap((role) =>
+      [...role.vars.values()].map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own)),
+    ),
+  );
   for (const secret of secretsIn([vars, options.password])) runRedactor().add(secret);
   return { ...checked, playbook, options, extra, warnings };
 }
