@@ -56,7 +56,11 @@ const name: Kind = [
   (value) => typeof value === 'string' && value.trim() !== '',
   'a string that is not empty',
 ];
-const names = either(name, listOf(name));
+// An empty list would stand for the project's default, such as its whole inventory.
+const names: Kind = [
+  (value) => [value].flat().length > 0 && [value].flat().every(name[0]),
+  'a string or a list of strings, not empty',
+];
 
 const FIELDS: Kinds<RunRequest> = {
   version: [(value) => value === 1, '1, the only version that this ts-play reads'],

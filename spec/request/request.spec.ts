@@ -26,10 +26,10 @@ describe('a request', function () {
   const read = (name: string) => readFileSync(place.path(name), 'utf8');
   beforeEach(() => {
     place = new Workplace();
-    request = { playbook: place.path('site.js') };
+    request = { playbook: place.path('site.js'), journal: place.path('runs') };
     // JavaScript, to save the type check.
     place.write({
-      'ts-play.config.json': '{ "inventory": "hosts.ini", "journal": "runs" }',
+      'ts-play.config.json': '{ "inventory": "hosts.ini" }',
       'hosts.ini': 'here ansible_connection=local token=none name=out\n',
       'word.js': "export const word = 'one';",
       'site.js': `import { file } from 'ts-play'; import { word } from './word.js';
