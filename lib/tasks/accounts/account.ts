@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { listMounts } from '../files/support/mounts.ts';
 import { relabel } from '../files/support/replace.ts';
 import { hostPath } from '../support/paths.ts';
 
@@ -27,6 +28,12 @@ export function setPassword(name: string, hash: string | Secret): Script {
 /** `!` and `*` are no secrets. */
 function hidden(hash: string | Secret): string | Secret {
   return typeof hash === 'string' && hash.includes('$') ? new Secret(hash) : hash;
+}
+
+/** Prints the mount points in a home directory, and `foreign home` if userdel would remove the user and then fail to remove it. */
+export function removalProbe(name: string, home: Script): Script {
+  return sh`${listMounts(home)}
+if [ -d ${home} ] && { [ -L ${home} ] || [ "$(stat -c %u -- ${home})" != "$(id -u ${name})" ]; }; then echo foreign home; fi`;
 }
 
 /** Creates the directory like useradd. It has a temporary name first, so that an interrupted run leaves no partial one. */

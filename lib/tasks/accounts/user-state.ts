@@ -6,7 +6,7 @@ export interface UserWant {
   readonly name: string;
   /** Its number. Default: unchanged. */
   readonly uid?: number | undefined;
-  /** Name of the primary group, which must exist. Default: unchanged. */
+  /** Name or number of the primary group, which must exist. Default: unchanged. */
   readonly group?: string | undefined;
   /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */
   readonly groups?: readonly string[] | undefined;
@@ -52,5 +52,7 @@ export type UserState = {
   readonly aliases?: ReadonlyMap<string, string>;
   /** The mount points in a home directory that is to be removed. */
   readonly mounts?: readonly string[];
+  /** That directory has another owner, or is a link. */
+  readonly hasForeignHome?: boolean;
   readonly hasOtherPassword?: boolean;
 };

@@ -1,13 +1,13 @@
-import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { listMounts, refuseMounts } from '../files/support/mounts.ts';
+import { refuseMounts } from '../files/support/mounts.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
-import { makeHome, passwordProbe, setPassword, validatePasswordHash } from './account.ts';
+import { makeHome, setPassword, validatePasswordHash } from './account.ts';
+import { groupsOf, userFact } from './user-fact.ts';
 import { userAfter, userResource } from './user-resource.ts';
 import { type UserState, type UserWant } from './user-state.ts';
 
@@ -42,30 +42,7 @@ export const userType: TaskType<UserWant, UserState> = {
     account ? [] : [userResource({ ...want, createHome: want.createHome ?? !want.system })],
   predict: userAfter,
   validate,
-  fact: (want) => {
-    const { name } = want;
-    const home = (want.state === 'absent' ? undefined : want.home) ?? sh`"\${h##*:}"`;
-    return defineFact({
-      name: `user ${name}`,
-      script: sh`ids=
-if u=$(getent passwd ${name}); then
-  printf '%s\n' "$u"
-  ids=$(id ${name})
-  printf '%s\n' "$ids"
-  h=\${u%:*}
-  if [ -d ${home} ]; then echo home; else echo homeless; fi
-  ${want.state === 'absent' && want.removeHome ? listMounts(sh`${home}`) : sh`:`}
-  ${want.passwordHash === undefined ? sh`:` : passwordProbe(name, want.passwordHash)}
-else echo absent; fi
-for g in ${groupsOf(want)}; do
-  case $ids in *"($g)"*) ;; *) 
-    if row=$(getent group "$g"); then row=\${row%:*}; printf 'gid %s %s\n' "\${row##*:}" "$g"
-    else printf 'missing %s\n' "$g"; fi ;;
-  esac
-done`,
-      parse: (reply) => parse(reply, name),
-    });
-  },
+  fact: userFact,
   diff,
   apply,
 };
@@ -79,7 +56,7 @@ export const user = defineTask(userType);
 
 function validate(want: UserWant): void {
   validateName('user', want.name, ACCOUNT);
-  for (const name of groupsOf(want)) validateName('group', name, ACCOUNT);
+  for (const name of groupsOf(want)) if (!/^\d+$/.test(name)) validateName('group', name, ACCOUNT);
   if (want.passwordHash !== undefined) validatePasswordHash(want.name, want.passwordHash);
   if (want.home !== undefined) hostPath(want.home);
   for (const text of [want.home, want.shell, want.comment]) {
@@ -88,55 +65,14 @@ function validate(want: UserWant): void {
   }
 }
 
-function groupsOf({ group, groups = [], state }: UserWant): readonly string[] {
-  return state === 'absent' ? [] : [...groups, ...(group === undefined ? [] : [group])];
-}
-
-function parse({ stdout }: Reply, name: string): UserState {
-  const rows = stdout.split('\n');
-  const missing = rows.flatMap((line) => /^missing (.+)$/.exec(line)?.[1] ?? []);
-  const [passwd = '', id = '', home = ''] = rows;
-  if (passwd === 'absent') return { missing };
-  if (rows.includes('password unreadable'))
-    throw new Error(`can't read the password of ${name}: that needs root and a local user`);
-  const fields = passwd.split(':');
-  const groups = [...id.replace(/^.*? groups=/, '').matchAll(/\d+\(([^)]*)\)/g)].map(
-    ([, group = '']) => group,
-  );
-  const primary = / gid=\d+\(([^)]*)\)/.exec(id)?.[1];
-  if (fields.length !== 7 || !/^home(less)?$/.test(home)) {
-    throw new Error(`unexpected output for user ${name}: '${stdout}'`);
-  }
-  const [, , uid = '', gid = '', comment = '', dir = '', shell = ''] = fields;
-  const names = new Map(
-    [...id.replace(/^.*? gid=/, '').matchAll(/(\d+)\(([^)]*)\)/g)].map(([, number, group]) => [
-      number,
-      group,
-    ]),
-  );
-  const aliases = new Map(
-    [...stdout.matchAll(/^gid (\d+) (.+)$/gm)].flatMap(([, number, wanted = '']) => {
-      const printed = names.get(number);
-      return printed === undefined ? [] : [[wanted, printed] as const];
-    }),
-  );
-  const mounts = rows.filter((row) => row.startsWith('.'));
-  const hasHome = home === 'home';
-  return {
-    account: { uid: Number(uid), comment, home: dir, shell, group: primary ?? gid, groups, hasHome },
-    missing,
-    ...(aliases.size > 0 && { aliases }),
-    ...(mounts.length > 0 && { mounts }),
-    ...(rows.includes('password other') && { hasOtherPassword: true }),
-  };
-}
-
 function diff(
-  { account, missing, aliases, mounts, hasOtherPassword }: UserState,
+  { account, missing, aliases, mounts, hasForeignHome, hasOtherPassword }: UserState,
   want: UserWant,
   pending: readonly Pending[],
 ): readonly Change[] {
   if (account) refuseMounts(account.home, mounts);
+  if (account && hasForeignHome)
+    throw new Error(`${account.home} is a link or does not belong to ${want.name}: leave out removeHome`);
   if (want.state === 'absent') return account ? [{ what: 'user', from: 'present', to: 'absent' }] : [];
   const group = groupsOf(want).find(
     (name) => !(willHaveAccount(pending, 'group', name) ?? !missing.includes(name)),
@@ -161,7 +97,9 @@ function diff(
     const goal = want.onlyGroups ? wanted : [...new Set([...others, ...wanted])];
     compare('groups', others.toSorted().join(','), goal.toSorted().join(','));
   }
-  compare('home', account.home, want.home);
+  // usermod drops a final slash, and useradd keeps it.
+  if (account.home.replace(/\/+$/, '') !== want.home?.replace(/\/+$/, ''))
+    compare('home', account.home, want.home);
   compare('shell', account.shell, want.shell);
   compare('comment', account.comment, want.comment);
   if (hasOtherPassword) changes.push({ what: 'password' });

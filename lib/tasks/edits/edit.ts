@@ -15,6 +15,8 @@ export function withLine(text: string, edit: Edit & { readonly line: string }): 
   const rows = split(text);
   const texts = rows.map((row) => row.text);
   const place = edit.match ? lastIndex(texts, edit.match) : -1;
+  // An empty line needs an ending to exist.
+  if (place >= 0 && edit.line === '' && rows[place]?.end === '') return spliced(text, place, 1, ['']);
   if (place >= 0) return join(rows.map((row, i) => (i === place ? { ...row, text: edit.line } : row)));
   if (texts.includes(edit.line)) return text;
   return spliced(text, insertionPoint(texts, edit), 0, [edit.line]);
@@ -102,24 +104,37 @@ export function expanded(text: string, line: string, match: RegExp): string | un
 /** `line` with the groups of one match. */
 export function withGroups(line: string, found: RegExpMatchArray, match: RegExp | string): string {
   const groups = new Map([...Object.entries([...found]), ...Object.entries(found.groups ?? {})]);
-  return line.replace(/\\(?:\\|(\d\d?)|g<(\w+)>)/g, (_, number?: string, name?: string) => {
+  return line.replace(/\\(?:[\\t]|(\d\d?)|g<(\w+)>)/g, (token, number?: string, name?: string) => {
     const key = number ?? name;
-    if (key === undefined) return '\\';
+    if (key === undefined) return token === '\\t' ? '\t' : '\\';
     if (!groups.has(key)) throw new Error(`${match} has no group ${key}: before a digit, write \\g<1>`);
     return groups.get(key) ?? '';
   });
 }
 
-/** A user's pattern, for searches in single lines. */
-export function pattern(source: string | RegExp | undefined): RegExp | undefined {
-  if (source === undefined) return undefined;
-  // Never global or sticky: those patterns keep their last position.
-  return typeof source === 'string'
-    ? new RegExp(source)
-    : new RegExp(source.source, source.flags.replace(/[gy]/g, ''));
+/** A user's pattern. A text may also have Python's `(?i)` and `(?P<name>`, which JavaScript refuses. */
+export function regExpOf(given: string | RegExp): RegExp {
+  if (typeof given !== 'string') return given;
+  const [, flags, source = ''] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(given) ?? [];
+  return new RegExp(
+    source.replace(/\\.|\(\?P</g, (token) => (token === '(?P<' ? '(?<' : token)),
+    flags,
+  );
 }
 
-/** The arguments `insertAfter` and `insertBefore` as an edit. */
+/** A user's pattern, for searches in single lines. JavaScript would take Python's `\A` and `\Z` for letters. */
+export function pattern(given: string | RegExp | undefined): RegExp | undefined {
+  if (given === undefined) return undefined;
+  const { source, flags } = regExpOf(given);
+  const anchored = source.replace(/\\./g, (token) => ({ '\\A': '^', '\\Z': '$' })[token] ?? token);
+  // Never global or sticky: those patterns keep their last position.
+  return new RegExp(anchored, flags.replace(/[gy]/g, ''));
+}
+
+/** The arguments `insertAfter` and `insertBefore` as an edit. `BOF` is Ansible's word for `top`. */
 export function placeOf(after: string | RegExp | undefined, before: string | RegExp | undefined): Edit {
-  return { insertAfter: pattern(after), insertBefore: before === 'top' ? 'top' : pattern(before) };
+  return {
+    insertAfter: pattern(after),
+    insertBefore: before === 'top' || before === 'BOF' ? 'top' : pattern(before),
+  };
 }

@@ -9,6 +9,7 @@ import {
   validateAttributes,
 } from '../files/support/attributes.ts';
 import { exists } from '../files/support/entry.ts';
+import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { expectedText } from '../support/expected.ts';
 import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
@@ -92,11 +93,14 @@ export function editType<Want>(
     },
     fact(want) {
       const { path } = editOf(want).file;
-      return defineFact({
-        name: `lines of ${path}`,
-        script: textProbe(hostPath(path)),
-        parse: ({ stdout }) => parseText(stdout.split('\n'), path),
-      });
+      return withOwnerAliases(
+        editOf(want).file,
+        defineFact({
+          name: `lines of ${path}`,
+          script: textProbe(hostPath(path)),
+          parse: ({ stdout }) => parseText(stdout.split('\n'), path),
+        }),
+      );
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editOf(want), pending),

@@ -71,9 +71,9 @@ function fileEdit(want: LineWant): FileEdit {
     ifMissing: ifMissing(state, want.create),
     edit(text) {
       const next = edited(text, want);
-      if (want.backrefs && edited(next, want) !== next)
+      if (edited(next, want) !== next)
         throw new Error(
-          `a second run would change ${path} again: make match fit only one line, and not extend its own result`,
+          `a second run would change ${path} again: make match fit only one line, or also the new line without changing it`,
         );
       return next;
     },
@@ -100,6 +100,8 @@ function validate(want: LineWant): void {
 }
 
 function edited(text: string, want: LineWant): string {
+  // A byte order mark belongs to the file, not to its first line.
+  if (text.startsWith('\ufeff')) return `\ufeff${edited(text.slice(1), want)}`;
   const edit = editOf(want);
   if (want.backrefs && edit.match) {
     const filled = expanded(text, edit.line ?? '', edit.match);

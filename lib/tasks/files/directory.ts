@@ -14,12 +14,12 @@ import {
   setAttributes,
   validateAttributes,
   withAttributes,
-  withOctalMode,
 } from './support/attributes.ts';
 import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
-import { directoryMode } from './support/mode.ts';
+import { directoryMode, isSymbolic } from './support/mode.ts';
 import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
+import { withOwnerAliases } from './support/owner-aliases.ts';
 import { relabel } from './support/replace.ts';
 import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
 
@@ -73,12 +73,15 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   fact: (want) => {
     const path = hostPath(want.path);
     const absent = want.state === 'absent';
-    return defineFact({
-      name: `directory ${path}`,
-      script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
-      joint: absent || want.recurse ? undefined : jointEntry(path),
-      parse: (reply) => parse(reply, want),
-    });
+    return withOwnerAliases(
+      want,
+      defineFact({
+        name: `directory ${path}`,
+        script: absent ? absenceProbe(path) : lines(entryProbe(path), want.recurse && treeProbe()),
+        joint: absent || want.recurse ? undefined : jointEntry(path),
+        parse: (reply) => parse(reply, want),
+      }),
+    );
   },
   accounts: accountsOf,
   diff,
@@ -175,13 +178,15 @@ function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryS
       ? lines(requireNoMounts(sh`${path}`), sh`rm -rf -- ${path}`)
       : sh`if [ -d ${path} ]; then rmdir -- ${path}; fi`;
   if ('contents' in now) return setTreeAttributes(sh`${path}`, want);
-  const mode = want.mode && directoryMode(withOctalMode(want, 'mode' in now ? now.mode : 0o755, true).mode);
-  if ('mode' in now && exists(now)) return setAttributes(sh`${path}`, { ...want, mode }) ?? sh`:`;
-  // Nobody else can open it until it has its owner and mode.
+  const attributes = setAttributes(sh`${path}`, { ...want, mode: directoryMode(want.mode) });
+  if ('mode' in now && exists(now)) return attributes ?? sh`:`;
+  // With an octal mode, nobody else can open it until it has that. Otherwise it inherits from its parent, as with mkdir.
   return lines(
-    sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
+    want.mode === undefined || isSymbolic(want.mode)
+      ? sh`(umask 022; mkdir -p -- ${path})`
+      : sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
 [ -d ${path} ] || mkdir -m 0700 -- ${path}`,
-    setAttributes(sh`${path}`, { ...want, mode: mode ?? '0755' }),
+    attributes,
     relabel(sh`${path}`),
   );
 }

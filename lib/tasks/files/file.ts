@@ -22,6 +22,7 @@ import { type Content, DIFF_LIMIT, localContent, textContent, utf8 } from './sup
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { jointFile } from './support/joint-paths.ts';
 import { isSymbolic, modeAfter } from './support/mode.ts';
+import { withOwnerAliases } from './support/owner-aliases.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 
 export type { Attributes } from './support/attributes.ts';
@@ -116,12 +117,15 @@ export const fileType: TaskType<FileWant, FileState> = {
     want.source === undefined ? want : { ...want, source: absolute(want.source) },
   validate,
   fact: (want) =>
-    defineFact({
-      name: `file ${want.path}`,
-      script: want.state === 'absent' ? absenceProbe(want.path) : presenceProbe(want),
-      joint: want.state === 'absent' ? undefined : jointFile(hostPath(want.path), shownSum(want)),
-      parse: (reply) => parse(reply, want),
-    }),
+    withOwnerAliases(
+      want,
+      defineFact({
+        name: `file ${want.path}`,
+        script: want.state === 'absent' ? absenceProbe(want.path) : presenceProbe(want),
+        joint: want.state === 'absent' ? undefined : jointFile(hostPath(want.path), shownSum(want)),
+        parse: (reply) => parse(reply, want),
+      }),
+    ),
   accounts: accountsOf,
   diff,
   apply,
@@ -275,9 +279,7 @@ function wantedAttributes(want: FileWant, entry: Entry): Attributes {
   const hidden = contentOf(want)?.secret ?? false;
   const usual = exists(entry)
     ? hidden && (entry.mode & 0o007) !== 0 && octal(entry.mode & ~0o007)
-    : hidden
-      ? '0600'
-      : '0644';
+    : hidden && '0600';
   return {
     ...(owner === undefined ? {} : { owner }),
     ...(group === undefined ? {} : { group }),

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
@@ -20,6 +21,8 @@ export interface LinkWant {
 export interface LinkState {
   readonly kind: 'link' | 'directory' | 'other' | 'absent' | 'orphan';
   readonly to?: string | undefined;
+  /** A directory with contents. */
+  readonly isFull?: true;
 }
 
 export const linkType: TaskType<LinkWant, LinkState> = {
@@ -34,12 +37,14 @@ export const linkType: TaskType<LinkWant, LinkState> = {
     if (to === '' || to.includes('\0')) throw new Error(`link ${path} needs a target`);
     if (to.endsWith('\n')) throw new Error(`link ${path} can't point to a name that ends with a newline`);
   },
-  fact: ({ path }) =>
+  fact: ({ path, to }) =>
     defineFact({
       name: `link ${path}`,
-      script: sh`p=${hostPath(path)}
-if [ -L "$p" ]; then echo link; readlink -- "$p"
-elif [ -d "$p" ]; then echo directory
+      script: sh`p=${hostPath(path)} t=${to.startsWith('/') ? to : `${posix.dirname(path)}/${to}`}
+if [ "\${p##*/}" = "\${t##*/}" ] && [ "\${p%/*}/" -ef "\${t%/*}/" ]; then echo itself
+elif [ -L "$p" ]; then echo link; readlink -- "$p"
+elif [ "$p" -ef "$t" ] && [ "$(readlink -f -- "$p")" = "$(readlink -f -- "$t")" ]; then echo itself
+elif [ -d "$p" ]; then if [ -n "$(ls -A -- "$p")" ]; then echo full; else echo directory; fi
 elif [ -e "$p" ]; then echo other
 elif [ -d "\${p%/*}/" ]; then echo absent
 else echo orphan; fi`,
@@ -63,6 +68,9 @@ export const link = defineTask(linkType);
 function parse({ stdout }: Reply, path: string): LinkState {
   const [kind, ...to] = stdout.split('\n');
   if (kind === 'link') return { kind, to: to.join('\n') };
+  if (kind === 'itself')
+    throw new Error(`the link ${path} would lead to itself: its target is the same path`);
+  if (kind === 'full') return { kind: 'directory', isFull: true };
   if (kind === 'directory' || kind === 'other' || kind === 'absent' || kind === 'orphan') return { kind };
   throw new Error(`unexpected output for ${path}: '${stdout}'`);
 }
@@ -75,12 +83,20 @@ function predict(now: LinkState, { path }: LinkWant, pending: readonly Pending[]
   return kind === undefined || now.kind === 'link' ? now : { kind: kind === 'file' ? 'other' : kind };
 }
 
-function diff({ kind, to }: LinkState, want: LinkWant, pending: readonly Pending[]): readonly Change[] {
+function diff(
+  { kind, to, isFull }: LinkState,
+  want: LinkWant,
+  pending: readonly Pending[],
+): readonly Change[] {
   if (kind === 'orphan') requireParent({ kind }, hostPath(want.path), pending);
   if (kind === 'link') return to === want.to ? [] : [{ what: 'target', from: to, to: want.to }];
   if (kind === 'absent' || kind === 'orphan') return [{ what: 'link', from: 'absent', to: want.to }];
   const what = kind === 'directory' ? 'a directory' : 'a file';
   if (!want.force) throw new Error(`${want.path} is ${what}: set force: true to replace it with a link`);
+  if (isFull)
+    throw new Error(
+      `${want.path} is not empty: move its contents, or remove it with directory({ state: 'absent' })`,
+    );
   return [{ what: 'link', from: what, to: want.to }];
 }
 
@@ -91,8 +107,8 @@ function apply(want: LinkWant, _changes: readonly Change[], { kind }: LinkState)
   const clear =
     kind === 'directory' ? sh`if [ -d ${path} ] && [ ! -L ${path} ]; then rmdir -- ${path}; fi` : sh`:`;
   return sh`if [ ! -d ${parent} ]; then printf "the directory %s doesn't exist\n" ${parent} >&2; exit 1; fi
+${clear}
 rm -f -- ${beside}
 ln -s -- ${want.to} ${beside}
-${clear}
 mv -fT -- ${beside} ${path}`;
 }

@@ -14,6 +14,7 @@ import {
 } from './support/attributes.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
+import { withOwnerAliases } from './support/owner-aliases.ts';
 
 /** The path must exist. For all contents of a directory, use `directory` with `recurse`. */
 export interface PermissionsWant extends Attributes {
@@ -33,13 +34,16 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
     if ((want.owner ?? want.group ?? want.mode) === undefined)
       throw new Error(`permissions of ${want.path} needs owner, group or mode`);
   },
-  fact: ({ path }) =>
-    defineFact({
-      name: `permissions of ${path}`,
-      script: entryProbe(hostPath(path)),
-      joint: jointEntry(hostPath(path)),
-      parse: ({ stdout }) => parseEntry(stdout, path),
-    }),
+  fact: (want) =>
+    withOwnerAliases(
+      want,
+      defineFact({
+        name: `permissions of ${want.path}`,
+        script: entryProbe(hostPath(want.path)),
+        joint: jointEntry(hostPath(want.path)),
+        parse: ({ stdout }) => parseEntry(stdout, want.path),
+      }),
+    ),
   accounts: accountsOf,
   diff,
   expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),

@@ -11,7 +11,15 @@ import {
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
-import { installPending, restartOf, shortName, unitFunctions, unitName, unitPending } from './unit.ts';
+import {
+  installPending,
+  isTemplate,
+  restartOf,
+  shortName,
+  unitFunctions,
+  unitName,
+  unitPending,
+} from './unit.ts';
 import { type UnitState, unitFact } from './unit-state.ts';
 
 export { type UnitState, unitFact } from './unit-state.ts';
@@ -60,6 +68,10 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
   predict,
   validate({ name, state, enabled, masked }) {
     validateName('unit', name, UNIT);
+    if (state !== undefined && isTemplate(name))
+      throw new Error(
+        `${unitName(name)} is a template, which can't be ${state}: name an instance after the @`,
+      );
     if (masked && (enabled || (state !== undefined && state !== 'stopped'))) {
       throw new Error(`service ${name} can't be masked and also started or enabled`);
     }
@@ -219,7 +231,9 @@ is() { [ "$(systemctl show -p UnitFileState -- "$unit" </dev/null)" = "UnitFileS
     change('unit file') && sh`systemctl daemon-reload </dev/null`,
     unmasks && lines(run('unmask'), sh`if is masked-runtime; then ${run('unmask', '--runtime')}; fi`),
     // systemctl refuses to enable an alias, and disabling removes it.
-    enables && sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
+    enables &&
+      !isTemplate(name) &&
+      sh`id=$(systemctl show -p Id -- "$unit" </dev/null); id=\${id#Id=}; unit=\${id:-$unit}`,
     enables && run(enabled ? 'enable' : 'disable'),
     enables && !enabled && sh`if is enabled-runtime; then ${run('disable', '--runtime')}; fi`,
     verb && sh`launch ${verb}`,

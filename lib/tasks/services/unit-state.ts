@@ -7,6 +7,7 @@ import {
   defineOverridden,
   dropInFolders,
   isOverridden,
+  isTemplate,
   shortName,
   unitFiles,
   unitName,
@@ -43,10 +44,17 @@ const PROPERTIES =
 export function unitFact(name: string): Fact<UnitState> {
   return defineFact({
     name: `service ${shortName(name)}`,
-    script: lines(showUnits([name]), showFiles(name, 0)),
-    joint: { probe: jointUnits, item: [name] },
+    script: isTemplate(name) ? showTemplate(name) : lines(showUnits([name]), showFiles(name, 0)),
+    joint: isTemplate(name) ? undefined : { probe: jointUnits, item: [name] },
     parse: (reply) => parse(reply, name),
   });
+}
+
+/** systemd never loads a template, so only its links have a state. `indirect` means that some instance is enabled. */
+function showTemplate(name: string): Script {
+  return sh`s=$(systemctl is-enabled -- ${unitName(name)}) load=loaded
+case $s in '' | not-found) s= load=not-found ;; masked*) load=masked ;; indirect) s='partly enabled' ;; esac
+printf 'LoadState=%s\nActiveState=inactive\nUnitFileState=%s\n' "$load" "$s"`;
 }
 
 /** Prints what systemd knows, and prepares {@link showFiles}. */

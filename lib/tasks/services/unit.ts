@@ -10,6 +10,11 @@ export function unitName(name: string): string {
     : `${name}.service`;
 }
 
+/** Whether it is a template without an instance, as in `getty@.service`. */
+export function isTemplate(name: string): boolean {
+  return /@\.[a-z]+$/.test(unitName(name));
+}
+
 /** The claim of a handler that restarts a unit. */
 export function restartOf(name: string): string {
   return `restart of ${shortName(name)}`;
@@ -155,7 +160,11 @@ launch() {
   if [ "$(state)" = ActiveState=failed ]; then systemctl --no-ask-password reset-failed -- "$unit" </dev/null || :; fi
   systemctl --no-ask-password "$1" -- "$unit" </dev/null || { show_status; exit 1; }
   kind=$(systemctl show -p Type,ConditionResult,ActiveState -- "$unit" </dev/null)
-  case $kind in *ConditionResult=no*) case $kind in *=inactive*) show_status; return 0 ;; esac ;; esac
+  case $kind in *ConditionResult=no*) case $kind in *=inactive*)
+    printf 'systemd does not start %s: one of its conditions is false\n' "$unit" >&2
+    show_status
+    if [ "$1" = start ]; then return 1; else return 0; fi ;;
+  esac ;; esac
   case $kind in
     *Type=oneshot*) return 0 ;;
     *Type=simple* | *Type=exec* | *Type=idle* | *Type=forking*) ;;

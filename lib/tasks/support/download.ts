@@ -15,7 +15,7 @@ export function validateUrl(what: string, url: string): void {
  */
 export function download(url: string, sha256: string | undefined, file: Script, otherwise: string): Script {
   return sh`if command -v curl >/dev/null; then
-  curl -fsSL --retry 3 --connect-timeout 20 -o ${file} -- ${url} </dev/null
+  curl -fgsSL --retry 3 --connect-timeout 20 -o ${file} -- ${url} </dev/null
 elif command -v wget >/dev/null; then
   wget -q -T 20 -O ${file} -- ${url} </dev/null
 else printf 'the host has neither curl nor wget: install one, or %s\n' ${otherwise} >&2; exit 1; fi

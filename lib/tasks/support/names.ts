@@ -5,6 +5,6 @@ export function validateName(what: string, name: string, allowed: RegExp): void 
 
 /** Also names of a directory, as in `ann@example.org`, `EXAMPLE\ann` and `domain users`. A number would be taken for an id. */
 export const ACCOUNT = /^(?!\d+$)[\p{L}\d_][\p{L}\d_.@\\+^'& -]*(?<! )\$?$/u;
-export const UNIT = /^[A-Za-z0-9_:.\\@][A-Za-z0-9_:.\\@-]*$/;
+export const UNIT = /^-\.(?:mount|slice)$|^[A-Za-z0-9_:.\\@][A-Za-z0-9_:.\\@-]*$/;
 export const VERSION = /^[A-Za-z0-9][A-Za-z0-9.:+~^_-]*$/;
 export const PACKAGE = /^[A-Za-z0-9][A-Za-z0-9+._-]*(:[a-z0-9-]+)?$/;

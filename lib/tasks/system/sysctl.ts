@@ -52,7 +52,7 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
     defineFact({
       name: `kernel setting ${name}`,
       script: sh`printf 'running: '
-cat ${running(name)} 2>/dev/null || echo absent
+cat ${running(name)} 2>/dev/null || if [ -f ${running(name)} ]; then echo unreadable; else echo absent; fi
 echo 'persisted:'
 ${assignmentsProbe(name)}`,
       parse: (reply) => parse(reply, name),
@@ -76,6 +76,10 @@ function claims({ name, value, persist = true }: SysctlWant): Claims {
 function parse({ stdout }: Reply, name: string): SysctlState {
   const [, now, kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
   if (now === undefined) throw new Error(`unexpected output for ${name}: '${stdout}'`);
+  if (now === 'unreadable')
+    throw new Error(
+      `can't read the kernel setting ${name}: run as root, or use action() if it can only be written`,
+    );
   const all = parseAssignments(kept);
   const later = all.filter(({ path }) => isLater(path, persisted(name)));
   return {

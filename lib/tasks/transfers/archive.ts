@@ -13,6 +13,7 @@ import { sha256Of } from '../files/support/checksum.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { directoryMode } from '../files/support/mode.ts';
 import { listMounts, refuseMounts } from '../files/support/mounts.ts';
+import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { pathResource } from '../support/path-resource.ts';
@@ -84,12 +85,14 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   localPaths: absoluteSource,
   validate,
   fact: (want) =>
-    defineFact({
-      name: `archive in ${want.to}`,
-      script: lines(
-        sourceProbe(want),
-        entryProbe(hostPath(want.to)),
-        sh`if [ -d "$p" ]; then
+    withOwnerAliases(
+      want,
+      defineFact({
+        name: `archive in ${want.to}`,
+        script: lines(
+          sourceProbe(want),
+          entryProbe(hostPath(want.to)),
+          sh`if [ -d "$p" ]; then
   stamp=; full=empty
   if [ -f "$p"/${STAMP} ]; then IFS= read -r stamp <"$p"/${STAMP}; fi
   for f in "$p"/* "$p"/.[!.]* "$p"/..?*; do
@@ -99,9 +102,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   printf '%s\n%s\n' "$full" "$stamp"
   if [ "$stamp" != ${stampOf(want)} ]; then ${listMounts(sh`"$p"`)}; fi
 fi`,
-      ),
-      parse: (reply) => parse(reply, want.to),
-    }),
+        ),
+        parse: (reply) => parse(reply, want.to),
+      }),
+    ),
   accounts: accountsOf,
   diff,
   apply,
@@ -121,6 +125,10 @@ function validate(want: ArchiveWant): void {
   if (strip !== undefined && (!Number.isInteger(strip) || strip < 0))
     throw new Error('strip must be a whole number, 0 or more');
   validateSource('an archive', want);
+  if ('onHost' in want.source && hostPath(want.source.onHost).startsWith(`${hostPath(to)}/`))
+    throw new Error(
+      `${want.source.onHost} would be deleted, because all of ${to} is replaced: keep it in another directory`,
+    );
 }
 
 function parse({ stdout }: Reply, to: string): ArchiveState {
@@ -199,8 +207,11 @@ case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
   504b0304* | 504b0506*)
     command -v unzip >/dev/null || { echo "a zip archive needs unzip: add packages({ names: 'unzip' }) before it" >&2; exit 1; }
     ln -s -- "$from" "$new/packed.zip"
-    (cd "$new"; LC_ALL=C.UTF-8 unzip -q packed.zip -d tree </dev/null; cd tree; tar -c -f - . >"$file")
-    rm -rf -- "$new/packed.zip" "$new/tree"
+    (cd "$new"; export LC_ALL=C.UTF-8
+    # 1 is a warning, as for backslashes in names, unless a member can't be read. BusyBox has no -Z, and no warnings.
+    unzip -qo packed.zip -d tree </dev/null || { [ $? = 1 ] && unzip -Z packed.zip && unzip -qt packed.zip; } </dev/null >/dev/null || exit
+    cd tree; tar -c -f - . >"$file")
+    remove "$new/packed.zip" "$new/tree"
     from=$file strip=${strip + 1} ;;
 esac
 (cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} <"$from")

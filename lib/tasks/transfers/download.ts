@@ -12,6 +12,7 @@ import {
   withOctalMode,
 } from '../files/support/attributes.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { pathAfter, pathResource } from '../support/path-resource.ts';
@@ -70,15 +71,18 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
     validateSource('a download', want);
   },
   fact: (want) =>
-    defineFact({
-      name: `checksum of ${want.to}`,
-      script: lines(
-        sourceProbe(want),
-        entryProbe(hostPath(want.to)),
-        sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`,
-      ),
-      parse: (reply) => parse(reply, want.to),
-    }),
+    withOwnerAliases(
+      want,
+      defineFact({
+        name: `checksum of ${want.to}`,
+        script: lines(
+          sourceProbe(want),
+          entryProbe(hostPath(want.to)),
+          sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`,
+        ),
+        parse: (reply) => parse(reply, want.to),
+      }),
+    ),
   accounts: accountsOf,
   diff,
   apply,

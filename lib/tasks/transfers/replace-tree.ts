@@ -12,7 +12,7 @@ export const STAMP = '.ts-play-archive';
 
 interface TreeReplacement {
   readonly path: string;
-  /** Fills the directory `"$new"`, with a {@link STAMP}. It may use the empty file `"$file"`. */
+  /** Fills the directory `"$new"`, with a {@link STAMP}. It may use the empty file `"$file"`, and `remove PATH…`. */
   readonly fill: Script;
   /** Owner and group are those of all entries. The directory itself keeps what is not given. */
   readonly attributes: Attributes;
@@ -26,6 +26,8 @@ export function replaceTree({ path, fill, attributes, isMountPoint }: TreeReplac
   return lines(
     sh`(
 umask 022
+# Only root can empty a read-only directory.
+remove() { rm -rf -- "$@" 2>/dev/null || { find "$@" -type d -exec chmod u+rwx {} + 2>/dev/null || :; rm -rf -- "$@"; }; }
 path=${path}
 mkdir -p -- ${posix.dirname(path)}
 if [ -L "$path" ]; then path=$(readlink -f -- "$path"); fi
@@ -33,9 +35,9 @@ dir=${isMountPoint ? sh`$path` : sh`\${path%/*}`}/
 old=$dir${`${beside}old`}
 if [ -e "$old" ] && [ ! -e "$path" ]; then mv -T -- "$old" "$path"; fi
 ${requireNoMounts(sh`"$old"`)}
-rm -rf -- "$old" "$dir"${beside}??????
+remove "$old" "$dir"${beside}??????
 new= file=
-trap 'code=$?; rm -rf -- \${new:+"$new"} \${file:+"$file"}; exit "$code"' EXIT
+trap 'code=$?; remove \${new:+"$new"} \${file:+"$file"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM
 new=$(mktemp -d "$dir"${`${beside}XXXXXX`})
 file=$(mktemp "$dir"${`${beside}XXXXXX`})`,
@@ -61,7 +63,7 @@ else chmod 0755 "$new"; fi`;
 const swapDirectory = sh`if [ -e "$path" ]; then
   mv -T -- "$path" "$old"
   mv -T -- "$new" "$path" || { mv -T -- "$old" "$path"; exit 1; }
-  rm -rf -- "$old"
+  remove "$old"
 else mv -T -- "$new" "$path"; fi
 new=`;
 
@@ -77,4 +79,4 @@ move() {
 move "$path" "$old"
 move "$new" "$path"
 mv -f -- "$new"/${STAMP} "$path"/
-rm -rf -- "$old"`;
+remove "$old"`;

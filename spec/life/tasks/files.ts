@@ -167,7 +167,7 @@ export const files: readonly TaskCase[] = [
   {
     title: 'download fetches a URL without a checksum',
     given: sh`echo tool >${real}`,
-    tasks: download({ source: { url: `${SERVER}/real` }, to: path, owner: 'games', mode: '+x' }),
+    tasks: download({ source: { url: `${SERVER}/real?a[b]={c}` }, to: path, owner: 'games', mode: '+x' }),
     shows: [sh`stat -c %a:%U ${path}; cat ${path}`, '755:games\ntool'],
     changes: [`content ${path}`],
   },
@@ -180,4 +180,32 @@ export const files: readonly TaskCase[] = [
       changes: [`content ${app}/*`],
     }),
   ),
+  {
+    title: 'file keeps the set-user-id bit and the capabilities of a hard link',
+    given: sh`cd ${ROOT}; install -m 4755 /dev/null f; ln f real; setfattr -n security.capability -v 0x0100000200040000000000000000000000000000 f`,
+    tasks: file({ path, content: 'new', owner: 'root' }),
+    shows: [sh`cat ${real}`, 'new'],
+    changes: [`content ${ROOT}/*`],
+  },
+  {
+    title: 'file gives a new owner no set-user-id bit',
+    given: sh`install -o games -m 4755 /dev/null ${path}`,
+    tasks: file({ path, content: 'new', owner: 'root' }),
+    shows: [sh`stat -c %a:%U ${path}`, '755:root'],
+    changes: [`* ${path}`],
+  },
+  {
+    title: 'line edits a writable file of another user',
+    given: sh`chown games ${ROOT}; install -g games -m 664 /dev/null ${path}`,
+    tasks: line({ path, line: 'new' }, { as: 'games' }),
+    shows: [sh`cat ${path}`, 'new'],
+    changes: [`content ${path}`],
+  },
+  {
+    title: 'archive replaces read-only directories without root',
+    given: sh`${oldRelease}; touch ${app}/data/f; chmod 555 ${app}/data; chown -R games: ${ROOT}`,
+    tasks: archive(unpack, { as: 'games' }),
+    shows: [sh`ls ${app}`, 'new'],
+    changes: [`content ${app}/*`],
+  },
 ];

@@ -190,4 +190,11 @@ touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1
     shows: installed(`zza 2\n${full ? 'zzb 2' : 'zzb 1\nzzc 1'}\nzzd 1\nzze 1`),
     changes: ['package zz*'],
   })),
+  {
+    title: 'packages first finishes an interrupted installation',
+    given: sh`${TOOLS}; deb zza 1; dpkg --unpack r/*; deb zzb 1; offer; touch /var/lib/dpkg/updates/0000`,
+    tasks: packages({ names: 'zzb' }),
+    shows: installed('zza 1\nzzb 1'),
+    changes: ['package zz*'],
+  },
 ];

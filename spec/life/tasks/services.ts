@@ -7,9 +7,12 @@ find /etc/systemd/system /run/systemd/system /lib/systemd/system /etc/init.d /et
 systemctl daemon-reload`;
 
 const SLEEPS = '[Service]\nExecStart=/bin/sleep 999\n';
+const REMAINS = '[Service]\nType=oneshot\nRemainAfterExit=yes\n';
+const LIMITED = `[Unit]\nStartLimitBurst=1\nStartLimitIntervalSec=1h\n${REMAINS}`;
+const LOGS = `${REMAINS}ExecStart=/bin/echo start\nExecReload=/bin/echo reload\nStandardOutput=append:${ROOT}/log\n`;
 const WANTED = '[Install]\nWantedBy=multi-user.target\n';
-const unit = (text: string, name = 'zz.service') => sh`printf %s ${text} >/lib/systemd/system/${name}`;
-const plain = unit(SLEEPS + WANTED);
+export const unit = (text: string, name = 'zz.service') => sh`printf %s ${text} >/lib/systemd/system/${name}`;
+export const plain = unit(SLEEPS + WANTED);
 const initScript = sh`printf '#!/bin/sh\n### BEGIN INIT INFO\n# Provides: zz\n# Default-Start: 2 3 4 5\n# Default-Stop: 0 1 6\n### END INIT INFO\n' >/etc/init.d/zz; chmod +x /etc/init.d/zz`;
 const also = sh`${unit(`${SLEEPS}[Install]\nAlso=zz.timer\n`)}; ${unit(`[Timer]\nOnCalendar=yearly\n${WANTED}`, 'zz.timer')}`;
 const alias = sh`${unit(SLEEPS + WANTED, 'zzreal.service')}; ln -s zzreal.service /lib/systemd/system/zz.service`;
@@ -19,7 +22,7 @@ export const UNITS = [
   plain,
   unit(SLEEPS),
   unit(`${SLEEPS}ExecReload=/bin/true\n${WANTED}Alias=zzother.service\n`),
-  unit(`[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n${WANTED}`),
+  unit(`${REMAINS}ExecStart=/bin/true\n${WANTED}`),
   initScript,
   also,
   alias,
@@ -98,5 +101,43 @@ export const services: readonly TaskCase[] = [
     title: 'reload notices a service that dies',
     ...changed('', 'exit 1', reload('zz')),
     fails: /zz\.service/,
+  },
+  {
+    title: 'service enables the default instance of a template',
+    given: unit(`${SLEEPS + WANTED}DefaultInstance=a\n`, 'zz@.service'),
+    tasks: service({ name: 'zz@', enabled: true }),
+    shows: [sh`systemctl is-enabled zz@a`, 'enabled'],
+    changes: ['content /etc/*zz*'],
+  },
+  {
+    title: 'service names a false condition',
+    given: unit(`${SLEEPS}[Unit]\nConditionPathExists=/nowhere\n`),
+    tasks: service({ name: 'zz', state: 'started' }),
+    fails: /ConditionPathExists/,
+  },
+  {
+    title: 'service starts a unit that has failed too often',
+    given: sh`${unit(`${LIMITED}ExecStart=/bin/cat ${ROOT}/f\n`)}; systemctl start zz || systemctl start zz || touch ${ROOT}/f`,
+    tasks: service({ name: 'zz', state: 'started' }),
+    shows: [sh`systemctl is-active zz`, 'active'],
+  },
+  ...Object.entries({ restarted: 'start\nstart', reloaded: 'start\nreload' }).map(
+    ([state, log]): TaskCase => ({
+      title: `service is ${state}`,
+      given: sh`${unit(LOGS)}; systemctl start zz`,
+      tasks: service({ name: 'zz', state: state as 'restarted' | 'reloaded' }),
+      shows: [sh`cat ${ROOT}/log`, log],
+      changes: [`content ${ROOT}/log`],
+    }),
+  ),
+  {
+    title: 'restart uses a changed unit file, and reload starts no stopped service',
+    given: sh`${plain}; systemctl start zz; ${unit(LOGS, 'zzoff.service')}`,
+    tasks: file(
+      { path: '/lib/systemd/system/zz.service', content: LOGS },
+      { notify: [restart('zz'), reload('zzoff')] },
+    ),
+    shows: [sh`cat ${ROOT}/log; systemctl is-active zzoff || :`, 'start\ninactive'],
+    changes: [`content ${ROOT}/log`],
   },
 ];

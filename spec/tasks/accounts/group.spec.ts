@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { type GroupWant, group } from '../../../lib/tasks/accounts/group.ts';
-import { applyOnce, converge, inEveryShell, look } from '../../support/sandbox.ts';
+import { applyOnce, inEveryShell, look } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
-const script = (want: GroupWant, stdout: string) =>
-  String(group(want).assess(reply(stdout), []).apply().script);
 
 describe('group', () => {
   it('compares existence and gid', () => {
@@ -20,13 +18,6 @@ describe('group', () => {
     assert.throws(() => changes({ name: 'app' }, 'sh: getent: not found'), /unexpected output for group app/);
   });
 
-  it('creates, changes and removes', () => {
-    assert.equal(script({ name: 'app', gid: 7, system: true }, 'absent'), 'groupadd -r -g 7 app');
-    assert.equal(script({ name: 'app' }, 'absent'), 'groupadd app');
-    assert.equal(script({ name: 'app', gid: 7 }, 'app:x:990:'), 'groupmod -g 7 app');
-    assert.equal(script({ name: 'app', state: 'absent' }, 'app:x:990:'), 'groupdel app');
-  });
-
   it('refuses names that a program could interpret differently', () => {
     for (const name of ['', '-r', 'a,b', '1000', 'a:b', '$(x)', 'a\nb']) {
       assert.throws(() => group({ name }), /not the name of a group/);
@@ -40,12 +31,8 @@ inEveryShell('group', (box) => {
     await assert.rejects(look(box(), group({ name: 'app', state: 'absent' })), /primary group of root/);
   });
 
-  it('reads and creates a group with one call each', async () => {
-    box().standIn('getent', 'grep "^$2:" @ROOT@/group 2>/dev/null || exit 2');
-    box().standIn('groupadd', 'echo "app:x:990:" >@ROOT@/group');
-    await converge(box(), group({ name: 'app', system: true }));
-    const asked = ['getent', 'group', 'app'];
-    assert.deepEqual(box().calls(), [asked, ['groupadd', '-r', 'app'], asked]);
+  it('returns the error of groupmod', async () => {
+    box().standIn('getent', 'echo app:x:990:');
     box().standIn('groupmod', 'echo "groupmod: GID 7 already exists" >&2; exit 4');
     const { reply: result } = await applyOnce(box(), group({ name: 'app', gid: 7 }));
     assert.deepEqual([result?.code, result?.stderr], [4, 'groupmod: GID 7 already exists']);

@@ -32,6 +32,17 @@ describe('user', () => {
     assert.deepEqual(assess({ groups: ['sudo', 'users', 'ann'], onlyGroups: true }).changes, []);
   });
 
+  it('takes a group by its number, and a home with a final slash', () => {
+    assert.deepEqual(assess({ group: '1000', home: '/home/ann/' }, `${ann}\ngid 1000 1000`).changes, []);
+  });
+
+  it('refuses to remove the home of somebody else', () => {
+    assert.throws(
+      () => assess({ state: 'absent', removeHome: true }, `${ann}\nforeign home`),
+      /does not belong to ann/,
+    );
+  });
+
   it('creates a missing home directory', () => {
     const homeless = ann.replace(/home$/, 'homeless');
     assert.deepEqual(whats(assess({ createHome: true }, homeless).changes), ['home directory']);

@@ -183,3 +183,24 @@ false`,
     assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f']);
   });
 });
+
+inEveryShell('line with the habits of Ansible', (box) => {
+  const edits = [
+    [
+      'takes the syntax of Python',
+      'A=1\n',
+      { match: '(?i)\\A(?P<key>a)=1\\Z', line: '\\g<key>\\t2', backrefs: true },
+      'A\t2\n',
+    ],
+    ['keeps a byte order mark before BOF', '\ufeffa\n', { line: 'b', insertBefore: 'BOF' }, '\ufeffb\na\n'],
+    ['empties a last line without an ending', 'a\nb', { match: 'b', line: '' }, 'a\n\n'],
+  ] as const;
+  for (const [title, before, want, after] of edits) {
+    it(title, async () => {
+      const path = box().path('f');
+      writeFileSync(path, before);
+      await converge(box(), line({ path, ...want }));
+      assert.equal(readFileSync(path, 'utf8'), after);
+    });
+  }
+});

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { directory } from '../../../lib/tasks/files/directory.ts';
+import { sameVerdicts } from '../../support/joint.ts';
 import { applyOnce, converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
@@ -24,17 +26,6 @@ describe('directory', () => {
   it('refuses another type of file at the path', () => {
     assert.throws(() => task.assess(reply('1:81a4:0:0:root:root'), []), /not a directory/);
     assert.throws(() => task.assess(reply('dangling'), []), /dangling symbolic link/);
-  });
-
-  it('is created with mode 0700, then gets its owner and mode', () => {
-    assert.equal(
-      String(task.assess(reply('orphan'), []).apply().script)
-        .split('\n')
-        .slice(0, 4)
-        .join('\n'),
-      '(umask 022; mkdir -p -- /srv)\n[ -d /srv/data ] || mkdir -m 0700 -- /srv/data' +
-        '\nchown app /srv/data\nchmod 02750 /srv/data',
-    );
   });
 
   it('has the same claim as a file at that path', () => {
@@ -64,6 +55,32 @@ inEveryShell('directory', (box) => {
       assert.ok(!existsSync(box().path('a', name)));
     }
     assert.ok(!existsSync(box().path('pwned')));
+  });
+
+  it('is private until it has its mode', async function () {
+    if (!box().canReplaceTools) this.skip();
+    const path = box().path('d');
+    box().crashAt('chmod', 'before');
+    await applyOnce(box(), directory({ path, mode: '0750' }));
+    assert.equal(statSync(path).mode & 0o7777, 0o700);
+  });
+
+  it('accepts another name of its owner and group, but no other account', async () => {
+    const path = box().path('d');
+    mkdirSync(path);
+    const { uid, gid } = statSync(path);
+    box().standIn(
+      'getent',
+      `case $2 in Ann) echo ann:x:${uid}:1 ;; 'Our Users') echo users:x:${gid}: ;; *) echo b:x:4711:1 ;; esac`,
+    );
+    const tasks = [{ owner: 'Ann', group: 'Our Users' }, {}, { owner: 'bob' }].map((want) =>
+      directory({ path, ...want }),
+    );
+    assert.deepEqual(await sameVerdicts(box(), tasks), [
+      [],
+      [],
+      [{ what: 'owner', from: userInfo().username, to: 'bob' }],
+    ]);
   });
 
   it('repairs the mode, also after an interrupted run', async () => {

@@ -1,15 +1,7 @@
 import assert from 'node:assert/strict';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { link } from '../../../lib/tasks/files/link.ts';
-import { applyOnce, converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
+import { converge, HOSTILE, inEveryShell, look } from '../../support/sandbox.ts';
 
 const reply = (stdout: string) => ({ code: 0, stdout, stderr: '' });
 
@@ -64,12 +56,14 @@ inEveryShell('link', (box) => {
     await converge(box(), link({ path: box().path('d'), to: 'g', force: true }));
     mkdirSync(box().path('full'));
     writeFileSync(box().path('full', 'x'), 'kept');
-    const { reply: result } = await applyOnce(
-      box(),
-      link({ path: box().path('full'), to: 'g', force: true }),
-    );
-    assert.notEqual(result?.code, 0);
-    assert.equal(readFileSync(box().path('full', 'x'), 'utf8'), 'kept');
+    await assert.rejects(look(box(), link({ path: box().path('full'), to: 'g', force: true })), /not empty/);
+  });
+
+  it('never replaces its own target', async () => {
+    writeFileSync(box().path('f'), 'kept');
+    await converge(box(), link({ path: box().path('g'), to: 'f' }));
+    for (const to of ['./f', 'g'])
+      await assert.rejects(look(box(), link({ path: box().path('f'), to, force: true })), /itself/);
   });
 
   it('is never missing and converges after a crash at any step', async function () {

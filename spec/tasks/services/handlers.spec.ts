@@ -21,12 +21,6 @@ esac`,
       .map((call) => call.slice(1).join(' '))
       .filter((call) => !call.startsWith('show'));
 
-  it('restart a service, and reload a changed unit file first', async () => {
-    systemctl('active', 'yes');
-    assert.equal((await box().run(restart('web').script, { setE: true })).code, 0);
-    assert.deepEqual(acts(), ['daemon-reload', '--no-ask-password restart -- web.service']);
-  });
-
   it('make systemd read a new unit file that overrides the one of a running service', async () => {
     box().rebase('/etc/systemd/system');
     const own = box().path('etc/systemd/system/web.service');
@@ -36,14 +30,6 @@ esac`,
       systemctl('active', `no; echo FragmentPath=${loaded}`);
       await box().run(restart('web').script, { setE: true });
       assert.equal(acts().includes('daemon-reload'), loaded !== own);
-    }
-  });
-
-  it("reload a running service, and don't start a stopped one", async () => {
-    for (const state of ['active', 'inactive']) {
-      systemctl(state);
-      assert.equal((await box().run(reload('web.service').script, { setE: true })).code, 0);
-      assert.deepEqual(acts(), ['--no-ask-password try-reload-or-restart -- web.service']);
     }
   });
 

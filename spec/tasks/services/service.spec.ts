@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Pending } from '../../../lib/model/task.ts';
 import { file } from '../../../lib/tasks/files/file.ts';
 import { type ServiceWant, service } from '../../../lib/tasks/services/service.ts';
@@ -180,23 +180,12 @@ case $verb in
 show) for f in *; do case ,$3, in *,"$f",*) printf '%s=%s\\n' "$f" "$(cat "$f")" ;; esac; done
   if [ -e ../soon ]; then rm ../soon; printf active >ActiveState; fi ;;
 status) echo "web.service: last lines" ;;
-daemon-reload) printf no >NeedDaemonReload; printf loaded >LoadState ;;
 start|restart) if [ -e ../broken ]; then printf failed >ActiveState; exit 1; fi
   if [ -e ../dies ]; then printf failed >ActiveState
   elif [ -e ../slow ]; then mv ../slow ../soon; printf activating >ActiveState; else printf active >ActiveState; fi ;;
-stop) printf inactive >ActiveState ;;
-enable) printf enabled >UnitFileState ;;
-disable) printf disabled >UnitFileState ;;
-mask) printf masked >LoadState; printf masked >UnitFileState ;;
-unmask) printf loaded >LoadState; printf disabled >UnitFileState ;;
 esac`,
   );
 }
-const verbs = (box: Sandbox) =>
-  box
-    .calls()
-    .map((call) => call.find((word, i) => i > 0 && !word.startsWith('-')) ?? '')
-    .filter((verb) => !/^(show|ActiveState|LoadState)/.test(verb));
 
 inEveryShell('service', (box) => {
   it('reads the state with one call', async () => {
@@ -207,19 +196,11 @@ inEveryShell('service', (box) => {
     assert.deepEqual(calls[0]?.slice(-2), ['--', 'web.service']);
   });
 
-  it('loads, enables and starts a new unit', async () => {
-    fakeSystemd(box(), { ...MISSING, UnitFileState: 'disabled' });
-    mkdirSync(box().path('etc/systemd/system'), { recursive: true });
-    writeFileSync(box().path('etc/systemd/system/web.service'), '[Install]\nWantedBy=multi-user.target\n');
-    await converge(box(), service({ name: 'web', ...up }));
-    assert.deepEqual(verbs(box()), ['daemon-reload', 'enable', 'start']);
-  });
-
-  it('waits for a slow service, and resets a failed one', async () => {
+  it('waits for a slow service', async () => {
     fakeSystemd(box(), { ActiveState: 'failed', SubState: 'failed' });
     writeFileSync(box().path('slow'), '');
     await converge(box(), service({ name: 'web', ...up }));
-    assert.deepEqual(verbs(box()), ['reset-failed', 'start']);
+    assert.equal(readFileSync(box().path('systemd', 'ActiveState'), 'utf8'), 'active');
   });
 
   it('shows the last log lines of a service that does not start or fails at once', async () => {
@@ -235,21 +216,22 @@ inEveryShell('service', (box) => {
     }
   });
 
-  it('stops, disables, masks and unmasks', async () => {
-    fakeSystemd(box(), {});
-    await converge(box(), service({ name: 'web', state: 'stopped', enabled: false }));
-    assert.deepEqual(verbs(box()), ['disable', 'stop']);
-    await converge(box(), service({ name: 'web', masked: true }));
-    assert.deepEqual(verbs(box()), ['mask']);
-    await converge(box(), service({ name: 'web', masked: false, state: 'started' }));
-    assert.deepEqual(verbs(box()), ['unmask', 'start']);
-  });
-
-  it('restarts or reloads on request', async () => {
-    fakeSystemd(box(), {});
-    await converge(box(), service({ name: 'web', state: 'restarted' }));
-    await converge(box(), service({ name: 'web', state: 'reloaded' }));
-    assert.deepEqual(verbs(box()), ['restart', 'reload-or-restart']);
+  it('reads only the links of a template', async () => {
+    for (const [printed, count] of Object.entries({
+      enabled: 1,
+      indirect: 1,
+      disabled: 0,
+      masked: 0,
+      'not-found': 0,
+    })) {
+      box().standIn('systemctl', `[ "$1" = is-enabled ] && echo ${printed}`);
+      assert.equal(
+        (await look(box(), service({ name: 'web@', enabled: false }))).changes.length,
+        count,
+        printed,
+      );
+    }
+    assert.throws(() => service({ name: 'web@', state: 'started' }), /is a template/);
   });
 });
 

@@ -1,14 +1,15 @@
-import type { Joint, JointProbe, Reply } from '../../../model/fact.ts';
-import { lines, sh } from '../../../util/sh.ts';
+import type { Joint, JointItem, JointProbe, Reply } from '../../../model/fact.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
 import { DIFF_LIMIT } from './content.ts';
 import { STAT_FORMAT } from './entry.ts';
+import { ID_ROWS, idProbe } from './owner-aliases.ts';
 
 /** How many paths are read at once: a shell's work grows with the square of its arguments, and a program takes only so many. */
 const AT_ONCE = 200;
 
 /** The entry at a path, as `entryProbe` reads it for one path. */
 export function jointEntry(path: string): Joint {
-  return { probe: entries, item: [path] };
+  return { probe: entries, item: [path, ''] };
 }
 
 /**
@@ -42,7 +43,7 @@ function jointPaths(name: string, sums: boolean): JointProbe {
     // The functions take pairs of arguments: a path, and the checksum for which its text is not needed. `found`
     // lists arguments by number, because `set --` would copy all of them for each path.
     script: (items) => sh`there() {
-  n=0 kinds= found=
+  n=0 kinds= found= s=
   for p; do
     n=$((n + 1)); [ $((n % 2)) = 1 ] || continue
     if [ -e "$p" ]; then
@@ -56,7 +57,7 @@ function jointPaths(name: string, sums: boolean): JointProbe {
   done
   printf '%s\n' "$kinds"
   eval "set -- $found"
-  if [ $# -gt 0 ]; then stat -L -c ${STAT_FORMAT} -- "$@"; fi
+  if [ $# -gt 0 ]; then s=$(stat -L -c ${STAT_FORMAT} -- "$@"); printf '%s\n' "$s"; fi
 }
 sums() {
   n=0 found=
@@ -82,13 +83,19 @@ texts() {
   done
 }
 look() { there "$@"; ${sums ? sh`sums= && sums "$@" && texts "$@"` : sh`:`}; }
-${lines(...portions(items).map((some) => sh`echo @; look ${some.flatMap(([path = '', shown = '']) => [path, shown])}`))}`,
+${lines(...portions(items).map(look))}`,
     split: ({ stdout }, items) => {
       const outputs = stdout.replace(/^@\n/, '').split('\n@\n');
-      const replies = portions(items).flatMap((some, i) => split(outputs[i] ?? '', some.length, sums) ?? []);
+      const replies = portions(items).flatMap((some, i) => split(outputs[i] ?? '', some, sums) ?? []);
       return replies.length === items.length ? replies : undefined;
     },
   };
+}
+
+/** An item is a path, a checksum, and the accounts of `withOwnerAliases`. */
+function look(items: readonly JointItem[]): Script {
+  const accounts = new Set(items.flatMap((item) => item.slice(2)));
+  return lines(sh`echo @; look ${items.flatMap((item) => item.slice(0, 2))}`, ...[...accounts].map(idProbe));
 }
 
 function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
@@ -97,18 +104,23 @@ function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
   );
 }
 
-function split(stdout: string, count: number, sums: boolean): readonly Reply[] | undefined {
-  const [facts = '', ...texts] = stdout.split(/\ntext (?=\d+(?:\n|$))/);
+function split(stdout: string, items: readonly JointItem[], sums: boolean): readonly Reply[] | undefined {
+  const ids = [...stdout.matchAll(ID_ROWS)];
+  const [facts = '', ...texts] = stdout.replace(ID_ROWS, '').split(/\ntext (?=\d+(?:\n|$))/);
   const textOf = new Map(texts.map((text) => [Number.parseInt(text, 10), text.split('\n').slice(1)]));
   const [kinds = '', ...rest] = facts.split('\n');
   const stats = rest.filter((line) => /^\d+:[0-9a-f]+:/.test(line));
   const digests = rest.flatMap((line) => /^\\?([0-9a-f]{64}) /.exec(line)?.[1] ?? []);
   const there = [...kinds].filter((kind) => !ABSENT.has(kind)).length;
   const readable = sums ? kinds.split('f').length - 1 : 0;
-  if (kinds.length !== count || stats.length !== there || digests.length !== readable) return undefined;
+  if (kinds.length !== items.length || stats.length !== there || digests.length !== readable)
+    return undefined;
   return [...kinds].map((kind, i) => {
     const first = ABSENT.get(kind) ?? stats.shift() ?? '';
     const digest = sums && kind === 'f' ? [digests.shift() ?? ''] : [];
-    return { code: 0, stdout: [first, ...digest, ...(textOf.get(i) ?? [])].join('\n'), stderr: '' };
+    const own = ids.flatMap(([row, , type, name]) =>
+      items[i]?.includes(`${type} ${name}`) ? row.slice(1) : [],
+    );
+    return { code: 0, stdout: [first, ...digest, ...(textOf.get(i) ?? []), ...own].join('\n'), stderr: '' };
   });
 }

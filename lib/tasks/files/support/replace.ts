@@ -35,12 +35,14 @@ export function replaceFile({ path, content, attributes, validate, backup, expec
   const beside = besideName(path);
   const candidate = sh`"$candidate"`;
   const known = content instanceof Script ? undefined : content;
+  // The kernel then chooses the mode of a new file, so that a default ACL of the directory applies.
+  const hasUsualMode = attributes.mode === undefined && !known?.secret;
   return lines(
     // In a subshell, which has its own trap. First removes what an interrupted run left.
     sh`(
 umask 077
 path=${path}
-candidate= stage= private= links=1
+candidate= stage= private= existed= links=1
 if [ -L "$path" ]; then
   path=$(readlink -f -- "$path") || { printf '%s is a dangling symbolic link\n' ${path} >&2; exit 1; }
 fi
@@ -54,15 +56,20 @@ else rm -rf -- "$dir"${beside}?????? "$dir"${beside}??????n; fi
 trap 'code=$?; if [ "$code" != 0 ] && [ -n "$stage" ]; then printf "%s\n" "$stage" >&2; fi
 [ -z "$candidate$private" ] || rm -rf -- \${candidate:+"$candidate"} \${private:+"$private"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM
-if [ -e "$path" ]; then
+if [ -e "$path" ]; then existed=1; fi
+if ${hasUsualMode ? sh`:` : sh`[ -n "$existed" ]`}; then
   private=$(mktemp -d "$dir"${`${beside}XXXXXX`})
   candidate=$private/new
+  umask 022; : >"$candidate"; umask 077
 else candidate=$(mktemp "$dir"${`${beside}XXXXXX`}); fi`,
     content instanceof Script ? content : writeContent(content, candidate),
-    sh`if [ -n "$private" ]; then`,
+    sh`if [ -n "$existed" ]; then`,
     inherit(attributes),
-    sh`else`,
-    setAttributes(candidate, withOctalMode(attributes, known?.secret ? 0o600 : 0o644)),
+    sh`else :`,
+    setAttributes(
+      candidate,
+      hasUsualMode ? attributes : withOctalMode(attributes, known?.secret ? 0o600 : 0o644),
+    ),
     sh`fi`,
     // Next to the file, so that the check finds what the content includes by a relative path.
     validate &&
@@ -80,7 +87,7 @@ elif error=$(mv -f -- "$candidate" "$path" 2>&1); then candidate=
 elif is_mounted; then overwrite
 else printf '%s\n' "$error" >&2; exit 1; fi
 sync "$dir" 2>/dev/null || :
-if [ -z "$private" ]; then
+if [ -z "$existed" ]; then
 ${relabel(sh`"$path"`)}
 fi`,
     backup === 'foreign' && known && remember(path, known.secret ? new Secret(known.sha256) : known.sha256),
@@ -91,15 +98,19 @@ fi`,
 /**
  * Gives the candidate all that the old file has and the task does not name. For a moment it has the old permissions, which
  * is why it is in a private directory. Only `cp` can copy an ACL and extended attributes on every host with coreutils.
+ * A file whose owner this user can't set is overwritten. A new owner gets no set-user-id bit: a second chown clears it.
  */
 function inherit({ owner, group, mode }: Attributes): Script {
+  const chown = sh`chown ${owner ?? sh`"$1"`}:${group ?? sh`"$2"`} "$candidate"`;
+  const isNamed = (owner ?? group) !== undefined;
   return sh`kept=$(stat -c '%u %g %a %h' -- "$path")
 set -- $kept
 [ "$links" != 1 ] || links=$4
-chown ${owner ?? sh`"$1"`}:${group ?? sh`"$2"`} "$candidate"
+${isNamed ? chown : sh`${chown} 2>/dev/null || { : >>"$path"; links=foreign; }`}
 cp --attributes-only --preserve=mode,xattr -- "$path" "$candidate" 2>/dev/null ||
   cp --attributes-only --preserve=mode -- "$path" "$candidate" 2>/dev/null || :
 chmod "$3" "$candidate"
+${isNamed ? sh`[ "$3" -le 1777 ] || [ "$(stat -c %u:%g "$candidate")" = "$1:$2" ] || ${chown}` : sh`:`}
 ${mode === undefined ? sh`:` : sh`chmod ${chmodWord(mode)} "$candidate"`}
 if command -v selinuxenabled >/dev/null && selinuxenabled; then
   chcon --reference="$path" -- "$candidate" || :
@@ -118,6 +129,8 @@ trap '' HUP INT TERM
 stage="the old content of $path is in $saved"`,
     setAttributes(sh`"$path"`, attributes),
     sh`cat <"$candidate" >"$path" || { cat <"$saved" >"$path"; exit 1; }
+# chown and writing clear set-user-id bits and capabilities.
+cp --attributes-only --preserve=mode,xattr -- "$candidate" "$path" 2>/dev/null || :
 sync "$path" 2>/dev/null || :
 stage=
 rm -f -- "$saved"

@@ -26,7 +26,7 @@ export const apt: Manager = { probe, parse, apply, installFiles, simulate, remov
 
 function probe({ names, state, updateCache }: Packages): Script {
   return lines(
-    sh`found=$(dpkg-query -W -f '\${Package}|\${Architecture}|\${db:Status-Status}|\${db:Status-Eflag}|\${Version}|dpkg|\${db:Status-Want}|\${Multi-Arch}\n' ${names} dpkg 2>/dev/null)
+    sh`found=$(dpkg-query -W -f '\${Package}|\${Architecture}|\${db:Status-Status}|\${db:Status-Eflag}|\${Version}|dpkg|\${db:Status-Want}|\${Multi-Arch}\n' ${names.map((name) => name.replace(/:.*/, ''))} dpkg 2>/dev/null)
 printf '%s\n' "$found"`,
     state !== 'absent' &&
       sh`grep -sxF -A 2 ${names.flatMap((name) => ['-e', `Package: ${name.replace(/:.*/, '')}`])} /var/lib/apt/extended_states`,
@@ -55,9 +55,9 @@ function parse(rows: readonly string[], { names }: Packages): PackageState {
   const broken = new Set<string>();
   const newer = new Map<string, string>();
   const held = new Set<string>();
-  const wanted = (name: string, arch: string) =>
-    names.filter((each) => each === name || each === `${name}:${arch}`);
   const native = rows.find((row) => row.startsWith('dpkg|'))?.split('|')[1];
+  const wanted = (name: string, arch: string) =>
+    names.filter((each) => [name, `${name}:${arch}`, arch === 'all' && `${name}:${native}`].includes(each));
   const marks = rows.join('\n');
   const automatic = new Set<string>();
   let block = '';
@@ -89,8 +89,9 @@ function parse(rows: readonly string[], { names }: Packages): PackageState {
     block = /^(\S+):$/.exec(row)?.[1] ?? block;
     current = /^ {2}Installed: (.*)$/.exec(row)?.[1] ?? current;
     const candidate = /^ {2}Candidate: (.*)$/.exec(row)?.[1];
-    if (candidate && candidate !== current && candidate !== '(none)' && installed.get(block))
-      newer.set(block, candidate);
+    // apt leaves out the host's own architecture.
+    if (candidate && candidate !== current && candidate !== '(none)')
+      for (const each of wanted(block, 'all')) if (installed.get(each)) newer.set(each, candidate);
   }
   for (const name of installed.keys()) broken.delete(name);
   return { manager: 'apt', installed, broken, newer, held, stale: rows.includes('lists|stale'), automatic };

@@ -66,12 +66,41 @@ export function refusal(error: RegExp): (difference: Difference) => boolean {
   return (each) => error.test(each.ours.error) && (each.key === 'status' || isKept(each));
 }
 
+/** The bits in which the modes of both programs differ; 0 for another key. */
+export function differingBits({ key, ours, ansible }: Difference): number {
+  return key.startsWith('mode') ? Number(`0o${ours.state[key]}`) ^ Number(`0o${ansible.state[key]}`) : 0;
+}
+
+/** For all types that set a mode. */
+export const modes: Deliberate = {
+  'a symbolic mode means what it means to `chmod`': (each) =>
+    String(each.args['mode']).includes('=') && [0o2000, 0o4000, 0o6000].includes(differingBits(each)),
+  'a new file gets the group and default ACL that its directory passes on': ({ key, before, ours }) =>
+    !(key in before) &&
+    (key.startsWith('owner d/')
+      ? before['mode d'] === '2775' && ours.state[key]?.endsWith(':50') === true
+      : /^(?:mode|xattrs) d\//.test(key) &&
+        Boolean(before['xattrs d'] && ours.state[key.replace('mode', 'xattrs')])),
+};
+
 /** For all types that replace a file. */
 export const replacing: Deliberate = {
+  ...modes,
   'a replaced file keeps its ACL and extended attributes': ({ key, before, ours }) =>
     key.startsWith('xattrs') && ours.state[key]?.length === before[key]?.length,
+  'a replaced file keeps its set-user-id and set-group-id bits': (each) =>
+    [0o2000, 0o4000].includes(differingBits(each)) &&
+    each.ours.state[each.key]?.[0] === each.before[each.key]?.[0] &&
+    isKept({ ...each, key: each.key.replace('mode', 'owner') }),
   'a replaced file keeps its hard links': ({ key, before, ours }) =>
     key.endsWith(' real') &&
     before['content real'] === before['content d/f'] &&
     ours.state[key] === ours.state[key.replace('real', 'd/f')],
+  'a symbolic link stays, and its target is changed': (each) =>
+    each.ours.state['content d/f'] === 'link ../real' &&
+    each.key !== 'status' &&
+    (each.ansible.state['content d/f'] !== 'link ../real' ||
+      (!each.args['follow'] &&
+        /^(?:owner|mode) /.test(each.key) &&
+        ['owner', 'group', 'mode'].some((name) => each.args[name]))),
 };

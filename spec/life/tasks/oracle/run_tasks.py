@@ -3,7 +3,6 @@ import importlib
 import json
 import os
 import sys
-import traceback
 
 from ansible.errors import AnsibleActionSkip, AnsibleError
 from ansible.module_utils import basic
@@ -36,8 +35,9 @@ def execute_module(action, module_name=None, module_args=None, task_vars=None, *
         basic._ANSIBLE_ARGS = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode()
         try:
             module.main()
-        except Exception:
-            print(json.dumps({"failed": True, "msg": traceback.format_exc()}))
+        except Exception as error:
+            # The module `file` reports its errors as exceptions.
+            print(json.dumps({"failed": True, "msg": repr(error), **getattr(error, "results", {})}))
         finally:
             sys.stdout.flush()
             os._exit(0)

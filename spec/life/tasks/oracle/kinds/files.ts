@@ -9,8 +9,18 @@ import {
   touch,
 } from '../../../../../lib/index.ts';
 import { chance, pick, type Random } from '../../../../oracle/random.ts';
-import type { Kind } from '../kind.ts';
-import { attributes, history, isKept, PATH, parent, refusal, replacing, startingFile } from '../paths.ts';
+import type { Deliberate, Kind } from '../kind.ts';
+import {
+  attributes,
+  history,
+  isKept,
+  modes,
+  PATH,
+  parent,
+  refusal,
+  replacing,
+  startingFile,
+} from '../paths.ts';
 
 const TEXTS = ['', 'a\n', 'a', 'a\r\nb\n\n', "é '$x' \\n %s\n"];
 
@@ -33,6 +43,14 @@ function startingDirectory(random: Random): Script {
 
 const startingPath = (random: Random) =>
   chance(random, 0.5) ? startingFile(random, 'a') : startingDirectory(random);
+
+const dangling: Deliberate = {
+  'only a file is created through a dangling link': (each) =>
+    each.before['content d/f'] === 'link gone' &&
+    (each.args['state'] === 'touch'
+      ? each.ours.state['content d/gone'] === 'file '
+      : refusal(/dangling|doesn't exist/)(each)),
+};
 
 export const fileKind: Kind = {
   name: 'file',
@@ -80,6 +98,8 @@ export const directoryKind: Kind = {
     };
   },
   deliberate: {
+    ...modes,
+    ...dangling,
     '`directory` removes no file and no link': refusal(/use file\(/),
     'missing parents get mode 0755 and no other owner': ({ key, before, ours }) =>
       key.endsWith(' d') && !(key in before) && ['0755', '0:0'].includes(ours.state[key] ?? ''),
@@ -121,4 +141,5 @@ export const permissionsKind: Kind = {
       tasks: () => (isTouched ? touch : permissions)(want),
     };
   },
+  deliberate: { ...modes, ...dangling },
 };

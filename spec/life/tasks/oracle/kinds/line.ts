@@ -1,7 +1,7 @@
 import { line } from '../../../../../lib/index.ts';
 import { chance, pick, several } from '../../../../oracle/random.ts';
 import type { Kind } from '../kind.ts';
-import { attributes, maybe, PATH, replacing, startingFile } from '../paths.ts';
+import { attributes, maybe, PATH, refusal, replacing, startingFile } from '../paths.ts';
 
 const ROWS = ['a=1', 'a=2', '#a=1', ' a=2', 'a=2 ', 'b=1', '[main]', '', 'é=$& \\n', 'A=1'];
 const PATTERNS = ['^a=', '^#?\\s*a=', '1$', '^\\[main\\]', '^$', 'nowhere', 'é', '(?i)^a=1', '\\Aa='];
@@ -42,5 +42,20 @@ export const lineKind: Kind = {
   },
   deliberate: {
     ...replacing,
+    'an edit that a second run would repeat is refused': refusal(/a second run would change/),
+    'a replaced last line gets no newline if it had none': ({ key, before, ours, ansible }) =>
+      key.startsWith('content') &&
+      !before[key]?.endsWith('\n') &&
+      ansible.state[key] === `${ours.state[key]}\n`,
+    '`line` removes the lines that match and those that are equal': ({ key, args, ours, ansible }) =>
+      args['state'] === 'absent' &&
+      args['line'] !== undefined &&
+      key.startsWith('content') &&
+      ours.state[key] ===
+        `file ${ansible.state[key]?.slice(5).replace(/.*\n?/g, (row) => (Buffer.from(row, 'latin1').toString().replace('\n', '') === args['line'] ? '' : row))}`,
+    '`create` creates the file also if `backrefs` adds no line': ({ args, before, ours }) =>
+      Boolean(args['backrefs'] && args['create']) &&
+      !('content d/f' in before) &&
+      ours.state['content d/f'] === 'file ',
   },
 };

@@ -57,5 +57,8 @@ grep -B2 'Installed: 1' /var/lib/apt/extended_states | sed -n 's/^Package:/auto/
       tasks: () => packages({ names, state, version, recommends }),
     };
   },
-  deliberate: {},
+  deliberate: {
+    'a virtual package has no version': ({ args }) =>
+      String(args['name']).includes(args['state'] === 'latest' ? 'zzvirtual' : 'zzvirtual='),
+  },
 };

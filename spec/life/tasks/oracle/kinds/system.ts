@@ -34,7 +34,25 @@ export const serviceKind: Kind = {
       tasks: () => service(args),
     };
   },
-  deliberate: {},
+  deliberate: {
+    '`enabled` and `masked` hold after a boot, and for every kind of unit': ({
+      key,
+      args,
+      ours,
+      ansible,
+    }) => {
+      const [own = '', other = ''] = [ours, ansible].map(({ state }) => state['shows']);
+      const isEnabled = /^\/etc\/.*(?:wants|\/S\d)/m.test(own);
+      return (
+        key !== 'status' &&
+        ours.status !== 'failed' &&
+        own.split('\n')[0] === other.split('\n')[0] &&
+        isEnabled === args['enabled']
+      );
+    },
+    "a service that can't reload is restarted": ({ key, ours, ansible }) =>
+      key === 'status' && ours.status === 'changed' && /reload is not applicable/.test(ansible.error),
+  },
 };
 
 /** Network settings belong to the lab's host alone. The first value is the kernel's default. */
@@ -67,5 +85,8 @@ export const sysctlKind: Kind = {
       tasks: () => sysctl(want),
     };
   },
-  deliberate: {},
+  deliberate: {
+    '`sysctl` writes a file of its own': ({ key, ours, ansible }) =>
+      key === 'status' && ours.status === 'changed' && ansible.status === 'ok',
+  },
 };

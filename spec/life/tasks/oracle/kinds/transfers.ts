@@ -3,7 +3,17 @@ import { action, archive, download, lines, sh } from '../../../../../lib/index.t
 import { chance, pick } from '../../../../oracle/random.ts';
 import { ROOT, SERVER } from '../../world.ts';
 import type { Kind } from '../kind.ts';
-import { attributes, history, isKept, maybe, PATH, parent, replacing, startingFile } from '../paths.ts';
+import {
+  attributes,
+  history,
+  isKept,
+  maybe,
+  PATH,
+  parent,
+  refusal,
+  replacing,
+  startingFile,
+} from '../paths.ts';
 
 export const downloadKind: Kind = {
   name: 'download',
@@ -38,6 +48,12 @@ export const downloadKind: Kind = {
   },
   deliberate: {
     ...replacing,
+    'a wrong checksum leaves the old file': (each) =>
+      each.ansible.status === 'failed' && refusal(/has sha256/)(each),
+    'a new copy of a file on the host gets its mode, but not its ACL': ({ key, args, before }) =>
+      'src' in args &&
+      !(key in before) &&
+      (key === 'xattrs d/f' || (key === 'mode d/f' && !/^\d/.test(String(args['mode'])))),
     'a URL without a checksum is not asked again': (each) =>
       'url' in each.args &&
       !each.args['checksum'] &&
@@ -81,5 +97,14 @@ export const archiveKind: Kind = {
       ],
     };
   },
-  deliberate: {},
+  deliberate: {
+    'the owners in an archive are ignored': ({ key, before, ours }) =>
+      /^owner d\/f\/./.test(key) &&
+      (before['mode d'] === '2775' ||
+        before['mode d/f'] === '2775' ||
+        (before['owner top/bin/run'] !== '0:0' &&
+          ours.state[key] === (ours.state['owner d/f/top'] ?? '0:0'))),
+    'the owner of an `archive` is also that of its directory': ({ key, args }) =>
+      key === 'owner d/f' && Boolean(args['owner'] ?? args['group']),
+  },
 };

@@ -1,0 +1,75 @@
+import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
+import { sh } from '../../util/sh.ts';
+import { passwordProbe, removalProbe } from './account.ts';
+import type { UserState, UserWant } from './user-state.ts';
+
+/** The account, and what else the task needs to know for its arguments. */
+export function userFact(want: UserWant): Fact<UserState> {
+  const { name } = want;
+  const home = (want.state === 'absent' ? undefined : want.home) ?? sh`"\${h##*:}"`;
+  return defineFact({
+    name: `user ${name}`,
+    script: sh`ids=
+if u=$(getent passwd ${name}); then
+  printf '%s\n' "$u"
+  ids=$(id ${name})
+  printf '%s\n' "$ids"
+  h=\${u%:*}
+  if [ -d ${home} ]; then echo home; else echo homeless; fi
+  ${want.state === 'absent' && want.removeHome ? removalProbe(name, sh`${home}`) : sh`:`}
+  ${want.passwordHash === undefined ? sh`:` : passwordProbe(name, want.passwordHash)}
+else echo absent; fi
+for g in ${groupsOf(want)}; do
+  case $ids in *"($g)"*) ;; *) 
+    if row=$(getent group "$g"); then row=\${row%:*}; printf 'gid %s %s\n' "\${row##*:}" "$g"
+    else printf 'missing %s\n' "$g"; fi ;;
+  esac
+done`,
+    parse: (reply) => parse(reply, name),
+  });
+}
+
+/** The groups that must exist. */
+export function groupsOf({ group, groups = [], state }: UserWant): readonly string[] {
+  return state === 'absent' ? [] : [...groups, ...(group === undefined ? [] : [group])];
+}
+
+function parse({ stdout }: Reply, name: string): UserState {
+  const rows = stdout.split('\n');
+  const missing = rows.flatMap((line) => /^missing (.+)$/.exec(line)?.[1] ?? []);
+  const [passwd = '', id = '', home = ''] = rows;
+  if (passwd === 'absent') return { missing };
+  if (rows.includes('password unreadable'))
+    throw new Error(`can't read the password of ${name}: that needs root and a local user`);
+  const fields = passwd.split(':');
+  const groups = [...id.replace(/^.*? groups=/, '').matchAll(/\d+\(([^)]*)\)/g)].map(
+    ([, group = '']) => group,
+  );
+  const primary = / gid=\d+\(([^)]*)\)/.exec(id)?.[1];
+  if (fields.length !== 7 || !/^home(less)?$/.test(home)) {
+    throw new Error(`unexpected output for user ${name}: '${stdout}'`);
+  }
+  const [, , uid = '', gid = '', comment = '', dir = '', shell = ''] = fields;
+  const names = new Map(
+    [...id.replace(/^.*? gid=/, '').matchAll(/(\d+)\(([^)]*)\)/g)].map(([, number, group]) => [
+      number,
+      group,
+    ]),
+  );
+  const aliases = new Map(
+    [...stdout.matchAll(/^gid (\d+) (.+)$/gm)].flatMap(([, number, wanted = '']) => {
+      const printed = names.get(number);
+      return printed === undefined ? [] : [[wanted, printed] as const];
+    }),
+  );
+  const mounts = rows.filter((row) => row.startsWith('.'));
+  const hasHome = home === 'home';
+  return {
+    account: { uid: Number(uid), comment, home: dir, shell, group: primary ?? gid, groups, hasHome },
+    missing,
+    ...(aliases.size > 0 && { aliases }),
+    ...(mounts.length > 0 && { mounts }),
+    ...(rows.includes('foreign home') && { hasForeignHome: true }),
+    ...(rows.includes('password other') && { hasOtherPassword: true }),
+  };
+}
