@@ -22,14 +22,22 @@ export function noInventory(usage: string): PlayError {
  * Loads what `-i` names, for any command.
  * @param playbook its path, if the command has one: variables next to it override those next to the inventory. Without a
  * playbook, those in the current folder do, as in Ansible
+ * @param user the login user of the options: templates must see it in place of `remote_user`
  * @throws PlayError `input`
  */
-export async function openInventory(given: string | readonly string[], playbook = ''): Promise<Inventory> {
+export async function openInventory(
+  given: string | readonly string[],
+  playbook = '',
+  user?: string,
+): Promise<Inventory> {
   await Promise.all([given].flat().map(announceLarge));
   const ansible = readAnsibleConfig();
   if (ansible.summary !== undefined) loader().notice(ansible.summary);
+  const vars = new Map(ansible.vars);
+  if (user !== undefined && vars.has('ansible_user'))
+    vars.set('ansible_user', { value: user, place: { file: '--user' } });
   return loadInventory(given, {
-    ansible,
+    ansible: { ...ansible, vars },
     playbookFolder: playbookFolder(playbook),
     loadModule: (file) => loadCode(resolve(file), 'inventory'),
     seconds: loadSeconds(),

@@ -51,7 +51,7 @@ export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<S
 export async function readSources({ request, settings }: Settled, usage: string): Promise<Sources> {
   if (request.inventory === undefined) throw noInventory(`${usage} -i inventory.yml`);
   const [inventory, extra] = await readAll([
-    openInventory(request.inventory, request.playbook),
+    openInventory(request.inventory, request.playbook, request.user),
     parseExtraVars(request.extraVars ?? [], process.cwd(), settings),
   ]);
   return { inventory, extra };

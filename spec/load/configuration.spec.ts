@@ -77,6 +77,9 @@ describe('the configuration of a project', function () {
     const { stdout, stderr } = await place.run('inventory', '--host', 'locked1');
     assert.equal(stderr, 'using defaults from ansible.cfg (inventory, remote_user, vault_password_file)\n');
     assert.deepEqual(JSON.parse(stdout), { tls: false });
+    place.write({ 'ts-play.config.json': '{ "user": "ours" }' });
+    assert.match((await place.run('inventory', '--explain', 'ansible_user', 'locked1')).stdout, /ours/);
+    rmSync(place.path('ts-play.config.json'));
     rmSync(place.path('ansible.cfg'));
     place.write({ 'ts-play.config.ts': CONFIG });
   });
