@@ -1,3 +1,6 @@
+// With a password, the program starts a shell that first prints a random mark and ignores its stdin up to that mark. So the
+// engine need not know the prompts of sudo or su, and a password is never run as a command. It is written once: a wrong one is
+// one failed login.
 import { PassThrough } from 'node:stream';
 import { onAbort } from '../../connection/abort.ts';
 import type { CommandOptions, Connection, Exit } from '../../connection/connection.ts';

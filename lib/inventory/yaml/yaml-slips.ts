@@ -1,3 +1,4 @@
+// The list of slips is closed. Other mistakes get the parser's message.
 import { LineCounter, parseDocument } from 'yaml';
 import { inputError, type PlayError } from '../../util/errors.ts';
 import { lineAt } from '../../util/text/line-at.ts';

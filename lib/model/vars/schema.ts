@@ -1,3 +1,4 @@
+// The types of general libraries for JSON Schema are too complex for the compiler in generic roles.
 import type { Secret } from '../../util/secrets/secret.ts';
 
 interface Described {

@@ -1,3 +1,5 @@
+// ssh_config is evaluated here: `ssh -G` would cost a process for each host, and gives no lines for errors. Only `Match` and
+// `CanonicalizeHostname` need it.
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
