@@ -1,21 +1,35 @@
 import assert from 'node:assert/strict';
 import { Ajv } from 'ajv';
 import { inventorySchema } from '../lib/inventory/yaml/schema.ts';
-import { erlangCookie } from '../roles/erlang-cookie/index.ts';
-import { haPolicy } from '../roles/ha-policy/index.ts';
-import { haproxyBuild } from '../roles/haproxy-build/index.ts';
-import { keepalivedBuild } from '../roles/keepalived-build/index.ts';
-import { rabbitJoin } from '../roles/rabbit-join/index.ts';
+import type { VarsSchema } from '../lib/model/vars/schema.ts';
+import { shippedModules } from '../roles/index.ts';
+
+/** A role has variables, and an operation parameters. */
+interface Exported {
+  readonly definition?: { readonly vars?: VarsSchema };
+  readonly params?: VarsSchema;
+}
 
 /** Runs don't check schemas, which saves time, so this spec does. */
-describe('schemas are valid JSON Schema', () => {
-  const roles = [erlangCookie, rabbitJoin, haPolicy, haproxyBuild, keepalivedBuild];
-  const schemas = roles.map(({ definition }) => [definition.name, definition.vars as object] as const);
-  for (const [name, schema] of [['inventory', inventorySchema as object] as const, ...schemas]) {
-    it(name, () => {
-      const ajv = new Ajv({ strict: true, allowUnionTypes: true, formats: { secret: true } });
-      assert.equal(ajv.validateSchema(schema), true, JSON.stringify(ajv.errors));
-      ajv.compile(schema);
+describe('the schemas', () => {
+  const ajv = new Ajv({ strict: true, allowUnionTypes: true, formats: { secret: true }, keywords: ['formerly'] });
+
+  it('of the inventory are valid', () => {
+    assert.ok(ajv.compile(inventorySchema)({ all: { hosts: { web1: null } } }));
+  });
+
+  for (const [name, module] of Object.entries(shippedModules))
+    it(`of ${name} are valid, and allow their defaults`, () => {
+      const schemas = Object.values(module).flatMap(
+        ({ definition, params }: Exported) => params ?? definition?.vars ?? [],
+      );
+      assert.ok(schemas.length > 0);
+      for (const schema of new Set(schemas)) {
+        const validate = ajv.compile({ ...schema, required: [] });
+        const defaults = Object.entries(schema.properties).flatMap(([key, each]) =>
+          'default' in each ? [[key, each.default]] : [],
+        );
+        assert.ok(validate(Object.fromEntries(defaults)), ajv.errorsText(validate.errors));
+      }
     });
-  }
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { PlayError } from '../../lib/util/errors.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
+import { othersFirst } from '../support/latch.ts';
 import { role, Site } from './site.ts';
 import { things } from './things.ts';
 
@@ -9,7 +10,7 @@ describe('an interrupted run', () => {
     const abort = new AbortController();
     const site = new Site(async (name, { id, code }) => {
       if (name !== 'h2' || id !== 'apply' || !code.includes('put t2')) return undefined;
-      setTimeout(() => abort.abort(new Error('ctrl-c')), 20);
+      void othersFirst().then(() => abort.abort(new Error('ctrl-c')));
       return 'STALL';
     });
     const result = await site.run([{ tasks: things(3) }, { tasks: things(1) }], { signal: abort.signal });
@@ -55,8 +56,10 @@ describe('an interrupted run', () => {
 
   it('does not wait for a step that never ends', async () => {
     const abort = new AbortController();
-    const forever = role('r', () => new Promise(() => {}));
-    setTimeout(() => abort.abort(new Error('ctrl-c')), 20);
+    const forever = role('r', () => {
+      void othersFirst().then(() => abort.abort(new Error('ctrl-c')));
+      return new Promise(() => {});
+    });
     const site = new Site();
     const result = await site.run([{ roles: [forever()] }], { signal: abort.signal });
     assert.equal(result.exitCode, 130);
@@ -73,11 +76,13 @@ describe('an interrupted run', () => {
   it('while connecting ends at once', async () => {
     const abort = new AbortController();
     const site = new Site();
-    setTimeout(() => abort.abort(new Error('x')), 20);
     const result = await site.run([{ tasks: things(1) }], {
       signal: abort.signal,
       connect: (_, signal) =>
-        new Promise((_resolve, reject) => signal?.addEventListener('abort', () => reject(signal.reason))),
+        new Promise((_resolve, reject) => {
+          signal?.addEventListener('abort', () => reject(signal.reason));
+          void othersFirst().then(() => abort.abort(new Error('x')));
+        }),
     });
     assert.equal(result.exitCode, 130);
     assert.deepEqual(site.of('unreachable'), []);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Step } from '../../lib/model/step.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { sh } from '../../lib/util/sh.ts';
+import { othersFirst } from '../support/latch.ts';
 import { names, role, Site } from './site.ts';
 import { action, thing, things } from './things.ts';
 
@@ -38,7 +38,7 @@ describe('the steps of a run', () => {
     const ahead = names;
     const site = new Site(async (name, { id }) => {
       if (id === 'apply') {
-        await sleep(name === 'h1' ? 40 : 1);
+        if (name === 'h1') await othersFirst();
         order.push(`${name} applied`);
       }
       return undefined;

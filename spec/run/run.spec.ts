@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseInventory } from '../../lib/inventory/load.ts';
 import { defineRole } from '../../lib/model/role.ts';
+import { othersFirst } from '../support/latch.ts';
 import { Site } from './site.ts';
 import { action, thing, things } from './things.ts';
 
@@ -120,7 +120,7 @@ describe('run', () => {
       const site = new Site(async () => {
         now += 1;
         most = Math.max(most, now);
-        await sleep(10);
+        await othersFirst();
         now -= 1;
         return undefined;
       });
@@ -129,7 +129,7 @@ describe('run', () => {
     }
   });
 
-  it('fails a host if a listener throws for its event, and closes all connections', async () => {
+  it('stops if a listener throws, blames no host, and closes all connections', async () => {
     const site = new Site();
     const result = await site.run([{ tasks: things(1) }], {
       onEvent: (event) => {
@@ -137,12 +137,8 @@ describe('run', () => {
       },
     });
     assert.deepEqual(
-      Object.values(result.hosts).map(({ changed, failed }) => [changed, failed]),
-      [
-        [1, 0],
-        [1, 1],
-        [1, 0],
-      ],
+      [result.exitCode, result.errors[0]?.why, result.hosts['h2']?.failed],
+      [250, 'listener broke', 0],
     );
     assert.ok([...site.hosts.values()].every(({ closed }) => closed));
   });

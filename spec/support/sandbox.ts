@@ -230,8 +230,11 @@ export function whats(changes: readonly Change[]): readonly string[] {
   return changes.map(({ what }) => what);
 }
 
-/** Runs specs with every shell. In `body`, `box()` returns the new sandbox of each test. */
-export function inEveryShell(title: string, body: (box: () => Sandbox) => void): void {
+/** Runs specs with every shell. In `body`, `box()` returns the new sandbox of each test. Tests that replace tools exist only if `box.canReplaceTools`. */
+export function inEveryShell(
+  title: string,
+  body: (box: (() => Sandbox) & Pick<Sandbox, 'canReplaceTools'>) => void,
+): void {
   for (const shell of shells()) {
     describe(`${title} under ${shell.name}`, () => {
       let sandbox: Sandbox | undefined;
@@ -239,10 +242,11 @@ export function inEveryShell(title: string, body: (box: () => Sandbox) => void):
         sandbox = new Sandbox(shell);
       });
       afterEach(() => sandbox?.dispose());
-      body(() => {
+      const box = () => {
         if (!sandbox) throw new Error('there is a sandbox only inside of a test');
         return sandbox;
-      });
+      };
+      body(Object.assign(box, { canReplaceTools: shell.busybox === undefined }));
     });
   }
 }

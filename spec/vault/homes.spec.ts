@@ -6,6 +6,7 @@ import { PlayError } from '../../lib/util/errors.ts';
 import { inNewScope } from '../../lib/util/run-scope.ts';
 import type { DeferredSecret } from '../../lib/util/secrets/deferred-secret.ts';
 import { commandSecret, environmentSecret, fileSecret, fromCommand } from '../../lib/vault/homes.ts';
+import { whileExists } from '../support/latch.ts';
 
 describe('the homes of secrets', () => {
   let folder: string;
@@ -57,14 +58,21 @@ describe('the homes of secrets', () => {
   });
 
   it('run several commands at the same time', async () => {
-    const started = performance.now();
-    const all = [1, 2, 3, 4].map((n) => fromCommand(`sleep 0.5; echo ${n}`, where, folder) as DeferredSecret);
+    // Each command ends only after the next one has begun.
+    for (const n of [2, 3, 4]) writeFileSync(path(`before${n}`), '');
+    const all = [1, 2, 3, 4].map(
+      (n) =>
+        fromCommand(
+          `rm -f before${n}; ${whileExists(`before${n + 1}`)}; echo ${n}`,
+          where,
+          folder,
+        ) as DeferredSecret,
+    );
     await Promise.all(all.map((each) => each.load()));
     assert.deepEqual(
       all.map((each) => each.reveal()),
       ['1', '2', '3', '4'],
     );
-    assert.ok(performance.now() - started < 1600);
   });
 
   it('say where a command is named and what it answered if it fails', async () => {

@@ -34,7 +34,10 @@ export function renewed<T extends object>(task: T): T {
   if (made === undefined || made.scope === currentScope()) return task;
   if (!renewals().has(task)) {
     revealScripts(made.args, DEPTH);
-    const replaced = Object.entries(task).filter(([key, value]) => value !== Reflect.get(made.first, key));
+    // Only the first warnings have the place of the user's call.
+    const replaced = Object.entries(task).filter(
+      ([key, value]) => key === 'warnings' || value !== Reflect.get(made.first, key),
+    );
     renewals().set(task, { ...task, ...made.again(), ...Object.fromEntries(replaced) });
   }
   return renewals().get(task) as T;

@@ -128,12 +128,10 @@ describe('an inventory script', () => {
   }
 
   it('that does not end is stopped', async () => {
-    const started = Date.now();
-    await assert.rejects(load(shell('echo started >&2; sleep 20'), 0.3), {
+    await assert.rejects(load(shell('echo started >&2; sleep 300'), 0.3), {
       what: 'the inventory script did not end within 0.3 s',
       why: 'started',
     });
-    assert.ok(Date.now() - started < 5000);
   });
 
   it('that is not executable is refused, with the command that helps', async () => {

@@ -6,6 +6,7 @@ import { until } from '../../../lib/tasks/commands/until.ts';
 import type { ScriptAnswer } from '../../../lib/testing/scripted-host.ts';
 import type { SentPart } from '../../../lib/testing/sent-batch.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { othersFirst } from '../../support/latch.ts';
 import { names, role, Site } from '../site.ts';
 import { convergeOn, ThingHost, thing } from '../things.ts';
 
@@ -195,7 +196,7 @@ describe('handlers before a task that waits', () => {
     const site = new Site();
     const host = new Web('80', { more: 'old' }, ({ id, code }) => {
       if (id !== 'apply' || !code.includes('put more')) return undefined;
-      setTimeout(() => abort.abort(new Error('ctrl-c')), 20);
+      void othersFirst().then(() => abort.abort(new Error('ctrl-c')));
       return 'STALL';
     });
     site.hosts.set('h1', host);

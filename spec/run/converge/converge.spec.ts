@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Handler, Task } from '../../../lib/model/task.ts';
 import { defineTask } from '../../../lib/model/task.ts';
 import { Turns } from '../../../lib/run/converge/turns.ts';
 import { PlayError } from '../../../lib/util/errors.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { othersFirst } from '../../support/latch.ts';
 import { action, convergeOn, ThingHost, thing, things, thingType } from '../things.ts';
 
 const restart: Handler = { name: 'restart web', script: sh`do restart` };
@@ -413,7 +413,7 @@ describe('converge', () => {
           if (id !== 'apply') return undefined;
           inside += 1;
           most = Math.max(most, inside);
-          await sleep(15);
+          await othersFirst();
           inside -= 1;
           return undefined;
         });
@@ -432,7 +432,7 @@ describe('converge', () => {
       const shared = () => {
         const host = new ThingHost({}, async ({ id }) => {
           if (id === 'apply') {
-            await sleep(15);
+            await othersFirst();
             world.set('leader', 'new');
             return '';
           }
@@ -468,7 +468,7 @@ describe('converge', () => {
       const restarting = (code: number) =>
         new ThingHost({}, async (part) => {
           if (part.id !== 'apply' || !part.code.includes('do restart')) return undefined;
-          await sleep(15);
+          await othersFirst();
           return code === 0 ? undefined : { code };
         });
 

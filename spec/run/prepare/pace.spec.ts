@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import type { HostOrder, Play } from '../../../lib/model/play.ts';
 import { inOrder } from '../../../lib/run/prepare/pace.ts';
+import { othersFirst } from '../../support/latch.ts';
 import { role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 
@@ -61,7 +61,7 @@ describe('throttle', () => {
       if (id !== 'apply') return undefined;
       now += 1;
       highest = Math.max(highest, now);
-      await sleep(20);
+      await othersFirst();
       now -= 1;
       return undefined;
     });
@@ -127,7 +127,7 @@ describe('strategy', () => {
     const log: string[] = [];
     const site = new Site(async (host, { id, code }) => {
       if (id !== 'apply') return undefined;
-      if (host === 'h1') await sleep(100);
+      if (host === 'h1') await othersFirst();
       log.push(`${host} ${code.at(-1)}`);
       return undefined;
     });

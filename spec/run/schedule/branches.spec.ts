@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parallel, sequence } from '../../../lib/model/flow/parallel.ts';
 import type { Play } from '../../../lib/model/play.ts';
 import type { RoleUse } from '../../../lib/model/role.ts';
 import { Tracker } from '../../../lib/report/track.ts';
+import { othersFirst } from '../../support/latch.ts';
 import { role, Site } from '../site.ts';
 import { action } from '../things.ts';
 
@@ -24,8 +24,8 @@ function waiting(waits: Readonly<Record<string, string>>): Site {
     const name = code.split(' ').at(-1) ?? '';
     const other = waits[name] ?? name;
     begun.add(name);
-    for (let tries = 0; tries < 200 && !begun.has(other); tries += 1) await sleep(10);
-    if (other !== name) await sleep(50);
+    for (let tries = 0; tries < 20 && !begun.has(other); tries += 1) await othersFirst();
+    if (other !== name) await othersFirst();
     return begun.has(other) && name !== 'bad' ? undefined : { code: 1 };
   });
 }

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Answer } from '../../../lib/host/look.ts';
 import type { Fact, Probe } from '../../../lib/model/fact.ts';
 import { defineHandoff } from '../../../lib/model/flow/handoff.ts';
@@ -15,6 +14,7 @@ import { type AheadStep, type Ask, lookAhead } from '../../../lib/run/schedule/l
 import { secret } from '../../../lib/util/secrets/secret.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { knownHost } from '../../known-host.ts';
+import { Latch, othersFirst } from '../../support/latch.ts';
 import { names, role, Site } from '../site.ts';
 import { thing, things, thingType, thingValue } from '../things.ts';
 
@@ -293,11 +293,11 @@ describe('the look-ahead of a play', () => {
           const early = query(hosts, held('a'));
           const late = query(hosts, held('b', { fresh: true }));
           await early;
-          await sleep(5);
+          await othersFirst();
           await late;
           return () => things(1);
         });
-        await sleep(10);
+        await othersFirst();
       } finally {
         process.off('unhandledRejection', note);
       }
@@ -306,9 +306,11 @@ describe('the look-ahead of a play', () => {
 
     it('continues long after its trial run has ended', async () => {
       let calls = 0;
+      const real = new Latch();
       const { site, result } = await between(async ({ hosts, query }) => {
         calls += 1;
-        await sleep(calls === 1 ? 40 : 80);
+        if (calls > 1) real.open();
+        await (calls === 1 ? real.opened : othersFirst());
         await query(hosts, held('x'));
         return () => things(1);
       });
@@ -521,7 +523,7 @@ describe('lookAhead', () => {
       }
     });
     await ahead([endless], ask);
-    await sleep(5);
+    await othersFirst();
     assert.deepEqual(looks, ['h1: get q1', 'h1: get q2', 'h1: get q3']);
     assert.equal(rounds, 4);
   });
@@ -578,9 +580,7 @@ describe('lookAhead', () => {
 
   it('does not wait for a step that waits for something else', async () => {
     const { looks, ask } = answering();
-    const started = performance.now();
     await ahead([step(() => new Promise(() => {})), step(() => laid(...things(1)))], ask);
-    assert.ok(performance.now() - started < 1000);
     assert.deepEqual(looks, ['h1: get t1', 'h2: get t1']);
   });
 });

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { defineHandoff } from '../../../lib/model/flow/handoff.ts';
 import { parallel } from '../../../lib/model/flow/parallel.ts';
@@ -10,6 +9,7 @@ import type { Play } from '../../../lib/model/play.ts';
 import { run } from '../../../lib/run/run.ts';
 import { action as shellAction } from '../../../lib/tasks/commands/action.ts';
 import { sh } from '../../../lib/util/sh.ts';
+import { othersFirst } from '../../support/latch.ts';
 import { role, Site } from '../site.ts';
 import { action, thing } from '../things.ts';
 
@@ -27,7 +27,7 @@ function logged(slow: readonly string[] = [], broken: readonly string[] = []) {
     if (id !== 'apply') return undefined;
     const what = `${host} ${code.split(' ').at(-1)}`;
     log.push(`${what} begins`);
-    await sleep(slow.some((word) => what.includes(word)) ? 150 : 5);
+    await othersFirst(slow.some((word) => what.includes(word)) ? 5 : 1);
     log.push(`${what} ends`);
     return broken.some((word) => what.includes(word)) ? { code: 1 } : undefined;
   });
@@ -69,7 +69,7 @@ describe('parallel', () => {
 
   it('reads a task again after another branch has changed its host', async () => {
     const site = new Site(async (_, { id, code }) => {
-      if (id === 'apply' && code.includes('slow')) await sleep(100);
+      if (id === 'apply' && code.includes('slow')) await othersFirst();
       return undefined;
     });
     const x = thing({ name: 'x', value: 'new' });
@@ -178,12 +178,21 @@ describe('parallel', () => {
 
   it('stops all branches when the run is interrupted', async () => {
     const controller = new AbortController();
-    const { site } = logged(['a', 'b']);
-    const { exitCode } = await site.run([...parallel(play('a'), play('b')), play('c')], {
-      signal: controller.signal,
-      onEvent: ({ type }) => void (type === 'applying' && controller.abort()),
+    const begun: string[] = [];
+    const site = new Site((_, { id, code }) => {
+      if (id !== 'apply') return undefined;
+      if (begun.push(code.slice(-1)) === 2) setImmediate(() => controller.abort());
+      return 'STALL';
     });
+    const plays = [...parallel(play('a'), [play('b'), play('c')]), play('d')];
+    const { exitCode, interrupted } = await site.run(plays, { signal: controller.signal });
     assert.equal(exitCode, 130);
+    assert.deepEqual(begun, ['a', 'b']);
+    assert.deepEqual(
+      interrupted.map(({ task }) => task),
+      ['a', 'b'],
+    );
+    assert.ok(site.host('h1').closed);
   });
 
   it('refuses two branches with plays of the same name', () => {

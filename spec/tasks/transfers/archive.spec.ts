@@ -171,42 +171,42 @@ inEveryShell('archive', (box) => {
     assert.equal(readFileSync(join(want.to, 'app-1/bin/run'), 'utf8'), '1');
   });
 
-  it('converges after a crash at any step, and restores the old directory', async function () {
-    if (!box().canReplaceTools) this.skip();
-    const to = box().path('app');
-    const [one, two] = [pack('1'), pack('2')];
-    const points = [
-      ['mktemp', 1],
-      ['tar', 1],
-      ['chmod', 1],
-      ['mv', 1],
-      ['mv', 2],
-      ['rm', 1],
-      ['rm', 2],
-    ] as const;
-    for (const [step, nth] of points) {
-      for (const when of ['before', 'after'] as const) {
-        await converge(box(), archive({ source: one, sha256: one.sha256, to }));
-        const task = archive({ source: two, sha256: two.sha256, to });
-        box().crashAt(step, when, nth);
-        const { reply: result } = await applyOnce(box(), task);
-        box().remove(step);
-        assert.equal(result?.code, 137, `${step} ${nth} ${when}`);
-        await converge(box(), task);
-        assert.ok(existsSync(join(to, 'app-2')), `${step} ${nth} ${when}`);
-        await converge(box(), archive({ source: one, sha256: one.sha256, to }));
-        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app', 'var'], `${step} ${nth} ${when}`);
+  if (box.canReplaceTools)
+    it('converges after a crash at any step, and restores the old directory', async () => {
+      const to = box().path('app');
+      const [one, two] = [pack('1'), pack('2')];
+      const points = [
+        ['mktemp', 1],
+        ['tar', 1],
+        ['chmod', 1],
+        ['mv', 1],
+        ['mv', 2],
+        ['rm', 1],
+        ['rm', 2],
+      ] as const;
+      for (const [step, nth] of points) {
+        for (const when of ['before', 'after'] as const) {
+          await converge(box(), archive({ source: one, sha256: one.sha256, to }));
+          const task = archive({ source: two, sha256: two.sha256, to });
+          box().crashAt(step, when, nth);
+          const { reply: result } = await applyOnce(box(), task);
+          box().remove(step);
+          assert.equal(result?.code, 137, `${step} ${nth} ${when}`);
+          await converge(box(), task);
+          assert.ok(existsSync(join(to, 'app-2')), `${step} ${nth} ${when}`);
+          await converge(box(), archive({ source: one, sha256: one.sha256, to }));
+          assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app', 'var'], `${step} ${nth} ${when}`);
+        }
       }
-    }
-    const interrupted = archive({ source: two, sha256: two.sha256, to });
-    box().crashAt('mv', 'after', 1);
-    await applyOnce(box(), interrupted);
-    box().remove('mv');
-    const { apply } = await look(box(), interrupted);
-    box().standIn('tar', 'exit 2');
-    await box().run(apply().script, { setE: true });
-    assert.ok(existsSync(join(to, 'app-1')), 'the old directory was not restored');
-  });
+      const interrupted = archive({ source: two, sha256: two.sha256, to });
+      box().crashAt('mv', 'after', 1);
+      await applyOnce(box(), interrupted);
+      box().remove('mv');
+      const { apply } = await look(box(), interrupted);
+      box().standIn('tar', 'exit 2');
+      await box().run(apply().script, { setE: true });
+      assert.ok(existsSync(join(to, 'app-1')), 'the old directory was not restored');
+    });
 });
 
 describe('archive from a URL', () => {
@@ -246,15 +246,15 @@ describe('archive from a URL', () => {
       });
     }
 
-    it('fails with a clear message without curl and wget', async function () {
-      if (!box().canReplaceTools) this.skip();
-      const task = archive({
-        source: { url: `${base}/a.tar` },
-        sha256: packed.sha256,
-        to: box().path('app'),
+    if (box.canReplaceTools)
+      it('fails with a clear message without curl and wget', async () => {
+        const task = archive({
+          source: { url: `${base}/a.tar` },
+          sha256: packed.sha256,
+          to: box().path('app'),
+        });
+        const { reply: result } = await applyOnce(box(), task);
+        assert.match(result?.stderr ?? '', /the host has neither curl nor wget/);
       });
-      const { reply: result } = await applyOnce(box(), task);
-      assert.match(result?.stderr ?? '', /the host has neither curl nor wget/);
-    });
   });
 });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { mock } from 'node:test';
 import { parseInventory } from '../../../../lib/inventory/load.ts';
 import { PlayError } from '../../../../lib/util/errors.ts';
+import { Latch, othersFirst } from '../../../support/latch.ts';
 import { Site } from '../../site.ts';
 import { things } from '../../things.ts';
 
@@ -28,8 +29,10 @@ describe('connecting to more hosts than --forks', () => {
 
   it('does not wait for silent hosts one after the other', async () => {
     const site = new Site();
+    const last = new Latch();
     const top = await most(site, async (host) => {
-      await sleep(3000);
+      if (host === 'h10') last.open();
+      await last.opened;
       if (host !== 'h10') throw new PlayError({ kind: 'unreachable', what: 'timed out' });
     });
     assert.equal(top, 10);
@@ -42,6 +45,11 @@ describe('connecting to more hosts than --forks', () => {
   });
 
   it('keeps the limit while hosts answer, also slowly', async () => {
-    assert.equal(await most(new Site(), () => sleep(600)), 2);
+    mock.timers.enable({ apis: ['setInterval'] });
+    try {
+      assert.equal(await most(new Site(), () => othersFirst().then(() => mock.timers.tick(600))), 2);
+    } finally {
+      mock.timers.reset();
+    }
   });
 });

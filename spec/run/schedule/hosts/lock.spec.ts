@@ -1,15 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,6 +10,7 @@ import { parseInventory } from '../../../../lib/inventory/load.ts';
 import type { RunEvent } from '../../../../lib/model/results/events.ts';
 import { type RunResult, run } from '../../../../lib/run/run.ts';
 import { APPLIES, cuttable, rebasedLocal } from '../../../host/hosts.ts';
+import { Latch, whileExists } from '../../../support/latch.ts';
 
 const inventory = parseInventory('all: {children: {web: {hosts: {h1: , h2: , h3: }}}}', 'hosts.yml');
 
@@ -36,6 +29,8 @@ describe('the lock of a playbook', () => {
   interface Started {
     readonly result: Promise<RunResult>;
     readonly events: RunEvent[];
+    /** Resolves when the task has written its word. */
+    readonly atWork: Promise<void>;
   }
 
   /** Starts a run that writes `word` into the log, on hosts that share this machine's file system. */
@@ -44,7 +39,9 @@ describe('the lock of a playbook', () => {
     {
       lock,
       host = 'h2',
-      seconds = 0,
+      holds = false,
+      fails = false,
+      onEvent,
       check = false,
       deaf = false,
       wait = false,
@@ -54,7 +51,10 @@ describe('the lock of a playbook', () => {
     }: Options = {},
   ): Started {
     const events: RunEvent[] = [];
-    const write = action({ title: 'write', run: sh`echo ${word} >>${log}; sleep ${seconds}` });
+    const atWork = new Latch();
+    if (holds) writeFileSync(join(folder, 'hold'), '');
+    const then = holds ? whileExists(join(folder, 'hold')) : sh`${String(!fails)}`;
+    const write = action({ title: 'write', run: sh`echo ${word} >>${log}; echo written; ${then}` });
     const result = run(
       {
         lock: lock ?? { name: 'spec', hosts: 'h1' },
@@ -67,7 +67,11 @@ describe('the lock of a playbook', () => {
         ...(signal ? { signal } : {}),
         playbookName: `${word}.ts`,
         reconnectSeconds: 0,
-        onEvent: (event) => void events.push(event),
+        onEvent: (event) => {
+          events.push(event);
+          if (event.type === 'output') atWork.open();
+          onEvent?.(event);
+        },
         connect: async ({ name }) => {
           if (deaf && name === 'h1') throw new Error('no route');
           if (name === slow) await sleep(500);
@@ -83,13 +87,15 @@ describe('the lock of a playbook', () => {
         },
       },
     );
-    return { result, events };
+    return { result, events, atWork: atWork.opened };
   }
   interface Options {
     readonly lock?: Lock;
     readonly host?: string;
-    /** How long the task takes. A value that is not a number makes it fail. */
-    readonly seconds?: number | string;
+    /** The task lasts until `release`, or until the test ends. */
+    readonly holds?: boolean;
+    readonly fails?: boolean;
+    readonly onEvent?: (event: RunEvent) => void;
     readonly check?: boolean;
     readonly wait?: boolean;
     /** A host that connects later than the others. */
@@ -103,10 +109,7 @@ describe('the lock of a playbook', () => {
   const written = () => readFileSync(log, 'utf8').trim().split('\n');
   const reasons = ({ events }: Started) =>
     events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join();
-  async function atWork({ events }: Started): Promise<void> {
-    for (let i = 0; i < 500 && !events.some(({ type }) => type === 'applying'); i++)
-      await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  const release = () => rmSync(join(folder, 'hold'), { force: true });
 
   it('lets two waiting runs take turns, even if each reaches another host first', async () => {
     const lock = { name: 'spec', hosts: 'h1,h2' };
@@ -115,32 +118,32 @@ describe('the lock of a playbook', () => {
   }).timeout(30_000);
 
   it('prevents a second run, and reports who holds it, from where and since when', async () => {
-    const first = start('first', { seconds: 3 });
-    await atWork(first);
+    const first = start('first', { holds: true });
+    await first.atWork;
     const second = start('second');
     assert.equal((await second.result).exitCode, 2);
     assert.match(
       reasons(second),
       /\S+@\S+ runs first\.ts \(process \d+\), since 20\d\d-.*released when that run ends/,
     );
+    release();
     assert.equal((await first.result).exitCode, 0);
     assert.deepEqual(written(), ['first']);
     assert.equal((await start('third').result).exitCode, 0);
     assert.deepEqual(written(), ['first', 'third']);
   });
 
-  /** Loses a run, as by SIGKILL, while its script on h2 continues for some seconds. */
-  async function lost(seconds: number): Promise<void> {
+  /** Loses a run, as by SIGKILL, while its script on h2 continues. */
+  async function lost(): Promise<void> {
     const cut = new AbortController();
-    const first = start('first', { seconds, cut: cut.signal });
-    await atWork(first);
-    for (let i = 0; i < 500 && !existsSync(log); i++) await new Promise((resolve) => setTimeout(resolve, 10));
+    const first = start('first', { holds: true, cut: cut.signal });
+    await first.atWork;
     cut.abort();
     assert.equal((await first.result).exitCode, 4);
   }
 
   it('stays in effect while a script of a lost run is running on a host of the next run, and names it', async () => {
-    await lost(4);
+    await lost();
     const second = start('second');
     assert.equal((await second.result).exitCode, 2);
     assert.match(
@@ -148,12 +151,14 @@ describe('the lock of a playbook', () => {
       /h2: an earlier run with this lock is still changing the host: "write" of first\.ts, run by \S+@\S+ \(process \d+\), since 20\d\d-\S+; process \d+ on the host; wait .* kill -TERM -\d+/,
     );
     assert.deepEqual(written(), ['first']);
-    assert.equal((await start('third', { wait: true }).result).exitCode, 0);
+    // The warning says that it waits.
+    const onEvent = ({ type }: RunEvent) => type === 'warning' && release();
+    assert.equal((await start('third', { wait: true, onEvent }).result).exitCode, 0);
     assert.deepEqual(written(), ['first', 'third']);
   });
 
   it('stays in effect also if the script is running on a host of the lock', async () => {
-    await lost(4);
+    await lost();
     const second = start('second', { lock: { name: 'spec', hosts: 'h1,h2' }, host: 'h3' });
     assert.equal((await second.result).exitCode, 2);
     assert.match(reasons(second), /h2: an earlier run with this lock is still changing the host/);
@@ -161,16 +166,17 @@ describe('the lock of a playbook', () => {
   });
 
   it('does not prevent runs without the host of such a script', async () => {
-    await lost(3);
+    await lost();
     assert.equal((await start('second', { host: 'h3' }).result).exitCode, 0);
     assert.deepEqual(written(), ['first', 'second']);
   });
 
   it('does not prevent a run with another lock', async () => {
-    const first = start('first', { seconds: 2 });
-    await atWork(first);
+    const first = start('first', { holds: true });
+    await first.atWork;
     const other = start('other', { lock: { name: 'another', hosts: 'h1' }, host: 'h3' });
     assert.equal((await other.result).exitCode, 0);
+    release();
     await first.result;
     assert.deepEqual(written(), ['first', 'other']);
   });
@@ -180,8 +186,8 @@ describe('the lock of a playbook', () => {
     writeFileSync(join(folder, 'canary'), 'keep');
     symlinkSync(join(folder, 'canary'), join(folder, 'h1/ts-play-spec'));
     const cut = new AbortController();
-    const first = start('first', { seconds: 60, signal: cut.signal });
-    await atWork(first);
+    const first = start('first', { holds: true, signal: cut.signal });
+    await first.atWork;
     const second = start('second', { host: 'h3' });
     await second.result;
     assert.match(reasons(second), /runs first\.ts/);
@@ -202,16 +208,17 @@ describe('the lock of a playbook', () => {
   });
 
   it('is released after a failed run', async () => {
-    assert.equal((await start('first', { seconds: 'x' }).result).exitCode, 2);
+    assert.equal((await start('first', { fails: true }).result).exitCode, 2);
     assert.equal((await start('second').result).exitCode, 0);
   });
 
   it('is ignored in check mode', async () => {
-    const first = start('first', { seconds: 2 });
-    await atWork(first);
+    const first = start('first', { holds: true });
+    await first.atWork;
     const check = start('check', { check: true });
     assert.equal((await check.result).exitCode, 0);
     assert.equal(reasons(check), '');
+    release();
     await first.result;
     assert.deepEqual(written(), ['first']);
   });

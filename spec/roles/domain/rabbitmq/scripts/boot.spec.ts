@@ -113,24 +113,24 @@ fi`,
     assert.deepEqual(done(), ['stop']);
   });
 
-  it('does not stop a broker that does not finish its boot, and shows its log', async function () {
-    if (!box().canReplaceTools) this.skip();
-    unit(BOOTS);
-    members('rabbit@broker1');
-    put(
-      'var/log/rabbitmq/rabbit@broker1.log',
-      '2026-11-24 23:46:29.807723+00:00 [info] <0.216.0> starting Ra system: coordination\n\n',
-    );
-    put('now', '1000');
-    box().standIn('date', 'cd @ROOT@; n=$(($(cat now) + 100)); echo "$n" >now; echo "$n"');
-    const { code, stderr } = await box().run(stopUnit, { setE: true });
-    assert.equal(code, 1);
-    assert.match(
-      stderr,
-      /rabbit@broker1 is still booting after 240 s.* Run this again when it is up\. The last lines of .*rabbit@broker1\.log:\ninfo: starting Ra system: coordination$/,
-    );
-    assert.deepEqual(done(), ['wait', 'wait']);
-  });
+  if (box.canReplaceTools)
+    it('does not stop a broker that does not finish its boot, and shows its log', async () => {
+      unit(BOOTS);
+      members('rabbit@broker1');
+      put(
+        'var/log/rabbitmq/rabbit@broker1.log',
+        '2026-11-24 23:46:29.807723+00:00 [info] <0.216.0> starting Ra system: coordination\n\n',
+      );
+      put('now', '1000');
+      box().standIn('date', 'cd @ROOT@; n=$(($(cat now) + 100)); echo "$n" >now; echo "$n"');
+      const { code, stderr } = await box().run(stopUnit, { setE: true });
+      assert.equal(code, 1);
+      assert.match(
+        stderr,
+        /rabbit@broker1 is still booting after 240 s.* Run this again when it is up\. The last lines of .*rabbit@broker1\.log:\ninfo: starting Ra system: coordination$/,
+      );
+      assert.deepEqual(done(), ['wait', 'wait']);
+    });
 });
 
 describe('the code that stops a broker', () => {

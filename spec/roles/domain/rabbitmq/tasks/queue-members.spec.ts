@@ -47,32 +47,32 @@ inEveryShell('a member of a queue', (box) => {
     );
   });
 
-  it("is tried several times, and then fails with the broker's error", async () => {
-    if (!box().canReplaceTools) return;
-    runuser('echo no leader >&2; exit 1');
-    const { code, stderr } = await box().run(
-      addMember({ type: 'quorum', vhost: '/', name: 'q' }, 'rabbit@d'),
-      { setE: true },
-    );
-    assert.equal(code, 1);
-    assert.match(stderr, /no leader/);
-  });
+  if (box.canReplaceTools)
+    it("is tried several times, and then fails with the broker's error", async () => {
+      runuser('echo no leader >&2; exit 1');
+      const { code, stderr } = await box().run(
+        addMember({ type: 'quorum', vhost: '/', name: 'q' }, 'rabbit@d'),
+        { setE: true },
+      );
+      assert.equal(code, 1);
+      assert.match(stderr, /no leader/);
+    });
 
-  it('is added to many quorum queues at once, and tried again when the tool reports an error for one of them', async () => {
-    if (!box().canReplaceTools) return;
-    runuser('printf "vhost\\tname\\tsize\\tresult\\n"');
-    const planned = ['a.b', 'c'].map((name) => ({ queue: queue({ name, vhost: 'v' }), node: 'rabbit@d' }));
-    const script = lines(...addMembers(planned));
-    assert.equal((await box().run(script, { setE: true })).code, 0);
-    assert.deepEqual(words(), [
-      '-q grow rabbit@d all --vhost-pattern ^v$ --queue-pattern ^(a\\.b|c)$ --errors-only',
-    ]);
-    runuser('printf "vhost\\tname\\tsize\\tresult\\n/\\tq\\t4\\terror: {error,non_stable_members}\\n"');
-    const { code, stderr } = await box().run(script, { setE: true });
-    assert.equal(code, 1);
-    assert.match(stderr, /non_stable_members/);
-    assert.equal(words().length, 5);
-  });
+  if (box.canReplaceTools)
+    it('is added to many quorum queues at once, and tried again when the tool reports an error for one of them', async () => {
+      runuser('printf "vhost\\tname\\tsize\\tresult\\n"');
+      const planned = ['a.b', 'c'].map((name) => ({ queue: queue({ name, vhost: 'v' }), node: 'rabbit@d' }));
+      const script = lines(...addMembers(planned));
+      assert.equal((await box().run(script, { setE: true })).code, 0);
+      assert.deepEqual(words(), [
+        '-q grow rabbit@d all --vhost-pattern ^v$ --queue-pattern ^(a\\.b|c)$ --errors-only',
+      ]);
+      runuser('printf "vhost\\tname\\tsize\\tresult\\n/\\tq\\t4\\terror: {error,non_stable_members}\\n"');
+      const { code, stderr } = await box().run(script, { setE: true });
+      assert.equal(code, 1);
+      assert.match(stderr, /non_stable_members/);
+      assert.equal(words().length, 5);
+    });
 
   it('is removed from all queues at once, with queue names that are never run as code', async () => {
     runuser("cat >>@ROOT@/stdin; echo '{ok, ts_play_done}'");
@@ -90,12 +90,12 @@ inEveryShell('a member of a queue', (box) => {
     );
   });
 
-  it('is not removed when the broker refuses it', async () => {
-    if (!box().canReplaceTools) return;
-    runuser(`echo '{ok, "TS-PLAY FAILED: last_stream_member"}'`);
-    const queue = { type: 'stream', vhost: '/', name: 'q' };
-    const { code, stderr } = await box().run(removeMembers([queue], 'rabbit@d'), { setE: true });
-    assert.equal(code, 1);
-    assert.match(stderr, /last_stream_member/);
-  });
+  if (box.canReplaceTools)
+    it('is not removed when the broker refuses it', async () => {
+      runuser(`echo '{ok, "TS-PLAY FAILED: last_stream_member"}'`);
+      const queue = { type: 'stream', vhost: '/', name: 'q' };
+      const { code, stderr } = await box().run(removeMembers([queue], 'rabbit@d'), { setE: true });
+      assert.equal(code, 1);
+      assert.match(stderr, /last_stream_member/);
+    });
 });
