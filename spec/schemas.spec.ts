@@ -12,7 +12,12 @@ interface Exported {
 
 /** Runs don't check schemas, which saves time, so this spec does. */
 describe('the schemas', () => {
-  const ajv = new Ajv({ strict: true, allowUnionTypes: true, formats: { secret: true }, keywords: ['formerly'] });
+  const ajv = new Ajv({
+    strict: true,
+    allowUnionTypes: true,
+    formats: { secret: true },
+    keywords: ['formerly'],
+  });
 
   it('of the inventory are valid', () => {
     assert.ok(ajv.compile(inventorySchema)({ all: { hosts: { web1: null } } }));

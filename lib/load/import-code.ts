@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { createJiti } from 'jiti';
+import { createJiti, type Jiti } from 'jiti';
 import * as library from '../index.ts';
 import { inputError, type Place, PlayError, reasonOf } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
@@ -40,7 +40,7 @@ export async function importCode(
   const jiti = loaderFor(path, cacheDir, modules);
   const load = last.then(() =>
     withPrivateCode(cacheDir, () =>
-      afresh(jiti.cache, () => loader().whileLoading(path, () => jiti.import<{ default?: unknown }>(path))),
+      afresh(jiti.cache, () => loader().whileLoading(path, () => importNow(jiti, path))),
     ),
   );
   last = load.catch(() => {});
@@ -48,6 +48,18 @@ export async function importCode(
     throw thrownBy(thrown, path, what, ['ts-play', ...Object.keys(modules)]);
   });
   return { exported: loaded.default, files: [...new Set([path, ...filesOfRun()])] };
+}
+
+/** The first text of each file in JavaScript. */
+const firstTexts = new Map<string, string>();
+
+/** Node.js never forgets an ES module that it has loaded itself, so an edited one is compiled like TypeScript. */
+async function importNow(jiti: Jiti, path: string): Promise<{ readonly default?: unknown }> {
+  if (isTypeScript(path)) return jiti.import(path);
+  const text = readFileSync(path, 'utf8');
+  if (!firstTexts.has(path)) firstTexts.set(path, text);
+  if (firstTexts.get(path) === text) return jiti.import(path);
+  return jiti.evalModule(text, { filename: path, async: true, forceTranspile: true }) as object;
 }
 
 /** Modules are cached for the whole process. Those of other runs are forgotten first: their files may have changed. */

@@ -5,13 +5,20 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 /** The values of a run, by the function that makes each. */
 type Scope = WeakMap<() => unknown, unknown>;
 
-const storage = new AsyncLocalStorage<Scope>();
+interface Scopes {
+  readonly storage: AsyncLocalStorage<Scope>;
+  ofProcess?: Scope | undefined;
+}
+
+/** All copies of the library agree on the current run: a role or a playbook in JavaScript may import its own. */
+const KEY = Symbol.for('ts-play.run-scope.1');
+const scopes: Scopes = Reflect.get(globalThis, KEY) ?? { storage: new AsyncLocalStorage() };
+Reflect.defineProperty(globalThis, KEY, { value: scopes });
 const outside: Scope = new WeakMap();
-let ofProcess = outside;
 
 /** Identifies the current run. All code outside of runs shares one. */
 export function currentScope(): Scope {
-  return storage.getStore() ?? ofProcess;
+  return scopes.storage.getStore() ?? scopes.ofProcess ?? outside;
 }
 
 /** Whether the calling code is part of a run. */
@@ -31,15 +38,15 @@ export function perRun<T>(make: () => T): () => T {
 
 /** Calls `work` as a run of its own. */
 export function inNewScope<T>(work: () => T): T {
-  return storage.run(new WeakMap(), work);
+  return scopes.storage.run(new WeakMap(), work);
 }
 
 /** Makes the whole process one run. This includes its handlers of uncaught errors, and costs nothing for each promise. */
 export async function inProcessScope<T>(work: () => Promise<T>): Promise<T> {
-  ofProcess = new WeakMap();
+  scopes.ofProcess = new WeakMap();
   try {
     return await work();
   } finally {
-    ofProcess = outside;
+    scopes.ofProcess = undefined;
   }
 }

@@ -64,7 +64,10 @@ export default definePlaybook({ plays: [{ name: 'site', hosts: 'all', tasks: ({ 
   it('serve the shipped scale-out, here with a cluster that is down', async () => {
     mkdirSync(place.path('cluster/group_vars'));
     place.write({
-      'cluster/inventory.yml': readFileSync(join(packageRoot, 'inventory/lab.yml'), 'utf8'),
+      'cluster/inventory.yml': readFileSync(join(packageRoot, 'inventory/lab.yml'), 'utf8').replaceAll(
+        /^.*(lab_name|_source|_sha256):.*\n/gm,
+        '',
+      ),
       'cluster/group_vars/all.yml':
         'lab_name: never-up\nhaproxy_install: package\nkeepalived_install: package\n',
     });

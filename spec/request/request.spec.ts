@@ -50,6 +50,13 @@ export default { name: word, plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }
     assert.deepEqual((await prepare(playbook, options)).plays[0]?.hosts, ['here']);
   });
 
+  it('loads an edited ES module again', async () => {
+    for (const name of ['one', 'two', 'three']) {
+      place.write({ 'own.mjs': `export default { name: '${name}', plays: [] };` });
+      assert.equal((await loadPlaybook(place.path('own.mjs'))).name, name);
+    }
+  });
+
   it('is stored without secrets, and resumed only with them', async () => {
     const vars = { name: 'no/such', token: 'tok-123456' };
     const { journal } = await runRequest({ ...request, vars, extraVars: ['token=tok-overridden'] });

@@ -2,7 +2,7 @@
 import { currentScope, perRun } from '../../util/run-scope.ts';
 import { Script } from '../../util/sh.ts';
 
-const origin: unique symbol = Symbol('origin');
+const origin: unique symbol = Symbol.for('ts-play.task.origin.1');
 /** How deep in the arguments scripts are searched: `[{ notify: [{ script }] }]`. */
 const DEPTH = 4;
 

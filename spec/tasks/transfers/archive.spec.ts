@@ -224,9 +224,9 @@ describe('archive from a URL', () => {
   after(() => server.close());
 
   inEveryShell('downloaded on the host', (box) => {
-    for (const tool of ['curl', 'wget']) {
+    for (const tool of box.canReplaceTools ? ['curl', 'wget'] : ['curl']) {
       it(`with ${tool}`, async function () {
-        if (!box().allow(tool) || (tool === 'wget' && !box().canReplaceTools)) this.skip();
+        if (!box().allow(tool)) this.skip();
         const to = box().path('app');
         await converge(
           box(),

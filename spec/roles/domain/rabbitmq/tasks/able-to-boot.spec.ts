@@ -95,8 +95,8 @@ inEveryShell('a broker that cannot boot', (box) => {
       .filter(([name, verb = '']) => name === 'systemctl' && /^(stop|start)$/.test(verb))
       .map(([, verb]) => verb);
 
-  beforeEach(function () {
-    if (!box().canReplaceTools) this.skip();
+  if (!box.canReplaceTools) return;
+  beforeEach(() => {
     machine(box());
     put(`${folder}/cluster_nodes.config`, '{[rabbit@mq1],[rabbit@mq1]}.\n');
     put(`${folder}/nodes_running_at_shutdown`, '[rabbit@mq1].\n');
