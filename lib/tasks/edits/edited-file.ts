@@ -65,7 +65,7 @@ export function ifMissing(
   return create ? 'create' : 'ask for create';
 }
 
-interface EditType<Want> extends TaskType<Want, HostText> {
+export interface EditType<Want> extends TaskType<Want, HostText> {
   apply(want: Want, changes: readonly Change[], state: HostText): Script;
 }
 

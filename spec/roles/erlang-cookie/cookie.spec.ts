@@ -58,7 +58,7 @@ inEveryShell('the Erlang cookie', (box) => {
       .map(([, verb]) => verb);
   const seen = (verb: string) => readFileSync(box().path(`cookie-at-${verb}`), 'utf8').trim();
 
-    // The spec replaces the tools for owners and systemd, which is not possible in every sandbox.
+  // The spec replaces the tools for owners and systemd, which is not possible in every sandbox.
   if (!box.canReplaceTools) return;
   beforeEach(() => {
     machine(box());
