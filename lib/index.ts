@@ -81,7 +81,15 @@ export {
 } from './model/play.ts';
 export { predicted } from './model/resources/predicted.ts';
 export type { Properties, PropertiesOf, Resource, ResourceKinds } from './model/resources/resource.ts';
-export type { EventError, HostRecap, Listener, RunEvent, Status, TaskRef } from './model/results/events.ts';
+export type {
+  EventError,
+  HostRecap,
+  Listener,
+  RunEvent,
+  Status,
+  TaskRef,
+  Transfer,
+} from './model/results/events.ts';
 export type { Finding, Severity, Spot } from './model/results/finding.ts';
 export type { RunRequest } from './model/results/run-request.ts';
 export {

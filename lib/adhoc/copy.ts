@@ -1,14 +1,10 @@
-import { lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
-import { basename, join, posix, resolve } from 'node:path';
+import { statSync } from 'node:fs';
+import { basename, posix, resolve } from 'node:path';
 import type { Playbook } from '../model/play.ts';
 import type { Task } from '../model/task.ts';
-import { directory } from '../tasks/files/directory.ts';
 import { type Attributes, file } from '../tasks/files/file.ts';
-import { link } from '../tasks/files/link.ts';
+import { tree } from '../tasks/transfers/tree.ts';
 import { inputError, messageOf } from '../util/errors.ts';
-
-/** More entries of a folder are refused: each one is a task. */
-export const MAX_ENTRIES = 2000;
 
 /** What to copy to each host. */
 export interface Copy extends Attributes {
@@ -46,32 +42,13 @@ function copyTasks({ from, to, backup, ...attributes }: Copy): readonly Task[] {
   try {
     if (stats.isDirectory()) {
       const target = from.endsWith('/') ? to : posix.join(to, basename(source));
-      return folderTasks(source, target, attributes);
+      return [tree({ ...attributes, source, path: target, follow: true, backup })];
     }
     const path = to.endsWith('/') ? posix.join(to, basename(source)) : to;
     return [fileTask(source, path, attributes, backup)];
   } catch (thrown) {
     throw inputError(messageOf(thrown));
   }
-}
-
-function folderTasks(source: string, target: string, attributes: Attributes): readonly Task[] {
-  const { owner, group } = attributes;
-  const folder = (path: string) => directory({ path, owner, group });
-  const names = readdirSync(source, { recursive: true, encoding: 'utf8' }).sort();
-  if (names.length > MAX_ENTRIES) {
-    throw new Error(
-      `${source} has ${names.length} entries, but copy sends at most ${MAX_ENTRIES}: pack it first`,
-    );
-  }
-  const entries = names.map((name) => {
-    const from = join(source, name);
-    const path = posix.join(target, name);
-    const stats = lstatSync(from);
-    if (stats.isDirectory()) return folder(path);
-    return stats.isSymbolicLink() ? link({ path, to: readlinkSync(from) }) : fileTask(from, path, attributes);
-  });
-  return [folder(target), ...entries];
 }
 
 /** A program stays a program: without a mode, the copy of an executable file is executable. */

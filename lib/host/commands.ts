@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { PassThrough } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { onAbort } from '../connection/abort.ts';
 import type { CommandOptions, Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
+import { type Transfer } from '../model/results/events.ts';
 import type { Upload } from '../model/task.ts';
 import { PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
@@ -19,6 +20,11 @@ import { receiveScript } from './uploads.ts';
 const IDLE_SECONDS = 120;
 /** The fewest bytes that a host hashes in a second: it is silent meanwhile. */
 const HASHED_PER_SECOND = 5_000_000;
+/** The bytes that an upload reads at once. */
+const CHUNK = 256 * 1024;
+/** From which size on an upload reports its progress, and how often. */
+const SHOWN_BYTES = 4_000_000;
+const STEPS = 50;
 
 /** How a command ended that read or wrote a file. */
 interface FileResult {
@@ -116,14 +122,30 @@ export class HostCommands {
   }
 
   /** Copies a file of the controller into a folder for uploads on the host, and verifies its checksum there. */
-  async upload(upload: Upload, folder: string): Promise<FileResult> {
+  async upload(
+    upload: Upload,
+    folder: string,
+    onTransfer?: (transfer: Transfer) => void,
+  ): Promise<FileResult> {
     const errors: Buffer[] = [];
-    const file = createReadStream(upload.from);
-    const isSending = grows(() => file.bytesRead);
+    let sent = 0;
+    const counted = async function* () {
+      const total = upload.made?.size ?? (await stat(upload.from)).size;
+      const step = () => Math.floor((STEPS * sent) / total);
+      for await (const chunk of upload.made?.chunks() ??
+        createReadStream(upload.from, { highWaterMark: CHUNK })) {
+        yield chunk;
+        const before = step();
+        sent += chunk.length;
+        if (total >= SHOWN_BYTES && step() > before) onTransfer?.({ sent, total });
+      }
+    };
+    const file = Readable.from(counted(), { highWaterMark: 1 });
+    const isSending = grows(() => sent);
     let silent = 0;
     const isHashing = () => {
       silent += IDLE_SECONDS;
-      return silent < file.bytesRead / HASHED_PER_SECOND;
+      return silent < sent / HASHED_PER_SECOND;
     };
     const code = await this.#run(
       receiveScript(upload, folder),

@@ -1,4 +1,5 @@
 import type { Reply } from '../model/fact.ts';
+import { type Transfer } from '../model/results/events.ts';
 import type { Apply } from '../model/task.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
@@ -29,6 +30,7 @@ export interface ApplyOptions {
   readonly before?: Script | undefined;
   /** The changes that follow this one in its batch. */
   readonly series?: Series;
+  readonly onTransfer?: (transfer: Transfer) => void;
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
 }
 

@@ -144,7 +144,7 @@ export class HostSession {
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
-    const { apply, as, before, series } = options;
+    const { apply, as, before, series, onTransfer } = options;
     const title = series ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
     const onLine = this.#linesOfApply(options);
     const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (series ? SERIES_SECONDS : 0);
@@ -158,13 +158,13 @@ export class HostSession {
     this.#countChange();
     try {
       const options: ChangeOptions = { record, identify, onLine };
-      if (uploads.length > 0) folder = await this.#upload({ uploads, as }, options);
+      if (uploads.length > 0) folder = await this.#upload({ uploads, as }, options, onTransfer);
       const steps: Part[] = [
         ...(folder?.handOver ?? []),
         ...(before ? [{ id: 'before', script: before, apply: true }] : []),
         { id: 'apply', script: folder?.resolve(apply.script) ?? apply.script, as, apply: true },
       ];
-      const all = [...steps, ...(series?.parts ?? []), ...look.parts];
+      const all = [...steps, ...(series?.parts ?? folder?.removal ?? []), ...look.parts];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined
@@ -174,6 +174,7 @@ export class HostSession {
       if (result === undefined) return { reply: { code: 0, stdout: '', stderr: '' }, answers: [] };
       const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
+      if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;
       look.read(result);
       return { reply, answers: look.answers, cut: cutIn(result) };
     } catch (thrown) {
@@ -206,12 +207,16 @@ export class HostSession {
   }
 
   /** Copies files to a new folder on the host, again from the beginning after a lost connection. @returns the folder */
-  async #upload(delivery: Delivery, options: ChangeOptions): Promise<UploadFolder> {
+  async #upload(
+    delivery: Delivery,
+    options: ChangeOptions,
+    onTransfer: ApplyOptions['onTransfer'],
+  ): Promise<UploadFolder> {
     for (let losses = 0; ; losses += 1) {
       const folder = await claimFolder(this.#changes, delivery, options, this.lookSeconds);
       try {
         for (const upload of delivery.uploads) {
-          const { code, stderr } = await this.#commands.upload(upload, folder.path);
+          const { code, stderr } = await this.#commands.upload(upload, folder.path, onTransfer);
           if (code !== 0) throw this.#batches.failed(`can't upload ${upload.from}`, stderr);
         }
         return folder;

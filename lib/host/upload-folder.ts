@@ -21,6 +21,8 @@ export interface UploadFolder {
   readonly path: string;
   /** What must run before the apply, so that its user has the files. */
   readonly handOver: readonly Part[];
+  /** What removes the files after the apply. If it has not run, `tidy` must. */
+  readonly removal: readonly Part[];
   /** The script with the real paths of the files. */
   resolve(script: Script): Script;
   /** Removes the files, also after a failure or an interrupt. If that fails, a later run removes them. */
@@ -61,6 +63,7 @@ export async function claimFolder(
             },
             { ...remove, apply: true },
           ],
+    removal: inner === undefined ? [remove] : removeCopy,
     // An in-memory host has no folders.
     resolve: (script) =>
       path === ''

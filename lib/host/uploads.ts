@@ -1,5 +1,6 @@
 import { sweep, UPLOADS } from '../model/host-state.ts';
 import type { Upload } from '../model/task.ts';
+import { HASH_STDIN } from '../util/files/host-hash.ts';
 import { lines, quote, type Script, sh } from '../util/sh.ts';
 
 /** The path of an upload in a folder. */
@@ -32,13 +33,15 @@ echo "$folder"`,
 export function receiveScript(upload: Upload, folder: string): Script {
   const { sha256 } = upload;
   const to = pathIn(folder, upload);
+  const verify = sh`sum=$(${HASH_STDIN} <${`${to}.part`})
+sum=\${sum%% *}
+[ "$sum" = ${sha256} ] || { echo "sha256 is $sum, not ${sha256}" >&2; exit 1; }`;
   // dash runs no EXIT trap when a signal ends it, so each signal has a trap that exits. SIGPIPE is ignored.
   return sh`umask 077
 trap '' PIPE; trap 'exit 129' HUP; trap 'exit 130' INT; trap 'exit 143' TERM
 trap ${`rm -rf -- ${quote(folder)}`} EXIT
 cat >${`${to}.part`} || exit 1
-sum=$(sha256sum <${`${to}.part`} | cut -d" " -f1)
-[ "$sum" = ${sha256} ] || { echo "sha256 is $sum, not ${sha256}" >&2; exit 1; }
+${upload.isVerifiedByScript ? sh`:` : verify}
 mv -fT ${`${to}.part`} ${to} || exit 1
 trap - EXIT`;
 }

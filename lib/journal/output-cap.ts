@@ -38,6 +38,7 @@ export class OutputCap {
 
   take({ at, event }: RecordedEvent): void {
     if (event.type === 'output') {
+      if (event.transfer) return;
       this.#add({ at, event: { ...event, line: this.#cut(event.line, LIMITS.outputLine) } });
       return;
     }

@@ -37,6 +37,10 @@ export interface Upload {
   readonly from: string;
   /** The hex sha256 that the file must have, on the controller and on the host. */
   readonly sha256: string;
+  /** The script verifies what it makes of the file. Then `sha256` only names it. */
+  readonly isVerifiedByScript?: true;
+  /** Bytes that are made while they are sent, in place of the file. */
+  readonly made?: { readonly size: number; chunks(): Iterable<Uint8Array> };
 }
 
 /** The script that makes a change, and the files that it needs. */
@@ -44,6 +48,8 @@ export interface Apply {
   readonly script: Script;
   /** When the script starts, each file is on the host at its {@link uploadedPath}, and its checksum was verified. */
   readonly uploads?: readonly Upload[];
+  /** Replaces the fact's script directly after the change, so that it does not repeat a slow check of the script. */
+  readonly probe?: Script;
   /**
    * For a script that restarts the host: how long that may take, in seconds. The run waits until the host has started again,
    * and connects again.

@@ -74,6 +74,7 @@ class AdHocView {
   of(event: RunEvent): readonly Line[] {
     this.#summary.take(event);
     if (event.type === 'output') {
+      if (event.transfer) return [];
       const style = event.stream === 'stdout' ? 'cyan' : 'yellow';
       return [{ to: event.stream, line: this.#line(event.host, this.#shown(event.line), style) }];
     }

@@ -81,7 +81,8 @@ export class Tracker {
       case 'output': {
         const host = this.#host(event, now);
         const line = outputLine(event.line);
-        if (line !== '') host.tail = [...host.tail, line].slice(-TAIL_LINES);
+        if (event.transfer) host.tail = [line];
+        else if (line !== '') host.tail = [...host.tail, line].slice(-TAIL_LINES);
         return;
       }
       case 'task':

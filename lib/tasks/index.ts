@@ -44,3 +44,4 @@ export { type TimezoneWant, timezone } from './system/timezone.ts';
 export { type ArchiveWant, archive } from './transfers/archive.ts';
 export { type DownloadWant, download } from './transfers/download.ts';
 export { type FetchFileWant, fetchFile } from './transfers/fetch-file.ts';
+export { type TreeWant, tree } from './transfers/tree.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Copy, copyPlaybook } from '../../lib/adhoc/copy.ts';
@@ -9,9 +9,6 @@ describe('copy', () => {
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-copy-'));
     mkdirSync(join(folder, 'site/css'), { recursive: true });
-    writeFileSync(join(folder, 'site/index.html'), 'a');
-    writeFileSync(join(folder, 'site/css/x.css'), 'b');
-    symlinkSync('index.html', join(folder, 'site/home'));
     writeFileSync(join(folder, 'tool'), '#!/bin/sh\n');
     chmodSync(join(folder, 'tool'), 0o700);
   });
@@ -30,15 +27,8 @@ describe('copy', () => {
   });
 
   it('copies a folder into the destination, or only its content', () => {
-    const below = (path: string) => [
-      `directory ${path}`,
-      `directory ${path}/css`,
-      `file ${path}/css/x.css`,
-      `link ${path}/home → index.html`,
-      `file ${path}/index.html`,
-    ];
-    assert.deepEqual(titles('site', '/srv'), below('/srv/site'));
-    assert.deepEqual(titles('site/', '/srv'), below('/srv'));
+    assert.deepEqual(titles('site', '/srv'), ['tree /srv/site']);
+    assert.deepEqual(titles('site/', '/srv'), ['tree /srv']);
   });
 
   it('keeps programs executable unless a mode is given', () => {

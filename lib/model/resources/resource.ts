@@ -63,6 +63,8 @@ export interface Resource<Kind extends string = string> {
   readonly state: PropertiesOf<Kind> | string;
   /** Whether this wish still holds after a task that wants another value of the property. Default: no. */
   tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
+  /** Whether the task would remove another resource of the kind, such as a further file in its directory. */
+  removes?(id: string, other: PropertiesOf<Kind>): boolean;
 }
 
 /** What a task says about the things that it manages. */

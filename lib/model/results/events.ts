@@ -54,6 +54,12 @@ export interface TaskRef {
   readonly task: string;
 }
 
+/** The progress of an upload, in bytes. */
+export interface Transfer {
+  readonly sent: number;
+  readonly total: number;
+}
+
 /** What a predicted change rests on. Each value is a hash. */
 export interface Basis {
   /** The address of the host. */
@@ -115,8 +121,13 @@ export type RunEvent =
   | ({ readonly type: 'applying' } & TaskRef)
   /** That change ended, but the `task` event comes later: a handler ran before a wait and may have to run again. */
   | ({ readonly type: 'applied' } & TaskRef)
-  /** A line that the apply printed, without secrets. */
-  | ({ readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly line: string } & TaskRef)
+  /** A line that the apply printed, without secrets. With `transfer`, it is the progress bar of a large upload. */
+  | ({
+      readonly type: 'output';
+      readonly stream: 'stdout' | 'stderr';
+      readonly line: string;
+      readonly transfer?: Transfer;
+    } & TaskRef)
   /** Only with the option `scripts`: a script that ran on a host, and its raw output. Secrets are shown as `***`. */
   | {
       readonly type: 'script';

@@ -31,7 +31,7 @@ export class Results {
         this.#running.delete(event.id);
         return undefined;
       case 'output':
-        this.#addLine(event.id, outputLine(event.line));
+        if (!event.transfer) this.#addLine(event.id, outputLine(event.line));
         return undefined;
       case 'task': {
         const { status, changes, reason, error, diff, durationMs } = event;

@@ -1,4 +1,5 @@
-import type { RunEvent } from '../../model/results/events.ts';
+import type { RunEvent, Transfer } from '../../model/results/events.ts';
+import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { Stream } from '../options.ts';
 import { elapsed } from '../text/text.ts';
 
@@ -14,6 +15,7 @@ export class WaitingLine {
   readonly #clock: () => number;
   readonly #flush: () => void;
   readonly #hosts = new Set<string>();
+  readonly #transfers = new Map<string, Transfer>();
   #started = 0;
   #timer: NodeJS.Timeout | undefined;
   #isDrawn = false;
@@ -36,6 +38,10 @@ export class WaitingLine {
     }
     if (event.type === 'task' || event.type === 'unreachable' || event.type === 'host-failed')
       this.#hosts.delete(event.host);
+    if (event.type === 'output' && event.transfer) {
+      this.#transfers.set(event.host, event.transfer);
+      if (this.#timer) this.draw();
+    }
     if (event.type === 'recap') this.end();
   }
 
@@ -50,7 +56,10 @@ export class WaitingLine {
     this.#flush();
     const names = [...this.#hosts].slice(0, MAX_NAMES).join(', ');
     const more = this.#hosts.size - MAX_NAMES;
-    const text = `waiting for ${names}${more > 0 ? ` and ${more} more` : ''} (${elapsed(this.#clock() - this.#started)})`;
+    const transfers = [...this.#transfers.values()];
+    const sum = (of: keyof Transfer) => transfers.reduce((all, each) => all + each[of], 0);
+    const bar = transfers.length > 0 ? `${transferBar({ sent: sum('sent'), total: sum('total') })}, ` : '';
+    const text = `${bar}waiting for ${names}${more > 0 ? ` and ${more} more` : ''} (${elapsed(this.#clock() - this.#started)})`;
     // A line that wraps could not be removed.
     this.#stream.write(`${ERASE}${text.slice(0, (this.#stream.columns || 80) - 1)}`);
     this.#isDrawn = true;

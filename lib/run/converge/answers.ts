@@ -105,7 +105,10 @@ export class Answers {
     const asked = this.#nextIndexes(members.at(-1)?.index ?? from).filter((i) => this.#on(i) === on);
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
-    const probes = asked.map((i) => this.#probe(i));
+    const { probe: script } = options.apply;
+    const probes = asked.map((i) =>
+      i === index && script ? { script, as: this.#probe(i).as } : this.#probe(i),
+    );
     const applied = this.#hosts.shell(on).apply(series ? { ...options, series } : options, probes);
     const end = async () => {
       const { reply, answers } = await applied;

@@ -233,6 +233,7 @@ class Convergence {
       as: task.options.as,
       timeLimit: task.options.timeLimit,
       before: this.#markers.before(task),
+      onTransfer: (transfer) => progress.transfer?.(index, transfer),
       onLine: (stream, line) => progress.line(index, stream, line),
     });
     const reply = await applied.catch((thrown: unknown) => {

@@ -1,3 +1,4 @@
+import { type Transfer } from '../../model/results/events.ts';
 import type { TaskOutcome } from './outcome.ts';
 
 /** Receives the progress of `converge`. `index` is the index in its list of tasks, which includes the handlers. */
@@ -7,5 +8,6 @@ export interface Progress {
   applied(index: number): void;
   warn(text: string): void;
   line(index: number, stream: 'stdout' | 'stderr', line: string): void;
+  transfer?(index: number, transfer: Transfer): void;
   done(index: number, outcome: TaskOutcome): void;
 }

@@ -14,6 +14,7 @@ export class ClaimBook {
   /** By path: a wish that removes it, and one for something below it. */
   readonly #removed = new Map<string, Held>();
   readonly #filled = new Map<string, Held>();
+  readonly #removers: Held[] = [];
 
   /** @throws PlayError `failed` that names both tasks */
   add(tasks: readonly Task[]): void {
@@ -21,6 +22,11 @@ export class ClaimBook {
   }
 
   #add(wish: Held): void {
+    for (const remover of this.#removers) refuseRemoved(remover, wish);
+    if (wish.removes) {
+      for (const other of [...this.#held.values()].flat()) refuseRemoved(wish, other);
+      this.#removers.push(wish);
+    }
     const held = this.#held.get(wish.name) ?? [];
     for (const other of held) {
       const wants = disagreement(other, wish);
@@ -40,6 +46,15 @@ export class ClaimBook {
       if (folder && inside) throw conflict(folder, inside, ['absent', inside.name]);
     }
   }
+}
+
+function refuseRemoved(remover: Held, other: Held): void {
+  if (
+    other.kind === remover.kind &&
+    other.state['exists'] !== false &&
+    remover.removes?.(other.id, other.state)
+  )
+    throw conflict(other, remover, ['present', 'absent, unless it is excluded']);
 }
 
 /** Whether two values of a property are the same. */

@@ -1,6 +1,7 @@
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import { maskedDiff } from '../../util/secrets/masked-diff.ts';
+import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { TaskOutcome } from '../converge/outcome.ts';
 import type { Progress } from '../converge/progress.ts';
 import { eventError } from '../emit.ts';
@@ -46,6 +47,8 @@ export function taskEvents(
     applied: (index) => emit({ type: 'applied', ...at(index) }),
     warn: (text) => emit({ type: 'warning', host: of.host, text }),
     line: (index, stream, line) => emit({ type: 'output', stream, line, ...at(index) }),
+    transfer: (index, transfer) =>
+      emit({ type: 'output', stream: 'stderr', line: transferBar(transfer), transfer, ...at(index) }),
     done(index, outcome) {
       const { error } = outcome;
       const { as, on } = tasks[index]?.options ?? {};

@@ -1,6 +1,7 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { HASH_STDIN } from '../../util/files/host-hash.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -18,7 +19,7 @@ import {
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
-import { type Content, DIFF_LIMIT, localContent, textContent, utf8 } from './support/content.ts';
+import { type Content, DIFF_LIMIT, isLarge, localContent, textContent, utf8 } from './support/content.ts';
 import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
 import { jointFile } from './support/joint-paths.ts';
 import { isSymbolic, modeAfter } from './support/mode.ts';
@@ -122,7 +123,10 @@ export const fileType: TaskType<FileWant, FileState> = {
       defineFact({
         name: `file ${want.path}`,
         script: want.state === 'absent' ? absenceProbe(want.path) : presenceProbe(want),
-        joint: want.state === 'absent' ? undefined : jointFile(hostPath(want.path), shownSum(want)),
+        joint:
+          want.state === 'absent' || hasLarge(want)
+            ? undefined
+            : jointFile(hostPath(want.path), shownSum(want)),
         parse: (reply) => parse(reply, want),
       }),
     ),
@@ -164,6 +168,11 @@ function contentOf(want: FileWant): Content | undefined {
   return content;
 }
 
+function hasLarge(want: FileWant): boolean {
+  const content = contentOf(want);
+  return content !== undefined && isLarge(content);
+}
+
 function claim(want: FileWant): string {
   const { owner = '', group = '', mode = '' } = want;
   return want.state === 'absent' ? 'absent' : fingerprint(contentOf(want)?.sha256, owner, group, mode);
@@ -194,7 +203,7 @@ function presenceProbe(want: FileWant): Script {
   return lines(
     entryProbe(hostPath(want.path)),
     sh`if [ -f "$p" ]; then
-h=$(sha256sum <"$p")
+h=$(${hasLarge(want) ? HASH_STDIN : sh`sha256sum`} <"$p")
 h=\${h%% *}
 printf '%s\n' "$h"`,
     content?.text !== undefined &&
@@ -270,7 +279,11 @@ function apply(want: FileWant, changes: readonly Change[], { entry }: FileState)
   }
   const { validate: check, backup } = want;
   const script = replaceFile({ path, content, attributes: wanted, validate: check, backup });
-  return content.upload ? { script, uploads: [content.upload] } : { script };
+  if (content.upload === undefined) return { script };
+  if (!isLarge(content)) return { script, uploads: [content.upload] };
+  // The script has hashed the very file that it has renamed.
+  const probe = lines(entryProbe(path), sh`[ "\${s%%:*}" != ${content.size} ] || echo ${content.sha256}`);
+  return { script, uploads: [{ ...content.upload, isVerifiedByScript: true }], ...(!check && { probe }) };
 }
 
 /** The attributes that were given, and the defaults for the others. */

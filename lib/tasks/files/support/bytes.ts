@@ -28,3 +28,11 @@ export function bytesOf(text: string): Buffer {
 export function escapeBytes(text: string, spell = (byte: number) => `\\x${byte.toString(16)}`): string {
   return text.replace(RAW, (raw) => spell(raw.charCodeAt(0) - BASE));
 }
+
+/** The argument for which `printf %b` prints the bytes of the text. */
+export function printfWord(text: string): string {
+  return escapeBytes(
+    text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0000'),
+    (byte) => `\\0${byte.toString(8)}`,
+  );
+}

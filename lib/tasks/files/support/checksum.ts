@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 /** A file on the controller at the time it was read. */
@@ -18,12 +18,12 @@ const seen = new Map<string, string>();
  * Reads the size and checksum of a file on the controller; an unchanged file is hashed only once. Throws if it can't be
  * read.
  */
-export function localFile(path: string): LocalFile {
+export function localFile(path: string, stats?: Stats): LocalFile {
   const whole = resolve(path);
   try {
-    const { size, ctimeMs, ino } = statSync(whole);
+    const { size, ctimeMs, ino } = stats ?? statSync(whole);
     const key = `${whole}\0${size}\0${ctimeMs}\0${ino}`;
-    const sha256 = seen.get(key) ?? hashFile(whole);
+    const sha256 = seen.get(key) ?? hashFile(whole, size);
     seen.set(key, sha256);
     return { path: whole, size, sha256 };
   } catch (error) {
@@ -50,9 +50,9 @@ export function requireSha256(path: string, sha256: string): void {
     throw new Error(`${found.path} has sha256 ${found.sha256}, not ${sha256.toLowerCase()}`);
 }
 
-function hashFile(path: string): string {
+function hashFile(path: string, size: number): string {
   const hash = createHash('sha256');
-  const chunk = Buffer.allocUnsafe(1 << 20);
+  const chunk = Buffer.allocUnsafe(Math.min(size + 1, 1 << 20));
   const file = openSync(path, 'r');
   try {
     for (let got = readSync(file, chunk); got > 0; got = readSync(file, chunk))

@@ -1,14 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { type Upload, uploadedPath } from '../../../model/task.ts';
+import { HASH_STDIN } from '../../../util/files/host-hash.ts';
 import { reveal, Secret } from '../../../util/secrets/secret.ts';
 import { type Script, sh } from '../../../util/sh.ts';
-import { bytesOf, escapeBytes, textOf } from './bytes.ts';
+import { bytesOf, escapeBytes, printfWord, textOf } from './bytes.ts';
 import { type LocalFile, localFile, sha256Of } from './checksum.ts';
 
 /** Larger local files (in bytes) are sent over their own channel. */
 export const INLINE_LIMIT = 256 * 1024;
 /** The same for binary files, whose bytes take up to five characters each. */
 const BINARY_LIMIT = 32 * 1024;
+const LARGE = 4_000_000;
 /** Larger texts (in bytes) are not fetched or shown as a diff. */
 export const DIFF_LIMIT = 64 * 1024;
 export const CONTENT_LIMIT = 1024 * 1024;
@@ -52,6 +54,11 @@ export function localContent(path: string, isSecret = false): Content {
   return { sha256: file.sha256, size: file.size, secret: isSecret, upload };
 }
 
+/** Whether hashing takes so long that a change does it only once. A secret's checksum must not be part of a probe. */
+export function isLarge({ size, secret }: Content): boolean {
+  return size >= LARGE && !secret;
+}
+
 /** The bytes as a string; undefined if they are not valid UTF-8. */
 export function utf8(bytes: Uint8Array): string | undefined {
   try {
@@ -66,6 +73,12 @@ export function utf8(bytes: Uint8Array): string | undefined {
  * because every user of the host can read the arguments of other programs.
  */
 export function writeContent(content: Content, target: Script): Script {
+  if (content.upload && isLarge(content))
+    return sh`${copy(content, target)}
+sync ${target} 2>/dev/null &
+written=$(${HASH_STDIN} <${target}); wait
+[ "\${written%% *}" = ${content.sha256} ] ||
+  { printf 'the copy has another sha256: was %s changed during the run?\n' ${content.upload.from} >&2; exit 1; }`;
   // The checksum of a guessable secret would reveal it.
   const sum = content.secret ? new Secret(content.sha256) : content.sha256;
   return sh`${copy(content, target)}
@@ -78,9 +91,6 @@ function copy({ inline = '', upload }: Content, target: Script): Script {
   // Unlike the printf of dash, cat says why it can't write: no space is left, for example.
   const text = reveal(inline);
   if (!text.includes('\0') && escapeBytes(text) === text) return sh`printf %s ${inline} | cat >${target}`;
-  const escaped = escapeBytes(
-    text.replaceAll('\\', '\\\\').replaceAll('\0', '\\0000'),
-    (byte) => `\\0${byte.toString(8)}`,
-  );
+  const escaped = printfWord(text);
   return sh`printf %b ${inline instanceof Secret ? new Secret(escaped) : escaped} | cat >${target}`;
 }

@@ -98,7 +98,8 @@ function look(items: readonly JointItem[]): Script {
   return lines(sh`echo @; look ${items.flatMap((item) => item.slice(0, 2))}`, ...[...accounts].map(idProbe));
 }
 
-function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+/** Splits the arguments of a program. */
+export function portions<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
   return Array.from({ length: Math.ceil(items.length / AT_ONCE) }, (_, i) =>
     items.slice(i * AT_ONCE, (i + 1) * AT_ONCE),
   );

@@ -1,0 +1,69 @@
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type TaskType } from '../../model/task.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
+import { hostPath } from '../support/paths.ts';
+import { changesOf, compare } from './tree/compare.ts';
+import { excluder } from './tree/exclude.ts';
+import { treeAfter, treeLeaves, treeResources } from './tree/resources.ts';
+import { treeApply } from './tree/script.ts';
+import { readTree, type SourceEntry } from './tree/source.ts';
+import { type TreeState, treeFact } from './tree/state.ts';
+import type { TreeWant } from './tree/want.ts';
+
+export type { TreeWant } from './tree/want.ts';
+
+const treeType: TaskType<TreeWant, TreeState> = {
+  name: 'tree',
+  keys: keysOf<TreeWant>({
+    source: true,
+    path: true,
+    delete: true,
+    exclude: true,
+    follow: true,
+    owner: true,
+    group: true,
+    mode: true,
+    directoryMode: true,
+    backup: true,
+  }),
+  title: ({ path }) => `tree ${path}`,
+  localPaths: (want, absolute) => ({ ...want, source: want.source && absolute(want.source) }),
+  validate,
+  resources: (want) => treeResources(want, sourceOf(want)),
+  leaves: (state, want) => treeLeaves(state, want, sourceOf(want)),
+  predict: (state, want, pending) => treeAfter(state, want, sourceOf(want), pending),
+  accounts: accountsOf,
+  fact: (want) => treeFact(want, sourceOf(want)),
+  diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),
+  apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),
+};
+
+/**
+ * The contents of a directory of the controller. Only files that differ are sent, all in one stream.
+ * @example
+ * tree({ source: '.', path: '/var/www/shop', delete: true, exclude: ['*.ts', 'node_modules', '/uploads'] })
+ */
+export const tree = defineTask(treeType);
+
+const sources = perRun(() => new WeakMap<TreeWant, readonly SourceEntry[]>());
+
+/** The entries as they were first read: a run sends exactly what it compared. */
+function sourceOf(want: TreeWant): readonly SourceEntry[] {
+  const entries = sources().get(want) ?? readTree(want.source, excluder(want.exclude));
+  sources().set(want, entries);
+  return entries;
+}
+
+function validate(want: TreeWant): void {
+  const path = hostPath(want.path);
+  if (!want.source) throw new Error(`tree ${path} needs a source`);
+  validateAttributes({ ...want, mode: want.mode === 'preserve' ? undefined : want.mode });
+  validateAttributes({ mode: want.directoryMode });
+  if (typeof (want.delete ?? false) !== 'boolean')
+    throw new Error(`delete must be true or false, not '${want.delete}'`);
+  if (want.delete && path === '/') throw new Error('refusing to delete in /');
+  for (const name of ['follow', 'backup'] as const)
+    if (want.delete && want[name]) throw new Error(`tree ${path} takes either delete or ${name}`);
+  sourceOf(want);
+}

@@ -1,0 +1,49 @@
+import { type Attributes, octal } from '../../files/support/attributes.ts';
+import type { Existing } from '../../files/support/entry.ts';
+import type { SourceEntry } from './source.ts';
+
+/**
+ * Files are compared by checksum, and each is replaced in one step. Links are copied as links. A new file gets mode 0644, or
+ * 0755 if it is a program. An existing one keeps its owner, mode and ACL, but a program becomes executable. `--diff` shows the
+ * texts of the first 50 files.
+ */
+export interface TreeWant {
+  /** A directory on the controller, whose contents are copied; a relative path is relative to the file that calls `tree`. */
+  readonly source: string;
+  /** Absolute path of the directory on the host; missing parents are created. */
+  readonly path: string;
+  /** Remove what the source does not have, except what is excluded or in a mount below `path`. */
+  readonly delete?: boolean | undefined;
+  /** What is neither copied nor removed, with the patterns of rsync: `*.log`, `cache/` for directories, `/tmp` only at the top. */
+  readonly exclude?: string | readonly string[] | undefined;
+  /** Write through links on the host where the source has a file or a directory. Not with `delete`. */
+  readonly follow?: boolean | undefined;
+  /** The owner of all files and directories. Default: unchanged. */
+  readonly owner?: string | undefined;
+  /** Their group. Default: unchanged. */
+  readonly group?: string | undefined;
+  /** The mode of all files; `'preserve'` for that of each file's source. Default: unchanged. */
+  readonly mode?: string | undefined;
+  /** The mode of all directories. Default: unchanged, or 0755. */
+  readonly directoryMode?: string | undefined;
+  /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. Not with `delete`. */
+  readonly backup?: boolean | undefined;
+}
+
+/** The attributes that the task names for an entry. */
+export function namedAttributes(
+  { owner, group, mode, directoryMode }: TreeWant,
+  entry: SourceEntry,
+): Attributes {
+  if (entry.type === 'link') return {};
+  if (entry.type === 'directory') return { owner, group, mode: directoryMode };
+  return { owner, group, mode: mode === 'preserve' ? octal(entry.mode) : mode };
+}
+
+/** The same, and the mode that makes a program executable for those who can read it. */
+export function wantedAttributes(want: TreeWant, entry: SourceEntry, now: Existing): Attributes {
+  const named = namedAttributes(want, entry);
+  const lacksBits =
+    entry.type === 'file' && named.mode === undefined && (entry.mode & ~now.mode & 0o100) !== 0;
+  return lacksBits ? { ...named, mode: octal(now.mode | 0o100 | ((now.mode & 0o044) >> 2)) } : named;
+}
