@@ -1,7 +1,7 @@
 // The same job with Ansible. Its playbook is in spec/bench/ansible.
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execute } from './execute.mjs';
+import { ensurePackage, execute } from './execute.mjs';
 import { root } from './lab.mjs';
 
 const folder = join(root, 'spec', 'bench', 'ansible');
@@ -15,15 +15,7 @@ export async function ensureAnsible(say) {
     );
   if (await present()) return;
   say('installing Ansible (apt-get install ansible)');
-  const env = { DEBIAN_FRONTEND: 'noninteractive' };
-  await execute('apt-get', ['--quiet', 'update'], { env });
-  await execute(
-    'apt-get',
-    ['--quiet', '--yes', '--no-install-recommends', 'install', 'ansible', 'openssh-client'],
-    {
-      env,
-    },
-  );
+  for (const name of ['ansible', 'openssh-client']) await ensurePackage(name);
   if (!(await present()))
     throw new Error('the package ansible came without the collection community.rabbitmq');
 }
@@ -36,6 +28,17 @@ export class Ansible {
   constructor(lab, temp) {
     this.#lab = lab;
     this.#home = join(temp, lab.name);
+  }
+
+  /** The environment of its programs. */
+  get env() {
+    return {
+      ANSIBLE_CONFIG: join(folder, 'ansible.cfg'),
+      ANSIBLE_HOME: this.#home,
+      ANSIBLE_CACHE_PLUGIN_CONNECTION: join(this.#home, 'facts'),
+      ANSIBLE_SSH_CONTROL_PATH_DIR: join(this.#home, 'cp'),
+      ANSIBLE_NOCOLOR: '1',
+    };
   }
 
   /** Deletes facts and connections of hosts that do not exist any more. */
@@ -53,13 +56,7 @@ export class Ansible {
     await mkdir(this.#home, { recursive: true });
     const inventory = join(this.#home, 'hosts.yml');
     await writeFile(inventory, hosts(this.#lab.sshConfig));
-    const env = {
-      ANSIBLE_CONFIG: join(folder, 'ansible.cfg'),
-      ANSIBLE_HOME: this.#home,
-      ANSIBLE_CACHE_PLUGIN_CONNECTION: join(this.#home, 'facts'),
-      ANSIBLE_SSH_CONTROL_PATH_DIR: join(this.#home, 'cp'),
-      ANSIBLE_NOCOLOR: '1',
-    };
+    const { env } = this;
     const argv = ['ansible-playbook', '-i', inventory, join(folder, 'site.yml')];
     const { ms, code, stdout, stderr } = await this.#lab.enter(argv, { env, codes: [0, 1, 2, 4, 8] });
     if (code !== 0) throw new Error(whatFailed(code, stdout, stderr));

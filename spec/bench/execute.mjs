@@ -68,3 +68,11 @@ function failure(argv, how, { stdout, stderr }) {
   const tail = (text) => text.trim().split('\n').slice(-25).join('\n');
   return [`${argv.join(' ')}: ${how}`, tail(stdout), tail(stderr)].filter(Boolean).join('\n');
 }
+
+/** Installs a Debian package on the controller, if it is missing. @param {string} name */
+export async function ensurePackage(name) {
+  if ((await execute('dpkg', ['--status', name], { codes: [0, 1] })).code === 0) return;
+  const env = { DEBIAN_FRONTEND: 'noninteractive' };
+  await execute('apt-get', ['--quiet', 'update'], { env });
+  await execute('apt-get', ['--quiet', '--yes', '--no-install-recommends', 'install', name], { env });
+}

@@ -15,11 +15,14 @@ export function tsPlay(args, options) {
 
 export const names = ['hadoop001', 'hadoop002', 'hadoop003'];
 
-/** A lab of three hosts. */
+/** A lab of three brokers, or of one host with some packages. */
 export class Lab {
   #up = false;
 
-  constructor(name, temp) {
+  #packages;
+
+  constructor(name, temp, packages = '') {
+    this.#packages = packages;
     this.name = name;
     this.sshConfig = `/var/lib/ts-play/labs/${name}/ssh_config`;
     this.elapsed = join(temp, `${name}.elapsed`);
@@ -30,10 +33,13 @@ export class Lab {
     // A lab of an earlier benchmark would distort the result.
     await this.down();
     this.#up = true;
-    await tsPlay(['lab', 'up', '--name', this.name, '--profile', 'inventory/lab.profile.yml'], {
+    const hosts = this.#packages
+      ? ['--hosts', '1', '--packages', this.#packages]
+      : ['--profile', 'inventory/lab.profile.yml'];
+    await tsPlay(['lab', 'up', '--name', this.name, ...hosts], {
       seconds: 900,
     });
-    await Promise.all(names.map((host) => this.#booted(host)));
+    if (!this.#packages) await Promise.all(names.map((host) => this.#booted(host)));
   }
 
   /** Three new hosts. */

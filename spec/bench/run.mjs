@@ -1,6 +1,6 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
-//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, size, growth, version, loading
-//                 (repeatable)
+//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, size, growth, version, loading,
+//                 tree, large-file, file-tasks (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
@@ -8,6 +8,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { Ansible, ensureAnsible } from './ansible.mjs';
+import { fileTasks } from './changes/file-tasks.mjs';
+import { largeFile } from './changes/large-file.mjs';
+import { smallFiles } from './changes/tree.mjs';
 import { interrupt } from './execute.mjs';
 import { Lab, root } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
@@ -23,6 +26,9 @@ import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up
 import { markdown } from './table.mjs';
 
 const parts = {
+  tree: { measure: smallFiles, rounds: 5, lab: true },
+  'large-file': { measure: largeFile, rounds: 3, lab: true },
+  'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
@@ -67,7 +73,11 @@ try {
 }
 const chosen = Object.entries(parts).filter(([name]) => only.length === 0 || only.includes(name));
 const temp = await mkdtemp(join(os.tmpdir(), 'ts-play-bench-'));
-const labs = { lab: new Lab('bench', temp), peerLab: new Lab('bench-ansible', temp) };
+const labs = {
+  lab: new Lab('bench', temp),
+  peerLab: new Lab('bench-ansible', temp),
+  bareLab: new Lab('bench-bare', temp, 'python3,rsync'),
+};
 let exitCode = 0;
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {

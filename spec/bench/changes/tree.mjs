@@ -1,0 +1,59 @@
+// @ts-check
+import { randomBytes } from 'node:crypto';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ensurePackage } from '../execute.mjs';
+import { alternate, median, ratio } from '../measure.mjs';
+import { row, time, times } from '../table.mjs';
+import { HOST, nearAndFar, TARGET } from './route.mjs';
+
+/** `ts-play copy` of 1,000 files of 2 kB in 20 directories. @param {import('./route.mjs').Bench} bench */
+export async function smallFiles(bench) {
+  await ensurePackage('rsync');
+  const source = join(bench.temp, 'tree/');
+  for (let n = 0; n < 1000; n += 1) {
+    await mkdir(`${source}${n % 20}`, { recursive: true });
+    await writeFile(`${source}${n % 20}/${n}.txt`, randomBytes(1000).toString('hex'));
+  }
+  return nearAndFar(bench, async (route) => {
+    const rsync = ['rsync', '-ac', '--fsync', '-e', `ssh -F ${route.config}`, source, `${HOST}:${TARGET}`];
+    const start = async () => (await route.tsPlay(['copy', HOST, route.config, TARGET, '--list-hosts'])).ms;
+    await start();
+    const rows = [];
+    for (const isNew of [true, false]) {
+      let trips = 0;
+      const took = await alternate(
+        {
+          start,
+          async ours() {
+            if (isNew) await route.clear();
+            const { ms, roundTrips } = await route.change(['copy', HOST, source, TARGET], isNew ? 1 : 0);
+            trips = roundTrips;
+            return ms;
+          },
+          async rsync() {
+            if (isNew) await route.clear();
+            return (await route.run(rsync)).ms;
+          },
+        },
+        bench.rounds,
+      );
+      const started = median(took.start);
+      rows.push(
+        row({
+          what: `1,000 small files, ${isNew ? 'new' : 'converged'}, ${route.delay} ms away, after the start`,
+          measured: `${times(took.ours)} with a start of ${time(started)}; round trips: ${trips}`,
+          against: `\`rsync -ac --fsync\`: ${times(took.rsync)}`,
+          figure: ratio(
+            took.ours.map((ms) => ms - started),
+            took.rsync,
+          ),
+          bound: 'most',
+          target: 2,
+          unit: '×',
+        }),
+      );
+    }
+    return rows;
+  });
+}
