@@ -5,6 +5,8 @@ import { joinSettings } from './rabbitmq/settings/join.ts';
 export const FAST = {
   /** In seconds. Brokers give up a silent node after 1 to 1.25 times this. */
   tickTime: 3,
+  /** In milliseconds. Quorum queues must have a new leader before clients reconnect, or those wait for the old one. */
+  pollInterval: 500,
   haproxy: { haproxy_check_inter: 1000, haproxy_check_timeout: '1s', haproxy_timeout_connect: '1s' },
   // Advertisements are sent every second by default, which is the minimum of VRRP version 2.
   keepalived: { keepalived_check_interval: 1 },

@@ -1,4 +1,5 @@
-import { defineRole, type Step, type Task } from '../../lib/index.ts';
+import { defineRole, type RoleHost, type Step, type Task } from '../../lib/index.ts';
+import { hasFastFailover } from '../domain/failover.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
@@ -8,6 +9,8 @@ import { actingHost, chooseFounder, founderView } from '../domain/rabbitmq/rules
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { isConfManaged } from './conf.ts';
+import { oneTickTime } from './failover/gate.ts';
+import { failoverTasks } from './failover/tasks.ts';
 import { blank, discovered, type FormationWant } from './formation.ts';
 import { readEnv } from './inter-node.ts';
 import { lintConfig } from './lint.ts';
@@ -15,21 +18,24 @@ import { ownFiles } from './own-files.ts';
 import { askPartitionFiles } from './partition-files.ts';
 import { decide, namesOf } from './partition-step.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
-import { ADVANCED, CONF, INTER_NODE } from './paths.ts';
+import { ADVANCED, CONF, INTER_NODE, REJOIN } from './paths.ts';
 import { pinnedTypes } from './pinned-types.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { readByBroker } from './read-by-broker.ts';
 import { configTasks, readSecrecy } from './tasks.ts';
-import { oneTickTime } from './tick-time/gate.ts';
-import { tickTimeTasks } from './tick-time/tasks.ts';
 import { validate } from './validate.ts';
 
 /**
  * The role's own files that the broker reads only when it starts. rabbitmq-env.conf is not one of them: operators edit it,
- * and the role changes it only together with the options for TLS between nodes.
+ * and the role changes it only together with the options for TLS between nodes or with the script for fast failover.
  */
-function startFiles(own: Vars): readonly string[] {
-  return [...(isConfManaged(own) ? [CONF, INTER_NODE] : []), ...(isAdvancedManaged(own) ? [ADVANCED] : [])];
+function startFiles(host: RoleHost<Vars>): readonly string[] {
+  const { vars: own } = host;
+  return [
+    ...(isConfManaged(own) ? [CONF, INTER_NODE] : []),
+    ...(isAdvancedManaged(own) ? [ADVANCED] : []),
+    ...(hasFastFailover(host) ? [REJOIN] : []),
+  ];
 }
 
 /** Configures brokers: rabbitmq.conf, TLS, and cluster formation by peer discovery. */
@@ -56,7 +62,7 @@ export const rabbitConfig = defineRole({
       refuseConfig(managed, nodes, tls);
       const names = namesOf(nodes);
       const partitions = decide(context, nodes, files);
-      const tickTime = tickTimeTasks(hosts, nodes, files);
+      const failover = failoverTasks(context, nodes, files);
       // Virtual hosts belong to the whole cluster, so one running member is enough.
       const actor = actingHost(
         nodes,
@@ -64,7 +70,7 @@ export const rabbitConfig = defineRole({
       );
       return (host) => {
         const { name, vars: own } = host;
-        const first = startFiles(own).length > 0 ? [configFolder(host), ...advancedTasks(own)] : [];
+        const first = startFiles(host).length > 0 ? [configFolder(host), ...advancedTasks(own)] : [];
         const plan = partitions.get(name) ?? {};
         const type = name === actor ? own.rabbit_config_default_queue_type : undefined;
         return isConfManaged(own)
@@ -77,13 +83,13 @@ export const rabbitConfig = defineRole({
                 { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false },
                 plan,
               ),
-              ...tickTime(host),
+              ...(failover.get(name) ?? []),
             ]
-          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...tickTime(host)];
+          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...(failover.get(name) ?? [])];
       };
     },
-    ...restartSteps<Vars>(({ vars: own }) =>
-      startFiles(own).length > 0 ? { what: 'configuration', files: startFiles(own) } : undefined,
+    ...restartSteps<Vars>((host) =>
+      startFiles(host).length > 0 ? { what: 'configuration', files: startFiles(host) } : undefined,
     ),
     formationStep(discovered),
   ],

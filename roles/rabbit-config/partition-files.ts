@@ -8,6 +8,10 @@ export const KEY = 'cluster_partition_handling';
 /** The key for the seconds of silence after which a broker assumes a partition. */
 export const TICK_KEY = 'net_ticktime';
 
+/** The first line of an advanced.config that only sets the failure detector. */
+export const DETECTOR_HEADER =
+  '%% Managed by ts-play for rabbit_failover: fast. Remove this line before you add settings.';
+
 export interface TickTime {
   readonly path: string;
   readonly seconds: number;
@@ -21,6 +25,8 @@ export interface PartitionFiles {
   readonly files: readonly { readonly path: string; readonly value: string }[];
   /** The tick times in all files, in the same order. */
   readonly tickTimes?: readonly TickTime[];
+  /** Whether advanced.config sets the interval of the failure detector; undefined without that file. */
+  readonly detector?: 'ours' | 'set' | 'unset';
   /** Where the broker reads drop-in files, if not from our folder. */
   readonly elsewhere: string | undefined;
   /** The main file that the broker reads, if not our rabbitmq.conf. */
@@ -34,16 +40,20 @@ case $main in ${FOLDER}/rabbitmq | ${CONF}) ;; *) echo "main=$main" ;; esac
 case $a in ${ADVANCED}) ;; *) echo "advanced=$a" ;; esac
 case $d in ${DROP_INS}/\*.conf) ;; *) echo "elsewhere=$set_CONFIG_FILES" ;; esac
 in_conf() { sed -nE "s/^[[:space:]]*(${KEY}|${TICK_KEY})[[:space:]]*=[[:space:]]*'?([a-z_0-9]*).*/\\2/p" "$1"; }
-in_erlang() { sed 's/%.*//' "$1" | tr -d ' \t\r\n' | sed -nE "h;s/.*${KEY}'*,[{']*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY}'*,([0-9]*).*/\\1/p"; }
+in_erlang() { sed 's/%.*//' "$1" | tr -d ' \t\r\n' | sed -nE "h;s/.*${KEY}'*,[{']*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY}'*,([0-9]*).*/\\1 /p;g;s/.*[{]poll_interval,.*/detector/p"; }
 look() {
   case $1 in *.config) values=$(in_erlang "$1") ;; *) values=$(in_conf "$1") ;; esac
   v=
   for value in $values; do
-    case $value in [0-9]*) echo "tick=$value $1" ;; *) v=$value ;; esac
+    case $value in [0-9]*) echo "tick=$value $1" ;; detector) echo detector=set ;; *) v=$value ;; esac
   done
   if [ -z "$v" ]; then return; fi
   case $1 in ${PARTITIONS}) echo "ours=$v" ;; *) echo "other=$v $1" ;; esac
 }
+if [ -f "$a" ]; then
+  read -r first <"$a" || :
+  case $first in ${DETECTOR_HEADER}) echo detector=ours; a= ;; *) echo detector=unset ;; esac
+fi
 for f in "$c" $d "$a"; do
   if [ -f "$f" ]; then look "$f"; fi
 done`;
@@ -64,6 +74,7 @@ function parse({ stdout }: Reply): PartitionFiles {
     path,
     seconds: Number(seconds),
   }));
+  const detector = (['ours', 'set', 'unset'] as const).find((each) => lines.includes(`detector=${each}`));
   return {
     ours: after('ours'),
     files: lines.flatMap((line) => {
@@ -72,6 +83,7 @@ function parse({ stdout }: Reply): PartitionFiles {
     }),
     elsewhere: after('elsewhere'),
     ...(tickTimes.length === 0 ? {} : { tickTimes }),
+    ...(detector === undefined ? {} : { detector }),
     ...(main === undefined ? {} : { main }),
     ...(advanced === undefined ? {} : { advanced }),
   };

@@ -94,8 +94,8 @@ function unpack({ stdout }: Reply): string | undefined {
 const ACTION_SECONDS = 3600;
 
 /**
- * Runs actions in a broker. The Erlang in `program` binds `Do`, a function that is called with each action. Everything
- * is sent only to stdin and never shown. `secrets` are the secrets in the actions, so that they can be removed from the
+ * Runs actions in a broker. The Erlang in `program` binds `Do`, a function that is called with each action. The actions
+ * are sent only to stdin and never shown. `secrets` are the secrets in the actions, so that they can be removed from the
  * broker's output.
  */
 export function runActions(
@@ -103,7 +103,8 @@ export function runActions(
   actions: readonly unknown[],
   secrets: readonly Secret[] = [],
 ): Script {
-  const code = new Secret(`J = ${erlangData(actions)},\n${program.trim()},${DONE}`);
+  // Only the data: each line of a secret is hidden in all output, and programs have lines such as `end`.
+  const code = sh`${new Secret(`J = ${erlangData(actions)},`)}${`\n${program.trim()},${DONE}`}`;
   return lines(
     // `:` is a builtin that does nothing. Its arguments appear in no process list.
     secrets.length > 0 && sh`: ${secrets}`,
