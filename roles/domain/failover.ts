@@ -5,6 +5,11 @@ import { joinSettings } from './rabbitmq/settings/join.ts';
 export const FAST = {
   /** In seconds. Brokers give up a silent node after 1 to 1.25 times this. */
   tickTime: 3,
+  /**
+   * Seconds for a handshake between nodes. One that outlasts the tick time ends in a connection that is dropped at once, which can
+   * leave Erlang's `global` out of step, and a returning broker waiting for it forever.
+   */
+  setupTime: 2,
   /** In milliseconds. Quorum queues must have a new leader before clients reconnect, or those wait for the old one. */
   pollInterval: 500,
   haproxy: { haproxy_check_inter: 1000, haproxy_check_timeout: '1s', haproxy_timeout_connect: '1s' },

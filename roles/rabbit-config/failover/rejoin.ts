@@ -1,4 +1,5 @@
 import { file, line, type Task } from '../../../lib/index.ts';
+import { FAST } from '../../domain/failover.ts';
 import { ENV, REJOIN } from '../paths.ts';
 
 /**
@@ -12,7 +13,7 @@ IsLeftOutBy = fun(Node) ->
   Running = rpc:call(Node, mnesia, system_info, [running_db_nodes], 2000),
   is_list(Running) andalso not lists:member(node(), Running) andalso 2 * length(Running) > length(mnesia:system_info(db_nodes))
 end,
-Restart = fun() -> rabbit:stop(), rabbit:start() end,
+Restart = fun() -> catch rabbit_maintenance:suspend_all_client_listeners(), rabbit:stop(), rabbit:start() end,
 Watch = fun Again() ->
   timer:sleep(250),
   try
@@ -30,15 +31,16 @@ register(ts_play_rejoin, spawn(Watch)).
 `;
 
 const NAME = 'SERVER_ADDITIONAL_ERL_ARGS';
+const OPTIONS = `-kernel net_setuptime ${FAST.setupTime} -run file eval ${REJOIN}`;
 
-/** The script, and the line that adds it to the options that an operator has set. The broker also starts without the script. */
+/** The script, and the line that adds our options to those that an operator has set. The broker also starts without the script. */
 export function rejoinTasks(isWanted: boolean): readonly Task[] {
   const ours = { path: ENV, match: `^RABBITMQ_${NAME}=.*${REJOIN}` };
   if (!isWanted) return [line({ ...ours, state: 'absent' }), file({ path: REJOIN, state: 'absent' })];
   return [
     line({
       ...ours,
-      line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} -run file eval ${REJOIN}"`,
+      line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${OPTIONS}"`,
       create: true,
     }),
     file({ path: REJOIN, content: SCRIPT, mode: '0644' }),

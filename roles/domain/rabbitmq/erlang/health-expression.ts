@@ -1,7 +1,8 @@
 import { BOOTED } from './booted.ts';
 
+/** The durable queues include those that are down. `list_down` would read all queues once for each virtual host. */
 const ALL =
-  'T(fun() -> lists:append([rabbit_amqqueue:list_down(V) || V <- rabbit_vhost:list_names()]) end, []) ++ rabbit_amqqueue:list()';
+  'try rabbit_db_queue:get_all_durable() catch _:_ -> T(fun() -> ets:tab2list(rabbit_durable_queue) end, []) end ++ rabbit_amqqueue:list()';
 const REPLICATED = '[X || X <- rabbit_amqqueue:list(), amqqueue:get_type(X) =/= rabbit_classic_queue]';
 
 /**
@@ -10,6 +11,7 @@ const REPLICATED = '[X || X <- rabbit_amqqueue:list(), amqqueue:get_type(X) =/= 
  * separately if all their nodes are down; they are included. What a version doesn't support is null or empty.
  * While a broker is starting, everything that needs its feature flags is skipped (`W`). Up to 3.10 that query can wait
  * for the start while the start waits for the query, forever.
+ * Code that runs for each queue creates no `fun`: the interpreter analyses each one anew, which costs more than all the rest.
  * @param only `replicated` leaves out classic queues and those that are down, which saves time if there are thousands
  */
 export const healthExpression = (only?: 'replicated') => `
@@ -23,9 +25,8 @@ Alive = maps:from_list([{N, case rpc:call(N, erlang, registered, [], 5000) of L 
 Ns = fun(M) when is_map(M) -> maps:keys(M); (L) when is_list(L) -> L; (_) -> [] end,
 Pn = fun(P) when is_pid(P) -> node(P); ({_, N}) -> N; (_) -> null end,
 On = fun(Name, Nodes) -> [N || N <- Nodes, maps:is_key(Name, maps:get(N, Alive, #{}))] end,
-Size = fun(F) -> case T(F, none) of S when is_integer(S), S > 0 -> [S]; _ -> [] end end,
-Set = fun(X, K) -> Size(fun() -> rabbit_policy:get(K, X) end) end,
-Arg = fun(X, K) -> Size(fun() -> {_, A} = rabbit_misc:table_lookup(amqqueue:get_arguments(X), K), A end) end,
+Set = fun(X, K) -> case catch rabbit_policy:get(K, X) of S when is_integer(S), S > 0 -> [S]; _ -> [] end end,
+Arg = fun(X, K) -> case catch rabbit_misc:table_lookup(amqqueue:get_arguments(X), K) of {_, S} when is_integer(S), S > 0 -> [S]; _ -> [] end end,
 Target = fun(Kind, X) ->
   Sizes = case Kind of
     quorum -> case Set(X, <<"target-group-size">>) ++ Arg(X, <<"x-quorum-target-group-size">>) of [] -> Arg(X, <<"x-quorum-initial-group-size">>); L0 -> L0 end;
@@ -36,18 +37,18 @@ Target = fun(Kind, X) ->
 end,
 Q = fun(X) ->
   {resource, V, queue, Name} = amqqueue:get_name(X),
-  Type = T(fun() -> amqqueue:get_type(X) end, rabbit_classic_queue),
-  State = T(fun() -> amqqueue:get_type_state(X) end, #{}),
+  Type = try amqqueue:get_type(X) catch _:_ -> rabbit_classic_queue end,
+  State = try amqqueue:get_type_state(X) catch _:_ -> #{} end,
   Pid = amqqueue:get_pid(X),
   {Kind, Lead, Members, Online} = case Type of
     rabbit_quorum_queue -> M = Ns(maps:get(nodes, State, [])), {quorum, Pn(Pid), M, On(case Pid of {R, _} -> R; _ -> none end, M)};
-    rabbit_stream_queue -> M = T(fun() -> Ns(maps:get(nodes, State, [])) end, []), {stream, T(fun() -> maps:get(leader_node, State) end, null), M, [N || N <- M, lists:member(N, Up)]};
-    _ -> S = [node(P) || P <- T(fun() -> amqqueue:get_slave_pids(X) end, []), is_pid(P)],
-         Y = [node(P) || P <- T(fun() -> amqqueue:get_sync_slave_pids(X) end, []), is_pid(P)],
+    rabbit_stream_queue -> M = try Ns(maps:get(nodes, State, [])) catch _:_ -> [] end, {stream, try maps:get(leader_node, State) catch _:_ -> null end, M, [N || N <- M, lists:member(N, Up)]};
+    _ -> S = [node(P) || P <- try amqqueue:get_slave_pids(X) catch _:_ -> [] end, is_pid(P)],
+         Y = [node(P) || P <- try amqqueue:get_sync_slave_pids(X) catch _:_ -> [] end, is_pid(P)],
          H = case Pn(Pid) of null -> []; N0 -> [N0] end,
          {classic, Pn(Pid), H ++ (S -- H), [N || N <- H ++ (Y -- H), lists:member(N, Up)]}
   end,
-  #{name => Name, vhost => V, type => B(Kind), leader => B(Lead), members => Bs(Members), online => Bs(Online), durable => T(fun() -> amqqueue:is_durable(X) end, true), exclusive => T(fun() -> amqqueue:get_exclusive_owner(X) =/= none end, false), policy => T(fun() -> B(rabbit_policy:name(X)) end, null), target => Target(Kind, X), limited => Set(X, <<"max-length">>) ++ Set(X, <<"max-length-bytes">>) ++ Arg(X, <<"x-max-length">>) ++ Arg(X, <<"x-max-length-bytes">>) =/= []}
+  #{name => Name, vhost => V, type => B(Kind), leader => B(Lead), members => Bs(Members), online => Bs(Online), durable => try amqqueue:is_durable(X) catch _:_ -> true end, exclusive => try amqqueue:get_exclusive_owner(X) =/= none catch _:_ -> false end, policy => try B(rabbit_policy:name(X)) catch _:_ -> null end, target => Target(Kind, X), limited => Set(X, <<"max-length">>) ++ Set(X, <<"max-length-bytes">>) ++ Arg(X, <<"x-max-length">>) ++ Arg(X, <<"x-max-length-bytes">>) =/= []}
 end,
 Listed = fun() -> ${only ? REPLICATED : ALL} end,
 Alarm = fun({{resource_limit, What, N}, _}) -> #{what => B(What), node => B(N)}; (What) when is_atom(What) -> #{what => B(What), node => null}; (_) -> #{what => <<"other">>, node => null} end,
@@ -66,5 +67,5 @@ alarms => Booted(fun() -> [Alarm(A) || A <- rabbit_alarm:get_alarms()] end, []),
 draining => W(fun() -> Bs([N || N <- Up, rabbit_maintenance:is_being_drained_consistent_read(N)]) end, []),
 flags => W(fun() -> [#{name => B(F), enabled => rabbit_feature_flags:is_enabled(F)} || F <- maps:keys(rabbit_feature_flags:list(all))] end, []),
 certificate => T(fun() -> {ok, O} = application:get_env(rabbit, ssl_options), B(proplists:get_value(certfile, O, null)) end, null),
-queues => Booted(fun() -> [Q(X) || X <- maps:values(maps:from_list([{amqqueue:get_name(X), X} || X <- Listed()]))] end, null)
+queues => Booted(fun() -> L = Listed(), lists:map(Q, maps:values(maps:from_list(lists:zip(lists:map(fun amqqueue:get_name/1, L), L)))) end, null)
 },`;
