@@ -1,4 +1,5 @@
 import { PlayError } from '../../lib/index.ts';
+import { FAILOVER_FILE } from '../domain/failover.ts';
 import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
@@ -29,7 +30,8 @@ export function adopt(seen: Seen): Adopted {
   }));
   const size = cluster.members.length === 1 ? 'one node' : `${cluster.members.length} nodes`;
   const login = (host: string) => (cluster.hosts.includes(host) ? [] : connectionOf(host, seen));
-  const proxies = proxiesOf(seen, login);
+  const failover = failoverOf(seen, source);
+  const proxies = proxiesOf(seen, login, failover);
   // The role rabbit-join manages these users.
   const managed = ['guest', chooseAdministrator(live).name];
   const entities = seen.contents ? expressEntities(seen.contents, managed) : { lines: [], rest: [UNREAD] };
@@ -41,6 +43,7 @@ export function adopt(seen: Seen): Adopted {
     groups: [
       groupOf('brokers', brokers, [
         ...clusterVars(live, source),
+        ...failover,
         ...smallQueues(seen.health.get(source)),
         ...entities.lines,
       ]),
@@ -126,6 +129,12 @@ function clusterVars(live: Live, source: string): readonly Line[] {
           : `there ${count === 1 ? 'is one policy' : `are ${count} policies`}`,
     },
   ];
+}
+
+/** Without this line, `site.ts` would return to the standard timing. */
+function failoverOf({ installations }: Seen, host: string): readonly Line[] {
+  const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
+  return from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }];
 }
 
 /** Without this line, `site.ts` would add members to queues that have too few. */

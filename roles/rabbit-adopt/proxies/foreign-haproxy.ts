@@ -1,5 +1,5 @@
 import { haproxyVars } from '../../domain/haproxy/settings.ts';
-import { bindsOf, frontVars } from './binds.ts';
+import { frontVars, statsVars } from './binds.ts';
 import { extraConfig } from './extra-config.ts';
 import { brokerPair, parseSections, type Section, type ServerLine, serversIn } from './sections.ts';
 import { serverVars } from './servers.ts';
@@ -57,7 +57,7 @@ export function expressHaproxy(text: string, isBroker: (address: string) => bool
   const global = sections.find(({ kind }) => kind === 'global');
   const parts = { global, front, back, stats };
   const servers = serversIn(back);
-  const [page] = stats ? bindsOf(stats) : [];
+  const page = stats ? statsVars(stats) : { vars: {}, rest: [] };
   const lines = lineVars(parts);
   const binds = frontVars(front);
   const options = serverVars(back, servers);
@@ -68,11 +68,10 @@ export function expressHaproxy(text: string, isBroker: (address: string) => bool
       ...lines.vars,
       ...binds.vars,
       ...options.vars,
-      haproxy_stats_bind: page?.address,
-      haproxy_stats_port: page?.port,
+      ...page.vars,
       haproxy_extra_config: extra.text,
     },
-    rest: [...lines.rest, ...binds.rest, ...options.rest, ...extra.rest],
+    rest: [...lines.rest, ...binds.rest, ...page.rest, ...options.rest, ...extra.rest],
   };
 }
 

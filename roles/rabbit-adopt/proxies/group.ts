@@ -1,3 +1,4 @@
+import { FAST } from '../../domain/failover.ts';
 import { haproxyVars } from '../../domain/haproxy/settings.ts';
 import { keepalivedVars } from '../../domain/keepalived/settings.ts';
 import { type Group, groupOf, type Line } from '../render.ts';
@@ -20,8 +21,14 @@ export interface Proxies {
  * The group `proxies`: all hosts with HAProxy or Keepalived. What others built is kept. Its variables say how it is configured,
  * for the day on which ts-play manages it.
  * @param login the variables for the connection to a host that is in no other group
+ * @param failover the line `rabbit_failover: fast`, if the brokers have it
  */
-export function proxiesOf(seen: Seen, login: (host: string) => readonly Line[]): Proxies {
+export function proxiesOf(
+  seen: Seen,
+  login: (host: string) => readonly Line[],
+  failover: readonly Line[],
+): Proxies {
+  const defaults = failover.length > 0 ? { ...FAST.haproxy, ...FAST.keepalived } : {};
   const found = [...seen.fronts].filter(([, fronts]) => isProxy(fronts));
   const rest = new Map<string, readonly string[]>();
   const note = (host: string, config: string, lines: readonly string[]) => {
@@ -37,7 +44,8 @@ export function proxiesOf(seen: Seen, login: (host: string) => readonly Line[]):
     const { haproxy, statsUser } = seen.fronts.get(host) ?? {};
     if (haproxy === undefined) return [absent('haproxy')];
     const { config, isOwn, program, text } = haproxy;
-    if (isOwn) return [...installedAs('haproxy', program), ...haproxyLines(text, config, statsUser)];
+    if (isOwn)
+      return [...installedAs('haproxy', program), ...haproxyLines(text, config, statsUser, defaults)];
     const { vars, rest: lines } = expressHaproxy(
       text,
       (address) => brokerAt(address, host, seen) !== undefined,
@@ -47,14 +55,14 @@ export function proxiesOf(seen: Seen, login: (host: string) => readonly Line[]):
     const { haproxy_front_bind: bind, ...others } = vars;
     const isVirtual = addresses.get(host)?.split(/[\s/]/).includes(String(bind)) && bind !== '*';
     const found = isVirtual ? { ...others, haproxy_front_addresses: [bind] } : vars;
-    return [kept('haproxy', haproxy), ...linesOf(found, haproxyVars, config)];
+    return [kept('haproxy', haproxy), ...linesOf(found, haproxyVars, config, defaults)];
   };
   const keepalivedOf = (host: string): readonly Line[] => {
     const keepalived = seen.fronts.get(host)?.keepalived;
     if (keepalived === undefined) return [absent('keepalived')];
     const { config, isOwn, program } = keepalived;
     const { vars, rest: lines } = expressKeepalived(host, addresses);
-    const found = linesOf(vars, keepalivedVars, config);
+    const found = linesOf(vars, keepalivedVars, config, defaults);
     if (isOwn) return [...installedAs('keepalived', program), ...found, PASSWORD];
     note(host, config, lines);
     return [kept('keepalived', keepalived), ...found];
@@ -64,7 +72,7 @@ export function proxiesOf(seen: Seen, login: (host: string) => readonly Line[]):
     from: [haproxy && 'HAProxy', keepalived && 'Keepalived'].filter(Boolean).join(' and '),
     vars: [...login(name), ...haproxyOf(name), ...keepalivedOf(name)],
   }));
-  return { group: groupOf('proxies', hosts), rest };
+  return { group: groupOf('proxies', hosts, failover), rest };
 }
 
 const PASSWORD: Line = {

@@ -44,7 +44,12 @@ export function serverAddresses(config: string): ReadonlyMap<string, string> {
 }
 
 /** The variables of haproxy-build that write this configuration. */
-export function haproxyLines(config: string, path: string, statsUser?: string): readonly Line[] {
+export function haproxyLines(
+  config: string,
+  path: string,
+  statsUser?: string,
+  defaults?: Readonly<Record<string, unknown>>,
+): readonly Line[] {
   const [main = '', extra] = config.split('\n# From haproxy_extra_config.\n');
   const sections = sectionsOf(main);
   const listen = sections.get(LISTEN) ?? '';
@@ -67,7 +72,7 @@ export function haproxyLines(config: string, path: string, statsUser?: string): 
   };
   const fill = (name: string, what: string): Line => ({ name, value: null, from: `FILL IN ${what}` });
   return [
-    ...linesOf(values, haproxyVars, path),
+    ...linesOf(values, haproxyVars, path, defaults),
     fill('haproxy_stats_password', `the password of ${statsUser ?? 'the user'} for the stats page`),
     ...(hasTls ? [fill('haproxy_tls_pem_file', 'the file with certificate and key')] : []),
     ...(check === 'management' && /Authorization/.test(listen)

@@ -40,7 +40,7 @@ export function expressKeepalived(host: string, all: ReadonlyMap<string, string>
       keepalived_priority: main.priority,
       keepalived_advert_int: main.advert,
       keepalived_unicast: main.unicast,
-      keepalived_check_interval: check && Math.max(2, check.interval),
+      keepalived_check_interval: check && Math.max(1, Math.round(check.interval)),
       keepalived_check_fall: check?.fall,
       keepalived_check_rise: check?.rise,
       keepalived_script_user: global('script_user'),

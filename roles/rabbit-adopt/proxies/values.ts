@@ -26,12 +26,13 @@ export function linesOf(
   values: Readonly<Record<string, unknown>>,
   { properties }: VarsSchema,
   from: string,
+  defaults: Readonly<Record<string, unknown>> = {},
 ): readonly Line[] {
   return Object.entries(values).flatMap(([name, found]) => {
     const schema = properties[name];
     if (found === undefined || schema === undefined) return [];
     const value = schema.type === 'integer' ? Number(found) : (found as Line['value']);
-    const byDefault = 'default' in schema ? schema.default : undefined;
+    const byDefault = defaults[name] ?? ('default' in schema ? schema.default : undefined);
     return JSON.stringify(value) === JSON.stringify(byDefault) ? [] : [{ name, value, from }];
   });
 }

@@ -14,11 +14,15 @@ export async function healthyCluster(option, byDefault) {
   const { values } = parseArgs({ options: { name: { type: 'string' }, [option]: { type: 'string' } } });
   const count = Number(values[option] ?? byDefault);
   if (!Number.isInteger(count) || count < 1) throw new Error(`--${option} takes a positive whole number`);
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt(new Error('interrupted')));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.on(signal, () => interrupt(new Error('interrupted')));
   const lab = new Lab(values.name ?? 'lab', tmpdir());
   const status = () =>
-    tsPlay(['playbooks/status.ts', '-i', 'inventory/lab.yml', '-e', `lab_name=${lab.name}`], { codes: [0, 1, 2, 3, 4] });
+    tsPlay(['playbooks/status.ts', '-i', 'inventory/lab.yml', '-e', `lab_name=${lab.name}`], {
+      codes: [0, 1, 2, 3, 4],
+    });
   const { code, stdout, stderr } = await status();
-  if (code !== 0) throw new Error(`the lab ${lab.name} needs a healthy cluster: run site.ts\n${stdout}${stderr}`);
+  if (code !== 0)
+    throw new Error(`the lab ${lab.name} needs a healthy cluster: run site.ts\n${stdout}${stderr}`);
   return { lab, count, status };
 }

@@ -6,7 +6,8 @@ import { healthyCluster } from './cluster.mjs';
 
 /** Commands that print one line for each alarm. */
 const ALARMS = {
-  'nodes that a broker gave up': "grep -ahE 'node .* down: |inconsistent_database' /var/log/rabbitmq/rabbit@*.log",
+  'nodes that a broker gave up':
+    "grep -ahE 'node .* down: |inconsistent_database' /var/log/rabbitmq/rabbit@*.log",
   'brokers that HAProxy gave up': "journalctl -q -u haproxy | grep 'Server .* is DOWN'",
   'changes of the state of Keepalived': "journalctl -q -u keepalived | grep 'Entering .* STATE'",
 };

@@ -6,7 +6,11 @@ import { partitionHandlingOf } from '../../../roles/domain/rabbitmq/settings/par
 import { FIRST_START, restarted } from '../../../roles/domain/rabbitmq/tasks/restarted.ts';
 import { rabbitConfig } from '../../../roles/rabbit-config/index.ts';
 import { adviceOf } from '../../../roles/rabbit-config/partition-advice.ts';
-import { askPartitionFiles, type PartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
+import {
+  askPartitionFiles,
+  DETECTOR_HEADER,
+  type PartitionFiles,
+} from '../../../roles/rabbit-config/partition-files.ts';
 import {
   handlingType,
   partitionFiles,
@@ -199,10 +203,14 @@ inEveryShell('the fact about partition handling in files', (box) => {
     writeFileSync(box().path(path), text);
   };
   beforeEach(() => box().rebase('/etc/rabbitmq'));
-  const read = async () => {
+  const readAll = async () => {
     const reply = await box().run(askPartitionFiles.script);
     assert.deepEqual([reply.code, reply.stderr], [0, '']);
     return askPartitionFiles.parse({ ...reply, stdout: reply.stdout.replaceAll(box().root, '') });
+  };
+  const read = async () => {
+    const { detector: _, ...rest } = await readAll();
+    return rest;
   };
   const LINE = 'cluster_partition_handling = autoheal\n';
 
@@ -212,6 +220,22 @@ inEveryShell('the fact about partition handling in files', (box) => {
     put('etc/rabbitmq/advanced.config', '[{rabbit, [\n %% {cluster_partition_handling, autoheal}\n]}].\n');
     put('etc/rabbitmq/conf.d/notes.txt', LINE);
     assert.deepEqual(await read(), nothing);
+  });
+
+  it('has the tick times, and who sets the failure detector', async () => {
+    put('etc/rabbitmq/rabbitmq.conf', `# net_ticktime = 1\nnet_ticktime = 20\n${LINE}`);
+    const found = async (advanced: string) => {
+      put('etc/rabbitmq/advanced.config', advanced);
+      const { tickTimes = [], detector } = await readAll();
+      return [...tickTimes.map(({ seconds }) => seconds), detector];
+    };
+    assert.deepEqual(await found('[].'), [20, 'unset']);
+    assert.deepEqual(await found('[{kernel, [{net_ticktime, 120}]},\n{aten, [{poll_interval, 900}]}].'), [
+      20,
+      120,
+      'set',
+    ]);
+    assert.deepEqual(await found(`${DETECTOR_HEADER}\n[{aten, [{poll_interval, 500}]}].`), [20, 'ours']);
   });
 
   it('has the values of all files that the broker reads, in the same order', async () => {
