@@ -113,7 +113,7 @@ describe('rabbit_failover on brokers', () => {
 describe('rabbit_failover on proxies', () => {
   const timing = (use: RoleUse, vars: object, ofBrokers?: object) => {
     const [play] = plan(
-      { plays: [{ hosts: 'proxies', roles: [use] }] },
+      { plays: [{ name: 'proxies', hosts: 'proxies', roles: [use] }] },
       inventoryWith(vars, ofBrokers),
       noExtraVars,
       {},
