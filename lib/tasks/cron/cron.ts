@@ -99,7 +99,8 @@ table - <"$new"`;
 
 const editedFile = editType<CronWant>(common, (want) => ({
   ...editOf(want),
-  file: { path: pathOf(want) },
+  // Cron ignores a file that others may write.
+  file: { path: pathOf(want), ...(want.state !== 'absent' && pathOf(want).startsWith('/etc/') && { owner: 'root', mode: 'go-w' }) },
   ifMissing: want.state === 'absent' ? 'nothing' : 'create',
 }));
 

@@ -96,7 +96,7 @@ if [ -n "$head" ]; then
   echo "branch $(git symbolic-ref -q HEAD)"
   status=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
   printf '%s\n' "$status" | sed -n 's/^.../modified /p'
-  unpushed() { [ -z "$(git rev-list -1 "$1" --not \${2-} --remotes --tags --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
+  unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --tags --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
   unpushed HEAD --branches
   for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done
   [ ! -f .gitmodules ] || git submodule status --recursive | sed -n 's/^[-+U]/submodule /p'

@@ -138,7 +138,7 @@ git config branch.${branch}.merge refs/heads/${branch}`,
     submodules &&
       sh`if [ -f .gitmodules ]; then
   git submodule -q sync --recursive
-  git submodule -q update --init --recursive ${force}
+  git submodule -q update --init --checkout --recursive ${force}
 fi`,
   );
 }

@@ -1,10 +1,10 @@
 /**
  * Python code that prints the requirements that are not met, as JSON: `[requirement, installed version]`. Its argument has the wanted
- * state, whether dependencies count, and lines as in a requirements file. It uses pip's own parser of requirements. `pip install --dry-run` would download packages,
+ * state, the options of pip, and lines as in a requirements file. It uses pip's own parser of requirements. `pip install --dry-run` would download packages,
  * and exists only from pip 22.2.
  */
 export const PIP_PROBE = String.raw`
-import json, os, re, sys
+import json, os, re, subprocess, sys, sysconfig
 from importlib import metadata
 from urllib.parse import unquote, urljoin
 try:
@@ -13,7 +13,7 @@ try:
 except ImportError:
     sys.exit(sys.executable + " has no pip: install python3-pip, or give the task a virtualenv")
 
-state, with_dependencies, given = json.loads(sys.argv[1])
+state, options, given = json.loads(sys.argv[1])
 installed = {}
 for each in metadata.distributions():
     installed.setdefault(canonicalize_name(each.metadata["Name"] or ""), each)
@@ -74,7 +74,7 @@ def is_met(need, seen):
     if not all(bound.specifier.contains(package.version, True) for bound in bounds):
         return False
     key = (name, *sorted(need.extras))
-    if key in seen or not with_dependencies:
+    if key in seen or "--no-deps" in options:
         return True
     seen.add(key)
     return all(is_met(more, seen) for more in map(Requirement, package.requires or []) if applies(more, need.extras))
@@ -87,5 +87,9 @@ for text in wanted:
     package = installed.get(canonicalize_name(need.name)) if need else next((p for p in installed.values() if comes_from(p, text)), None)
     if package if state == "absent" else not package or (need and not is_met(need, set())):
         unmet.append([re.sub(r"(?<=://)[^/]*@", "***@", text), package.version if package else "absent"])
+if unmet and sys.prefix == sys.base_prefix and os.path.exists(sysconfig.get_path("stdlib") + "/EXTERNALLY-MANAGED"):
+    config = subprocess.run([sys.executable, "-m", "pip", "config", "list"], capture_output=True, text=True).stdout
+    if "break-system-packages" not in " ".join([config, *options]):
+        sys.exit("the system manages the packages of %s: give the task a virtualenv" % sys.executable)
 print(json.dumps(unmet))
 `;

@@ -27,12 +27,13 @@ export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   readonly systemPackages?: boolean | undefined;
   /** The interpreter, also for a new virtual environment. Default `'python3'`. */
   readonly python?: string | undefined;
-  /** More arguments of pip, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in `env`. */
+  /** More arguments of `pip install`, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in `env`. */
   readonly args?: readonly string[] | undefined;
   /** Octal. Default `'022'`. */
   readonly umask?: string | undefined;
 }
 
+const BREAK_SYSTEM = '--break-system-packages';
 const NO_ENVIRONMENT = 'no virtualenv';
 /** With these, the installed packages would not tell whether the task is done. */
 const UNSUPPORTED = /^(?:-[Utre]|--(?:upgrade|target|prefix|root|requirement|editable))(?:=|$)/;
@@ -118,10 +119,12 @@ function rowsOf({ names = [], requirements }: PipWant): readonly string[] {
 
 function callPip(want: PipWant): Script {
   const { names = [], requirements, state = 'present', args = [] } = want;
-  const verb = { present: ['install'], latest: ['install', '--upgrade'], absent: ['uninstall', '--yes'] }[
-    state
-  ];
-  return sh`${pythonOf(want)} -m pip --disable-pip-version-check --no-input ${verb} ${args} ${names} ${requirements ? ['-r', requirements] : []}`;
+  const words = {
+    present: ['install', ...args],
+    latest: ['install', '--upgrade', ...args],
+    absent: ['uninstall', '--yes', ...args.filter((arg) => arg === BREAK_SYSTEM)],
+  }[state];
+  return sh`${pythonOf(want)} -m pip --disable-pip-version-check --no-input ${words} ${names} ${requirements ? ['-r', requirements] : []}`;
 }
 
 function probe(want: PipWant): Script {
@@ -135,7 +138,7 @@ function probe(want: PipWant): Script {
       virtualenv === undefined
         ? requireProgram(python)
         : sh`if [ ! -e ${virtualenv}/bin/pip ]; then ${requireProgram(python)}; echo ${NO_ENVIRONMENT}; exit; fi`,
-      sh`unmet=$(${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([state, !args.includes('--no-deps'), rows])}) || exit
+      sh`unmet=$(${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([state, args, rows])}) || exit
 printf '%s\n' "$unmet"`,
       state === 'latest' &&
         rowsOf(want).length > 0 &&

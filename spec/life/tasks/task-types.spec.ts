@@ -1,3 +1,5 @@
+import { applications, resetApplications } from './everyday/applications.ts';
+import { resetSettings, settings } from './everyday/settings.ts';
 import assert from 'node:assert/strict';
 import { action, sh } from '../../../lib/index.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
@@ -26,6 +28,8 @@ describe('task types on a host with a history', function () {
     [system, resetSystem],
     [packageCases, resetPackages],
     [services, resetServices],
+    [settings, sh`${resetSystem}; ${resetSettings}`],
+    [applications, sh`${resetSystem}; ${resetApplications}`],
   ] as const) {
     const options = { open, watch: [ROOT, '/etc'], reset: sh`${reset}; ${RESET}` };
     for (const { title, check } of taskContract(cases, options)) it(title, check);

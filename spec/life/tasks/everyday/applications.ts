@@ -1,0 +1,106 @@
+import { fetchFile, git, http, type PipWant, pip, secret, sh, waitForPort } from '../../../../lib/index.ts';
+import type { TaskCase } from '../../../../lib/testing/index.ts';
+import { makeRemote } from '../../../support/git-remote.ts';
+import { folder, ROOT } from '../world.ts';
+import { listApps, makeWheels, OFFLINE, VENV, WHEELS, withApp } from './wheels.ts';
+
+const [repo, path] = [`${ROOT}/remote`, `${ROOT}/app`];
+const inVenv = (want: PipWant) => pip({ virtualenv: VENV, args: OFFLINE, ...want });
+const [cert, key] = [`${ROOT}/cert`, `${ROOT}/key`];
+
+/** Serves the cases' files to `git:pw-123456`; with `tls`, only to the holder of its own certificate. */
+const serve = (
+  tls = '',
+) => sh`systemd-run -q -u zzserver -p Type=notify -p NotifyAccess=all --working-directory=${ROOT} python3 -c '
+import http.server as web, os, ssl, sys
+class Handler(web.SimpleHTTPRequestHandler):
+    def do_GET(self):
+        if self.headers["Authorization"] == sys.argv[1]: return super().do_GET()
+        self.send_response(401); self.send_header("WWW-Authenticate", "Basic"); self.end_headers()
+server = web.HTTPServer(("127.0.0.1", 8098), Handler)
+if sys.argv[2]:
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile="cert")
+    context.load_cert_chain("cert", "key"); context.verify_mode = ssl.CERT_REQUIRED
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+os.system("systemd-notify --ready"); server.serve_forever()' ${`Basic ${btoa('git:pw-123456')}`} ${tls}`;
+const login = { user: 'git', password: secret('pw-123456') };
+const serveTls = sh`openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost -out ${cert} -keyout ${key}; ${serve('tls')}`;
+const request = { url: 'https://localhost:8098/cert', ...login, clientCert: cert, clientKey: key };
+
+export const resetApplications = sh`systemctl stop zzserver || :`;
+
+export const applications: readonly TaskCase[] = [
+  {
+    title: 'git logs in with a password, also for a submodule, and does not store it',
+    given: sh`${makeRemote(`${ROOT}/part`)}; git update-server-info; ${makeRemote(repo)}
+git -c protocol.file.allow=always submodule -q add ${ROOT}/part; git config -f .gitmodules submodule.part.url ../../part/.git
+git commit -qam part; git update-server-info; ${serve()}`,
+    tasks: git({ repo: 'http://127.0.0.1:8098/remote/.git', path, ...login }),
+    shows: [sh`cat ${path}/part/f; ! grep -r pw-123456 ${path}`, '2'],
+    changes: [`content ${path}*`],
+  },
+  {
+    title: 'git clones over SSH as a user, and learns the host key only in a run',
+    given: sh`${makeRemote(repo)}; useradd -M -d ${ROOT} -p '*' zzu; mkdir ${ROOT}/.ssh
+ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_keys; chown -R zzu ${ROOT}`,
+    tasks: git({ repo: 'localhost:remote', path, keyFile: key, acceptHostKey: true }, { as: 'zzu' }),
+    shows: [sh`stat -c %U ${path}/f`, 'zzu'],
+    changes: [`content ${path}*`, `content ${ROOT}/.ssh/known_hosts*`],
+  },
+  {
+    title: "git names the owner of another user's clone",
+    given: sh`${makeRemote(repo)}; git clone -q . ${path}; chown -R games ${path}`,
+    tasks: git({ repo, path }),
+    refused: /give the task as: 'games'/,
+  },
+  {
+    title: 'http and waitForPort reach a server that wants a certificate',
+    given: serveTls,
+    tasks: [
+      waitForPort({ port: 8098 }),
+      http({ ...request, ca: cert, contains: 'BEGIN' }),
+      http({ ...request, insecure: true }),
+    ],
+  },
+  { title: 'http checks the certificate', given: serveTls, tasks: http(request), refused: /self-signed/ },
+  {
+    title: 'fetchFile copies a file that has no size',
+    tasks: fetchFile({ path: '/proc/sys/kernel/hostname', to: `${folder}/hostname` }),
+    reports: /^copy: absent/,
+  },
+  {
+    title: 'pip creates the environment, and knows names in any spelling (ansible#48095)',
+    given: sh`${makeWheels}; rm -rf ${VENV}`,
+    tasks: inVenv({ names: ['ZZ.app<2'] }),
+    shows: [listApps, 'Zz_App-1.0'],
+  },
+  {
+    title: 'pip reads nested requirements with extras, markers and constraints (ansible#62826)',
+    given: sh`${withApp('1.0')}; cd ${ROOT}; echo 'zz-app>1' >c; echo 'zz-app[more] # x' >b
+printf '%s\n' '-r b' '-c c' pip 'zznone; python_version<"3"' >a`,
+    tasks: inVenv({ requirements: `${ROOT}/a` }),
+    shows: [listApps, 'Zz_App-2.0 zzmore-1.0'],
+    reports: /^zz-app\[more\]: 1.0 → present$/,
+  },
+  {
+    title: 'pip refuses the packages that the system manages',
+    given: sh`ln -s /usr/share/python-wheels/pip-* ${ROOT}/pip.whl`,
+    tasks: pip({ names: ['zz-app'], args: OFFLINE, env: { PYTHONPATH: `${ROOT}/pip.whl` } }),
+    refused: /the system manages/,
+  },
+  {
+    title: 'pip upgrades',
+    given: withApp('1.0'),
+    tasks: inVenv({ names: ['zz-app'], state: 'latest' }),
+    shows: [listApps, 'Zz_App-2.0'],
+  },
+  {
+    title: 'pip installs a file once, and removes a package',
+    given: withApp('1.0'),
+    tasks: [
+      inVenv({ names: [`${WHEELS}/zzmore-1.0-py3-none-any.whl`] }),
+      inVenv({ names: ['zz-app'], state: 'absent' }),
+    ],
+    shows: [listApps, 'zzmore-1.0'],
+  },
+];

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { replace } from '../../../lib/index.ts';
+import { emptyFolder, meetContract, textCases } from '../../support/local-contract.ts';
+
+describe('replace', () => {
+  const root = emptyFolder();
+  const path = `${root}/f`;
+  const x = { path, match: 'x', with: 'y' };
+
+  meetContract(
+    root,
+    textCases(path, [
+      [
+        'replaces all matches, and keeps other bytes',
+        'a=1\r\n\\351\n a=2',
+        replace({ path, match: /^\s*a=(.*)$/, with: 'b=\\1\\t$&' }),
+        'b=1\t$&\r\n\\351\nb=2\t$&',
+      ],
+      [
+        'sees no empty line within CRLF',
+        'a\r\n\r\nb',
+        replace({ path, match: '^$', with: '#' }),
+        'a\r\n#\r\nb',
+      ],
+      ['stays between after and before', 'x<\nx>x>', replace({ ...x, after: '<', before: '>' }), 'x<\ny>x>'],
+      ['stays before the last match of before', 'x>x>x', replace({ ...x, before: '>' }), 'y>y>x'],
+      ['does nothing without the place', 'x', replace({ ...x, after: '<' }), 'x'],
+      [
+        'refuses to grow the file in each run',
+        'x',
+        replace({ ...x, with: 'xx' }),
+        /a second run would change/,
+      ],
+      ['needs the file', undefined, replace(x), /doesn't exist/],
+    ]),
+  );
+
+  it('refuses $1 where it may mean a group', () => {
+    assert.throws(() => replace({ path, match: /(a)/, with: '$1' }), /for the group/);
+    assert.doesNotThrow(() => replace({ path, match: /a/, with: '$1' }));
+  });
+});

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { type HttpWant, http, httpFact, secret, waitForPort } from '../../../lib/index.ts';
+import { statuses } from '../../support/local-contract.ts';
+
+describe('http and waitForPort', function () {
+  this.timeout('1m');
+  let seen: string[];
+  let port: number;
+  const server = createServer((request, response) => {
+    const { method, url, headers } = request;
+    void text(request).then((body) => {
+      seen.push(
+        [method, url, headers['content-type'], headers.authorization, body].filter(Boolean).join(' '),
+      );
+      const status = url === '/late' && seen.length < 3 ? 503 : Number(url?.slice(1)) || 200;
+      response.writeHead(status, { location: '/' }).end(url === '/large' ? 'x'.repeat(2_000_000) : 'fine\n');
+    });
+  });
+  beforeEach(async () => {
+    seen = [];
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    ({ port } = server.address() as AddressInfo);
+  });
+  afterEach(() => void server.close());
+  const ask = (path: string, want: Partial<HttpWant> = {}) =>
+    http({ url: `http://127.0.0.1:${port}${path}`, proxy: false, ...want }, { ignoreFailure: true });
+
+  it('check status and body', async () => {
+    const good = [
+      ask('/302', { contains: /^fine/ }),
+      ask('/404', { method: 'HEAD', status: [404] }),
+      ask('/large'),
+    ];
+    const bad = [
+      ask('/302', { followRedirects: false }),
+      ask('/', { contains: 'x' }),
+      ask('/', { holds: ({ body }) => body.trim() }),
+      ask('/large', { contains: 'y' }),
+    ];
+    assert.deepEqual(await statuses([...good, ...bad]), [
+      'ok',
+      'ok',
+      'ok',
+      'ignored: the status is 302, not 200 to 299',
+      'ignored: the response does not contain x',
+      'ignored: fine',
+      'ignored: the response has 1 MiB or more: use download()',
+    ]);
+  });
+
+  it('wait for success', async () => {
+    assert.deepEqual(await statuses([ask('/late', { within: 50, every: 0.01 })]), ['ok']);
+    assert.equal(seen.length, 3);
+  });
+
+  it('send a change once, and never in check mode', async () => {
+    const password = secret('p"w\\-123456');
+    const tasks = [
+      ask('/?a[]=1', { method: 'POST', json: { password }, user: 'u', password }),
+      ask('/409', {
+        method: 'PUT',
+        form: { a: 'b c' },
+        status: [201, 409],
+        changedWhen: ({ status }) => status === 201,
+      }),
+      ask('/500', { method: 'PATCH', body: '@a\n', headers: { 'Content-Type': 'text/plain' } }),
+    ];
+    assert.deepEqual(await statuses(tasks, true), ['would change', 'unknown', 'would change']);
+    assert.deepEqual(await statuses(tasks), ['changed', 'ok', 'ignored: the status is 500, not 200 to 299']);
+    assert.deepEqual(seen, [
+      `POST /?a[]=1 application/json Basic ${btoa('u:p"w\\-123456')} {"password":"p\\"w\\\\-123456"}`,
+      'PUT /409 application/x-www-form-urlencoded a=b+c',
+      'PATCH /500 text/plain @a\n',
+    ]);
+  });
+
+  it('tell an open port from a closed one', async () => {
+    const waits = (['open', 'closed'] as const).map((state) =>
+      waitForPort({ port, state, within: 0.01, every: 0.01 }, { ignoreFailure: true }),
+    );
+    const late = 'ignored: timed out after 0.01 s';
+    assert.deepEqual(await statuses(waits), ['ok', late]);
+    server.close();
+    assert.deepEqual(await statuses(waits), [late, 'ok']);
+    assert.match((await statuses([ask('/')])).join(), /Failed to connect/);
+  });
+
+  it('keep secrets out of scripts that are shown', () => {
+    assert.doesNotMatch(
+      String(httpFact({ url: 'http://a', headers: { token: secret('t-123456') } }).script),
+      /123456/,
+    );
+  });
+
+  it('refuse invalid arguments', () => {
+    assert.throws(() => http({ url: 'http://u:p@a' }), /use user and password/);
+    assert.throws(() => ask('/', { json: {} }), /give the method/);
+    assert.throws(() => ask('/', { headers: { a: 'b\nc' } }), /one line/);
+    assert.throws(() => ask('/', { method: 'POST', within: 5 }), /is sent once/);
+    assert.throws(() => httpFact({ url: 'http://a', method: 'POST' }), /must change nothing/);
+    assert.throws(() => waitForPort({ port: 0 }), /1 to 65535/);
+  });
+});
