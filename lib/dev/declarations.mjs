@@ -63,7 +63,7 @@ export class Declarations {
       case 'TSInterfaceDeclaration':
         return intersection([
           [this.#properties(node.body.body)],
-          ...node.extends.map((base) => this.forms(this.#code(base))),
+          ...node.extends.map((base) => this.#referenced(this.#code(base))),
         ]);
       case 'TSTypeAliasDeclaration':
       case 'TSParenthesizedType':

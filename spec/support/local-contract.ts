@@ -3,7 +3,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  type Connection, connectLocal,
+  type Connection,
+  connectLocal,
   definePlaybook,
   parseInventory,
   type RunResult,

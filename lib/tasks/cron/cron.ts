@@ -100,12 +100,17 @@ table - <"$new"`;
 const editedFile = editType<CronWant>(common, (want) => ({
   ...editOf(want),
   // Cron ignores a file that others may write.
-  file: { path: pathOf(want), ...(want.state !== 'absent' && pathOf(want).startsWith('/etc/') && { owner: 'root', mode: 'go-w' }) },
+  file: {
+    path: pathOf(want),
+    ...(want.state !== 'absent' && pathOf(want).startsWith('/etc/') && { owner: 'root', mode: 'go-w' }),
+  },
   ifMissing: want.state === 'absent' ? 'nothing' : 'create',
 }));
 
 const cronFileType: TaskType<CronWant, HostText> = {
   ...editedFile,
+  // A removal may take the file with it.
+  expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),
   accounts,
   apply: (want, changes, state) =>
     lines(

@@ -2,7 +2,7 @@ import { keysOf } from '../../model/keys.ts';
 import { defineTask } from '../../model/task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { withGroups } from './edit.ts';
+import { regExpOf, withGroups } from './edit.ts';
 import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit } from './edited-file.ts';
 
 /**
@@ -46,7 +46,7 @@ const replaceType = editType<ReplaceWant>(
  */
 export const replace = defineTask(replaceType);
 
-const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r', '\\t': '\t', '\\$': '$' };
+const ESCAPES: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r', '\\$': '$' };
 
 function fileEdit(want: ReplaceWant): FileEdit {
   const match = inLines(want.match);
@@ -80,7 +80,7 @@ function fileEdit(want: ReplaceWant): FileEdit {
 
 /** A global pattern. JavaScript's own `^` and `$` would also match between CR and LF. */
 function inLines(given: string | RegExp, more = ''): RegExp {
-  const { source, flags } = new RegExp(given);
+  const { source, flags } = regExpOf(given);
   const anchors: Readonly<Record<string, string>> = {
     '^': '(?<![^\\n])',
     $: '(?:(?=\\r\\n)|(?<!\\r)(?![^\\n]))',

@@ -1,10 +1,11 @@
-import { applications, resetApplications } from './everyday/applications.ts';
-import { resetSettings, settings } from './everyday/settings.ts';
 import assert from 'node:assert/strict';
 import { action, sh } from '../../../lib/index.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
+import { describeFirewall } from '../platform/firewall.ts';
+import { applications, resetApplications } from './everyday/applications.ts';
+import { resetSettings, settings } from './everyday/settings.ts';
 import { files } from './files.ts';
 import { packageCases, resetPackages } from './packages.ts';
 import { resetServices, services } from './services.ts';
@@ -42,4 +43,6 @@ describe('task types on a host with a history', function () {
       actual: [`owner ${ROOT}`, `mode ${ROOT}`, `xattrs ${ROOT}`, 'group zzextra'],
     });
   });
+
+  describeFirewall(HOST);
 });

@@ -62,7 +62,7 @@ export const replaceKind: Kind = {
   },
   deliberate: {
     ...replacing,
-    'a replacement that a second run would repeat is an error': refusal(/a second run would change/),
+    'an edit that a second run would repeat is refused': refusal(/a second run would change/),
   },
 };
 
@@ -77,7 +77,7 @@ export const iniSettingKind: Kind = {
     const text = `${body()}[s]\n${body()}[t]\n${body()}`;
     const same = {
       path,
-      section: pick(random, ['s', 't', 'new', undefined]),
+      section: pick(random, ['s', 't', 'new', '']),
       state: maybe(random, ['absent'], 0.25),
     };
     const values = pick(random, [['1'], ['2'], ['a = b ;c'], ['é']]);
@@ -86,7 +86,7 @@ export const iniSettingKind: Kind = {
       given: lines(sh`mkdir d; printf %s ${text} >${path}`, history(random, path)),
       ansible: {
         module: 'community.general.ini_file',
-        args: { ...same, section: same.section ?? '', option: 'k', values, no_extra_spaces: isTight },
+        args: { ...same, option: 'k', values, no_extra_spaces: isTight },
       },
       tasks: () => iniSetting({ ...same, key: 'k', value: values, separator: isTight ? '=' : ' = ' }),
     };
