@@ -5,7 +5,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import type { Answer, Attempt, Case } from './case.ts';
 
 /** By default the Python that Debian's packages belong to; another one may come first in the PATH. */
-const PYTHON = process.env['TS_PLAY_ORACLE_PYTHON'] ?? '/usr/bin/python3';
+export const PYTHON = process.env['TS_PLAY_ORACLE_PYTHON'] ?? '/usr/bin/python3';
 
 /** Why ansible-core can't be asked on this machine; undefined if it can. get-ansible.mjs installs it in CI. */
 export function missingAnsible(): string | undefined {
