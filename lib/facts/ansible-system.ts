@@ -32,6 +32,7 @@ export function systemFacts(output: Output): Facts {
   return present({
     ...distribution(output),
     ...user(output),
+    ...capabilities(valuesOf(part('capabilities'), 'Current')[0]),
     system,
     kernel: typed.kernel,
     kernel_version: version,
@@ -90,6 +91,15 @@ function user({ part }: Output): Facts {
     effective_user_id: Number(uid),
     effective_group_id: Number(gid),
     env: Object.fromEntries(variables.map((each) => each.split(/=(.*)/s))),
+  };
+}
+
+function capabilities(current: string | undefined): Facts {
+  if (current === undefined) return { system_capabilities_enforced: 'N/A', system_capabilities: 'N/A' };
+  const hasAll = current === '=ep';
+  return {
+    system_capabilities_enforced: hasAll ? 'False' : 'True',
+    system_capabilities: hasAll ? [] : current.split('=')[1]?.trim().split(','),
   };
 }
 

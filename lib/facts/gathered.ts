@@ -18,6 +18,7 @@ set -- $(timeout 5 getent ahosts "$(uname -n)"); [ $# = 0 ] || timeout 5 getent 
 echo @user; id -u; id -g; getent passwd "$(id -u)" || grep "^$(id -un):" /etc/passwd
 echo @env; env -0 | base64
 echo @date; date '+%s %z %Z %W %A'
+echo @capabilities; PATH=$PATH:/usr/sbin:/sbin capsh --print
 echo @lsb; lsb_release -a
 echo @processors; grep -E '^(processor|physical id|cpu cores|siblings)' /proc/cpuinfo
 echo @routes; ip -4 route get 8.8.8.8; ip -6 route get 2001:4860:4860::8888

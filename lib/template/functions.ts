@@ -1,3 +1,4 @@
+import { isSecretRefusal } from '../util/secrets/deferred-secret.ts';
 import { inputError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
 import { counted, joinTexts } from './budget.ts';
@@ -49,8 +50,19 @@ function range(bounds: readonly number[]): readonly number[] {
   throw inputError(`"range" has more than ${LIMITS.templateItems} items`);
 }
 
+/** With `errors='ignore'`, a file that can't be read gives no values. */
+function lookup(args: Arguments, scope: Scope): readonly unknown[] {
+  const isIgnored = args.named.get('errors') === 'ignore' && /\bfile$/.test(text(args.positional[0]));
+  try {
+    return found(args, scope);
+  } catch (thrown) {
+    if (isIgnored && !isSecretRefusal(thrown)) return [];
+    throw thrown;
+  }
+}
+
 /** The values that a lookup finds, one for each term. */
-function lookup({ positional: [kind, ...terms], named }: Arguments, scope: Scope): readonly unknown[] {
+function found({ positional: [kind, ...terms], named }: Arguments, scope: Scope): readonly unknown[] {
   const plugin = text(kind).replace(/^ansible\.builtin\./, '');
   const words = terms.flatMap((term) => (Array.isArray(term) ? itemsOf(term) : [term])).map(text);
   if (plugin === 'env') return words.map((word) => process.env[word] ?? named.get('default') ?? '');
@@ -89,6 +101,7 @@ function lookup({ positional: [kind, ...terms], named }: Arguments, scope: Scope
 /** As in Ansible, several texts become one with commas; other values stay a list. */
 function joined(values: readonly unknown[], { named }: Arguments): unknown {
   if (isTrue(named.get('wantlist') ?? false)) return values;
+  if (values.length === 0 && named.has('errors')) return null;
   if (values.length === 1) return values[0];
   return values.every((value) => kindOf(value) === 'a string') ? joinTexts(values.map(text), ',') : values;
 }

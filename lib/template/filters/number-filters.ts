@@ -65,6 +65,7 @@ function round(value: unknown, digits: number, method: string): number {
   if (method === 'floor') return Math.floor(scaled) / factor;
   if (method !== 'common')
     throw inputError(`"round" has no method "${method}"`, { next: 'use common, ceil or floor' });
+  if (digits > 0) return Number(fixed(numberOf(value), digits));
   const isHalf = Math.abs(scaled % 1) === 0.5;
   return (isHalf ? 2 * Math.round(scaled / 2) : Math.round(scaled)) / factor;
 }

@@ -1,3 +1,4 @@
+import { mapFrom, toFloat } from '../values.ts';
 import { inputError } from '../../util/errors.ts';
 import { spend } from '../budget.ts';
 import { isMap, pairsOf, plain, text, WholeFloat } from '../values.ts';
@@ -49,10 +50,23 @@ function quoted(value: string, isAscii: boolean): string {
   );
 }
 
+const SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g;
+
+/** `JSON.parse` would move keys that are digits, and lose the fraction of `1.0`. So both become strings with a first letter. */
+function marked(scalar: string): string {
+  if (scalar.startsWith('"')) return `"s${scalar.slice(1)}`;
+  return /[.e]/i.test(scalar) ? `"f${scalar}"` : scalar;
+}
+
+function unmarked(_key: string, value: unknown): unknown {
+  if (typeof value === 'string') return value.startsWith('f') ? toFloat(Number(value.slice(1))) : value.slice(1);
+  return isMap(value) ? mapFrom(Object.entries(value).map(([key, item]) => [key.slice(1), item])) : value;
+}
+
 /** @throws PlayError `input` if the text is not JSON */
 export function fromJson(value: unknown): unknown {
   try {
-    return JSON.parse(text(value));
+    return JSON.parse(text(value).replace(SCALAR, marked), unmarked);
   } catch (error) {
     // The message would quote the text, which may be secret.
     if (!(error instanceof SyntaxError)) throw error;

@@ -1,3 +1,4 @@
+import { mapFrom } from '../values.ts';
 import { parseDocument, type ScalarTag } from 'yaml';
 import { inputError } from '../../util/errors.ts';
 import { isMap, pairsOf, plain, text, WholeFloat } from '../values.ts';
@@ -170,5 +171,10 @@ export function fromYaml(value: unknown): unknown {
   });
   // The messages would quote the text, which may be secret.
   if (document.errors.length + document.warnings.length > 0) throw inputError('the text is not YAML');
-  return document.toJS() ?? null;
+  return withMaps(document.toJS({ mapAsMap: true }) ?? null);
+}
+
+function withMaps(value: unknown): unknown {
+  if (value instanceof Map) return mapFrom([...value].map(([key, item]) => [key, withMaps(item)]));
+  return Array.isArray(value) ? value.map(withMaps) : value;
 }

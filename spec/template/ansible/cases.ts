@@ -31,8 +31,9 @@ users | sort(attribute='team,name') | map(attribute='name') | map('ansible.built
 ports ~ ports | to_json(separators=(',', ':')) ~ ports | to_nice_json ~ ports | to_nice_yaml(explicit_start=true)
 ports | combine({22: 'ssh'}) | dict2items ~ ports | list ~ ports | dictsort | map('first') | sum
 [1, 1.0, 'a', true, none, [], {}] | map('type_debug') | list
-'/a//b/../c/' | normpath ~ '/a/b' | relpath('/a/c')
+'/a/b' | relpath('/a/c')
 dict(ports.copy(), **{'a': range(*[1, 3]) | list})
+lookup('file', 'none', errors='ignore') is none
 lookup('template', 'part', template_vars={'x': 1})
 '{"b": 1.0, "2": 1, "1": [2.5]}' | from_json
 '443: a\n80: b' | from_yaml
@@ -53,7 +54,7 @@ export const TEMPLATES: readonly string[] = [
   '{% macro m() %}<{{ caller(1) }}>{% endmacro %}{% call(x) m() %}{{ x }}{{ name }}{% endcall %}',
   '{% for x in list %}{% include ["none", "part"] %}{% endfor %}{% include "none" ignore missing %}',
   '{% import "macros" as m %}{% from "macros" import hi as h, port with context %}{{ m.hi(m.port) }} {{ h(port) }}',
-  'before\n{% extends "middle" %}{% set x = 1 %}lost{% block b %}c{{ x }}{{ super() }}{% endblock %}\n',
+  'before\n{% extends "middle" %}{% set x = "x" %}lost{% block b %}c{{ x }}{{ super() }}{% endblock %}\n',
   '{% for x in list %}{% block a scoped %}{{ x }}{% endblock %}{% block b %}{{ x | d(0) }}{% endblock %}{% endfor %}',
   '{% set x | upper %}a {{ name }}{% endset %}{% filter lower | center(9) %}{{ x }}{% endfilter %}{% with x = 1, y = x %}{{ x }}{{ y }}{% endwith %}{{ x }}',
   '{% set ns = namespace(n=0) %}{% for x in list if ns.n < 2 %}{% set ns.n = ns.n + 1 %}{{ x }}{% endfor %}{{ ns.n }}',

@@ -43,8 +43,8 @@ def render(source, role, files, given):
     variables = dict(MAGIC, ansible_search_path=[str(role)])
     for file in files:
         variables.update(loader.load_from_file(file, unsafe=True, **(dict(trusted_as_template=True) if IS_CURRENT else {})) or {})
-    templar = template.Templar(loader=loader).copy_with_new_env(
-        searchpath=[str(role / 'templates'), str(role), str(source.parent)], available_variables={**variables, **given})
+    templar = template.Templar(loader=loader, variables={**variables, **given}).copy_with_new_env(
+        searchpath=[str(role / 'templates'), str(role), str(source.parent)])
     text = source.read_bytes().decode()
     if not IS_CURRENT:
         return templar.do_template(text, escape_backslashes=False) or ''
