@@ -63,9 +63,9 @@ function memory({ file }: Output): Facts {
   };
 }
 
-/** As in Ansible, only those of a device or a server. */
+/** As in Ansible, only those of a device or a server, and the last one of each path. */
 function mounts({ typed, file }: Output): readonly Facts[] {
-  return file('/proc/mounts').flatMap<Facts>((line) => {
+  const all = file('/proc/mounts').flatMap<Facts>((line) => {
     const [device = '', mount, fstype, options] = line
       .split(' ')
       .map((word) => word.replaceAll('\\040', ' '));
@@ -80,4 +80,5 @@ function mounts({ typed, file }: Output): readonly Facts[] {
       size_available: disk?.available,
     });
   });
+  return [...new Map(all.map((each) => [each['mount'], each])).values()];
 }

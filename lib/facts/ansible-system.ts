@@ -58,7 +58,7 @@ export function systemFacts(output: Output): Facts {
 function distribution({ typed: { os }, part, file }: Output): Facts {
   const name = DISTRIBUTIONS[os.id] ?? os.id.charAt(0).toUpperCase() + os.id.slice(1);
   const point = name === 'Debian' ? /^\d+\.(\d+)/.exec(file('/etc/debian_version').join('')) : null;
-  const version = point?.[0] ?? (os.version || 'NA');
+  const version = os.version || 'NA';
   const lsb = (key: string) => valuesOf(part('lsb'), key)[0];
   return {
     distribution: name,

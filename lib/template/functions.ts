@@ -1,6 +1,6 @@
-import { isSecretRefusal } from '../util/secrets/deferred-secret.ts';
 import { inputError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
+import { isSecretRefusal } from '../util/secrets/deferred-secret.ts';
 import { counted, joinTexts } from './budget.ts';
 import type { Arguments } from './operations.ts';
 import { asNamespace, dict } from './python/mutable.ts';

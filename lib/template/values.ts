@@ -194,7 +194,9 @@ export function written(value: unknown): string {
   if (typeof known === 'number' && known !== 0 && Math.abs(known) < 1e-4)
     return known.toExponential().replace(/e-(\d)$/, 'e-0$1');
   if (Number.isInteger(known) && !Number.isSafeInteger(known))
-    throw inputError('a number is too large to keep all its digits', { next: 'write it as a string, in quotes' });
+    throw inputError('a number is too large to keep all its digits', {
+      next: 'write it as a string, in quotes',
+    });
   if (!isMap(known)) return String(known);
   return `{${pairsOf(known)
     .map(([key, item]) => `${written(key)}: ${written(item)}`)

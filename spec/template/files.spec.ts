@@ -5,7 +5,10 @@ import { filePlace, type PlayError } from '../../lib/util/errors.ts';
 import { vars } from './support.ts';
 
 function rendered(text: string): unknown {
-  const files: Readonly<Record<string, string>> = { t: text, lib: '{% macro m() %}\n {{ nope }}{% endmacro %}' };
+  const files: Readonly<Record<string, string>> = {
+    t: text,
+    lib: '{% macro m() %}\n {{ nope }}{% endmacro %}',
+  };
   const scope: Scope = {
     read: (name) => vars[name],
     advice: () => undefined,

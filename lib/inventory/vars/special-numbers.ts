@@ -4,6 +4,8 @@ import { filePlace, type Place } from '../../util/errors.ts';
 /** How numbers were written that have another value or another text in Ansible; by their place. */
 const sources = new WeakMap<Place, string>();
 const LEADING_ZERO = /^[-+]?0[\d_]+$/;
+/** `1_000` is a string here. */
+export const GROUPED = /^[-+]?[1-9]\d*(?:_\d+)+$/;
 /** Such as the hash of a commit, `1234e56`. */
 const EXPONENT = /^[-+]?\d+e\d+$/i;
 
@@ -30,9 +32,11 @@ export function specialNumber(value: number, place: Place): number | WholeFloat 
   return source === undefined || LEADING_ZERO.test(source) ? value : toFloat(value);
 }
 
-/** A warning for a number for which Ansible has another value: with a leading zero, or with an exponent. */
-export function numberWarning(name: string, value: number, place: Place): string | undefined {
+/** A warning for a number for which Ansible has another value: with a leading zero, underscores or an exponent. */
+export function numberWarning(name: string, value: number | string, place: Place): string | undefined {
   const source = sources.get(place);
+  if (source !== undefined && GROUPED.test(source))
+    return `${name} (${filePlace(place)}) is a string, but in Ansible ${source} is a number: quote a text; write a number without _`;
   if (source !== undefined && EXPONENT.test(source))
     return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is a string: quote a text; write a number without the exponent`;
   const octal = Number.parseInt(source ?? '', 8);

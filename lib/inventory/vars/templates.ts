@@ -110,7 +110,8 @@ export function readableVars(vars: Vars): Vars {
 export function numberWarnings(vars: Vars): readonly string[] {
   if (!templated.has(vars)) return [];
   const within = (name: string, value: unknown, where: Place): readonly string[] => {
-    const text = typeof value === 'number' ? numberWarning(name, value, where) : undefined;
+    const text =
+      typeof value === 'number' || typeof value === 'string' ? numberWarning(name, value, where) : undefined;
     if (text !== undefined) return [text];
     const places = typeof value === 'object' && value !== null ? templatesIn.get(value) : undefined;
     return Object.entries(places === undefined ? {} : (value as object)).flatMap(([key, item]) => {

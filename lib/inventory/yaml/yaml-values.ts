@@ -19,7 +19,7 @@ import { isSecretTag } from '../../vault/tags.ts';
 import { type Entry, typedKey } from '../entry.ts';
 import type { Value } from '../inventory.ts';
 import { booleanOf, wordsOf } from '../vars/boolean-words.ts';
-import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
+import { GROUPED, isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { isTemplate, markTemplates } from '../vars/templates.ts';
 import { booleanWord, isMergeKey, keyText } from './scalars.ts';
 import { nameIn, secretValue } from './secret-values.ts';
@@ -149,7 +149,11 @@ export class YamlValues {
     // The parser accepts !!float only for numbers with a point.
     const isFloat = node.tag === 'tag:yaml.org,2002:float' && /^[-+]?\d+$/.test(source);
     const value = isFloat ? Number(source) : (booleanOf(booleanWord(node) ?? '') ?? node.value);
-    if (typeof value === 'number' && isSpecialNumber(value, source, isFloat))
+    if (
+      typeof value === 'number'
+        ? isSpecialNumber(value, source, isFloat)
+        : node.type === 'PLAIN' && !node.tag && GROUPED.test(source)
+    )
       this.#template ??= markNumber(this.#place(node), source);
     else if (typeof value === 'string' && !this.#literal && isTemplate(value))
       this.#template ??= this.#place(node);

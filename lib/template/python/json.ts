@@ -1,7 +1,6 @@
-import { mapFrom, toFloat } from '../values.ts';
 import { inputError } from '../../util/errors.ts';
 import { spend } from '../budget.ts';
-import { isMap, pairsOf, plain, text, WholeFloat } from '../values.ts';
+import { isMap, mapFrom, pairsOf, plain, text, toFloat, WholeFloat } from '../values.ts';
 import { order } from './compare.ts';
 
 interface Layout {
@@ -59,7 +58,8 @@ function marked(scalar: string): string {
 }
 
 function unmarked(_key: string, value: unknown): unknown {
-  if (typeof value === 'string') return value.startsWith('f') ? toFloat(Number(value.slice(1))) : value.slice(1);
+  if (typeof value === 'string')
+    return value.startsWith('f') ? toFloat(Number(value.slice(1))) : value.slice(1);
   return isMap(value) ? mapFrom(Object.entries(value).map(([key, item]) => [key.slice(1), item])) : value;
 }
 

@@ -1,7 +1,6 @@
-import { mapFrom } from '../values.ts';
 import { parseDocument, type ScalarTag } from 'yaml';
 import { inputError } from '../../util/errors.ts';
-import { isMap, pairsOf, plain, text, WholeFloat } from '../values.ts';
+import { isMap, mapFrom, pairsOf, plain, text, WholeFloat } from '../values.ts';
 import { order } from './compare.ts';
 import { YamlLines } from './yaml-lines.ts';
 import { needsQuotes, wordValue } from './yaml-words.ts';

@@ -225,6 +225,12 @@ describe('a template in a variable', () => {
     assert.equal(vars['x'], "= {443: 'a', 80: 'b'}");
   });
 
+  it('sees 1_000 as a string, with a warning', () => {
+    const vars = varsOf('all: { hosts: { a: { n: 1_000, quoted: "2_000", x: "{{ n }}" } } }');
+    assert.equal(vars['x'], '1_000');
+    assert.match(numberWarnings(vars).join('\n'), /^n .* in Ansible 1_000 is a number.*$/);
+  });
+
   it('counts only in the definition that wins', () => {
     const text =
       'all: { vars: { x: "{{ a }}", y: 1 }, children: { g: { vars: { x: 2, y: "{{ b }}" } } }, hosts: { h: } }\ng: { hosts: { h: } }';

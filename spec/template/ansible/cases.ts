@@ -11,8 +11,10 @@ tree: [{ id: 1, sub: [{ id: 2, sub: [] }] }, { id: 3, sub: [] }]
 prose: "A well-known line--with dashes, and an extra-ordinarilylongword.\\n\\n  Second one"
 `,
   'templates/part': '  {% if true %}\n{{ name | d("-") }}{{ x | d }}\n  {% endif %}\nend\n',
-  'templates/macros': '{% set port = 80 %}{% macro hi(x) %}{{ x }} {{ name | d("-") }} {{ port }}{% endmacro %}\n',
-  'templates/base': 'top {{ x | d }}\n{% block a %}A{% block b %}B{% endblock b %}{% endblock %}\n{{ self.b() }}\n',
+  'templates/macros':
+    '{% set port = 80 %}{% macro hi(x) %}{{ x }} {{ name | d("-") }} {{ port }}{% endmacro %}\n',
+  'templates/base':
+    'top {{ x | d }}\n{% block a %}A{% block b %}B{% endblock b %}{% endblock %}\n{{ self.b() }}\n',
   'templates/middle': '{% extends "base" %}{% block b %}m{{ super() }}{% endblock %}\n',
 };
 

@@ -55,6 +55,8 @@ def render(source, role, files, given):
 def answer(source, role):
     patterns = ('defaults/main.y*ml', 'defaults/main/*.y*ml', 'vars/main.y*ml')
     files = [str(file) for pattern in patterns for file in sorted(role.glob(pattern))]
+    # `-e @FILE`, by which ts-play gets them, refuses an empty file.
+    files = [file for file in files if re.search(rb"(?m)^ *\w", Path(file).read_bytes())]
     given = dict(HOST)
     while True:
         try:

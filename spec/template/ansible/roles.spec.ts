@@ -29,7 +29,10 @@ describe('template files, compared with Ansible', function () {
     const role = new Workplace();
     try {
       for (const folder of ['templates', 'defaults']) mkdirSync(role.path(folder));
-      role.write({ ...FILES, ...Object.fromEntries(TEMPLATES.map((text, i) => [`templates/${i}.j2`, text])) });
+      role.write({
+        ...FILES,
+        ...Object.fromEntries(TEMPLATES.map((text, i) => [`templates/${i}.j2`, text])),
+      });
       const { same, ...others } = await compared(role.folder);
       assert.equal(same.length, TEMPLATES.length, Object.values(others).flat().join('\n'));
     } finally {

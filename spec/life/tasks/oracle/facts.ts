@@ -21,12 +21,18 @@ export async function compareFacts(host: string): Promise<void> {
   const both = sh`export LC_ALL=C; cd /opt/oracle
 echo '{"ANSIBLE_MODULE_ARGS": {}}' | python3 -m ansible.modules.setup; echo @ours; ${fact.script}`;
   try {
-    for (const script of [sh`set +e; ${both}`, sh`unshare -nm sh -c ${sh`mount -t sysfs none /sys; ${HISTORY}; ${both}`.reveal()}`]) {
+    for (const script of [
+      sh`set +e; ${both}`,
+      sh`unshare -nm sh -c ${sh`mount -t sysfs none /sys; ${HISTORY}; ${both}`.reveal()}`,
+    ]) {
       const [json = '', stdout = ''] = (await agent.shell(script)).split('\n@ours\n');
       const theirs = JSON.parse(json).ansible_facts;
       const ours = Object(simplified(fact.parse({ code: 0, stdout, stderr: '' }).ansible));
       const names = [...new Set([...FACTS, ...Object.keys(ours)])];
-      assert.deepEqual(names.flatMap((name) => differences(name, ours[name], theirs[`ansible_${name}`])), []);
+      assert.deepEqual(
+        names.flatMap((name) => differences(name, ours[name], theirs[`ansible_${name}`])),
+        [],
+      );
     }
   } finally {
     agent.close();
@@ -38,7 +44,9 @@ function differences(path: string, ours: unknown, theirs: unknown): readonly str
   if (CHANGING.test(path)) return [];
   if (path === 'interfaces') for (const list of [ours, theirs]) Object(list).sort();
   const keys = typeof ours === 'object' ? Object.keys({ ...ours, ...(Array.isArray(theirs) && theirs) }) : [];
-  if (keys.length > 0) return keys.flatMap((key) => differences(`${path}.${key}`, Object(ours)[key], Object(theirs)[key]));
+  if (keys.length > 0)
+    return keys.flatMap((key) => differences(`${path}.${key}`, Object(ours)[key], Object(theirs)[key]));
   const [own, other] = [JSON.stringify(ours), JSON.stringify(theirs)];
-  return own === other ? [] : [`${path}: ts-play ${own}, Ansible ${other}`];
+  // Ansible adds this to the kernel's options of a mount.
+  return own === other?.replace(',bind', '') ? [] : [`${path}: ts-play ${own}, Ansible ${other}`];
 }
