@@ -7,6 +7,7 @@ import { describeFirewall } from '../platform/firewall.ts';
 import { applications, resetApplications } from './everyday/applications.ts';
 import { resetSettings, settings } from './everyday/settings.ts';
 import { files } from './files.ts';
+import { compareFacts } from './oracle/facts.ts';
 import { packageCases, resetPackages } from './packages.ts';
 import { resetServices, services } from './services.ts';
 import { resetSystem, system } from './system.ts';
@@ -35,6 +36,8 @@ describe('task types on a host with a history', function () {
     const options = { open, watch: [ROOT, '/etc'], reset: sh`${reset}; ${RESET}` };
     for (const { title, check } of taskContract(cases, options)) it(title, check);
   }
+
+  it('read the same facts as Ansible', () => compareFacts('hadoop002'));
 
   it('fail the contract if they change an ACL, an owner or a group', async () => {
     const tasks = action({ title: 'more', run: sh`${withAcl(ROOT)}; chown games ${ROOT}; groupadd zzextra` });
