@@ -6,6 +6,7 @@ import { lab, on } from '../../e2e/support/lab.ts';
 import { describeFirewall } from '../platform/firewall.ts';
 import { applications, resetApplications } from './everyday/applications.ts';
 import { resetSettings, settings } from './everyday/settings.ts';
+import { describeWebSite } from './everyday/web-site.ts';
 import { files } from './files.ts';
 import { compareFacts } from './oracle/facts.ts';
 import { packageCases, resetPackages } from './packages.ts';
@@ -48,4 +49,5 @@ describe('task types on a host with a history', function () {
   });
 
   describeFirewall(HOST);
+  describeWebSite('hadoop002', HOST);
 });
