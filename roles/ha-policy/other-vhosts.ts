@@ -113,7 +113,7 @@ function tasksFor(
   const types = defaultQueueType ? withoutFixedType(names, host).map(quorumByDefault) : [];
   const held = askEntities(types);
   return [...batched(`policies ${name}`, policies), ...batched('default queue types', types)].map((entity) =>
-    entityTask({ entity, held }),
+    entityTask({ entity, held: () => held }),
   );
 }
 

@@ -82,7 +82,7 @@ function entitiesStep(wanted: (own: Vars, run: Circumstances) => readonly Entity
     const all = [...entities, ...administrators(host, state, check, earlierPlan)];
     const tasks = [
       ...(state && removesAny(entities, state) ? definitionsFirst(context, [host.name]) : []),
-      ...all.map((entity) => entityTask({ entity, held }, { timeLimit: 3600 })),
+      ...all.map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
     ];
     return ({ name }) => (name === acting ? tasks : []);
   };

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
@@ -9,7 +10,9 @@ export function validate(
   hosts: readonly RoleHost<Vars>[],
   { designOnly = false }: Pick<ValidateContext, 'designOnly'> = {},
 ): void {
-  for (const { vars } of hosts) {
+  for (const [index, { vars }] of hosts.entries()) {
+    // Brokers usually share their variables, which can have thousands of items.
+    if (isDeepStrictEqual(vars, hosts[index - 1]?.vars)) continue;
     refuseTwice(listedEntities(vars));
     // The linter may run where the definitions files are missing.
     if (!designOnly) refuseTwice(vars.rabbit_entities_definitions.flatMap(readDefinitions));

@@ -52,7 +52,7 @@ export const rabbitRestore = defineOperation({
       const replaces = changed && lost.different.length > 0;
       const tasks = [
         ...(replaces ? definitionsFirst(context, [acting], BEFORE_RESTORE) : []),
-        entityTask({ entity, held }),
+        entityTask({ entity, held: () => held }),
       ];
       return ({ name }) => (name === acting ? tasks : []);
     },

@@ -174,14 +174,14 @@ describe('a user', () => {
   });
 
   it('is not compared while the broker is stopped', () => {
-    const task = entityTask({ entity: user({ name: 'app' }), held: askEntities([]) });
+    const task = entityTask({ entity: user({ name: 'app' }), held: () => askEntities([]) });
     assert.throws(() => task.assess(packed(entities({ running: false })), []), /the broker is not running/);
   });
 
   it('is never shown with its password', () => {
     const entity = user({ name: 'app', password: secret('t0p-secret') });
     const held = askEntities([]);
-    const task = entityTask({ entity, held });
+    const task = entityTask({ entity, held: () => held });
     const assessed = task.assess(packed(entities({ users })), []);
     const shownText = JSON.stringify([task.title, task.claims, String(task.probe.script), assessed.changes]);
     assert.ok(!`${shownText}${assessed.apply().script}`.includes('t0p-secret'));
@@ -290,7 +290,7 @@ describe('queues, exchanges and bindings', () => {
     assert.match(refused({ ...q, type: 'classic' }), /type quorum, wanted classic.*delete_queue -p '\/' 'q'/);
     assert.match(refused({ ...q, arguments: {} }), /arguments .*x-max-length/);
     assert.match(refused({ ...q, durable: false }), /durable true, wanted false/);
-    const task = entityTask({ entity: queue({ ...q, durable: false }), held: askEntities([]) });
+    const task = entityTask({ entity: queue({ ...q, durable: false }), held: () => askEntities([]) });
     assert.throws(
       () => task.assess(packed(entities({ queues: [existing] })), []),
       /durable true, wanted false/,

@@ -51,8 +51,9 @@ export async function findUnsetVars(
     textsWith((path, siblings) => {
       const trace = new Error();
       // This function, the watcher, and the code that reads.
-      const own = `${path} ${stackLines(trace).split('\n', 3)}`;
-      if (key === undefined) reads.set(own, { path, siblings, trace });
+      // All items of a list share one trial, or the time would grow with the square of its length.
+      const own = `${path.replaceAll(/\.\d+\./g, '.')} ${stackLines(trace).split('\n', 3)}`;
+      if (key === undefined && !reads.has(own)) reads.set(own, { path, siblings, trace });
       return own === key ? value : undefined;
     });
   await trial();

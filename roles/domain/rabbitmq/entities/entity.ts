@@ -39,15 +39,18 @@ export interface Entity {
 
 interface EntityWant {
   readonly entity: Entity;
-  /** The state of the cluster: one fact for all entities of a run. */
-  readonly held: Fact<Entities>;
+  /**
+   * The state of the cluster: one fact for all entities of a run. Behind a function, because its Erlang has the word `undefined`,
+   * for which the engine would repeat the step in search of an unset variable.
+   */
+  readonly held: () => Fact<Entities>;
 }
 
 export const entityType: TaskType<EntityWant, Entities> = {
   name: 'rabbit-entity',
   title: ({ entity }) => entity.title,
   claims: ({ entity }) => entity.claims,
-  fact: ({ held }) => held,
+  fact: ({ held }) => held(),
   diff(state, { entity }, pending) {
     const refused = entity.refusal?.(state);
     if (refused !== undefined) throw new Error(refused);
@@ -78,16 +81,12 @@ export function lookupsOf(entities: readonly Pick<Entity, 'lookups'>[]): EntityQ
   };
 }
 
-/** All tasks of a step read the same reply. */
-const parsed = new WeakMap<Reply, Entities>();
-
 /** @throws Error when no broker answers */
 function parseEntities(reply: Reply): Entities {
-  const state = parsed.get(reply) ?? parseAnswer<Entities>(reply);
+  const state = parseAnswer<Entities>(reply);
   if (state?.running !== true || state.vhosts === null || state.users === null) {
     throw new Error('the broker is not running');
   }
-  parsed.set(reply, state);
   return state;
 }
 

@@ -73,21 +73,20 @@ esac
 printf '%s\n' "$answer"`;
 }
 
-/** The JSON in each reply. Many gates, steps and tasks parse the same reply. */
-const unpacked = new WeakMap<Reply, string | undefined>();
+/** The data in each reply. Many gates, steps and tasks parse the same reply. */
+const unpacked = new WeakMap<Reply, unknown>();
 
 /** @returns undefined when the broker did not answer */
 export function parseAnswer<T>(reply: Reply): T | undefined {
-  const json = unpacked.get(reply) ?? unpack(reply);
-  unpacked.set(reply, json);
-  return json === undefined ? undefined : (JSON.parse(json) as T);
+  if (!unpacked.has(reply)) unpacked.set(reply, unpack(reply));
+  return unpacked.get(reply) as T | undefined;
 }
 
-function unpack({ stdout }: Reply): string | undefined {
+function unpack({ stdout }: Reply): unknown {
   // A long string may be printed quoted and on several lines. The base64 alphabet separates it from the rest.
   const [, packed] = /TSPLAY:([A-Za-z0-9+/=",\s]+):END/.exec(stdout) ?? [];
   if (packed === undefined) return undefined;
-  return gunzipSync(Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64')).toString('utf8');
+  return JSON.parse(gunzipSync(Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64')).toString('utf8'));
 }
 
 /** Thousands of queues take minutes. After a timeout, `rabbitmqctl` would begin the same work while it still runs. */

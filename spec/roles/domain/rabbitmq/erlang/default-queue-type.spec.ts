@@ -8,7 +8,7 @@ import { defaultQueueType } from '../../../../../roles/ha-policy/default-queue-t
 const held = askEntities([]);
 const policy = (name: string, type: 'quorum' | 'classic') => defaultQueueType({ vhost: name, type });
 const entity = (name: string, type?: string) =>
-  entityTask({ entity: vhost({ name, default_queue_type: type }), held });
+  entityTask({ entity: vhost({ name, default_queue_type: type }), held: () => held });
 const add = (...tasks: readonly Task[]) => new ClaimBook().add(tasks);
 
 describe('the default queue type of a virtual host', () => {
