@@ -101,7 +101,10 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
       `${path} has ${first.what} in ${first.from}: save them, or set force: true to discard them`,
     );
   return [
-    ...(origin === repo ? [] : [{ what: 'origin', from: origin?.replace(/\/\/[^/]*@/, '//***@'), to: repo }]),
+    // Ansible writes a path as a URL.
+    ...(origin === repo || origin === `file://${repo}`
+      ? []
+      : [{ what: 'origin', from: origin?.replace(/\/\/[^/]*@/, '//***@'), to: repo }]),
     ...(moves ? [commit] : []),
     ...(switches ? [{ what: 'branch', from: from ?? 'detached', to }] : []),
     ...(submodules && now.hasOldSubmodules ? [{ what: 'submodules', to: 'updated' }] : []),

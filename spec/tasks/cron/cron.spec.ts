@@ -55,11 +55,11 @@ describe('cron', () => {
 
   it('takes only a missing crontab for an empty one, and hides secrets', () => {
     const task = cron({ ...job, user: 'app', run: secret('work pw-123456') });
-    const after = (error: string) =>
+    const assessed = (error: string) =>
       task.assess({ code: 0, stdout: '', stderr: `${error}\ncrontab failed` }, []);
-    assert.deepEqual(after('no crontab for app').changes, [{ what: 'job', to: '***' }]);
-    assert.doesNotMatch(String(after('no crontab for app').apply().script), /pw-123456/);
-    assert.throws(() => after('must be privileged to use -u'), /can't read the crontab of app/);
+    assert.deepEqual(assessed('no crontab for app').changes, [{ what: 'job', to: '***' }]);
+    assert.doesNotMatch(String(assessed('no crontab for app').apply().script), /pw-123456/);
+    assert.throws(() => assessed('must be privileged to use -u'), /can't read the crontab of app/);
   });
 
   it('refuses what cron would ignore', () => {

@@ -32,7 +32,7 @@ describe('git', () => {
     [
       'switches to a branch at the same commit (ansible-modules-core#527)',
       clone,
-      { ref: 'same', repo: remote },
+      { ref: 'same', repo: `${remote}/.git` },
       '2 same 2',
     ],
     ['leaves a clone without update', sh`${clone}; rm -rf .git`, { ref: 'next', update: false }, '2 main 2'],
@@ -67,6 +67,11 @@ describe('git', () => {
             changes: [`content ${path}*`],
           }),
     })),
+    {
+      title: 'takes a path for its file URL',
+      given: lines(makeRemote(remote), clone),
+      tasks: git({ repo: remote, path }),
+    },
     {
       title: 'leaves nothing of a failed clone',
       given: makeRemote(remote),

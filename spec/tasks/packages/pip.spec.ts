@@ -3,7 +3,7 @@ import { git, type Pending, type PipWant, pip, type Task } from '../../../lib/in
 
 describe('pip', () => {
   const virtualenv = '/opt/venv';
-  const after = (task: Task): Pending[] => [{ ...task, task: task.title }];
+  const earlier = (task: Task): Pending[] => [{ ...task, task: task.title }];
   const changes = (want: PipWant, stdout: string, pending: Pending[] = [], stderr = '') =>
     pip({ virtualenv, ...want })
       .assess({ code: 0, stdout, stderr }, pending)
@@ -11,14 +11,14 @@ describe('pip', () => {
 
   it('creates an environment once, and not for a removal', () => {
     assert.deepEqual(changes({ names: ['a'] }, 'no virtualenv'), ['virtualenv', 'a']);
-    assert.deepEqual(changes({ names: ['a'] }, 'no virtualenv', after(pip({ virtualenv }))), ['a']);
+    assert.deepEqual(changes({ names: ['a'] }, 'no virtualenv', earlier(pip({ virtualenv }))), ['a']);
     assert.deepEqual(changes({ names: ['a'], state: 'absent' }, 'no virtualenv'), []);
   });
 
   it('does not guess requirements that an earlier task would change', () => {
     const want = { requirements: '/srv/app/requirements.txt' };
     assert.deepEqual(changes(want, '[["a>1", "1.0"]]'), ['a>1']);
-    assert.throws(() => changes(want, '[]', after(git({ repo: '/r', path: '/srv/app' }))), /not known yet/);
+    assert.throws(() => changes(want, '[]', earlier(git({ repo: '/r', path: '/srv/app' }))), /not known yet/);
   });
 
   it('calls nothing the latest without its index', () => {

@@ -84,8 +84,8 @@ printf '%s\n' '-r b' '-c c' pip 'zznone; python_version<"3"' >a`,
   },
   {
     title: 'pip refuses the packages that the system manages',
-    given: sh`ln -s /usr/share/python-wheels/pip-* ${ROOT}/pip.whl`,
-    tasks: pip({ names: ['zz-app'], args: OFFLINE, env: { PYTHONPATH: `${ROOT}/pip.whl` } }),
+    given: sh`${withApp('1.0')}; ln -s ${VENV}/lib/python3*/site-packages/pip ${ROOT}`,
+    tasks: pip({ names: ['zz-app'], args: OFFLINE, env: { PYTHONPATH: ROOT } }),
     refused: /the system manages/,
   },
   {
