@@ -9,7 +9,10 @@ import { resetSettings, settings } from './everyday/settings.ts';
 import { describeWebSite } from './everyday/web-site.ts';
 import { files } from './files.ts';
 import { compareFacts } from './oracle/facts.ts';
+import { compareWithAnsible } from './oracle/suite.ts';
 import { packageCases, resetPackages } from './packages.ts';
+import { fileReports } from './reports/files.ts';
+import { packageReports, serviceReports, systemReports } from './reports/system.ts';
 import { resetServices, services } from './services.ts';
 import { resetSystem, system } from './system.ts';
 import { openHost, PREPARE, RESET, ROOT, withAcl } from './world.ts';
@@ -40,6 +43,17 @@ describe('task types on a host with a history', function () {
 
   it('read the same facts as Ansible', () => compareFacts('hadoop002'));
 
+  // Without /etc, whose snapshots would take most of the time.
+  for (const [cases, reset] of [
+    [fileReports, sh`:`],
+    [systemReports, resetSystem],
+    [packageReports, resetPackages],
+    [serviceReports, resetServices],
+  ] as const) {
+    const options = { open, watch: [ROOT], reset: sh`${reset}; ${RESET}` };
+    for (const { title, check } of taskContract(cases, options)) it(title, check);
+  }
+
   it('fail the contract if they change an ACL, an owner or a group', async () => {
     const tasks = action({ title: 'more', run: sh`${withAcl(ROOT)}; chown games ${ROOT}; groupadd zzextra` });
     const [only] = taskContract([{ title: '', tasks }], { open, watch: [ROOT], reset: RESET });
@@ -47,6 +61,8 @@ describe('task types on a host with a history', function () {
       actual: [`owner ${ROOT}`, `mode ${ROOT}`, `xattrs ${ROOT}`, 'group zzextra'],
     });
   });
+
+  compareWithAnsible();
 
   describeFirewall(HOST);
   describeWebSite('hadoop002', HOST);

@@ -3,7 +3,7 @@ import { chance, pick, type Random, some } from '../../../../oracle/random.ts';
 import { resetAccounts } from '../../system.ts';
 import { ROOT } from '../../world.ts';
 import type { Kind } from '../kind.ts';
-import { maybe } from '../paths.ts';
+import { maybe, refusal } from '../paths.ts';
 
 const GROUPS = ['zza', 'zzb', 'zzc'];
 const HOME = `${ROOT}/home`;
@@ -55,7 +55,19 @@ export const userKind: Kind = {
       tasks: () => user({ ...same, onlyGroups: same.groups && !append, passwordHash: password, createHome }),
     };
   },
-  deliberate: {},
+  deliberate: {
+    'a new user gets an existing group of its name': ({ key, ours, ansible }) =>
+      key !== 'status' && ours.state[key] === ansible.state[key]?.replace(/:100\b/, ':4704'),
+    'the primary group counts as one of `groups`': ({ key, ours, ansible }) => {
+      const primary = GROUPS[Number(ours.state['shows']?.split(':')[3]) - 4701];
+      const [own, other] = [ours, ansible].map(({ state }) =>
+        state['shows']?.replace(new RegExp(`^(${primary}:.*)zzu$`, 'gm'), '$1'),
+      );
+      return key === 'shows' && own === other;
+    },
+    "a user that can't be created gets no home": (each) =>
+      each.ansible.status === 'failed' && refusal(/useradd/)(each),
+  },
 };
 
 export const groupKind: Kind = {

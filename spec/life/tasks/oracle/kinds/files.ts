@@ -100,6 +100,7 @@ export const directoryKind: Kind = {
   deliberate: {
     ...modes,
     ...dangling,
+    'a file is no directory, also with a final slash': refusal(/\/ exists and is not a directory/),
     '`directory` removes no file and no link': refusal(/use file\(/),
     'missing parents get mode 0755 and no other owner': ({ key, before, ours }) =>
       key.endsWith(' d') && !(key in before) && ['0755', '0:0'].includes(ours.state[key] ?? ''),

@@ -42,6 +42,10 @@ export const lineKind: Kind = {
   },
   deliberate: {
     ...replacing,
+    'a line after a last line without a newline is a line of its own': ({ key, before, ours, ansible }) =>
+      key.startsWith('content') &&
+      !before[key]?.endsWith('\n') &&
+      ours.state[key] === `${before[key]}\n${ansible.state[key]?.slice(before[key]?.length)}`,
     'an edit that a second run would repeat is refused': refusal(/a second run would change/),
     'a replaced last line gets no newline if it had none': ({ key, before, ours, ansible }) =>
       key.startsWith('content') &&

@@ -5,6 +5,7 @@ import { ROOT, SERVER } from '../../world.ts';
 import type { Kind } from '../kind.ts';
 import {
   attributes,
+  differingBits,
   history,
   isKept,
   maybe,
@@ -98,6 +99,10 @@ export const archiveKind: Kind = {
     };
   },
   deliberate: {
+    'unpacked files inherit nothing from the old directory': (each) =>
+      each.before['mode d/f'] === '2775' &&
+      each.key.startsWith('mode d/f/') &&
+      differingBits(each) === 0o2000,
     'the owners in an archive are ignored': ({ key, before, ours }) =>
       /^owner d\/f\/./.test(key) &&
       (before['mode d'] === '2775' ||
