@@ -190,8 +190,8 @@ function noHosts() {
   return undefined;
 }
 
-/** It runs only if it is named, because it needs micromamba and a quarter of an hour. */
-const isOnRequest = (file) => file.endsWith('/releases.spec.js');
+/** They run only if they are named, because they compile for minutes or need micromamba. */
+const isOnRequest = (file) => /\/(releases|proxy-sources|selinux-policy)\.spec\.js$/.test(file);
 
 const wants = (part) => only.includes(part);
 const [e2e, life] = ['e2e', 'life'].map((part) =>

@@ -12,6 +12,7 @@ import {
   type TaskType,
 } from '../../lib/index.ts';
 import { EVAL } from '../domain/rabbitmq/erlang/ask-erlang.ts';
+import { type Foreign, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
 import { bootOver, defineLastWords, defineLone, defineNeverBooted } from '../domain/rabbitmq/scripts/boot.ts';
 import {
   BROKER_HOME,
@@ -21,6 +22,7 @@ import {
   setNode,
   underLock,
 } from '../domain/rabbitmq/scripts/commands.ts';
+import { cookieFile, findBroker, refuseForeign } from '../domain/rabbitmq/scripts/process.ts';
 
 /** The cookie of the broker's account. */
 export const COOKIE_FILE = `${BROKER_HOME}/.erlang.cookie`;
@@ -38,6 +40,8 @@ export interface CookieWant {
   readonly isNew?: boolean;
   /** Keeps mode and owner of an existing cookie with the right value. */
   readonly keepAccess?: boolean;
+  /** The broker that the cookie is for, if it is not in the places of a package. */
+  readonly foreign?: Foreign | undefined;
 }
 
 export interface CookieState {
@@ -52,14 +56,17 @@ export interface CookieState {
 /** What to do when a running member accepts no new cookie. */
 export const WAYS_OUT = `To keep the cookie of the cluster, remove erlang_cookie. To change it, first run on all its hosts: systemctl stop ${BROKER_SERVICE}. Then run this again: it starts the brokers together.`;
 
-/** Prints the sha256 of the cookie in the file, in hex. */
-export const hashOfFile: Script = sh`sum=$(tr -d '\n' <${COOKIE_FILE} | sha256sum); printf '%s\n' "\${sum%% *}"`;
+/** Prints the sha256 of the cookie in the file `$f`, in hex. */
+export const hashOfFile: Script = sh`sum=$(tr -d '\n' <"$f" | sha256sum); printf '%s\n' "\${sum%% *}"`;
 
-const ACCESS = `400 ${BROKER_USER} ${BROKER_USER}`;
+function pathOf(foreign: Foreign | undefined): string {
+  return foreign ? `${foreign.home}/.erlang.cookie` : COOKIE_FILE;
+}
 
 const cookieFact = defineFact({
   name: 'Erlang cookie',
-  script: sh`f=${COOKIE_FILE}
+  script: sh`${findBroker}
+f=${cookieFile}
 if [ -f "$f" ]; then
   access=$(stat -c '%a %U %G' "$f")
   echo "access=$access"
@@ -68,7 +75,7 @@ fi
 if [ -e ${START_PENDING} ]; then echo stopped=yes; fi
 case \${access-} in
   *${` ${BROKER_USER} `}*) ;;
-  *) id -u ${BROKER_USER} >/dev/null 2>&1 || echo user=missing ;;
+  *) id -u "$broker_user" >/dev/null 2>&1 || echo user=missing ;;
 esac`,
   parse,
 });
@@ -76,8 +83,8 @@ esac`,
 /** The broker's Erlang cookie: value, mode 0400 and owner. Only hashes are compared and shown. */
 export const cookieType: TaskType<CookieWant, CookieState> = {
   name: 'erlang-cookie',
-  title: () => `Erlang cookie ${COOKIE_FILE}`,
-  claims: ({ cookie }) => ({ [`file ${COOKIE_FILE}`]: cookie.fingerprint() }),
+  title: ({ foreign }) => `Erlang cookie ${pathOf(foreign)}`,
+  claims: ({ cookie, foreign }) => ({ [`file ${pathOf(foreign)}`]: cookie.fingerprint() }),
   fact: () => cookieFact,
   diff,
   apply,
@@ -87,7 +94,7 @@ export const cookie = defineTask(cookieType);
 
 function parse({ stdout }: Reply): CookieState {
   if (/^user=missing$/m.test(stdout))
-    throw new Error(`RabbitMQ is not installed: there is no user ${BROKER_USER}`);
+    throw new Error(`RabbitMQ is not installed: there is no user ${BROKER_USER}, and no other broker runs`);
   return {
     access: /^access=(.*)$/m.exec(stdout)?.[1],
     sha256: /^sha256=(.*)$/m.exec(stdout)?.[1],
@@ -97,9 +104,8 @@ function parse({ stdout }: Reply): CookieState {
 
 function diff(state: CookieState, want: CookieWant): readonly Change[] {
   const changes = [...valueChange(state.sha256, want)];
-  if (state.access !== undefined && state.access !== ACCESS && !want.keepAccess) {
-    changes.push({ what: 'access', from: state.access, to: ACCESS });
-  }
+  const to = state.access && privateAccess(state.access, want.foreign);
+  if (state.access !== to && !want.keepAccess) changes.push({ what: 'access', from: state.access, to });
   if (state.stopped) changes.push({ what: 'broker', from: 'stopped', to: 'started' });
   return changes;
 }
@@ -115,15 +121,10 @@ export function valueChange(
     : [{ what: 'cookie', from: short(current), to: isNew ? 'new' : short(sha256) }];
 }
 
-function apply({ cookie: wanted }: CookieWant, changes: readonly Change[]): Script {
+function apply({ cookie: wanted, foreign }: CookieWant, changes: readonly Change[]): Script {
+  const [path, owner] = [pathOf(foreign), foreign?.user ?? `${BROKER_USER}:${BROKER_USER}`];
   const replaced = changes.some(({ what }) => what === 'cookie');
-  if (!replaced)
-    return lines(
-      underLock,
-      sh`chown ${BROKER_USER}:${BROKER_USER} ${COOKIE_FILE}`,
-      sh`chmod 0400 ${COOKIE_FILE}`,
-      startAgain,
-    );
+  if (!replaced) return lines(underLock, sh`chown ${owner} ${path}`, sh`chmod 0400 ${path}`, startAgain);
   return lines(
     underLock,
     bootOver,
@@ -132,22 +133,23 @@ function apply({ cookie: wanted }: CookieWant, changes: readonly Change[]): Scri
     mkdir -p ${PENDING}
     touch ${START_PENDING}
     ${tellNode(wanted)} ;;
+  *) ${foreign ? tellNode(wanted) : sh`:`} ;;
 esac`,
-    writeCookie(wanted, sh`chown ${BROKER_USER}:${BROKER_USER} "$t"`),
+    writeCookie(wanted, sh`chown ${owner} "$t"`, path),
     startAgain,
   );
 }
 
 /** Writes the cookie file atomically. @param setOwner sets the owner of the temporary file `$t` */
-export function writeCookie(wanted: Secret, setOwner: Script): Script {
+export function writeCookie(wanted: Secret, setOwner: Script, path = COOKIE_FILE): Script {
   return sh`umask 077
-t=$(mktemp ${`${BROKER_HOME}/.erlang.cookie.XXXXXX`})
+t=$(mktemp ${`${path}.XXXXXX`})
 trap 'rm -f "$t"' EXIT
 printf '%s' ${wanted} >"$t"
 ${setOwner}
 chmod 0400 "$t"
 sync "$t"
-mv -f "$t" ${COOKIE_FILE}`;
+mv -f "$t" ${path}`;
 }
 
 /**
@@ -175,6 +177,7 @@ function tellNode(wanted: Secret): Script {
             exit 1
           fi ;;
         esac
+        ${refuseForeign}
         # The unit's stop command uses the cookie in the file, so the node is stopped before the file changes.
         systemctl stop ${BROKER_SERVICE}
       fi ;;
@@ -188,9 +191,10 @@ t=$(mktemp -d)
 trap 'rm -rf "$t"' EXIT
 printf '%s' ${cookie} >"$t/.erlang.cookie"
 chmod 0400 "$t/.erlang.cookie"
-chown -R ${BROKER_USER} "$t"
+${setNode}
+chown -R "$broker_user" "$t"
 # runuser sets HOME to the home folder of the account.
-runuser -u ${BROKER_USER} -- env HOME="$t" LC_ALL=C.UTF-8 /usr/lib/rabbitmq/bin/rabbitmqctl -q eval 'node().' >/dev/null 2>&1 9>&-`;
+as_broker env HOME="$t" "$broker_tools"/rabbitmqctl -q eval 'node().' >/dev/null 2>&1 9>&-`;
 }
 
 /**

@@ -12,7 +12,7 @@ export const brokerMissing = defineFact<boolean>({
 /** The sha256 of the existing cookie, in hex; undefined if there is none. */
 const hash = defineFact({
   name: 'Erlang cookie',
-  script: sh`if [ -f ${COOKIE_FILE} ]; then ${hashOfFile}; fi`,
+  script: sh`f=${COOKIE_FILE}; if [ -f "$f" ]; then ${hashOfFile}; fi`,
   parse: ({ stdout }) => stdout.trim() || undefined,
 });
 

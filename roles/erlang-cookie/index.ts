@@ -1,4 +1,6 @@
 import { defineRole, file } from '../../lib/index.ts';
+import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
+import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { canInstall } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
@@ -26,22 +28,28 @@ export const erlangCookie = defineRole({
     }
   },
   lint: lintCookie,
-  gates: [canInstall, ownUnit, ...oneCluster, reachesAllMembers],
+  gates: [foreignExpected, canInstall, ownUnit, ...oneCluster, reachesAllMembers],
   steps: [
     async (context) => {
       const { hosts, query } = context;
-      const [shared, missing, install] = await Promise.all([
+      const [shared, missing, install, nodes] = await Promise.all([
         sharedCookie(context),
         query(hosts, brokerMissing),
         installation(context, ({ vars }) => vars.erlang_packages),
+        query(hosts, askBroker),
       ]);
+      const foreign = (host: string) => nodes.get(host)?.foreign;
       return (host) => [
         // The cookie belongs to the broker's account, which the package creates.
-        ...(host.vars.erlang_install
+        ...(host.vars.erlang_install && !foreign(host.name)
           ? [...(missing.get(host.name) ? [earlyCookie(shared)] : []), ...install(host)]
           : []),
-        cookie({ ...shared, keepAccess: host.vars.erlang_cookie_access === 'keep' }),
-        ...(host.vars.erlang_cookie_root
+        cookie({
+          ...shared,
+          keepAccess: host.vars.erlang_cookie_access === 'keep',
+          foreign: foreign(host.name),
+        }),
+        ...(host.vars.erlang_cookie_root && foreign(host.name)?.home !== '/root'
           ? [
               file({
                 path: '/root/.erlang.cookie',

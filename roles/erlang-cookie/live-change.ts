@@ -1,14 +1,16 @@
 import { defineFact, type Gate, type GateContext, Secret, sh } from '../../lib/index.ts';
-import { askBroker, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { askBroker, isActive, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
+import { cookieFile, findBroker } from '../domain/rabbitmq/scripts/process.ts';
 import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
 import { candidateCookies, chooseCookie, newCookie } from './choose.ts';
-import { accepts, COOKIE_FILE, WAYS_OUT } from './cookie.ts';
+import { accepts, WAYS_OUT } from './cookie.ts';
 
 /** The cookie of a host. It is sent only to the other hosts, over stdin. */
 const readCookie = defineFact({
   name: 'value of the Erlang cookie',
-  script: sh`if [ -f ${COOKIE_FILE} ]; then cat ${COOKIE_FILE}; fi`,
+  script: sh`${findBroker}
+if [ -f ${cookieFile} ]; then cat ${cookieFile}; fi`,
   parse: ({ stdout }) => (stdout.trim() === '' ? undefined : new Secret(stdout.trim())),
 });
 
@@ -41,9 +43,7 @@ export const reachesAllMembers: Gate = {
     const inRun = next.map(({ name }) => name);
     const changed = inRun.flatMap((name) => {
       const node = nodes.get(name);
-      return node === undefined || node.unit !== 'active' || isAlone(node) || hasIt(name)
-        ? []
-        : [{ name, node }];
+      return node === undefined || !isActive(node) || isAlone(node) || hasIt(name) ? [] : [{ name, node }];
     });
     const silent = changed.filter(({ node }) => node.live === undefined);
     const accepting = await query(silent, {

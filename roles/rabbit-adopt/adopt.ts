@@ -1,5 +1,6 @@
 import { PlayError } from '../../lib/index.ts';
 import { FAILOVER_FILE } from '../domain/failover.ts';
+import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { type Health, queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import { isRunning, type Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { type Cluster, clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
@@ -65,6 +66,9 @@ export function sourceOf(seen: Pick<Seen, 'brokers'>) {
   const source = cluster?.hosts.find((host) => isRunningOn(host, seen));
   const live = seen.brokers.get(source ?? '')?.live;
   if (cluster === undefined || source === undefined || !live) {
+    for (const [host, { foreign, live: answer }] of seen.brokers)
+      if (foreign && !answer)
+        throw new PlayError({ kind: 'failed', what: `the broker of ${host} ${silentText(foreign)}` });
     throw new PlayError({
       kind: 'failed',
       what: 'no host has a running broker, so there is nothing to read',

@@ -1,6 +1,7 @@
 import { openConnectionVars, readableVars, type Value } from '../../lib/index.ts';
+import { foreignText, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { BROKER_SERVICE, BROKER_USER } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Line } from './render.ts';
 import type { Seen } from './seen.ts';
 
@@ -12,9 +13,6 @@ const CONNECTION = [
 
 /** The names of a host's login user. */
 const USER = ['ansible_user', 'ansible_ssh_user'];
-
-/** Mode, owner and group that the role erlang-cookie sets. */
-const COOKIE_ACCESS = `400 ${BROKER_USER} ${BROKER_USER}`;
 
 /** How ts-play logs in to a host. */
 export function connectionOf(host: string, { hosts, installations }: Seen): readonly Line[] {
@@ -44,27 +42,32 @@ function copiedLine(name: string, value: string | number | boolean): Line {
 export function hostVars(host: string, { brokers, installations, software }: Seen): readonly Line[] {
   const node = brokers.get(host);
   const installation = installations.get(host);
-  const { cookieAccess = COOKIE_ACCESS, isEnabled } = installation ?? {};
+  const { cookieAccess, isEnabled } = installation ?? {};
+  const foreign = node?.foreign;
   // A plugin that is in the file but does not run would be started by site.ts.
   const active = node && isRunning(node) ? node.live?.applications : undefined;
   const plugins = node?.disk.plugins.filter((name) => active?.includes(name) ?? true) ?? [];
   const isRam = node && (node.live ? node.live.ram.includes(node.node) : isRamOnDisk(node));
   return [
-    ...(!software.has(host) || software.get(host)?.broker?.from === 'package'
+    ...(!foreign && (!software.has(host) || software.get(host)?.broker?.from === 'package')
       ? []
       : ['rabbit_install', 'erlang_install'].map((name) => ({
           name,
           value: false,
-          from: 'there is no package rabbitmq-server',
+          from: foreign ? `the broker ${foreignText(foreign)}` : 'there is no package rabbitmq-server',
         }))),
-    ...(cookieAccess === COOKIE_ACCESS
+    ...(cookieAccess === undefined || cookieAccess === privateAccess(cookieAccess, foreign)
       ? []
       : [{ name: 'erlang_cookie_access', value: 'keep', from: `the Erlang cookie has ${cookieAccess}` }]),
-    ...(node && isRunning(node) && (node.unit !== 'active' || isEnabled === false)
+    ...(node && isRunning(node) && (foreign || node.unit !== 'active' || isEnabled === false)
       ? [{ name: 'rabbit_service', value: 'keep', from: serviceState(node, isEnabled) }]
       : []),
     ...(isRam ? [{ name: 'rabbit_node_type', value: 'ram', from: 'cluster_status' }] : []),
-    { name: 'rabbit_plugins', value: plugins, from: '/etc/rabbitmq/enabled_plugins' },
+    {
+      name: 'rabbit_plugins',
+      value: plugins,
+      from: foreign ? 'enabled_plugins' : '/etc/rabbitmq/enabled_plugins',
+    },
   ];
 }
 
@@ -76,7 +79,8 @@ function isRamOnDisk({ node, disk }: Snapshot): boolean {
   return disk.members.includes(node) && !disk.disc.includes(node);
 }
 
-function serviceState({ unit }: Snapshot, isEnabled: boolean | undefined): string {
+function serviceState({ unit, foreign }: Snapshot, isEnabled: boolean | undefined): string {
+  if (foreign) return `the broker ${foreignText(foreign)}`;
   return unit === 'active'
     ? `the service ${BROKER_SERVICE} does not start at boot`
     : `started by hand; the service ${BROKER_SERVICE} is ${unit}${isEnabled === false ? ' and does not start at boot' : ''}`;

@@ -1,7 +1,8 @@
 import { defineFact, type Reply, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { BROKER_HOME, BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { setConfigFiles } from '../domain/rabbitmq/scripts/config-files.ts';
+import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
 
 /** How a host's software is installed and configured. No values of settings: some are passwords. */
 export interface Installation {
@@ -27,9 +28,10 @@ export const askInstallation = defineFact<Installation>({
 echo "login=\${SUDO_USER:-$(id -un)}"
 echo "enabled=$(systemctl is-enabled ${BROKER_SERVICE} 2>/dev/null)"
 echo "addresses=$(ip -o -4 addr show scope global 2>/dev/null | sed 's/.* inet \([0-9.]*\).*/\1/' | tr '\n' ' ')"
-echo "cookie=$(stat -c '%a %U %G' ${`${BROKER_HOME}/.erlang.cookie`} 2>/dev/null)"
 ${setConfigFiles}
-for f in /etc/rabbitmq/rabbitmq-env.conf /etc/rabbitmq/rabbitmq.conf /etc/rabbitmq/conf.d/*.conf /etc/rabbitmq/advanced.config /etc/rabbitmq/rabbitmq.config "$c" $d "$a"; do
+echo "cookie=$(stat -c '%a %U %G' ${cookieFile} 2>/dev/null)"
+e=$broker_prefix/etc/rabbitmq
+for f in "$e"/rabbitmq-env.conf "$e"/rabbitmq.conf "$e"/conf.d/*.conf "$e"/advanced.config "$e"/rabbitmq.config "$c" $d "$a"; do
   case $listed in *"
 $f
 "*) continue ;; esac

@@ -1,12 +1,18 @@
+import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
 import type { Front } from './proxies/facts.ts';
 import { withHosts } from './render.ts';
 import type { Seen } from './seen.ts';
 
 /** The versions of all programs, and how each is installed. Hosts with the same ones share a line. */
-export function versionsOf({ software, fronts }: Seen, brokers: readonly string[]): readonly string[] {
+export function versionsOf(
+  { software, fronts, brokers: nodes }: Seen,
+  brokers: readonly string[],
+): readonly string[] {
   const products = brokers.flatMap((host) => {
     const { broker, erlang, isErlangPackaged = false } = software.get(host) ?? {};
-    const own = broker ? `${broker.version} from a ${broker.from}` : 'without a package';
+    const { foreign, live } = nodes.get(host) ?? {};
+    const installed = broker ? `${broker.version} from a ${broker.from}` : 'without a package';
+    const own = foreign && live ? `${live.version} ${foreignText(foreign)}` : installed;
     const beam = erlang ?? 'of an unknown version';
     return software.has(host)
       ? [

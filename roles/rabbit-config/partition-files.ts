@@ -38,7 +38,7 @@ export interface PartitionFiles {
 const script: Script = sh`${setConfigFiles}
 case $main in ${FOLDER}/rabbitmq | ${CONF}) ;; *) echo "main=$main" ;; esac
 case $a in ${ADVANCED}) ;; *) echo "advanced=$a" ;; esac
-case $d in ${DROP_INS}/\*.conf) ;; *) echo "elsewhere=$set_CONFIG_FILES" ;; esac
+case $d in ${DROP_INS}/\*.conf) ;; *) echo "elsewhere=\${set_CONFIG_FILES:-$d}" ;; esac
 in_conf() { sed -nE "s/^[[:space:]]*(${KEY}|${TICK_KEY})[[:space:]]*=[[:space:]]*'?([a-z_0-9]*).*/\\2/p" "$1"; }
 in_erlang() { sed 's/%.*//' "$1" | tr -d ' \t\r\n' | sed -nE "h;s/.*${KEY}'*,[{']*([a-z_]*).*/\\1 /p;g;s/.*${TICK_KEY}'*,([0-9]*).*/\\1 /p;g;s/.*[{]poll_interval,.*/detector/p"; }
 look() {

@@ -4,7 +4,7 @@ import { varsOf } from '../domain/vars-of.ts';
 import { isAdvancedManaged } from './advanced.ts';
 import { isConfManaged } from './conf.ts';
 import { askPartitionFiles, type PartitionFiles } from './partition-files.ts';
-import { ADVANCED, CONF, OLD_CONF } from './paths.ts';
+import { ADVANCED, CONF, FOLDER, OLD_CONF } from './paths.ts';
 
 /** Refuses to write configuration files that the broker does not read. */
 export const readByBroker: Gate = {
@@ -38,5 +38,8 @@ function unread(own: Vars, { main, advanced }: PartitionFiles): readonly string[
 }
 
 function elsewhere(setting: string, found: string, ours: string): string {
+  // A tarball has an etc of its own.
+  if (found.indexOf(FOLDER) > 0)
+    return `its broker reads ${found}, and ts-play writes only ${ours}: remove the variables rabbit_config_* and change that file yourself`;
   return `its broker reads ${found}, because of RABBITMQ_${setting} in rabbitmq-env.conf or in the unit. ts-play writes only ${ours}: remove RABBITMQ_${setting}, or remove the variables rabbit_config_* and change ${found} yourself`;
 }

@@ -1,4 +1,5 @@
 import { defineTask, lines, type TaskType } from '../../lib/index.ts';
+import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { BROKER_HOME, BROKER_SERVICE, ctl, underLock } from '../domain/rabbitmq/scripts/commands.ts';
 import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
@@ -19,6 +20,7 @@ export const applicationType: TaskType<ApplicationWant, Snapshot> = {
   diff(state, { predicting }) {
     if (isRunning(state)) return [];
     if (state.live) return [{ what: 'application', from: 'stopped', to: 'running' }];
+    if (state.foreign) throw new Error(`${state.node} ${silentText(state.foreign)}`);
     if (predicting) return [];
     throw new Error(
       `${state.node} does not answer, although its unit is ${state.unit}: if it was started with a different cookie than the one in ${BROKER_HOME}/.erlang.cookie, run this on every host with this error, without waiting in between: systemctl restart --no-block ${BROKER_SERVICE}`,

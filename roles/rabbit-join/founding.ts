@@ -1,5 +1,5 @@
 import { type HostView, PlayError } from '../../lib/index.ts';
-import { isRunning, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { isActive, isRunning, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { clustersOf, foundingCluster, undecided } from '../domain/rabbitmq/rules/clusters.ts';
 import type { Founding } from '../domain/rabbitmq/rules/founding.ts';
 import { describeConflict } from '../domain/rabbitmq/rules/remedies.ts';
@@ -77,7 +77,7 @@ export function warnAboutUnavailable(
 ): void {
   for (const { name } of hosts) {
     const node = nodes.get(name);
-    if (node?.unit === 'active' && !node.live) {
+    if (node && isActive(node) && !node.live) {
       warn(`the broker of ${name} does not answer: its changes are predicted from its disk`);
     } else if (node && !isRunning(node) && node.disk.present && knownMembers(node).length <= 1) {
       warn(`the broker of ${name} is stopped: only the run itself can see whether it has data`);

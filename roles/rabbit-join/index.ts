@@ -1,6 +1,8 @@
 import { defineRole, type HostView, type RoleHost, service, type Task } from '../../lib/index.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { canInstall } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
@@ -49,7 +51,7 @@ export const rabbitJoin = defineRole({
     'Installs and starts brokers and joins them to one cluster, with an administrator and without guest.',
   validate,
   lint: lintCluster,
-  gates: [canInstall, ownUnit, ...oneCluster, canConnect, sameAdministrator],
+  gates: [foreignExpected, canInstall, ownUnit, ...oneCluster, canConnect, sameAdministrator],
   steps: [
     async (context) => {
       const { hosts, playHosts, check, warn } = context;
@@ -71,11 +73,16 @@ export const rabbitJoin = defineRole({
       return (host) => {
         const node = nodes.get(host.name);
         const last = node !== undefined && founder !== undefined && startsLast(node, founderView(founder));
+        const byHand = node?.unit === 'active' ? undefined : node?.foreign;
+        if (node?.foreign && (host.vars.rabbit_install || (byHand && host.vars.rabbit_service !== 'keep')))
+          warn(
+            `${host.name}: the broker ${foreignText(node.foreign)}, so no other is installed or started. To prevent that also while it is stopped, set rabbit_install: false, erlang_install: false and rabbit_service: keep`,
+          );
         return [
-          ...(host.vars.rabbit_install ? install(host) : []),
+          ...(host.vars.rabbit_install && !node?.foreign ? install(host) : []),
           ...hostTasks(host, playHosts, nodes, files.get(host.name) ?? []),
           ...first(host.name),
-          ...startTasks(host.vars, last, check),
+          ...startTasks(byHand ? 'keep' : host.vars.rabbit_service, last, check),
         ];
       };
     },
@@ -160,7 +167,7 @@ function hostTasks(
 }
 
 /** Starts the broker. With `last`, it can only start in the next step, after the others. */
-function startTasks({ rabbit_service: how }: Vars, last: boolean, predicting: boolean): readonly Task[] {
+function startTasks(how: Vars['rabbit_service'], last: boolean, predicting: boolean): readonly Task[] {
   if (how === 'keep') return last ? [] : [application({ predicting })];
   if (last) return [service({ name: BROKER_SERVICE, enabled: true })];
   return [service({ name: BROKER_SERVICE, state: 'started', enabled: true }), application({ predicting })];

@@ -4,6 +4,7 @@ import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { BROKER_SERVICE, ctl } from '../domain/rabbitmq/scripts/commands.ts';
 import { putAside } from '../domain/rabbitmq/scripts/data-folder.ts';
+import { findBroker, isUp } from '../domain/rabbitmq/scripts/process.ts';
 import { defineReach } from '../domain/rabbitmq/scripts/reach.ts';
 import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
 
@@ -12,7 +13,8 @@ export type NodeType = 'disc' | 'ram';
 /** Starts a member: its unit, or only its application if the VM runs already. */
 export function startMember(nodeType: NodeType): Script {
   return lines(
-    sh`if systemctl is-active -q ${BROKER_SERVICE}; then
+    findBroker,
+    sh`if ${isUp}; then
   ${startApplication()}
 else
   systemctl start ${BROKER_SERVICE}
@@ -42,7 +44,8 @@ export function join(founder: FounderView, nodeType: NodeType, state: Snapshot, 
     founder.members === undefined && ctl('-n', founder.node, 'await_startup', '--timeout', '120'),
     // A node that the cluster has forgotten can't start. Its data folder is moved aside, not deleted.
     forgotten && putAside,
-    sh`systemctl is-active -q ${BROKER_SERVICE} || systemctl start ${BROKER_SERVICE}`,
+    findBroker,
+    sh`${isUp} || systemctl start ${BROKER_SERVICE}`,
     ctl('stop_app'),
     // If the node lost its disk, the cluster still has a member of this name. It must forget it before the node can
     // join.

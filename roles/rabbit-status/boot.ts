@@ -1,6 +1,7 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
 import { BROKER_SERVICE, evaluate } from '../domain/rabbitmq/scripts/commands.ts';
+import { findBroker } from '../domain/rabbitmq/scripts/process.ts';
 
 /** A broker that must not be asked: a question would wait, or block its boot. */
 export interface Unready {
@@ -15,7 +16,8 @@ export const askUnready = defineFact<Unready | undefined>({
   fresh: true,
   script: sh`show=$(systemctl show -p ActiveState,MainPID,NRestarts,InactiveExitTimestamp ${BROKER_SERVICE} 2>/dev/null)
 printf '%s\n' "$show"
-pid=\${show##*MainPID=} pid=\${pid%%[!0-9]*}
+${findBroker}
+pid=\${broker_pid:-\${show##*MainPID=}} pid=\${pid%%[!0-9]*}
 if grep -qs '^State:.T' "/proc/$pid/status"; then echo "frozen=$pid"
 else case $show in
   *ActiveState=activating*) ;;

@@ -1,12 +1,16 @@
+import { privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
 import type { BrokerHost } from './questions.ts';
 
 /** Cookies that differ, or that other users can read. */
 export function cookies(hosts: ReadonlyMap<string, BrokerHost>): readonly string[] {
   const open = [...hosts]
-    .filter(([, { cookieAccess }]) => cookieAccess !== undefined && cookieAccess !== '400 rabbitmq rabbitmq')
+    .filter(
+      ([, { cookieAccess, foreign }]) =>
+        cookieAccess && cookieAccess !== privateAccess(cookieAccess, foreign),
+    )
     .map(
-      ([host, { cookieAccess }]) =>
-        `the Erlang cookie of ${host} is ${cookieAccess}, not 400 rabbitmq rabbitmq`,
+      ([host, { cookieAccess = '', foreign }]) =>
+        `the Erlang cookie of ${host} is ${cookieAccess}, not ${privateAccess(cookieAccess, foreign)}`,
     );
   const hashes = new Set([...hosts.values()].map(({ cookieHash }) => cookieHash));
   return hashes.size > 1 ? [...open, `the brokers have ${hashes.size} different Erlang cookies`] : open;

@@ -1,13 +1,16 @@
 import { defineFact, type Fact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
+import { type Foreign, foreignIn, printForeign } from '../domain/rabbitmq/facts/foreign.ts';
 import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import { BROKER_HOME, setNode } from '../domain/rabbitmq/scripts/commands.ts';
+import { setNode } from '../domain/rabbitmq/scripts/commands.ts';
 import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
+import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
 
 /** Facts about a broker's host that the broker itself does not report. */
 export interface BrokerHost {
   /** systemd's state of the unit, such as `active`. */
   readonly unit: string;
+  readonly foreign?: Foreign;
   /** As in `400 rabbitmq rabbitmq`; undefined without a cookie. */
   readonly cookieAccess: string | undefined;
   /** The first 12 digits of the cookie's SHA-256; undefined without a cookie. */
@@ -27,14 +30,15 @@ export function askBrokerHost(certificate: string | null): Fact<BrokerHost> {
     name: "the broker's host",
     fresh: true,
     script: sh`echo "clock=$(date +%s%3N)"
-f=${`${BROKER_HOME}/.erlang.cookie`}
+${setNode}
+${printForeign}
+f=${cookieFile}
 echo "unit=$(systemctl show -p ActiveState --value rabbitmq-server 2>/dev/null)"
 if [ -f "$f" ]; then
   echo "access=$(stat -c '%a %U %G' "$f")"
   echo "hash=$(tr -d '\n' <"$f" | sha256sum | cut -c1-12)"
   if grep -qE ${WEAK_COOKIE.source} "$f"; then echo weak=yes; fi
 fi
-${setNode}
 ${setFolders}
 echo "files=$(stat -f -c %T "$d" 2>/dev/null)"
 c=${certificate ?? []}
@@ -45,6 +49,7 @@ fi`,
       const fields = fieldsOf(stdout);
       return {
         unit: fields.get('unit') || 'none',
+        ...foreignIn(stdout),
         cookieAccess: fields.get('access'),
         cookieHash: fields.get('hash'),
         isCookieWeak: fields.has('weak'),

@@ -2,6 +2,7 @@ import { few } from '../domain/few.ts';
 import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import { isActive } from '../domain/rabbitmq/facts/snapshot.ts';
 import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
@@ -126,7 +127,7 @@ function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Stat
   const hostFacts = hosts.get(host);
   const draining = [...health.values()].some(({ draining: away }) => own && away.includes(own.node));
   // The unit of a stopped application is active, too, but its node answers.
-  const quiet = own === undefined && hostFacts?.unit === 'active' ? 'silent' : 'stopped';
+  const quiet = own === undefined && hostFacts && isActive(hostFacts) ? 'silent' : 'stopped';
   const down = forgotten.includes(host) ? 'forgotten' : (unready.get(host)?.state ?? quiet);
   return {
     host,

@@ -13,6 +13,7 @@ import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
 import { serverDrained } from '../../domain/haproxy/tasks/server-drained.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { hasMaintenance } from '../../domain/rabbitmq/scripts/maintenance.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
@@ -59,6 +60,7 @@ export const rabbitLeave = defineOperation({
   name: 'rabbit-leave',
   description: 'Removes a running or lost node from its cluster, through the remaining nodes.',
   params,
+  gates: ({ node }) => [restartable(node)],
   validate: ({ node }, _hosts, { playHosts }) => refuseInPlay(playHosts, node),
   steps: ({ node, lose, proxy_group }) => [
     async (context) => {

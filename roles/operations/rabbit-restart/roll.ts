@@ -8,6 +8,7 @@ import {
   type RoleUse,
   type Task,
 } from '../../../lib/index.ts';
+import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { putBackAll } from '../../domain/rabbitmq/rolling/components.ts';
 import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
 import { rollGates } from './gates.ts';
@@ -52,7 +53,7 @@ export function rollOver(
         name: 'brokers, one at a time',
         ...all,
         serial: 1,
-        gates: [...gates, ...rollGates],
+        gates: [...gates, restartable(), ...rollGates],
         roles,
         undo: (host: PlayHost): readonly Task[] => putBackAll(host, proxies),
       },

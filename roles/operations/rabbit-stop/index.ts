@@ -10,6 +10,7 @@ import {
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf, runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
+import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { ordered } from '../../domain/rabbitmq/rules/founding-node.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
@@ -21,6 +22,7 @@ export const rabbitStop = defineOperation({
   name: 'rabbit-stop',
   description: 'Stops a whole cluster, one node at a time, and records the order.',
   params,
+  gates: () => [restartable()],
   steps: ({ record }) => [
     async (context) => {
       const order = await orderOf(context);

@@ -8,7 +8,8 @@ import {
   Secret,
   sh,
 } from '../../../../lib/index.ts';
-import { BROKER_SERVICE, evaluate, tool } from '../scripts/commands.ts';
+import { evaluate, tool } from '../scripts/commands.ts';
+import { findBroker, isUp } from '../scripts/process.ts';
 
 /**
  * Evaluates Erlang from stdin with `rabbitmqctl`, the slow way. Don't add `-q`: with it RabbitMQ 4's tools don't read
@@ -68,7 +69,8 @@ function askTogether(expressions: readonly string[]): Script {
 answer=$( ${evaluate(sh`"$query"`)} || :)
 case $answer in
   *:END*) ;;
-  *) if systemctl is-active -q ${BROKER_SERVICE}; then answer=$(printf '%s\n' "$query" | ${EVAL} 2>/dev/null); fi ;;
+  *) ${findBroker}
+    if ${isUp}; then answer=$(printf '%s\n' "$query" | ${EVAL} 2>/dev/null); fi ;;
 esac
 printf '%s\n' "$answer"`;
 }

@@ -5,6 +5,7 @@ import { SNAPSHOT_EXPRESSION } from '../erlang/snapshot-expression.ts';
 import { defineLastWords, defineLone, defineNeverBooted } from '../scripts/boot.ts';
 import { BROKER_SERVICE, evaluate, setNode } from '../scripts/commands.ts';
 import { listPasswords } from '../scripts/password-record.ts';
+import { type Foreign, foreignIn, printForeign } from './foreign.ts';
 import { nodeNames } from './node-names.ts';
 
 export interface BrokerUser {
@@ -94,6 +95,7 @@ export interface Snapshot {
   readonly node: string;
   /** systemd's ActiveState of the broker's unit. */
   readonly unit: string;
+  readonly foreign?: Foreign;
   /** The last errors in its log, if its unit has failed or keeps restarting. */
   readonly failing?: string;
   readonly live: Live | undefined;
@@ -121,6 +123,7 @@ do sleep 1; n=$((n + 1)); done
 unit=\${show##*ActiveState=} unit=\${unit%%[!a-z-]*}
 echo "node=$node"
 echo "unit=$unit"
+${printForeign}
 case $unit$show in
   failed* | activating*SubState=auto-restart* | activating*NRestarts=[1-9]*) failing=yes ;;
   activating*) if stuck; then failing=yes; fi ;;
@@ -135,7 +138,7 @@ if on_khepri; then echo store=khepri; fi
 set -- "$d"/msg_stores/vhosts/*/queues/*; if [ -e "$1" ]; then echo "stored=$#"; fi
 set -- "$d"/quorum/*/*/; if [ -e "$1" ]; then echo "quorum=$#"; fi
 set -- "$d"/stream/*/; if [ -e "$1" ]; then echo "stream=$#"; fi
-f=/etc/rabbitmq/enabled_plugins
+f=$broker_prefix/etc/rabbitmq/enabled_plugins
 if [ -r "$f" ]; then printf plugins=; flat "$f"; echo; fi
 ${listPasswords}
 ${askErlang(SNAPSHOT_EXPRESSION)}
@@ -158,6 +161,7 @@ export function parseSnapshot(reply: Reply): Snapshot {
   return {
     node,
     unit: fields.get('unit') || 'unknown',
+    ...foreignIn(stdout),
     ...(fields.has('failing')
       ? { failing: [...stdout.matchAll(/^said: (.*)$/gm)].map(([, line]) => line).join('\n') }
       : {}),
@@ -179,6 +183,11 @@ export function parseSnapshot(reply: Reply): Snapshot {
 /** Whether the broker runs: its Erlang VM is up, and its application has started. */
 export function isRunning({ live }: Snapshot): boolean {
   return live?.running === true;
+}
+
+/** Whether the broker's Erlang VM should answer. */
+export function isActive({ unit, foreign }: Pick<Snapshot, 'unit' | 'foreign'>): boolean {
+  return unit === 'active' || foreign !== undefined;
 }
 
 /** All members of a node's cluster, itself included, as the node or its disk lists them. */

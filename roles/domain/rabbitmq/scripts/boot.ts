@@ -1,6 +1,7 @@
 import { lines, type Script, sh } from '../../../../lib/index.ts';
 import { BROKER_HOME, BROKER_SERVICE, ctl, setNode } from './commands.ts';
 import { defineDiskMembers, defineFindLog, setFolders } from './data-folder.ts';
+import { refuseForeign } from './process.ts';
 
 /** Seconds. A node that doesn't wait for others boots within this time, even on a busy machine. */
 const BOOT_SECONDS = 240;
@@ -101,7 +102,8 @@ if booting; then
 fi )`;
 
 /** A broker that somebody started without systemd: its service can't stop it, and can't start next to it. */
-const stopByHand = sh`if ! systemctl is-active -q ${BROKER_SERVICE}; then
+const stopByHand = sh`${refuseForeign}
+if ! systemctl is-active -q ${BROKER_SERVICE}; then
   ${ctl('shutdown')} >/dev/null 2>&1 || :
 fi`;
 

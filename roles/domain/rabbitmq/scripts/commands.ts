@@ -1,16 +1,22 @@
 import { type Script, type Secret, sh } from '../../../../lib/index.ts';
+import { BROKER_SERVICE, findBroker } from './process.ts';
 
-/** The broker's system user, and its home folder, which contains the cookie. */
-export const BROKER_USER = 'rabbitmq';
-export const BROKER_HOME = '/var/lib/rabbitmq';
-export const BROKER_SERVICE = 'rabbitmq-server';
+export { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from './process.ts';
+
+/** The settings of the broker's start script that roles need. */
+const SETTINGS = [
+  ...['NODENAME', 'USE_LONGNAME', 'MNESIA_BASE', 'MNESIA_DIR', 'LOG_BASE'],
+  ...['CONFIG_FILE', 'ADVANCED_CONFIG_FILE', 'CONFIG_FILES'],
+];
 
 /**
  * Sets `$unit_env` to the environment of the broker's unit, and exports the name of its node: RabbitMQ's tools don't read the unit.
+ * For a foreign broker, it is the environment of its process and its rabbitmq-env.conf. Includes {@link findBroker}.
  * Starts no process if the unit has no such settings. Only the first call in a script does something.
  */
 const readUnit: Script = sh`if [ -z "\${unit_read-}" ]; then
   unit_env= unit_read=yes unit_has=
+  ${findBroker}
   for unit_file in /etc/systemd/system/${BROKER_SERVICE}.service /etc/systemd/system/${BROKER_SERVICE}.service.d/*.conf; do
     if [ -r "$unit_file" ]; then
       while read -r unit_line || [ -n "$unit_line" ]; do
@@ -18,25 +24,30 @@ const readUnit: Script = sh`if [ -z "\${unit_read-}" ]; then
       done <"$unit_file"
     fi
   done
-  if [ -n "$unit_has" ]; then
+  if [ -n "$broker_pid" ]; then
+    unit_file=$(env_of RABBITMQ_CONF_ENV_FILE)
+    unit_env=$({ printf '%s\n' "$broker_env"
+      as_broker sh -ac '. "$0" >&2; env' "\${unit_file:-$broker_prefix/etc/rabbitmq/rabbitmq-env.conf}" </dev/null 2>/dev/null
+    } | grep -E ${`^(RABBITMQ_[A-Z_]+|${SETTINGS.join('|')})=[^[:space:]]*$`}) || :
+  elif [ -n "$unit_has" ]; then
     unit_env=$(systemctl show -p Environment --value ${BROKER_SERVICE} 2>/dev/null
       systemctl show -p EnvironmentFiles --value ${BROKER_SERVICE} 2>/dev/null | sed 's/ (ignore_errors=[a-z]*)$//' | while read -r f; do
         sed -n "s/^[[:space:]]*\\([A-Z_]*=\\)[\"']\\{0,1\\}\\([^\"' ]*\\).*/\\1\\2/p" "$f" 2>/dev/null || :
       done)
-    for unit_line in $unit_env; do
-      case $unit_line in RABBITMQ_NODENAME=* | RABBITMQ_USE_LONGNAME=*) export "$unit_line" ;; esac
-    done
   fi
+  for unit_line in $unit_env; do
+    case $unit_line in RABBITMQ_NODENAME=* | RABBITMQ_USE_LONGNAME=* | RABBITMQ_CONF_ENV_FILE=*) export "$unit_line" ;; esac
+  done
 fi`;
 
 /**
  * Runs a RabbitMQ tool as the broker's user. It doesn't use the scripts in /usr/sbin: Debian's pass their arguments
- * through a second shell, which expands special characters in passwords and patterns. The locale makes the tools read
- * names and passwords as UTF-8. The result is a group of commands, so no further arguments can follow it.
+ * through a second shell, which expands special characters in passwords and patterns.
+ * The result is a group of commands, so no further arguments can follow it.
  */
 export function tool(name: string, ...args: readonly string[]): Script {
   return sh`{ ${readUnit}
-HOME=${BROKER_HOME} LC_ALL=C.UTF-8 runuser -u ${BROKER_USER} -- ${`/usr/lib/rabbitmq/bin/${name}`} ${args} 9>&-; }`;
+as_broker "$broker_tools"/${name} ${args} 9>&-; }`;
 }
 
 /** `rabbitmqctl -q …`; each call starts an Erlang VM, which takes about a second. */
@@ -64,12 +75,6 @@ export const underLock: Script = sh`if command -v flock >/dev/null; then
   fi
 fi`;
 
-/** The settings of the broker's start script that roles need. */
-const SETTINGS = [
-  ...['NODENAME', 'USE_LONGNAME', 'MNESIA_BASE', 'MNESIA_DIR', 'LOG_BASE'],
-  ...['CONFIG_FILE', 'ADVANCED_CONFIG_FILE', 'CONFIG_FILES'],
-];
-
 /**
  * Sets `$set_NAME` for each of the {@link SETTINGS}, in the same way as the broker's start script; empty if it is not set. The
  * values come from rabbitmq-env.conf, where the prefix `RABBITMQ_` may be missing, or from the environment of the unit, whose
@@ -83,7 +88,7 @@ export const readSettings: Script = sh`if [ -z "\${set_read-}" ]; then
     for v in $unit_env; do
       case $v in [A-Z]*=*) export "$v" ;; esac
     done
-    if [ -r /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf >/dev/null 2>&1; fi
+    if [ -z "$broker_pid" ] && [ -r /etc/rabbitmq/rabbitmq-env.conf ]; then . /etc/rabbitmq/rabbitmq-env.conf >/dev/null 2>&1; fi
     for s in ${SETTINGS}; do
       eval 'v="\${RABBITMQ_'"$s"':-\${'"$s"':-}}"'
       case $v in *\'*) v= ;; esac
@@ -114,13 +119,13 @@ node=$own_node name=$own_name`;
 
 /**
  * Makes the node evaluate Erlang, and prints `{ok, VALUE}`. This takes about 10 ms; `rabbitmqctl` takes a second. It runs as
- * root, because `runuser` takes as long again, and erl_call writes no files. The expression is sent only to stdin. Fails if erl_call is missing, or if the node rejects the cookie in the file.
+ * root unless the broker is foreign, because `runuser` takes as long again, and erl_call writes no files. The expression is sent only to stdin. Fails if erl_call is missing, or if the node rejects the cookie in the file.
  */
 export function evaluate(expression: string | Secret | Script, seconds?: number): Script {
   // All calls have the same node name by default, so a long one would lock the others out.
   const options = seconds === undefined ? ['-timeout', '10'] : ['-r', '-timeout', String(seconds)];
-  return sh`( command -v erl_call >/dev/null 2>&1 || exit 1
-  ${setNode}
+  return sh`( ${setNode}
+  [ -n "$broker_pid" ] || command -v erl_call >/dev/null 2>&1 || exit 1
   printf '%s\n' ${expression} |
-    HOME=${BROKER_HOME} erl_call $name "$node" ${options} -e 2>/dev/null 9>&- )`;
+    HOME=$broker_home \${broker_pid:+as_broker} erl_call $name "$node" ${options} -e 2>/dev/null 9>&- )`;
 }

@@ -13,11 +13,11 @@ const DROP_INS = `${FOLDER}/conf.d`;
  */
 export const setConfigFiles: Script = sh`${readSettings}
 c=$set_CONFIG_FILE a=$set_ADVANCED_CONFIG_FILE d=$set_CONFIG_FILES
-c=\${c:-${FOLDER}/rabbitmq} a=\${a:-${`${FOLDER}/advanced.config`}}
+c=\${c:-$broker_prefix${FOLDER}/rabbitmq} a=\${a:-$broker_prefix${`${FOLDER}/advanced.config`}}
 for f in "$c" "$c.config" "$c.conf"; do
   if [ -f "$f" ]; then c=$f; break; fi
 done
 main=$c
 case $c in *.config) a=$c c= ;; esac
-case $d in '' | ${DROP_INS} | ${DROP_INS}/ | ${DROP_INS}/\* | ${DROP_INS}/\*.conf) d=${DROP_INS}/*.conf ;; esac
+case $d in '') d=$broker_prefix${DROP_INS}/*.conf ;; ${DROP_INS} | ${DROP_INS}/ | ${DROP_INS}/\* | ${DROP_INS}/\*.conf) d=${DROP_INS}/*.conf ;; esac
 if [ -d "$d" ]; then d=$d/*; fi`;

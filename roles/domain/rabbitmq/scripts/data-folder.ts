@@ -1,20 +1,21 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { KHEPRI_MEMBERS_EXPRESSION } from '../erlang/khepri-members.ts';
-import { BROKER_HOME, BROKER_SERVICE, BROKER_USER, setNode } from './commands.ts';
+import { BROKER_HOME, BROKER_SERVICE, setNode } from './commands.ts';
+import { refuseForeign } from './process.ts';
 
 /**
  * Sets `$d` to the data folder of `$node`, and `$flags` to the file with its enabled feature flags. Must follow {@link setNode}.
  */
-export const setFolders: Script = sh`base=\${set_MNESIA_BASE:-${BROKER_HOME}/mnesia}
+export const setFolders: Script = sh`base=\${set_MNESIA_BASE:-$broker_prefix${BROKER_HOME}/mnesia}
 d=\${set_MNESIA_DIR:-$base/$node} flags=$base/$node-feature_flags`;
 
 /** Defines `find_log`: sets `$log` to the log of `$node`. Must follow {@link setNode}. */
 export const defineFindLog: Script = sh`find_log() {
-  log=$set_LOG_BASE conf=\${set_CONFIG_FILE:-/etc/rabbitmq/rabbitmq}
+  log=$set_LOG_BASE conf=\${set_CONFIG_FILE:-$broker_prefix/etc/rabbitmq/rabbitmq}
   if [ -z "$log" ]; then
-    log=$(sed -n 's/^[[:space:]]*log\.dir[[:space:]]*=[[:space:]]*//p' "\${conf%.conf}.conf" /etc/rabbitmq/conf.d/*.conf 2>/dev/null | tail -n 1)
+    log=$(sed -n 's/^[[:space:]]*log\.dir[[:space:]]*=[[:space:]]*//p' "\${conf%.conf}.conf" "$broker_prefix"/etc/rabbitmq/conf.d/*.conf 2>/dev/null | tail -n 1)
   fi
-  log=\${log:-/var/log/rabbitmq}
+  log=\${log:-$broker_prefix/var/log/rabbitmq}
   log=\${log%/}/$node.log
 }`;
 
@@ -39,7 +40,7 @@ on_khepri() {
 }
 disk_members() {
   if on_khepri; then
-    ( cd / && RA="$d/coordination/$node" HOME=${BROKER_HOME} ERL_CRASH_DUMP_SECONDS=0 runuser -u ${BROKER_USER} -- \
+    ( cd / && export RA="$d/coordination/$node" ERL_CRASH_DUMP_SECONDS=0 && as_broker \
       erl -noinput -boot start_clean +S 1 -eval ${KHEPRI_MEMBERS_EXPRESSION} 2>/dev/null 9>&- ) || :
   elif [ -r "$d/cluster_nodes.config" ]; then flat "$d/cluster_nodes.config"; fi
 }`;
@@ -64,6 +65,7 @@ done`;
  */
 export const putAside: Script = sh`${setNode}
 ${setFolders}
+${refuseForeign}
 systemctl stop ${BROKER_SERVICE}
-aside=\${set_MNESIA_BASE:-${BROKER_HOME}}/put-aside-$(date +%Y%m%d-%H%M%S)
+aside=\${set_MNESIA_BASE:-$broker_prefix${BROKER_HOME}}/put-aside-$(date +%Y%m%d-%H%M%S)
 ${moveAside}`;

@@ -1,5 +1,6 @@
 import { type Script, sh } from '../../../../lib/index.ts';
-import { BROKER_SERVICE, evaluate, tool } from './commands.ts';
+import { evaluate, tool } from './commands.ts';
+import { findBroker, isUp } from './process.ts';
 
 /** Returns `true` or `false`; `none` for versions without maintenance mode, or in which it is broken. */
 const EXPRESSION =
@@ -12,7 +13,8 @@ const EXPRESSION =
 export const maintenanceMode: Script = sh`answer=$( ${evaluate(EXPRESSION)} || :)
 case $answer in
   *true* | *false* | *none*) ;;
-  *) if systemctl is-active -q ${BROKER_SERVICE}; then
+  *) ${findBroker}
+  if ${isUp}; then
     answer=$( ${tool('rabbitmqctl', '-q', 'eval', EXPRESSION)} 2>/dev/null || :)
   fi ;;
 esac

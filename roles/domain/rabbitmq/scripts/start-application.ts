@@ -1,6 +1,7 @@
 import { lines, type Script, sh } from '../../../../lib/index.ts';
 import { bootOver } from './boot.ts';
 import { BROKER_SERVICE, ctl } from './commands.ts';
+import { refuseForeign } from './process.ts';
 
 /**
  * Starts the RabbitMQ application in an Erlang VM that runs without it. After a failed start the store may still be
@@ -12,6 +13,7 @@ export function startApplication(start: Script = sh`systemctl start ${BROKER_SER
   return lines(
     bootOver,
     sh`if ! ${ctl('start_app')}; then
+  ${refuseForeign}
   echo 'the application does not start in the running VM: restarting the unit' >&2
   systemctl stop ${BROKER_SERVICE}
   ${start}

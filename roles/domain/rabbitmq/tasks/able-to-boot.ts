@@ -22,7 +22,7 @@ export function isHalfMade(node: Snapshot): boolean {
 
 /** Whether a node fails to boot although it doesn't wait for others: systemd keeps restarting it, or has given up. */
 function isBroken(node: Snapshot): boolean {
-  return node.failing !== undefined && !isRunning(node) && isLone(node);
+  return node.failing !== undefined && !node.foreign && !isRunning(node) && isLone(node);
 }
 
 function isLone(node: Snapshot): boolean {

@@ -1,6 +1,6 @@
 import { defineTask, type Script, sh, type TaskType } from '../../../../lib/index.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
-import { evaluate } from '../scripts/commands.ts';
+import { evaluate, tool } from '../scripts/commands.ts';
 
 export const pluginsType: TaskType<{ readonly names: readonly string[] }, Snapshot> = {
   name: 'rabbit-plugins',
@@ -11,7 +11,8 @@ export const pluginsType: TaskType<{ readonly names: readonly string[] }, Snapsh
     missing(names, state).map((name) => ({ what: name, from: 'disabled', to: 'enabled' })),
   apply: ({ names }, _changes, state) => {
     const wanted = missing(names, state);
-    return isRunning(state) ? sh`${enableLive(wanted)} || ${enable(wanted)}` : enable(wanted);
+    const byTool = state.foreign ? tool('rabbitmq-plugins', '-q', 'enable', ...wanted) : enable(wanted);
+    return isRunning(state) ? sh`${enableLive(wanted)} || ${byTool}` : byTool;
   },
 };
 
