@@ -11,6 +11,7 @@ import { haPolicy } from 'ts-play/roles/ha-policy';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
 import { keepalivedBuild } from 'ts-play/roles/keepalived-build';
 import { rabbitPartitions } from 'ts-play/roles/rabbit-config';
+import { rabbitPorts } from 'ts-play/roles/rabbit-join';
 
 /**
  * Removes a host, alive or dead: `ts-play scale-in.ts -i INVENTORY --node HOST`. Refuses, with reasons, if it
@@ -82,7 +83,14 @@ export default defineParametricPlaybook({
         ...(isBroker ? brokerPlays : []),
         { name: 'proxies', hosts: 'proxies', ...all, roles: proxyRoles },
         ...(isBroker
-          ? [{ name: 'policy', hosts: 'brokers', ...all, roles: [rabbitPartitions(), haPolicy()] }]
+          ? [
+              {
+                name: 'policy',
+                hosts: 'brokers',
+                ...all,
+                roles: [rabbitPartitions(), haPolicy(), rabbitPorts()],
+              },
+            ]
           : []),
         inventoryPlay(edit, { write }),
       ],

@@ -1,12 +1,15 @@
 import { type Secret, secret } from '../../lib/index.ts';
 import { CHECK_LOGIN } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { hasFeature } from '../domain/haproxy/versions.ts';
 
 /**
  * Start of a broker's answer to the AMQP protocol header: a frame on channel 0 with the method connection.start. A port
  * with TLS answers with an alert instead, which also proves that the broker works.
  */
 const ANSWER = '^(010000[0-9A-F]{8}000A000A|1503)';
+/** The first byte of both: a pattern for text ends at the next one. */
+const FIRST_BYTE = String.raw`^[\x01\x15]`;
 
 /**
  * The PROXY header of a check. The one that HAProxy would send names no client, and RabbitMQ's connection process
@@ -17,6 +20,7 @@ const PROXY_HEADER = String.raw`PROXY\ TCP4\ 127.0.0.1\ 127.0.0.1\ 9\ 9\r\n`;
 /** The lines for health checks that do more than connect to the broker's port. */
 export function checkLines(vars: HaproxyVars): readonly string[] {
   const amqp = `connect port ${vars.haproxy_backend_port}`;
+  const isFormat = hasFeature(vars, 'tcp-check send-lf');
   switch (vars.haproxy_check) {
     case 'connect':
       return [];
@@ -26,23 +30,23 @@ export function checkLines(vars: HaproxyVars): readonly string[] {
         `tcp-check ${amqp}`,
         ...(vars.haproxy_proxy_protocol ? [`tcp-check send ${PROXY_HEADER}`] : []),
         'tcp-check send-binary 414d515000000901',
-        `tcp-check expect rbinary ${ANSWER}`,
+        `tcp-check expect ${hasFeature(vars, 'tcp-check expect rbinary') ? `rbinary ${ANSWER}` : `rstring ${FIRST_BYTE}`}`,
       ];
     case 'management':
       return [
         'option tcp-check',
         `tcp-check ${amqp}`,
         `tcp-check connect port ${vars.haproxy_check_port}`,
-        `tcp-check send-lf "GET ${checkUri(vars)} HTTP/1.0\\r\\n${authorization(vars)}\\r\\n"`,
+        `tcp-check ${isFormat ? 'send-lf' : 'send'} "GET ${checkUri(vars, isFormat)} HTTP/1.0\\r\\n${authorization(vars)}\\r\\n"`,
         'tcp-check expect rstring ^HTTP/1\\.[01]\\ 200',
       ];
   }
 }
 
-function checkUri(vars: HaproxyVars): string {
+function checkUri(vars: HaproxyVars, isFormat: boolean): string {
   // A single percent sign would start a variable of HAProxy's log format.
   return (
-    vars.haproxy_check_uri?.replaceAll('%', '%%') ??
+    vars.haproxy_check_uri?.replaceAll('%', isFormat ? '%%' : '%') ??
     `/api/health/checks/port-listener/${vars.haproxy_backend_port}`
   );
 }

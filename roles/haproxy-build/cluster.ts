@@ -4,6 +4,7 @@ import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { bracketed, serverName } from '../domain/haproxy/names.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { hasFeature } from '../domain/haproxy/versions.ts';
 import { checkLines } from './check.ts';
 
 /** The lines for the client side: addresses, ports, connection limit, balancing and TCP keepalive. */
@@ -25,9 +26,9 @@ export function frontLines(vars: HaproxyVars): readonly string[] {
     // The kernel's default is two hours of idle time before the first probe.
     ...['cli', 'srv'].flatMap((side) => [
       `option ${side}tcpka`,
-      `${side}tcpka-idle ${idle}`,
-      `${side}tcpka-intvl 10s`,
-      `${side}tcpka-cnt 6`,
+      ...(hasFeature(vars, 'clitcpka-idle')
+        ? [`${side}tcpka-idle ${idle}`, `${side}tcpka-intvl 10s`, `${side}tcpka-cnt 6`]
+        : []),
     ]),
   ];
 }

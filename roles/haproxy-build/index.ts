@@ -4,6 +4,10 @@ import { provide } from '../domain/build/provide.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
 import { UNIT } from '../domain/haproxy/paths.ts';
 import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
+import { versionedVars } from '../domain/haproxy/versions.ts';
+import { openFirewalls } from '../domain/protection/gate.ts';
+import { haproxyNeeds } from '../domain/protection/proxies.ts';
+import { protectionTasks } from '../domain/protection/step.ts';
 import { backendsOf } from './backends.ts';
 import { onExisting } from './existing.ts';
 import { positionOf } from './hard-stop.ts';
@@ -27,23 +31,30 @@ export const haproxyBuild = defineRole({
   appliesTo: managesHaproxy,
   validate: validateHaproxy,
   lint: lintHaproxy,
-  gates: [ownFiles, ownConfig],
+  gates: [ownFiles, ownConfig, openFirewalls('HAProxy', haproxyNeeds, managesHaproxy)],
   steps: [
     (context) => build.make(context),
     async (context) => {
-      const [backends, installed, isUnitFirst] = await Promise.all([
+      const [backends, installed, isUnitFirst, protection, versioned] = await Promise.all([
         backendsOf(context),
         build.install(context),
         unitFirst(context, UNIT, (vars) => vars.haproxy_install === 'package'),
+        protectionTasks(context, haproxyNeeds),
+        versionedVars(context),
         rememberInterruptions(context),
       ]);
       return (host) => {
         const program = installed(host, { notify: handlers(host.vars).reload });
         const unit = unitTasks(host.vars);
         return [
+          ...protection(host),
           ...accountTasks(host.vars),
           ...(isUnitFirst(host) ? [...unit, ...program] : [...program, ...unit]),
-          ...serviceTasks(host.vars, backends(host.vars), positionOf(host.name, context.playHosts)),
+          ...serviceTasks(
+            versioned.get(host.name) ?? host.vars,
+            backends(host.vars),
+            positionOf(host.name, context.playHosts),
+          ),
         ];
       };
     },

@@ -2,6 +2,7 @@ import { haproxyWord } from '../domain/formats.ts';
 import { BACKEND } from '../domain/haproxy/names.ts';
 import { HEALTH_URI, WITHOUT_BROKER } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { hasFeature } from '../domain/haproxy/versions.ts';
 
 /** The sections for the stats page, the health check and metrics. */
 export function monitorSections(vars: HaproxyVars): readonly string[] {
@@ -24,6 +25,22 @@ function stats(vars: HaproxyVars): string {
 `;
 }
 
+/** Without `return`, only a redirect can contain a computed value. Keepalived's check reads the header of any status but 200. */
+function answers(vars: HaproxyVars) {
+  const seconds = '%[var(txn.without)]';
+  return hasFeature(vars, 'http-request return')
+    ? {
+        healthy: 'return status 200',
+        withoutBroker: `return status 503 hdr ${WITHOUT_BROKER} ${seconds}`,
+        unknown: 'return status 404',
+      }
+    : {
+        healthy: 'deny deny_status 200',
+        withoutBroker: `redirect location "/\\r\\n${WITHOUT_BROKER}: ${seconds}"`,
+        unknown: 'deny',
+      };
+}
+
 function health(vars: HaproxyVars): string {
   return `frontend health
     bind 127.0.0.1:${vars.haproxy_health_port}
@@ -34,9 +51,9 @@ function health(vars: HaproxyVars): string {
     # The variables proc.* belong to the whole process: the time at which a broker was last seen up.
     http-request set-var(proc.broker_seen) date if { nbsrv(${BACKEND}) gt 0 } || !{ var(proc.broker_seen) -m found }
     http-request set-var(txn.without) date,sub(proc.broker_seen)
-    http-request return status 503 hdr ${WITHOUT_BROKER} %[var(txn.without)] if { var(txn.without) -m int ge ${vars.haproxy_health_grace} }
-    http-request return status 200 if { path ${HEALTH_URI} }
-    http-request return status 404
+    http-request ${answers(vars).withoutBroker} if { var(txn.without) -m int ge ${vars.haproxy_health_grace} }
+    http-request ${answers(vars).healthy} if { path ${HEALTH_URI} }
+    http-request ${answers(vars).unknown}
 `;
 }
 
@@ -52,7 +69,7 @@ function metrics(vars: HaproxyVars): readonly string[] {
     timeout client 30s
     timeout http-request 10s
     http-request use-service prometheus-exporter if { path /metrics }
-    http-request return status 404
+    http-request ${answers(vars).unknown}
 `,
   ];
 }

@@ -4,6 +4,7 @@ import { refuseMixedFailover } from '../domain/failover.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import { serverName } from '../domain/haproxy/names.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { refuseOld } from '../domain/haproxy/versions.ts';
 import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 import { certificateOf } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
@@ -34,6 +35,7 @@ function validateInstall(vars: HaproxyVars, context: Context): void {
   if (vars.haproxy_install === 'package' && installed !== undefined) {
     throw inputError('haproxy_use_installed needs haproxy_install: source, but it is package');
   }
+  if (vars.haproxy_install !== 'package') refuseOld(vars);
   // The flags of a package or of an installed build are unknown.
   if (vars.haproxy_install === 'package' || installed !== undefined) return;
   validateSource(haproxyRecipe(vars), context);

@@ -4,6 +4,9 @@ import { provide } from '../domain/build/provide.ts';
 import { allVips } from '../domain/keepalived/instances.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { awaitVips } from '../domain/keepalived/vip.ts';
+import { openFirewalls } from '../domain/protection/gate.ts';
+import { keepalivedNeeds } from '../domain/protection/proxies.ts';
+import { protectionTasks } from '../domain/protection/step.ts';
 import { checkClientPath } from './client-path.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
@@ -23,19 +26,21 @@ export const keepalivedBuild = defineRole({
   appliesTo: managesKeepalived,
   validate: validateKeepalived,
   lint: lintKeepalived,
-  gates: [ownFiles, ownConfig, freeAddresses],
+  gates: [ownFiles, ownConfig, freeAddresses, openFirewalls('VRRP', keepalivedNeeds, managesKeepalived)],
   steps: [
     (context) => build.make(context),
     async (context) => {
-      const [installed, siteOf, isUnitFirst] = await Promise.all([
+      const [installed, siteOf, isUnitFirst, protection] = await Promise.all([
         build.install(context),
         askSites(context),
         unitFirst(context, UNIT, (vars) => vars.keepalived_install === 'package'),
+        protectionTasks(context, keepalivedNeeds),
       ]);
       return (host) => {
         const program = installed(host, { notify: handlers(host.vars).restart });
         const unit = unitTasks(host.vars);
         return [
+          ...protection(host),
           ...accountTasks(host.vars),
           ...(isUnitFirst(host) ? [...unit, ...program] : [...program, ...unit]),
           ...serviceTasks(host, siteOf(host)),

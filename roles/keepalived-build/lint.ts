@@ -6,6 +6,7 @@ import { instancesOf, instancesOn, MAIN } from '../domain/keepalived/instances.t
 import { readSite, type Site } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import { compareVersions } from '../domain/rabbitmq/rules/versions.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
 import { priorities, rankOf } from './priority.ts';
 import { checkPort } from './tasks.ts';
@@ -35,7 +36,11 @@ export function lintKeepalived(uses: readonly Use[], context: LintContext): read
   // A host has only one configuration: that of the last play.
   const sites = new Map(uses.flatMap((use) => use.hosts.map((host) => [host.name, siteOf(use, host)])));
   const each = uses.flatMap((use) =>
-    use.hosts.flatMap((host) => [...vipOutsideSubnet(use, host), ...wrongCheckPort(use, host, context)]),
+    use.hosts.flatMap((host) => [
+      ...tooOld(use, host),
+      ...vipOutsideSubnet(use, host),
+      ...wrongCheckPort(use, host, context),
+    ]),
   );
   return [...lintVrrp([...sites.values()]), ...each];
 }
@@ -114,4 +119,21 @@ function vipOutsideSubnet(use: Use, { name, address, vars }: RoleHost<Keepalived
       next: 'use an address in the network of the proxies, or set keepalived_interface to an interface in that network',
     };
   });
+}
+
+/** A run still tries it: Keepalived tests each configuration before it is used. */
+function tooOld(use: Use, { name, vars }: RoleHost<KeepalivedVars>): readonly Finding[] {
+  const oldest = '2.0.18';
+  if (vars.keepalived_install !== 'source' || compareVersions(vars.keepalived_version, oldest) >= 0)
+    return [];
+  return [
+    {
+      ...use.at(name, 'keepalived_version'),
+      severity: 'error',
+      rule: 'keepalived-too-old',
+      what: `Keepalived ${vars.keepalived_version} is too old`,
+      why: 'it may not know the options and keywords that the role uses',
+      next: `set keepalived_version to ${oldest} or later`,
+    },
+  ];
 }

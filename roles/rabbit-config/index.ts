@@ -1,5 +1,7 @@
 import { defineRole, type RoleHost, type Step, type Task } from '../../lib/index.ts';
 import { hasFastFailover } from '../domain/failover.ts';
+import { brokerNeeds } from '../domain/protection/broker.ts';
+import { protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
@@ -53,11 +55,13 @@ export const rabbitConfig = defineRole({
       const { hosts, playHosts, query } = context;
       const managed = hosts.filter(({ vars: own }) => isConfManaged(own));
       // In parallel, so that all facts arrive in one round trip.
-      const [nodes, files, tls, secrecy] = await Promise.all([
+      const [nodes, files, tls, secrecy, protection] = await Promise.all([
         brokersOf(context),
         query(playHosts, askPartitionFiles),
         query(managed, readEnv),
         query(managed, readSecrecy),
+        // New listeners and peer discovery need their ports before the role rabbit-join runs.
+        protectionTasks(context, brokerNeeds, managed),
       ]);
       refuseConfig(managed, nodes, tls);
       const names = namesOf(nodes);
@@ -75,6 +79,7 @@ export const rabbitConfig = defineRole({
         const type = name === actor ? own.rabbit_config_default_queue_type : undefined;
         return isConfManaged(own)
           ? [
+              ...protection(host),
               ...first,
               ...(type === undefined ? [] : [pinnedTypes({ type })]),
               ...configTasks(

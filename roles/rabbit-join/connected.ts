@@ -1,4 +1,5 @@
 import type { Gate } from '../../lib/index.ts';
+import { managesFirewall } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
@@ -29,7 +30,11 @@ export const canConnect: Gate = {
     });
     const kinds = nameKindFaults(cluster?.members ?? [], new Map(joining));
     if (kinds.length > 0) return kinds;
-    const peers = peersOf(brokers, nodes, true);
+    // The role opens these ports before a node joins.
+    const opened = next.filter(managesFirewall).map(({ name }) => name);
+    const peers = peersOf(brokers, nodes, true).map((peer) =>
+      opened.includes(peer.host) ? { ...peer, ports: [] } : peer,
+    );
     return peerFaults(
       await query(brokers, askPeers(peers)),
       peers,

@@ -1,4 +1,7 @@
 import { defineRole, type HostView, type RoleHost, service, type Task } from '../../lib/index.ts';
+import { brokerNeeds } from '../domain/protection/broker.ts';
+import { openFirewalls } from '../domain/protection/gate.ts';
+import { managesFirewall, protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
 import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -51,12 +54,20 @@ export const rabbitJoin = defineRole({
     'Installs and starts brokers and joins them to one cluster, with an administrator and without guest.',
   validate,
   lint: lintCluster,
-  gates: [foreignExpected, canInstall, ownUnit, ...oneCluster, canConnect, sameAdministrator],
+  gates: [
+    foreignExpected,
+    canInstall,
+    ownUnit,
+    ...oneCluster,
+    canConnect,
+    sameAdministrator,
+    openFirewalls('the brokers', brokerNeeds),
+  ],
   steps: [
     async (context) => {
       const { hosts, playHosts, check, warn } = context;
       // In parallel, so that all facts arrive in one round trip.
-      const [first, nodes, install, files] = await Promise.all([
+      const [first, nodes, install, files, protection] = await Promise.all([
         ableToBoot(context),
         brokersOf(context),
         installation(context, ({ vars }) => vars.rabbit_packages),
@@ -64,6 +75,7 @@ export const rabbitJoin = defineRole({
           hosts.filter(({ vars }) => vars.rabbit_hosts_entries && !context.earlierPlan),
           askHostsFile,
         ),
+        protectionTasks(context, brokerNeeds),
       ]);
       const founding = foundingOf(playHosts);
       refuseDuplicateNames(nodes);
@@ -79,6 +91,7 @@ export const rabbitJoin = defineRole({
             `${host.name}: the broker ${foreignText(node.foreign)}, so no other is installed or started. To prevent that also while it is stopped, set rabbit_install: false, erlang_install: false and rabbit_service: keep`,
           );
         return [
+          ...protection(host),
           ...(host.vars.rabbit_install && !node?.foreign ? install(host) : []),
           ...hostTasks(host, playHosts, nodes, files.get(host.name) ?? []),
           ...first(host.name),
@@ -140,6 +153,15 @@ export const rabbitJoin = defineRole({
       ];
     },
   ],
+});
+
+/** Only the firewall rules and port labels of the brokers: for a playbook that changes their number. */
+export const rabbitPorts = defineRole({
+  ...joinSettings,
+  name: 'rabbit-ports',
+  description: 'Opens the ports of the brokers to their current peers.',
+  appliesTo: managesFirewall,
+  steps: [(context) => protectionTasks(context, brokerNeeds)],
 });
 
 /** What an installed broker needs before it can run: limits, host names. */

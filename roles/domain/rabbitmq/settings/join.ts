@@ -1,4 +1,5 @@
 import type { RoleSettings, VarsOf, VarsSchema } from '../../../../lib/index.ts';
+import { protectionVars } from '../../protection/settings.ts';
 import { installVars } from '../install/settings.ts';
 
 export const vars = {
@@ -25,6 +26,7 @@ export const vars = {
       description:
         '`started`: the broker runs as a service that starts at boot. `keep`: it stays as it was started, such as by hand.',
     },
+    ...protectionVars,
     rabbit_hosts_entries: {
       type: 'boolean',
       default: false,

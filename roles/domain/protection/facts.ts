@@ -1,0 +1,41 @@
+import { isIP } from 'node:net';
+import { defineFact, type Fact, sh } from '../../../lib/index.ts';
+
+/** Starts no program on a host that has neither firewalld nor SELinux. */
+export const askProtection = defineFact({
+  name: 'whether a firewall or SELinux is on',
+  script: sh`if command -v firewall-cmd >/dev/null && systemctl is-active -q firewalld; then echo firewall; fi
+if command -v ufw >/dev/null; then
+  while read -r line || [ -n "$line" ]; do case $line in ENABLED=*yes*) echo firewall ;; esac; done </etc/ufw/ufw.conf
+fi
+if command -v getenforce >/dev/null; then getenforce; command -v semanage || :; fi`,
+  parse: ({ stdout }) => ({
+    hasFirewall: /^firewall$/m.test(stdout),
+    isEnforcing: /^Enforcing$/m.test(stdout),
+    hasSemanage: /semanage$/m.test(stdout),
+  }),
+});
+
+export const askOwnAddresses = defineFact({
+  name: 'addresses of the host',
+  script: sh`hostname -I`,
+  parse: ({ stdout }) => addressesIn(stdout),
+});
+
+/** The addresses of each name or address, without loopback. */
+export function askResolved(names: readonly string[]): Fact<ReadonlyMap<string, readonly string[]>> {
+  return defineFact({
+    name: 'addresses of the other hosts',
+    script: sh`for name in ${[...new Set(names)].filter((name) => !isIP(name))}; do echo "$name" $(getent ahosts "$name"); done`,
+    parse({ stdout }) {
+      const rows = stdout.split('\n');
+      return new Map(
+        names.map((name) => [name, addressesIn(rows.find((row) => row.startsWith(`${name} `)) ?? name)]),
+      );
+    },
+  });
+}
+
+function addressesIn(text: string): readonly string[] {
+  return [...new Set(text.split(/\s+/))].filter((word) => isIP(word) && !/^(127\.|::1$|fe80:)/.test(word));
+}

@@ -1,0 +1,72 @@
+import type { FirewallWant, GateContext, HostView } from '../../../lib/index.ts';
+import { clientAddress } from '../haproxy/client-address.ts';
+import { joinSettings } from '../rabbitmq/settings/join.ts';
+
+export type Context = Pick<GateContext, 'playHosts' | 'group' | 'query'>;
+
+/** Another machine of the cluster. */
+export interface Sender {
+  /** Its name in the inventory; missing for members that are known only by their node names. */
+  readonly host?: string;
+  /** Its addresses and host names. */
+  readonly names: readonly string[];
+}
+
+/** Incoming traffic that a role needs on a host. Without `senders`, it comes from anywhere. */
+export interface Opening extends Pick<FirewallWant, 'port' | 'protocol' | 'exclusive'> {
+  readonly senders?: readonly Sender[];
+  /** In addition to the senders. */
+  readonly networks?: readonly string[];
+  /** Set if the cluster can't work without it, as in `the other brokers`. */
+  readonly neededBy?: string;
+}
+
+/** Settings of SELinux. Those that the host's policy doesn't know are left out: it doesn't confine the program. */
+export interface SelinuxWant {
+  /** To be on. */
+  readonly booleans?: readonly string[];
+  /** TCP ports, or ranges as in `6000-6500`. */
+  readonly ports?: readonly (number | string)[];
+  /** The labels that the program may use. A port without one of them gets the first. */
+  readonly types?: readonly string[];
+}
+
+/** What a role needs from a host's firewall and from SELinux. */
+interface Needs {
+  readonly openings: readonly Opening[];
+  readonly selinux: SelinuxWant;
+}
+
+/** Only called for hosts that have one of them. */
+export type NeedsOf = (host: HostView, context: Context) => Needs | Promise<Needs>;
+
+export function othersOf(host: HostView, hosts: readonly HostView[]): readonly Sender[] {
+  return hosts
+    .filter(({ name }) => name !== host.name)
+    .map((other) => ({ host: other.name, names: [other.address, clientAddress(other)] }));
+}
+
+/** @param senders hosts of the cluster that use these ports too */
+export function forClients(
+  host: HostView,
+  port: readonly number[],
+  senders: readonly Sender[],
+): readonly Opening[] {
+  const networks = host.setting(joinSettings, 'rabbit_firewall_clients');
+  return port.length === 0 ? [] : [{ port, ...(networks && { networks, senders, exclusive: true }) }];
+}
+
+/** @param senders hosts of the cluster that use these ports too */
+export function forAdmins(
+  host: HostView,
+  port: readonly number[],
+  senders: readonly Sender[] = [],
+): readonly Opening[] {
+  const networks = host.setting(joinSettings, 'rabbit_firewall_admins');
+  return port.length === 0 ? [] : [{ port, senders, ...(networks && { networks, exclusive: true }) }];
+}
+
+/** @param address with or without a port */
+export function isLocal(address: string): boolean {
+  return /^(127\.|localhost|\[?::1\b)/.test(address);
+}

@@ -1,0 +1,34 @@
+import type { VarsSchema } from '../../../lib/index.ts';
+
+const networks = {
+  type: 'array',
+  minItems: 1,
+  items: { type: 'string', pattern: '^(\\d+(\\.\\d+){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)(/\\d+)?$' },
+} as const;
+
+/** The proxies read them too. */
+export const protectionVars = {
+  rabbit_firewall: {
+    type: 'string',
+    enum: ['check', 'manage', 'ignore'],
+    default: 'check',
+    description:
+      'For brokers and proxies on which firewalld or ufw runs. `check`: refuse the run if it blocks the cluster. `manage`: open what the roles need.',
+  },
+  rabbit_firewall_clients: {
+    ...networks,
+    description: "With `manage`: the addresses or networks that may reach the clients' ports. Default: all.",
+  },
+  rabbit_firewall_admins: {
+    ...networks,
+    description:
+      'With `manage`: the addresses or networks that may reach management, metrics and the stats page. Default: none is added.',
+  },
+  rabbit_selinux: {
+    type: 'string',
+    enum: ['manage', 'ignore'],
+    default: 'manage',
+    description:
+      'For brokers and proxies on which SELinux is enforcing. `manage`: set the port labels and booleans that the roles need.',
+  },
+} as const satisfies VarsSchema['properties'];

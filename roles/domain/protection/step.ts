@@ -1,0 +1,70 @@
+import {
+  firewall,
+  type HostView,
+  PlayError,
+  packages,
+  type StepContext,
+  type Task,
+} from '../../../lib/index.ts';
+import { joinSettings } from '../rabbitmq/settings/join.ts';
+import { askProtection, askResolved } from './facts.ts';
+import type { Context, NeedsOf, Opening } from './needs.ts';
+import { selinux } from './selinux.ts';
+
+export function managesFirewall(host: HostView): boolean {
+  return host.setting(joinSettings, 'rabbit_firewall') === 'manage';
+}
+
+/** Returns the tasks for each host's firewall and SELinux. They belong before the program starts. */
+export async function protectionTasks<V>(
+  context: StepContext<V>,
+  needsOf: NeedsOf,
+  hosts: readonly HostView[] = context.hosts,
+): Promise<(host: HostView) => readonly Task[]> {
+  const found = await context.query(hosts, askProtection);
+  async function tasksOf(host: HostView): Promise<readonly Task[]> {
+    const { hasFirewall, isEnforcing, hasSemanage } = found.get(host.name) ?? {};
+    if (hasFirewall === false && managesFirewall(host))
+      context.warn(
+        `${host.name}: rabbit_firewall is manage, but neither firewalld nor ufw is on, so no port is protected`,
+      );
+    const opens = hasFirewall && managesFirewall(host);
+    const labels =
+      isEnforcing && !context.earlierPlan && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
+    if (!opens && !labels) return [];
+    const needs = await needsOf(host, context);
+    return [
+      ...(opens ? await firewallTasks(host, needs.openings, context) : []),
+      ...(labels && !hasSemanage ? [packages({ names: 'policycoreutils-python-utils' })] : []),
+      ...(labels ? [selinux(needs.selinux)] : []),
+    ];
+  }
+  const tasks = new Map(
+    await Promise.all(hosts.map(async (host) => [host.name, await tasksOf(host)] as const)),
+  );
+  return ({ name }) => tasks.get(name) ?? [];
+}
+
+async function firewallTasks(
+  host: HostView,
+  openings: readonly Opening[],
+  { query }: Context,
+): Promise<readonly Task[]> {
+  const all = openings.flatMap(({ senders = [] }) => senders.flatMap(({ names }) => names));
+  const resolved = (await query([host], askResolved(all))).get(host.name);
+  if (resolved === undefined) return [];
+  return openings.flatMap(({ port, protocol, exclusive, senders, networks = [] }) => {
+    const addresses = senders?.flatMap((sender) => {
+      const own = sender.names.flatMap((name) => resolved.get(name) ?? []);
+      if (own.length > 0 || sender.host === undefined) return own;
+      throw new PlayError({
+        kind: 'failed',
+        what: `the firewall of ${host.name} can't be opened to ${sender.host}`,
+        why: `${sender.names[0]} resolves to no address of another machine there`,
+        next: `set ansible_host of ${sender.host} to its IP address`,
+      });
+    });
+    const from = addresses && [...new Set([...addresses, ...networks])].sort();
+    return from?.length === 0 && !exclusive ? [] : [firewall({ port, protocol, from, exclusive })];
+  });
+}

@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict';
+import type { GateContext, StepContext, Vars } from '../../../../lib/index.ts';
+import { brokerNeeds } from '../../../../roles/domain/protection/broker.ts';
+import { openFirewalls } from '../../../../roles/domain/protection/gate.ts';
+import type { NeedsOf } from '../../../../roles/domain/protection/needs.ts';
+import { haproxyNeeds, keepalivedNeeds } from '../../../../roles/domain/protection/proxies.ts';
+import { selinux } from '../../../../roles/domain/protection/selinux.ts';
+import { protectionTasks } from '../../../../roles/domain/protection/step.ts';
+import { knownHost } from '../../../known-host.ts';
+
+/** Two hosts, both brokers and proxies. The node name of b is in another network. @param answers by the name of their fact */
+function world(vars: Vars, answers: Readonly<Record<string, string>> = {}, address = '192.0.2.2') {
+  const host = knownHost('a', { address: '192.0.2.1', vars });
+  const playHosts = [host, knownHost('b', { address, vars })];
+  const warnings: string[] = [];
+  const stdout = (name: string, fact: string) =>
+    ({
+      'whether a firewall or SELinux is on': 'firewall',
+      'state of the broker': `node=rabbit@${name}`,
+      'addresses of the other hosts': 'b 10.0.0.2 STREAM b 127.0.1.1',
+      ...answers,
+    })[fact] ?? '';
+  const query: GateContext['query'] = async (hosts, fact) =>
+    new Map(
+      hosts.map(({ name }) => [name, fact.parse({ code: 0, stdout: stdout(name, fact.name), stderr: '' })]),
+    );
+  const context: unknown = {
+    hosts: [host],
+    next: [host],
+    playHosts,
+    group: () => playHosts,
+    query,
+    warn: (text: string) => warnings.push(text),
+  };
+  return {
+    warnings,
+    titles: async (needs: NeedsOf) =>
+      (await protectionTasks(context as StepContext<unknown>, needs))(host).map(({ title }) => title),
+    reasons: async (needs: NeedsOf) =>
+      (await openFirewalls('', needs).check(context as GateContext)).slice(0, -1),
+  };
+}
+
+const manage = { rabbit_firewall: 'manage' };
+
+describe('the firewall of a cluster', () => {
+  it('opens the ports of the cluster to peers, and the front port to all', async () => {
+    const { titles } = world(manage);
+    assert.deepEqual((await Promise.all([brokerNeeds, haproxyNeeds, keepalivedNeeds].map(titles))).flat(), [
+      'firewall 4369/tcp, 25672/tcp open only to 10.0.0.2, 192.0.2.2',
+      'firewall 6000-6500/tcp, 35672-35682/tcp open only to 10.0.0.2, 192.0.2.2',
+      'firewall 5672/tcp open to 192.0.2.2',
+      'firewall 5673/tcp open',
+      'firewall vrrp open to 192.0.2.2',
+    ]);
+  });
+
+  it('follows plugins, settings and the networks of clients and administrators', async () => {
+    const { titles } = world({
+      ...manage,
+      rabbit_firewall_clients: ['10.1.0.0/16'],
+      rabbit_firewall_admins: ['10.2.0.0/16'],
+      rabbit_entities_plugins: ['rabbitmq_mqtt', 'rabbitmq_stomp'],
+      rabbit_config_settings: { 'management.tcp.port': '8080', 'stomp.listeners.tcp.1': '127.0.0.1:61613' },
+    });
+    assert.deepEqual((await titles(brokerNeeds)).slice(3), [
+      'firewall 1883/tcp open only to 10.0.0.2, 10.1.0.0/16, 192.0.2.2',
+      'firewall 8080/tcp open only to 10.2.0.0/16',
+    ]);
+  });
+
+  it('changes nothing unless it is managed, and warns if it is off', async () => {
+    assert.deepEqual(await world({}).titles(brokerNeeds), []);
+    const off = world(manage, { 'whether a firewall or SELinux is on': '' });
+    assert.deepEqual(await off.titles(brokerNeeds), []);
+    assert.match(off.warnings.join(), /neither firewalld nor ufw is on/);
+  });
+
+  it('refuses a peer without an address', () =>
+    assert.rejects(world(manage, {}, 'alias').titles(keepalivedNeeds), /can't be opened to b/));
+
+  it('names only what is closed to all addresses of a peer', async () => {
+    const answers = {
+      'rules of the firewall': '== ufw\nrunning\n== IPv4\nallow tcp 4369,25672 0.0.0.0/0 any 10.9.0.2 in',
+      'addresses of the host': '10.9.0.2',
+    };
+    assert.deepEqual(await world({}, answers).reasons(brokerNeeds), [
+      'a: the firewall blocks 5672/tcp from 192.0.2.2, which the proxies need',
+    ]);
+    assert.deepEqual(await world({}, answers).reasons(haproxyNeeds), [
+      'a: the firewall blocks 5673/tcp, which clients need',
+    ]);
+    assert.deepEqual(await world({ rabbit_firewall: 'ignore' }, answers).reasons(brokerNeeds), []);
+  });
+});
+
+describe('SELinux in a cluster', () => {
+  it('is set up where it is enforcing', async () => {
+    const answers = { 'whether a firewall or SELinux is on': 'Enforcing' };
+    assert.match(
+      (await world({}, answers).titles(brokerNeeds)).join(),
+      /policycoreutils.*4369, 25672, 5672, 15672, 6000-6500$/,
+    );
+    assert.deepEqual(await world({ rabbit_selinux: 'ignore' }, answers).titles(brokerNeeds), []);
+  });
+
+  it('gets only the settings that its policy knows and lacks', () => {
+    const stdout = `haproxy_connect_any (on   ,  off)  Allow
+amqp_port_t        tcp      15672, 5671-5672
+http_cache_port_t  tcp      8080
+unreserved_port_t  tcp      1024-65535`;
+    const task = selinux({
+      booleans: ['haproxy_connect_any', 'unknown'],
+      ports: [5672, 8080, 15692],
+      types: ['amqp_port_t'],
+    });
+    assert.match(
+      String(task.assess({ code: 0, stdout, stderr: '' }, []).apply().script),
+      /n' 'boolean -m --on haproxy_connect_any' 'port -m -t amqp_port_t -p tcp 8080' 'port -a -t amqp_port_t -p tcp 15692' \|/,
+    );
+  });
+});
