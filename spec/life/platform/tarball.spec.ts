@@ -45,7 +45,7 @@ describe('brokers from a tarball, started by hand, behind firewalls', function (
   this.timeout('10m');
   const run = (name: string, vars: object = {}) =>
     play(`${packageRoot}/playbooks/${name}.ts`, ['-e', JSON.stringify(vars)], {
-      inventory: inventoryWithout('3'),
+      inventory: inventoryWithout('345'),
     });
   const managed = { rabbit_firewall: 'manage', rabbit_service: 'keep' };
   const pids = () => Promise.all(PROXIES.map((host) => on(host, 'pgrep -x beam.smp')));
