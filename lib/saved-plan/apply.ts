@@ -1,8 +1,7 @@
 import { undoName } from '../model/play.ts';
 import type { RunEvent } from '../model/results/events.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
-import type { RunOptions } from '../run/options.ts';
-import { type Proposal } from '../run/options.ts';
+import type { Proposal, RunOptions } from '../run/options.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
-import { perRun } from './run-scope.ts';
+import { currentScope } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
@@ -26,6 +26,9 @@ const parts: unique symbol = Symbol.for('ts-play.script.parts');
  */
 export class Script {
   readonly #parts: readonly ScriptPart[];
+  #code = '';
+  /** The run whose secrets `#code` has. */
+  #scope: object | undefined;
 
   private constructor(parts: readonly ScriptPart[]) {
     this.#parts = merged(parts);
@@ -74,7 +77,11 @@ export class Script {
 
   /** The code in plain text, secrets included. */
   reveal(): string {
-    return this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
+    const scope = currentScope();
+    if (this.#scope !== scope)
+      this.#code = this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
+    this.#scope = scope;
+    return this.#code;
   }
 
   /** The secrets in the code, unquoted. */
@@ -142,12 +149,12 @@ function merged(parts: readonly ScriptPart[]): readonly ScriptPart[] {
 
 /** A script that several runs use has each run's value of the secret. @throws PlayError `input` if it can't be read */
 function hidden(of: Secret, quoted: () => string): Hidden {
-  const code = perRun(quoted);
-  code();
+  const scope = currentScope();
+  const first = quoted();
   return {
     of,
     get code() {
-      return code();
+      return scope === currentScope() ? first : quoted();
     },
   };
 }

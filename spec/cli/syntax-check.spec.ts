@@ -61,12 +61,12 @@ describe('--syntax-check', () => {
   it('finds missing key files and vault password files, with the message of a run', async () => {
     const missing = 'ansible_ssh_private_key_file=gone';
     for (const [args, code, message] of [
-      [['--private-key', 'gone'], 1, /the private key \S+gone does not exist\n.*--private-key/],
-      // An agent may have the key.
+      // The machine that checks may not have the keys.
+      [['--private-key', 'gone'], 0, /warning: the private key \S+gone does not exist/],
       [
         ['-e', missing, '-e', 'ansible_ssh_common_args="-o IdentityAgent=none"'],
-        1,
-        /the private key \S+gone does not exist\n.*host web1, -e/,
+        0,
+        /warning: the private key \S+gone does not exist/,
       ],
       // ssh itself tries other keys.
       [

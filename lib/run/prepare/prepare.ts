@@ -1,4 +1,4 @@
-import { type Vars } from '../../inventory/inventory.ts';
+import type { Vars } from '../../inventory/inventory.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';

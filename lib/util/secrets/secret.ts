@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
-import { UnsetValue } from '../unset-value.ts';
 import { isInRun } from '../run-scope.ts';
+import { UnsetValue } from '../unset-value.ts';
 import { runRedactor } from './redact.ts';
 
 /** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
