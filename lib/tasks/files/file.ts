@@ -1,16 +1,15 @@
-import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
-import { HASH_STDIN } from '../../util/files/host-hash.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { pathAfter, pathResource, typeAfter } from '../support/path-resource.ts';
+import { pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
+import { type FileState, fileAfter, fileFact, hashedProbe } from './file-state.ts';
 import {
   type Attributes,
   accountsOf,
@@ -19,11 +18,9 @@ import {
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
-import { type Content, DIFF_LIMIT, isLarge, localContent, textContent, utf8 } from './support/content.ts';
-import { type Entry, entryProbe, exists, parseEntry } from './support/entry.ts';
-import { jointFile } from './support/joint-paths.ts';
+import { type Content, isLarge, localContent, textContent } from './support/content.ts';
+import { type Entry, exists } from './support/entry.ts';
 import { isSymbolic, modeAfter } from './support/mode.ts';
-import { withOwnerAliases } from './support/owner-aliases.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
 
 export type { Attributes } from './support/attributes.ts';
@@ -71,14 +68,6 @@ export type FileWant = FileOptions &
     | { readonly state: 'absent'; readonly content?: undefined; readonly source?: undefined }
   );
 
-export interface FileState {
-  readonly entry: Entry;
-  /** The checksum of a regular file, in hex. */
-  readonly sha256?: string | undefined;
-  /** The content of the file, if it differs and may be shown. */
-  readonly text?: string | undefined;
-}
-
 export const fileType: TaskType<FileWant, FileState> = {
   name: 'file',
   keys: keysOf<FileWant>({
@@ -113,23 +102,11 @@ export const fileType: TaskType<FileWant, FileState> = {
       ? [pathResource(want.path, { sha256, text: inline && reveal(inline) }, wantedAttributes(want, entry))]
       : [];
   },
-  predict,
+  predict: fileAfter,
   localPaths: (want, absolute) =>
     want.source === undefined ? want : { ...want, source: absolute(want.source) },
   validate,
-  fact: (want) =>
-    withOwnerAliases(
-      want,
-      defineFact({
-        name: `file ${want.path}`,
-        script: want.state === 'absent' ? absenceProbe(want.path) : presenceProbe(want),
-        joint:
-          want.state === 'absent' || hasLarge(want)
-            ? undefined
-            : jointFile(hostPath(want.path), shownSum(want)),
-        parse: (reply) => parse(reply, want),
-      }),
-    ),
+  fact: (want) => fileFact(want, contentOf(want)),
   accounts: accountsOf,
   diff,
   apply,
@@ -168,11 +145,6 @@ function contentOf(want: FileWant): Content | undefined {
   return content;
 }
 
-function hasLarge(want: FileWant): boolean {
-  const content = contentOf(want);
-  return content !== undefined && isLarge(content);
-}
-
 function claim(want: FileWant): string {
   const { owner = '', group = '', mode = '' } = want;
   return want.state === 'absent' ? 'absent' : fingerprint(contentOf(want)?.sha256, owner, group, mode);
@@ -189,55 +161,6 @@ function validate(want: FileWant): void {
   if (content?.secret && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
     throw new Error(`file ${want.path} is secret, but mode ${want.mode} gives permissions to all users`);
   }
-}
-
-function absenceProbe(path: string): Script {
-  return sh`p=${hostPath(path)}
-if [ -d "$p" ] && [ ! -L "$p" ]; then echo directory
-elif [ -e "$p" ] || [ -L "$p" ]; then echo present
-else echo absent; fi`;
-}
-
-function presenceProbe(want: FileWant): Script {
-  const content = contentOf(want);
-  return lines(
-    entryProbe(hostPath(want.path)),
-    sh`if [ -f "$p" ]; then
-h=$(${hasLarge(want) ? HASH_STDIN : sh`sha256sum`} <"$p")
-h=\${h%% *}
-printf '%s\n' "$h"`,
-    content?.text !== undefined &&
-      sh`if [ "$h" != ${content.sha256} ] && [ "\${s%%:*}" -le ${DIFF_LIMIT} ]; then base64 <"$p"; fi`,
-    sh`fi`,
-  );
-}
-
-/** The checksum for which the host's text is not needed; '' if the text is never shown. */
-function shownSum(want: FileWant): string {
-  const content = contentOf(want);
-  return content?.text === undefined ? '' : content.sha256;
-}
-
-function parse({ stdout }: Pick<Reply, 'stdout'>, want: FileWant): FileState {
-  const [first, sha256, ...base64] = stdout.split('\n');
-  if (want.state === 'absent') {
-    if (first === 'directory')
-      throw new Error(`${want.path} is a directory: use directory({ state: 'absent' })`);
-    return { entry: parseEntry(first === 'present' ? 'dangling' : first, want.path) };
-  }
-  const entry = parseEntry(first, want.path);
-  if (entry.kind !== 'file') return { entry };
-  if (!/^[0-9a-f]{64}$/.test(sha256 ?? '')) throw new Error(`can't read ${want.path} on the host`);
-  const fetched = base64.length > 0 || entry.size === 0;
-  const text = fetched ? utf8(Buffer.from(base64.join(''), 'base64')) : undefined;
-  return { entry, sha256, text: text?.includes('\0') ? undefined : text };
-}
-
-function predict(now: FileState, want: FileWant, pending: readonly Pending[]): FileState {
-  if (want.state !== 'absent') return pathAfter(pending, want.path, now);
-  const type = typeAfter(pending, want.path);
-  if (type === undefined) return now;
-  return parse({ stdout: type === 'file' || type === 'link' ? 'present' : type }, want);
 }
 
 function diff(
@@ -281,9 +204,11 @@ function apply(want: FileWant, changes: readonly Change[], { entry }: FileState)
   const script = replaceFile({ path, content, attributes: wanted, validate: check, backup });
   if (content.upload === undefined) return { script };
   if (!isLarge(content)) return { script, uploads: [content.upload] };
-  // The script has hashed the very file that it has renamed.
-  const probe = lines(entryProbe(path), sh`[ "\${s%%:*}" != ${content.size} ] || echo ${content.sha256}`);
-  return { script, uploads: [{ ...content.upload, isVerifiedByScript: true }], ...(!check && { probe }) };
+  return {
+    script,
+    uploads: [{ ...content.upload, isVerifiedByScript: true }],
+    ...(!check && { probe: hashedProbe(want, content) }),
+  };
 }
 
 /** The attributes that were given, and the defaults for the others. */

@@ -13,6 +13,7 @@ import {
   link,
   secret,
   sh,
+  tree,
   until,
 } from '../../../lib/index.ts';
 import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
@@ -22,6 +23,8 @@ import { folder, ROOT, SERVER, withAcl } from './world.ts';
 mkdirSync(join(folder, 'top'));
 writeFileSync(join(folder, 'top/new'), 'a=2\n');
 execFileSync('tar', ['-czf', 'app.tgz', 'top'], { cwd: folder });
+mkdirSync(join(folder, 'site'));
+writeFileSync(join(folder, 'site/f'), 'a=2\n');
 const from = (name: string) => ({
   source: { path: join(folder, name) },
   sha256: localFile(join(folder, name)).sha256,
@@ -34,6 +37,7 @@ const WRITERS = {
   file: file({ path, content: 'a=2\n', validate: (candidate) => sh`grep a=2 ${candidate}` }),
   line: line({ path, match: '^a=', line: 'a=2' }),
   download: download({ ...from('top/new'), to: path }),
+  tree: tree({ source: join(folder, 'site'), path: ROOT, follow: true }),
 };
 /** Each starts from `real`, and ends with a file that `real` and `path` both lead to. */
 const HISTORIES = {
@@ -49,6 +53,21 @@ const oldRelease = sh`mkdir -p ${app}/data; echo old >${app}/.ts-play-archive`;
 const volume = sh`mkdir ${real}; echo rows >${real}/db; mount --bind ${real} ${app}/data`;
 
 export const files: readonly TaskCase[] = [
+  {
+    title: 'tree keeps the owner and ACL of a file, and deletes nothing in a mount',
+    given: sh`cd ${ROOT}; mkdir -p app/old/data real; touch app/f app/old/x real/kept; chown games app/f
+${withAcl(`${app}/f`)}; mount --bind real app/old/data`,
+    tasks: tree({ source: join(folder, 'site'), path: app, delete: true }),
+    shows: [sh`cat ${app}/f; ls ${app}/old`, 'a=2\ndata'],
+    changes: [`content ${app}/f`, `content ${app}/old/x`],
+  },
+  {
+    title: 'tree writes as another user',
+    given: sh`install -d -o games ${app}`,
+    tasks: tree({ source: join(folder, 'site'), path: app }, { as: 'games' }),
+    shows: [sh`stat -c '%U %a' ${app}/f; find /var/tmp -name 'ts-play-*' -user games`, 'games 644'],
+    changes: [`content ${app}/f`],
+  },
   ...Object.entries(WRITERS).flatMap(([type, tasks]) =>
     Object.entries(HISTORIES).map(
       ([history, given]): TaskCase => ({

@@ -133,9 +133,11 @@ function ownerOf({ now, isWritten, attributes }: Update, want: TreeWant): string
   return group === undefined ? `${owner}` : `${owner}:${group}`;
 }
 
-function modeOf({ wanted, now, isWritten }: Update, want: TreeWant): string | undefined {
+function modeOf({ wanted, now, isWritten, attributes }: Update, want: TreeWant): string | undefined {
   const { mode } = now ? wantedAttributes(want, wanted, now.entry) : namedAttributes(want, wanted);
-  const before = now?.entry.mode ?? (wanted.mode & 0o100 ? 0o755 : 0o644);
+  // As after chown, a file with a new owner has no set-user-id bit.
+  const lost = wanted.type === 'file' && attributes.some(({ what }) => what !== 'mode') ? 0o6000 : 0;
+  const before = (now?.entry.mode ?? (wanted.mode & 0o100 ? 0o755 : 0o644)) & ~lost;
   if (mode === undefined) return isWritten && wanted.type === 'file' ? octal(before) : undefined;
   return directoryMode(octal(modeAfter(mode, before, wanted.type === 'directory')));
 }

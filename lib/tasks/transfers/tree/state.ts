@@ -5,6 +5,7 @@ import { DIFF_LIMIT, utf8 } from '../../files/support/content.ts';
 import { type Existing, entryProbe, exists, parseEntry, STAT_FORMAT } from '../../files/support/entry.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { findWithinMount, listMounts } from '../../files/support/mounts.ts';
+import { withOwnerAliases } from '../../files/support/owner-aliases.ts';
 import { hostPath } from '../../support/paths.ts';
 import type { SourceEntry } from './source.ts';
 import type { TreeWant } from './want.ts';
@@ -54,12 +55,16 @@ echo //entries`,
     ...ofType('link').map((some) => sh`links ${names(some)}`),
     want.delete && lines(listing('directories', sh`-type d`, want), listing('others', sh`! -type d`, want)),
   );
-  return { name: `tree ${path}`, script, parse: (reply) => parse(reply, path, source) };
+  return withOwnerAliases(want, {
+    name: `tree ${path}`,
+    script,
+    parse: (reply) => parse(reply, path, source),
+  });
 }
 
 /** Names may have newlines, but no two slashes in a row. `sums` first gets the ends of the checksums that need no text. */
 function defineReaders({ follow }: TreeWant): Script {
-  const format = `${STAT_FORMAT}:%h:%n//`;
+  const format = `${STAT_FORMAT}\n%h:%n//`;
   return sh`entries() {
   stat -c ${format} "$@"
   ${follow ? sh`for f; do [ ! -L "$f" ] || stat -L -c ${format} "$f"; done` : sh``}
@@ -128,7 +133,7 @@ function parse({ code, stdout, stderr }: Reply, path: string, source: readonly S
 /** A second row for a name is that of a link's target. */
 function parseEntries(rows: string, path: string, mounts: readonly string[]): Map<string, Found> {
   const found = new Map<string, Found>();
-  for (const [, line = '', count, name = ''] of rows.matchAll(/((?:[^:]*:){5}[^:]*):(\d+):(.*?)\/\/\n/gs)) {
+  for (const [, line = '', count, name = ''] of rows.matchAll(/([^\n]*)\n(\d+):(.*?)\/\/\n/gs)) {
     const entry = parseEntry(line, path);
     if (!exists(entry)) continue;
     const type = /^\d+:a/.test(line) ? 'link' : entry.kind;

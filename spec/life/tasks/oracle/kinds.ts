@@ -8,7 +8,7 @@ import { lineKind } from './kinds/line.ts';
 import { packagesKind } from './kinds/packages.ts';
 import { authorizedKeyKind, cronKind, hostnameKind, mountKind, timezoneKind } from './kinds/settings.ts';
 import { serviceKind, sysctlKind } from './kinds/system.ts';
-import { archiveKind, downloadKind } from './kinds/transfers.ts';
+import { archiveKind, downloadKind, treeKind } from './kinds/transfers.ts';
 
 export const kinds: readonly Kind[] = [
   archiveKind,
@@ -34,5 +34,6 @@ export const kinds: readonly Kind[] = [
   sysctlKind,
   textBlockKind,
   timezoneKind,
+  treeKind,
   userKind,
 ];

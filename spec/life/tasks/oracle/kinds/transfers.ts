@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { action, archive, download, lines, sh } from '../../../../../lib/index.ts';
+import { action, archive, download, lines, sh, tree } from '../../../../../lib/index.ts';
 import { chance, pick } from '../../../../oracle/random.ts';
 import { ROOT, SERVER } from '../../world.ts';
 import type { Kind } from '../kind.ts';
@@ -112,4 +112,33 @@ export const archiveKind: Kind = {
     'the owner of an `archive` is also that of its directory': ({ key, args }) =>
       key === 'owner d/f' && Boolean(args['owner'] ?? args['group']),
   },
+};
+
+export const treeKind: Kind = {
+  name: 'tree',
+  weight: 2,
+  make(random, folder) {
+    const names = ['a', 'sub/é b'];
+    const same = attributes(random);
+    // Ansible gives the owner only to the directories that it creates.
+    const owned = sh`chown ${same.owner ?? 0}:${same.group ?? 0} d/f d/f/sub`;
+    const old = [...names, 'more'].filter(() => chance(random, 0.6)).map((name) => `d/f/${name}`);
+    return {
+      sources: sh`mkdir sub; printf new | tee ${names} >/dev/null`,
+      given: lines(
+        sh`mkdir d`,
+        chance(random, 0.8) &&
+          lines(
+            sh`mkdir -p d/f/sub`,
+            owned,
+            ...old.map((path) =>
+              lines(sh`printf ${pick(random, ['old', 'new'])} >${path}`, history(random, path)),
+            ),
+          ),
+      ),
+      ansible: { module: 'copy', args: { ...same, src: `${folder}/`, dest: PATH } },
+      tasks: () => tree({ ...same, source: folder, path: PATH }),
+    };
+  },
+  deliberate: replacing,
 };
