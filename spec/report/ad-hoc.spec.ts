@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { PassThrough } from 'node:stream';
 import type { RunEvent } from '../../lib/model/results/events.ts';
 import { adHocReporter } from '../../lib/report/ad-hoc.ts';
 import type { ReporterOptions } from '../../lib/report/options.ts';
@@ -208,5 +209,36 @@ describe('the output of ad hoc commands', () => {
     const { stderr } = await shown([output('a', 'one'), output('a', 'two')], { stdout });
     assert.match(stderr, /2 lines are missing/);
     assert.equal(stdout.text, '');
+  });
+});
+
+describe('uploads of an ad hoc command', () => {
+  it('have one bar for all hosts', () => {
+    const stream = new PassThrough();
+    const waiting = new WaitingLine(stream, () => 0);
+    waiting.take({
+      type: 'run',
+      playbook: 'copy',
+      check: false,
+      plays: [{ play: 'copy', hosts: ['a', 'b'] }],
+    });
+    for (const [host, sent] of [
+      ['a', 1e6],
+      ['b', 2e6],
+      ['a', 3e6],
+    ] as const)
+      waiting.take({
+        type: 'output',
+        id: host,
+        play: 'copy',
+        role: 'tasks',
+        task: 'file',
+        host,
+        stream: 'stderr',
+        line: '',
+        transfer: { sent, total: 1e7 },
+      });
+    waiting.draw();
+    assert.match(String(stream.read()), /\[#{5}-{15}\] 25 % of 20 MB, waiting for a, b/);
   });
 });

@@ -74,7 +74,9 @@ export interface Manager {
 }
 
 /** A resource or a claim of a task. */
-export interface Wish extends Resource {
+export interface Wish extends Pick<Resource, 'kind' | 'id'> {
+  readonly tolerates?: Resource['tolerates'] | undefined;
+  readonly removes?: Resource['removes'] | undefined;
   /** `KIND ID`, as in claims. */
   readonly name: string;
   readonly state: Properties;
@@ -86,9 +88,18 @@ export interface Wish extends Resource {
 
 /** The resources of a task, and its other claims in the same form. */
 export function wishesOf({ claims, resources = [] }: Manager): readonly Wish[] {
-  const typed = resources.map((resource): Wish => {
-    const name = `${resource.kind} ${resource.id}`;
-    return { ...resource, name, state: propertiesOf(resource.state), isTyped: true, word: claims[name] };
+  const typed = resources.map(({ kind, id, state, tolerates, removes }): Wish => {
+    const name = `${kind} ${id}`;
+    return {
+      kind,
+      id,
+      tolerates,
+      removes,
+      name,
+      state: propertiesOf(state),
+      isTyped: true,
+      word: claims[name],
+    };
   });
   const names = new Set(typed.map(({ name }) => name));
   const others = Object.entries(claims).filter(([name]) => !names.has(name));
@@ -104,7 +115,9 @@ export function wishesOf({ claims, resources = [] }: Manager): readonly Wish[] {
 function propertiesOf(state: Resource['state']): Properties {
   if (typeof state !== 'object')
     return state === 'absent' ? { exists: false } : { exists: true, value: state };
-  return Object.fromEntries(Object.entries(state).filter(([, value]) => value !== undefined));
+  const given: Record<string, unknown> = {};
+  for (const name in state) if (state[name] !== undefined) given[name] = state[name];
+  return given;
 }
 
 /** The directories above a path, without `/`. */

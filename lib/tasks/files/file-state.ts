@@ -1,5 +1,5 @@
-import { type Fact, type Reply } from '../../model/fact.ts';
-import { type Pending } from '../../model/task.ts';
+import type { Fact, Reply } from '../../model/fact.ts';
+import type { Pending } from '../../model/task.ts';
 import { HASH_STDIN } from '../../util/files/host-hash.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { pathAfter, typeAfter } from '../support/path-resource.ts';

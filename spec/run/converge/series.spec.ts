@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import {
   block,
   type Connection,
@@ -184,9 +185,12 @@ describe('a series of changes', () => {
       const lost = new Promise<never>((_, reject) => {
         lose = () => reject(new PlayError({ kind: 'unreachable', what: 'connection lost' }));
       });
-      // The host's processes outlive the connection.
+      // The host's processes outlive the connection, but their input ends.
       return {
-        run: (command, { signal: _, ...streams } = {}) => Promise.race([real.run(command, streams), lost]),
+        run: (command, { signal: _, ...streams } = {}) =>
+          Promise.race([real.run(command, streams), lost]).finally(() => {
+            for (const part of streams.stdin ?? []) if (part instanceof PassThrough) part.end();
+          }),
         close: async () => {},
       };
     };

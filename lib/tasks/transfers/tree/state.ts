@@ -62,7 +62,10 @@ echo //entries`,
   });
 }
 
-/** Names may have newlines, but no two slashes in a row. `sums` first gets the ends of the checksums that need no text. */
+/**
+ * Names may have newlines, but no two slashes in a row. `sums` first gets the ends of the checksums that need no text.
+ * It prints many rows at once, because each write becomes a packet.
+ */
 function defineReaders({ follow }: TreeWant): Script {
   const format = `${STAT_FORMAT}\n%h:%n//`;
   return sh`entries() {
@@ -72,13 +75,16 @@ function defineReaders({ follow }: TreeWant): Script {
 } 2>/dev/null
 texts=0
 sums() {
-  same=$1; shift; set -f; IFS='
+  same=$1 rows=; shift; set -f; IFS='
 '
   for row in $(find ${follow ? ['-L'] : []} "$@" -maxdepth 0 -type f -exec sha256sum {} + 2>/dev/null); do
-    f=./\${row#*  ./}; sum=\${row%"  $f"}; printf '%s\n' "$sum"
+    f=./\${row#*  ./}; sum=\${row%"  $f"}; rows=$rows$sum$IFS
     case $same in *"\${sum#????????????????????????????????????????????????????????}"*) continue ;; esac
-    if [ $((texts += 1)) -le ${MAX_TEXTS} ] && [ -f "$f" ]; then printf ' %s' $(head -c ${DIFF_LIMIT} "$f" | base64); echo; fi
+    if [ $((texts += 1)) -le ${MAX_TEXTS} ] && [ -f "$f" ]; then
+      printf %s "$rows"; rows=; printf ' %s' $(head -c ${DIFF_LIMIT} "$f" | base64); echo
+    fi
   done
+  printf %s "$rows"
   unset IFS; set +f
 }
 links() { for f; do [ ! -L "$f" ] || printf '%s//%s//>\n' "$f" "$(readlink "$f"; echo .)"; done; }`;
