@@ -7,7 +7,7 @@ import { finished } from 'node:stream/promises';
 import { onAbort } from '../connection/abort.ts';
 import type { CommandOptions, Connection } from '../connection/connection.ts';
 import { isLoss } from '../connection/renewable.ts';
-import { type Transfer } from '../model/results/events.ts';
+import type { Transfer } from '../model/results/events.ts';
 import type { Upload } from '../model/task.ts';
 import { PlayError } from '../util/errors.ts';
 import { type Script, sh } from '../util/sh.ts';
@@ -140,7 +140,7 @@ export class HostCommands {
         if (total >= SHOWN_BYTES && step() > before) onTransfer?.({ sent, total });
       }
     };
-    const file = Readable.from(counted(), { highWaterMark: 1 });
+    const file = Readable.from(counted(), { objectMode: false });
     const isSending = grows(() => sent);
     let silent = 0;
     const isHashing = () => {

@@ -1,5 +1,4 @@
-import { ReadStream } from 'node:fs';
-import { Readable, Transform } from 'node:stream';
+import { PassThrough, type Readable, Transform } from 'node:stream';
 import type { Connection } from '../../lib/connection/connection.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { PlayError } from '../../lib/util/errors.ts';
@@ -16,7 +15,7 @@ export function rebasedLocal(from: string, to: string, applies = APPLIES): Conne
   const local = connectLocal();
   const rebase = (text: string) => text.replaceAll(from, to).replaceAll(APPLIES, applies);
   const rebased = (part: Uint8Array | Readable) => {
-    if (!(part instanceof Readable) || part instanceof ReadStream) return part;
+    if (!(part instanceof PassThrough)) return part;
     return part.pipe(
       new Transform({
         transform(chunk: Buffer, _encoding, done) {

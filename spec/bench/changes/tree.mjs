@@ -45,7 +45,7 @@ export async function smallFiles(bench) {
           measured: `${times(took.ours)} with a start of ${time(started)}; round trips: ${trips}`,
           against: `\`rsync -ac --fsync\`: ${times(took.rsync)}`,
           figure: ratio(
-            took.ours.map((ms) => ms - started),
+            took.ours?.map((ms) => ms - started),
             took.rsync,
           ),
           bound: 'most',

@@ -33,17 +33,18 @@ export function treeApply({ updates, removals }: Comparison, want: TreeWant, has
   const folders = [...new Set(all.flatMap(({ into }) => into ?? []))];
   const stages = folders.map((folder) => `${folder}/${STAGE}`);
   const packed =
-    files.length > 0 &&
-    pack(
-      want.source,
-      files.map(({ wanted: { name, size, content = '' }, at }) => ({
-        from: `${want.source}/${name}`,
-        to: at,
-        size,
-        sha256: content,
-      })),
-      hasTar,
-    );
+    files.length === 0
+      ? undefined
+      : pack(
+          want.source,
+          files.map(({ wanted: { name, size, content = '' }, at }) => ({
+            from: `${want.source}/${name}`,
+            to: at,
+            size,
+            sha256: content,
+          })),
+          hasTar,
+        );
   const renamed = all.filter(({ into, now }) => into !== undefined && !now?.isShared);
   const script = lines(
     sh`mkdir -p -- ${path}; cd ${path}
@@ -57,7 +58,7 @@ unstage; trap unstage EXIT; trap 'exit 143' HUP INT TERM`,
       (some) => sh`mkdir -p ${some}`,
     ),
     Script.lines(written('link').map(({ wanted, at }) => sh`ln -s -- ${wanted.content ?? ''} ${at}`)),
-    packed && packed.unpack,
+    packed?.unpack,
     setAll(
       all.filter(({ wanted, now, isWritten }) => wanted.type !== 'link' && !(isWritten && now?.isShared)),
       want,
