@@ -5,7 +5,7 @@ import { defineBoot } from './boot.ts';
 import { claimBatch, endBatch, relayed } from './lease/apply-log.ts';
 import { type ApplyRecord, markShell, recordedShell } from './lease/apply-record.ts';
 import { guard, nameChange } from './lease/guard.ts';
-import { type FrameReader } from './shell/frame.ts';
+import type { FrameReader } from './shell/frame.ts';
 import { checkNeeds } from './shell/needs.ts';
 import { END_AS_USER, limited } from './shell/time-limit.ts';
 

@@ -1,5 +1,5 @@
 import type { Reply } from '../model/fact.ts';
-import { type Transfer } from '../model/results/events.ts';
+import type { Transfer } from '../model/results/events.ts';
 import type { Apply } from '../model/task.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
@@ -10,7 +10,7 @@ import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
 import type { Patience } from './lease/busy.ts';
 import type { Answer, Cut } from './look.ts';
-import { type Series } from './series.ts';
+import type { Series } from './series.ts';
 
 export interface Applied {
   /** `outdated` if nothing was changed, because another run has changed the host meanwhile: look again. */

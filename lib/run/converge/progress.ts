@@ -1,4 +1,4 @@
-import { type Transfer } from '../../model/results/events.ts';
+import type { Transfer } from '../../model/results/events.ts';
 import type { TaskOutcome } from './outcome.ts';
 
 /** Receives the progress of `converge`. `index` is the index in its list of tasks, which includes the handlers. */

@@ -9,7 +9,7 @@ import { hostPath } from '../support/paths.ts';
 import { makeHome, setPassword, validatePasswordHash } from './account.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { userAfter, userResource } from './user-resource.ts';
-import { type UserState, type UserWant } from './user-state.ts';
+import type { UserState, UserWant } from './user-state.ts';
 
 export type { UserWant } from './user-state.ts';
 
