@@ -41,12 +41,12 @@ export const groupType: TaskType<GroupWant, GroupState> = {
       parse: (reply) => parse(reply, name),
     }),
   diff,
-  predict: (now, { name }, pending) =>
-    pendingWishes(pending, 'group', name).reduce(
-      (before: GroupState, { state }) =>
-        state.exists === false ? {} : { ...before, gid: state.gid ?? before.gid },
-      now,
-    ),
+  predict(now, { name }, pending) {
+    let group = now;
+    for (const { state } of pendingWishes(pending, 'group', name))
+      group = state.exists === false ? {} : { ...group, gid: state.gid ?? group.gid };
+    return group;
+  },
   apply,
 };
 

@@ -67,17 +67,16 @@ export function pathAfter(pending: readonly Pending[], path: string, now: PathSt
     if (state['mounted'] !== undefined && `${hostPath(path)}/`.startsWith(`${id}/`))
       throw new Error(`the files in the mount point ${id} are not known yet`);
   const kind = removal(pending, path);
-  return pathWishes(pending, path).reduce(
-    (before: PathState, wish) => {
-      const { type = 'file', content, sha256, text } = wish;
-      if (type === 'link') throw new Error(`what the link ${path} leads to is not known yet`);
-      if (!exists(before.entry) && (wish.type ?? content ?? text) === undefined) return before;
-      const entry = exists(before.entry) ? before.entry : newEntry(type, type === 'file' ? 0o644 : 0o755);
-      const written = (content ?? sha256 ?? text) !== undefined && { sha256, text };
-      return { ...before, ...written, entry: withAttributes(entry, wish) };
-    },
-    kind ? { entry: { kind } } : now,
-  );
+  let state: PathState = kind ? { entry: { kind } } : now;
+  for (const wish of pathWishes(pending, path)) {
+    const { type = 'file', content, sha256, text } = wish;
+    if (type === 'link') throw new Error(`what the link ${path} leads to is not known yet`);
+    if (!exists(state.entry) && (wish.type ?? content ?? text) === undefined) continue;
+    const entry = exists(state.entry) ? state.entry : newEntry(type, type === 'file' ? 0o644 : 0o755);
+    const written = (content ?? sha256 ?? text) !== undefined && { sha256, text };
+    state = { ...state, ...written, entry: withAttributes(entry, wish) };
+  }
+  return state;
 }
 
 /** `orphan` if a directory above the path is removed, `absent` if only the path is. */
