@@ -102,6 +102,7 @@ function table(head, rows) {
 function prose(doc) {
   return doc
     .replace(/\s+/g, ' ')
+    .replace(/\]\((\.\.\/)+docs\//g, '](')
     .replace(/\{@link ([\w.]+)\}/g, '`$1`')
     .trim();
 }

@@ -40,7 +40,12 @@ export interface Upload {
   /** The script verifies what it makes of the file. Then `sha256` only names it. */
   readonly isVerifiedByScript?: true;
   /** Bytes that are made while they are sent, in place of the file. */
-  readonly made?: { readonly size: number; chunks(): Iterable<Uint8Array> };
+  readonly made?: {
+    /** Their number. */
+    readonly size: number;
+    /** Makes them from the start, for each attempt. */
+    chunks(): Iterable<Uint8Array>;
+  };
 }
 
 /** The script that makes a change, and the files that it needs. */

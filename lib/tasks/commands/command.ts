@@ -37,8 +37,14 @@ export type CommandWant = CommandBase &
     | Pick<Guards, 'unless'>
     | Pick<Guards, 'creates'>
     | Pick<Guards, 'removes'>
-    | { readonly changedWhen: boolean | ((reply: Reply) => boolean) }
-    | { readonly failedWhen: false | ((reply: Reply) => boolean) }
+    | {
+        /** Whether the script has changed something. */
+        readonly changedWhen: boolean | ((reply: Reply) => boolean);
+      }
+    | {
+        /** Whether the script has failed. */
+        readonly failedWhen: false | ((reply: Reply) => boolean);
+      }
   ) &
   Partial<Guards>;
 

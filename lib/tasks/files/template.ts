@@ -9,8 +9,8 @@ import { type FileOptions, file, fileType } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
- * A file with the text that a Jinja template gives for the host: see [template files](templates.md#template-files). It is secret if
- * the template uses a secret.
+ * A file with the text that a Jinja template gives for the host: see [template files](../../../docs/templates.md#template-files).
+ * It is secret if the template uses a secret.
  */
 export interface TemplateWant extends FileOptions {
   /** The template on the controller; a relative path is relative to the file that calls `template`. */
