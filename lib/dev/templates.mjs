@@ -199,11 +199,11 @@ export default definePlaybook({
 `,
     [`spec/playbooks/${name}.spec.ts`]: `import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { loadPlaybook } from '../load/load-playbook.ts';
+import { loadPlaybook } from '../../lib/load/load-playbook.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { connectLocal } from '../../lib/connection/local.ts';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { makePlaybook } from '../run/prepare/make.ts';
+import { makePlaybook } from '../../lib/run/prepare/make.ts';
 import { defaultCacheDir } from '../../lib/run/options.ts';
 import { run } from '../../lib/run/run.ts';
 import { shipped } from '../../roles/program.ts';
