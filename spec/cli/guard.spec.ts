@@ -8,7 +8,7 @@ import { type CommandOutput, Workplace } from './command.ts';
 
 const INVENTORY = 'all: { vars: { ansible_connection: local, ansible_become: false }, hosts: { one: } }\n';
 const IMPORTS =
-  "import { action, defineParametricPlaybook, definePlaybook, defineRole, sh } from 'ts-play';\nconst folder: string = import.meta.dirname;\n";
+  "import { action, defineFact, defineParametricPlaybook, definePlaybook, defineRole, sh } from 'ts-play';\nconst folder: string = import.meta.dirname;\n";
 const QUIET = "export default definePlaybook({ plays: [{ name: 'p', hosts: 'one', tasks: [] }] });\n";
 const FAILING =
   "export default definePlaybook({ plays: [{ name: 'p', hosts: 'one', tasks: [action({ title: 'fail', run: sh`exit 3` })] }] });\n";
@@ -157,12 +157,29 @@ describe('a playbook that tries to end the process', function () {
     });
   });
 
-  describe('during a run', () => {
-    const end = 'const end = (): never => process.exit(0);';
+  const end = 'const end = (): never => process.exit(0);';
+
+  describe('while its tasks are checked without hosts', () => {
     const steps: Readonly<Record<string, string>> = {
       'in a tasks function': QUIET.replace('tasks: []', 'tasks: () => end()'),
       'in a step that catches the error': roleWith(
         'async () => { try { end(); } catch {} return () => []; }',
+      ),
+    };
+    for (const [where, text] of Object.entries(steps)) {
+      it(where, async () => {
+        const { stdout } = await refused(book(end, text), [/called process\.exit\(0\)\n/, place3(34)]);
+        assert.equal(stdout, '');
+      });
+    }
+  });
+
+  describe('during a run', () => {
+    const asked = "await query(hosts, defineFact({ name: 'f', script: sh`true`, parse: () => 1 }));";
+    const steps: Readonly<Record<string, string>> = {
+      'in a tasks function': roleWith(`async ({ hosts, query }) => { ${asked} return () => end(); }`),
+      'in a step that catches the error': roleWith(
+        `async ({ hosts, query }) => { ${asked} try { end(); } catch {} return () => []; }`,
       ),
     };
     for (const [where, text] of Object.entries(steps)) {

@@ -37,7 +37,7 @@ const HOSTS = `web:
     web[3:9]:
 `;
 
-const OF_DESIGN = [
+const MISTAKES = [
   /app_limit/,
   /needs the variable app_port/,
   /needs the variable app_size/,
@@ -46,8 +46,9 @@ const OF_DESIGN = [
   /unknown variable app_colour/,
   /the hosts disagree/,
   /play two needs the variable release/,
+  /no connection "shh"/,
+  /ansible_become must be true or false/,
 ];
-const OF_RUN = [...OF_DESIGN, /no connection "shh"/, /ansible_become must be true or false/];
 
 describe('many mistakes in the input', function () {
   this.timeout('1m');
@@ -73,16 +74,15 @@ describe('many mistakes in the input', function () {
   }
 
   it('are reported by one run, each once for all hosts and plays', async () => {
-    const text = await refused(['site.mjs', '-i', 'hosts.yml'], OF_RUN);
+    const text = await refused(['site.mjs', '-i', 'hosts.yml'], MISTAKES);
     assert.match(text, /-e app_port=…\n {2}also for: web2, web3, web4, web5, web6 and 3 more\n/);
     assert.match(text, /the hosts will also need these variables: db_port, backup_days\n/);
   });
 
   it('are reported by --syntax-check', () =>
-    refused(['site.mjs', '-i', 'hosts.yml', '--syntax-check'], OF_RUN));
+    refused(['site.mjs', '-i', 'hosts.yml', '--syntax-check'], MISTAKES));
 
-  it('are reported by lint, which reads no logins', () =>
-    refused(['lint', 'site.mjs', '-i', 'hosts.yml'], OF_DESIGN));
+  it('are reported by lint', () => refused(['lint', 'site.mjs', '-i', 'hosts.yml'], MISTAKES));
 
   it('are reported for all files that can’t be read', async () => {
     place.write({ 'empty.mjs': 'export default 1;', 'a.yml': 'web:\n  host:\n', 'b.ini': '[db]\ndb1 x\n' });

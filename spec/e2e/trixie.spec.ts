@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lines, sh } from '../../lib/index.ts';
 import { defineDiskMembers } from '../../roles/domain/rabbitmq/scripts/data-folder.ts';
+import { findBroker } from '../../roles/domain/rabbitmq/scripts/process.ts';
 import {
   ADMIN_CURL,
   BROKERS,
@@ -163,6 +164,7 @@ describe('site.ts on RabbitMQ 4.0 with the same inventory', function () {
       on(
         'hadoop001',
         lines(
+          findBroker,
           sh`node=${node} d=${`/srv/khepri/${folder}/${node}`} flags=${`/srv/khepri/${folder}/${node}-feature_flags`}`,
           defineDiskMembers,
           sh`disk_members`,
