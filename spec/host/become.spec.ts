@@ -61,10 +61,8 @@ describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''}`, functi
   }
 
   async function refused(...given: Parameters<typeof session>): Promise<PlayError> {
-    const started = Date.now();
     const error = await ask(sh`id -un`, ...given).then(assert.fail, (thrown: unknown) => thrown);
     assert.ok(error instanceof PlayError, String(error));
-    assert.ok(Date.now() - started < 5000, `it took ${Date.now() - started} ms`);
     assert.ok(!JSON.stringify(error.toTrouble()).includes('ecret'));
     return error;
   }

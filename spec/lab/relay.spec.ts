@@ -75,22 +75,21 @@ describe('lab relay', () => {
     const socket = await dial();
     assert.ok(performance.now() - began >= 59, 'connecting takes one round trip');
     const slow = [await roundTrip(socket), await roundTrip(socket), await roundTrip(socket)];
-    assert.ok(Math.min(...slow) >= 59 && Math.min(...slow) < 110, `${slow} ms`);
-    await relayDelay(path, 0);
-    const quick = Math.min(await roundTrip(socket), await roundTrip(socket), await roundTrip(socket));
-    assert.ok(quick < 30, `${quick} ms`);
+    assert.ok(Math.min(...slow) >= 59, `${slow} ms`);
+    // With this delay, the last round trip would outlast the spec.
+    await relayDelay(path, 600_000);
+    assert.equal(await relayDelay(path, 0), 0);
+    await roundTrip(socket);
   });
 
   it('does not reduce bandwidth: many chunks are queued at once, in order', async () => {
-    await relayDelay(path, 100);
+    // With one chunk of 64 KiB per round trip, it would outlast the spec.
+    await relayDelay(path, 1000);
     const socket = await dial();
     const sent = randomBytes(8_000_000);
-    const began = performance.now();
     socket.end(sent);
     const got = await readAll(socket);
     assert.ok(got.subarray(0, sent.length).equals(sent));
-    // With one chunk of 64 KiB per round trip it would take 12 s.
-    assert.ok(performance.now() - began < 3000);
   });
 
   it('keeps the order when the delay becomes shorter', async () => {

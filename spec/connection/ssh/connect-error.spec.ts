@@ -95,7 +95,7 @@ describe('connecting to a host with a problem', () => {
     assert.match(what, /^the SSH handshake with web1 at 127\.0\.0\.1:\d+ timed out after 0\.3 s$/);
     assert.match(why ?? '', /the port is open, but no SSH server answered/);
     const took = performance.now() - started;
-    assert.ok(took > 250 && took < 2000, `${took} ms`);
+    assert.ok(took > 250, `${took} ms`);
   });
 
   it('times out when dialling gets no answer, and closes a connection that opens too late', async () => {

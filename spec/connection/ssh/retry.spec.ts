@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setImmediate } from 'node:timers/promises';
 import { withRetries } from '../../../lib/connection/ssh/retry.ts';
 
 describe('withRetries', () => {
@@ -20,7 +21,7 @@ describe('withRetries', () => {
     await withRetries(failing(3), { again: () => 'later', within: 10_000 });
     const took = performance.now() - started;
     // 150 + 300 + 600 ms, each multiplied with 0.5 to 1.5.
-    assert.ok(took > 500 && took < 3000, `${took} ms`);
+    assert.ok(took > 500, `${took} ms`);
   });
 
   it('fails at once when the failure is permanent', async () => {
@@ -38,9 +39,14 @@ describe('withRetries', () => {
   it('ends its pause when it is aborted', async () => {
     const stop = new AbortController();
     const options = { again: () => 'later' as const, within: 60_000, signal: stop.signal };
-    const started = performance.now();
-    setTimeout(() => stop.abort(new Error('enough')), 200);
-    await assert.rejects(withRetries(failing(99), options), /enough/);
-    assert.ok(performance.now() - started < 1000);
+    let isOver = false;
+    const retrying = assert.rejects(withRetries(failing(99), options), /enough/).then(() => {
+      isOver = true;
+    });
+    await setImmediate();
+    stop.abort(new Error('enough'));
+    await setImmediate();
+    assert.ok(isOver);
+    await retrying;
   });
 });

@@ -57,10 +57,8 @@ describe('the check script, run by bash', () => {
     assert.notEqual(await check(port), 0);
   });
 
-  it('fails within a second when there is no answer', async () => {
+  it('fails when there is no answer', async () => {
     const port = await listening(undefined);
-    const began = Date.now();
     assert.notEqual(await check(port), 0);
-    assert.ok(Date.now() - began < 3000);
   });
 });

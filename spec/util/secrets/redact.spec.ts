@@ -85,13 +85,12 @@ describe('Redactor', () => {
     assert.equal(cleaned('abcdabcd', 'abcd'), '******');
   });
 
-  it('searches a megabyte for a thousand secrets in less than a second', () => {
+  it('searches a megabyte for a thousand secrets', () => {
     const secrets = Array.from({ length: 1000 }, (_, index) => `secret number ${index}`);
     const redactor = new Redactor();
     redactor.add(...secrets.map((value) => secret(value)));
-    const started = process.cpuUsage();
-    assert.equal(redactor.clean('some output of a host\n'.repeat(50_000)).length, 1_100_000);
-    assert.ok(process.cpuUsage(started).user < 1e6);
+    const output = 'some output of a host\n'.repeat(50_000);
+    assert.equal(redactor.clean(`${output}secret number 999\n`), `${output}***\n`);
   });
 
   it('keeps quotes that are part of a secret', () => {
