@@ -15,6 +15,16 @@ export interface Description {
   readonly profile?: Profile;
   /** How many hosts it has. */
   readonly hosts: number;
+  /** The hosts that were added with another release, by name. */
+  readonly others?: Readonly<Record<string, System>>;
+}
+
+/** What a host boots. */
+export type System = Pick<Description, 'release' | 'image'>;
+
+/** The release and image of one of the lab's hosts. */
+export function systemOf(description: Description, host: string): System {
+  return description.others?.[host] ?? description;
 }
 
 /** The lab's description; `undefined` when the lab does not exist. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { relayDelay } from '../connection/lab/relay-client.ts';
 import { inputError } from '../util/errors.ts';
-import { existingLab, type Lab } from './description.ts';
+import { existingLab, type Lab, systemOf } from './description.ts';
 import { bootHost, isOn, killHost } from './host.ts';
 import { checkHost } from './inside.ts';
 import { withLock } from './machine/lock.ts';
@@ -40,8 +40,9 @@ export function killLabHost(labName: string, host: string): Promise<void> {
 
 /** Boots a host with its existing disk, and waits for SSH unless its network is cut. */
 export function startLabHost(labName: string, host: string): Promise<void> {
-  return withHost(labName, host, async ({ paths, image }) => {
-    if (!(await isOn(paths, host))) await bootHost(paths, host, image);
+  return withHost(labName, host, async (lab) => {
+    const { paths } = lab;
+    if (!(await isOn(paths, host))) await bootHost(paths, host, systemOf(lab, host).image);
     if (!existsSync(paths.host(host).cut)) await waitForSsh(paths, host);
   });
 }

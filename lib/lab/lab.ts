@@ -7,7 +7,7 @@ import { hostNames } from '../connection/lab/names.ts';
 import { type LabPaths, labPaths } from '../connection/lab/paths.ts';
 import { relayDelay } from '../connection/lab/relay-client.ts';
 import { inputError } from '../util/errors.ts';
-import { type Description, readDescription, writeDescription } from './description.ts';
+import { type Description, readDescription, systemOf, writeDescription } from './description.ts';
 import { ensureDisk, writeKnownHosts } from './disk.ts';
 import { bootHost, isOn, nameNewHosts } from './host.ts';
 import { ensureImage } from './image/image.ts';
@@ -26,7 +26,7 @@ export interface UpOptions {
   readonly name: string;
   /** The wanted number of hosts; existing hosts are never removed. Default: the current number, 3 for a new lab. */
   readonly hosts?: number | undefined;
-  /** Default: the release of the lab, bookworm for a new one. */
+  /** The release of the hosts that are added. Default: the release of the lab, bookworm for a new one. */
   readonly release?: Release | undefined;
   /** The profile of the hosts. A lab with a different one is refused. Default: the profile of the lab. */
   readonly profile?: Profile | undefined;
@@ -49,14 +49,30 @@ export async function labUp(options: UpOptions): Promise<void> {
       ensureSources(profile?.sources ?? [], options.say),
     ]);
     const hosts = Math.max(before?.hosts ?? 0, options.hosts ?? before?.hosts ?? 3);
-    await raise(lab, { release, image, hosts, ...(profile === undefined ? {} : { profile }) }, options.say);
+    const others = { ...before?.others };
+    if (options.release !== undefined && options.release !== release) {
+      const other = await ensureImage(options.release, profile ?? bare, options.say);
+      for (const host of hostNames(hosts).slice(before?.hosts))
+        others[host] = { release: options.release, image: other };
+    }
+    const description = {
+      release,
+      image,
+      hosts,
+      ...(profile === undefined ? {} : { profile }),
+      ...(Object.keys(others).length === 0 ? {} : { others }),
+    };
+    await raise(lab, description, options.say);
   });
 }
 
-function checkSameLab(lab: LabPaths, before: Description, { release, profile }: UpOptions): void {
+function checkSameLab(lab: LabPaths, before: Description, { release, profile, hosts = 0 }: UpOptions): void {
   const next = `ts-play lab down --name ${lab.name}, or another --name`;
-  if (release !== undefined && before.release !== release) {
-    throw inputError(`lab ${lab.name} runs ${before.release}, not ${release}`, { next });
+  const systems = [before, ...Object.values(before.others ?? {})];
+  if (release !== undefined && hosts <= before.hosts && systems.every((each) => each.release !== release)) {
+    throw inputError(`lab ${lab.name} runs ${before.release}, not ${release}`, {
+      next: `${next}; a larger --hosts adds hosts with ${release}`,
+    });
   }
   if (profile !== undefined && !isDeepStrictEqual(before.profile, profile)) {
     throw inputError(`the hosts of lab ${lab.name} were created with other packages`, {
@@ -64,7 +80,7 @@ function checkSameLab(lab: LabPaths, before: Description, { release, profile }: 
       next,
     });
   }
-  if (!existsSync(before.image))
+  if (systems.some(({ image }) => !existsSync(image)))
     throw inputError(`the image of lab ${lab.name} does not exist any more`, { next });
 }
 
@@ -78,7 +94,8 @@ async function raise(lab: LabPaths, description: Description, say: Say): Promise
   const names = hostNames(description.hosts);
   await Promise.all(
     names.map(async (host) => {
-      await ensureDisk(lab, host, description.image, description.hosts, loginKey);
+      const { image } = systemOf(description, host);
+      await ensureDisk(lab, host, image, description.hosts, loginKey);
       const cut = lab.host(host).cut;
       const on = await isOn(lab, host);
       if (existsSync(cut)) {
@@ -88,7 +105,7 @@ async function raise(lab: LabPaths, description: Description, say: Say): Promise
       }
       if (on) return;
       say(`${host}: booting`);
-      await bootHost(lab, host, description.image);
+      await bootHost(lab, host, image);
     }),
   );
   await writeKnownHosts(lab, names);

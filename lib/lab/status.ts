@@ -13,6 +13,8 @@ export interface HostStatus {
   readonly state: 'on' | 'off' | 'cut';
   /** The process id of its init on this machine. */
   readonly init: number | undefined;
+  /** Only if it is not the release of the lab. */
+  readonly release?: Release;
 }
 
 export interface LabStatus {
@@ -28,7 +30,7 @@ export interface LabStatus {
 
 /** The state of a lab. @throws PlayError when the lab is not up. */
 export async function labStatus(name: string): Promise<LabStatus> {
-  const { paths, names, release } = await existingLab(name);
+  const { paths, names, release, others } = await existingLab(name);
   const hosts = await Promise.all(
     names.map(async (host): Promise<HostStatus> => {
       const on = await isOn(paths, host);
@@ -38,6 +40,7 @@ export async function labStatus(name: string): Promise<LabStatus> {
         address: hostAddress(host) ?? '',
         state: on ? (cut ? 'cut' : 'on') : 'off',
         init: await initOf(paths, host),
+        ...(others?.[host] && { release: others[host].release }),
       };
     }),
   );
@@ -61,8 +64,8 @@ export function formatStatus(status: LabStatus): string {
       : `${status.delay} ms added to each round trip from the controller`;
   return [
     `lab ${status.name}: ${status.hosts.length} hosts, Debian ${status.release}`,
-    ...status.hosts.map(({ host, address, state, init }) =>
-      `  ${host}  ${address.padEnd(13)}  ${state.padEnd(3)}  ${init === undefined ? '' : `init ${init}`}`.trimEnd(),
+    ...status.hosts.map(({ host, address, state, init, release }) =>
+      `  ${host}  ${address.padEnd(13)}  ${state.padEnd(3)}  ${init === undefined ? '' : `init ${init}`}  ${release ?? ''}`.trimEnd(),
     ),
     `  controller ${status.controller}, ${delay}`,
     ...status.sources.map(({ path, sha256 }) => `  source ${path}\n    sha256 ${sha256}`),

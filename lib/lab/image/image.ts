@@ -65,7 +65,8 @@ async function build(recipe: Recipe, folder: string): Promise<void> {
 
 /** Removes images of the release that no lab uses, and that no new lab has used for some time. */
 async function removeUnused(release: Release, current: string): Promise<void> {
-  const standing = new Set((await allDescriptions()).map(({ image }) => image));
+  const systems = (await allDescriptions()).flatMap((lab) => [lab, ...Object.values(lab.others ?? {})]);
+  const standing = new Set(systems.map(({ image }) => image));
   for (const name of await readdir(imagesFolder)) {
     const folder = join(imagesFolder, name);
     const isImage = name.startsWith(`${release}-`) && !name.endsWith(USED) && folder !== current;
