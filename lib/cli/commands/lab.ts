@@ -16,7 +16,9 @@ export function labCommand(): Command {
   named(lab.command('up'))
     .description('boot the lab, or the hosts that are missing, and wait until every host answers SSH')
     .option('--hosts <n>', 'number of hosts (default: 3, or the current number)')
-    .addOption(new Option('--image <release>', 'Debian release of the hosts that are added').choices(releases))
+    .addOption(
+      new Option('--image <release>', 'Debian release of the hosts that are added').choices(releases),
+    )
     .addOption(
       new Option(
         '--profile <file>',

@@ -1,0 +1,47 @@
+import { defineHandoff, type Gate, type StepContext, type VarsSchema } from '../../../../lib/index.ts';
+import { judge } from './judge.ts';
+import type { Judgement, Target } from './model.ts';
+import { blockersOf, reportOf } from './render.ts';
+import type { Survey } from './survey.ts';
+
+/** The parameters of both migrations that answer the report. */
+export const reportParams = {
+  accept: {
+    type: 'array',
+    items: { type: 'string' },
+    default: [],
+    description: 'Blockers that do not stop the run, by their names in the report.',
+  },
+  classic: {
+    type: 'array',
+    items: { type: 'string' },
+    default: [],
+    description: 'Queues that stay classic, with one copy, by their names in the report.',
+  },
+} as const satisfies VarsSchema['properties'];
+
+const blockers = defineHandoff<readonly string[]>({
+  name: 'blockers of the migration',
+  from: 'the report of the migration',
+  scope: 'play',
+});
+
+/** Shows the report in a step. The play of that step needs the gate {@link noBlockers}, and no tasks. */
+export function showReport(
+  { report, warn, handOff }: Pick<StepContext<unknown>, 'report' | 'warn' | 'handOff'>,
+  survey: Survey,
+  target: Target,
+): Judgement {
+  const judgement = judge(survey, target);
+  report(reportOf(survey, target, judgement));
+  for (const name of judgement.unusedAccept) warn(`--accept ${name} names no blocker, or several`);
+  handOff(blockers, blockersOf(judgement));
+  return judgement;
+}
+
+/** Ends the run after the play with {@link showReport}. It holds if no report was shown, as when a migration continues. */
+export const noBlockers: Gate = {
+  name: 'nothing blocks the migration',
+  at: ['after'],
+  check: ({ received }) => received(blockers, () => []),
+};

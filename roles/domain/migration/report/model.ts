@@ -1,0 +1,126 @@
+import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
+import type { Survey, SurveyedQueue, Table } from './survey.ts';
+
+/** Where the queues go, and what the operator has chosen. In place, the first five values are those of the survey. */
+export interface Target extends Pick<Survey, 'version' | 'maxMessageSize' | 'permitted' | 'disks'> {
+  /** Undefined if they are not known yet. */
+  readonly plugins?: Survey['plugins'] | undefined;
+  readonly way: 'blue-green' | 'in-place';
+  /** Only these virtual hosts move. Default: all. */
+  readonly vhosts?: readonly string[] | undefined;
+  /** Policies that the inventory sets there. They replace rewritten ones of the same name. */
+  readonly policies?: readonly Policy[] | undefined;
+  /** Clients come back before the backlog has moved. */
+  readonly shortestPause?: boolean | undefined;
+  /** The addresses of the proxies. Clients from other addresses are not switched. */
+  readonly proxies?: readonly string[] | undefined;
+  /** Names of the queues that stay classic. */
+  readonly classic: readonly string[];
+  /** Names of the blockers that don't stop the run. */
+  readonly accept: readonly string[];
+}
+
+/** One thing that is different afterwards. */
+export interface Remark {
+  /** What it is about, as in `global-qos`. */
+  readonly rule: string;
+  readonly blocks: boolean;
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+/** A queue, the connections of one client, or a matter of the whole cluster. */
+export interface Subject {
+  readonly kind: 'queue' | 'client' | 'cluster';
+  readonly vhost?: string;
+  readonly name: string;
+}
+
+export interface Verdict extends Subject {
+  /** Its name for `accept` and `classic`. */
+  readonly id: string;
+  readonly outcome: 'moves as it is' | 'moves with a difference' | 'stays classic' | 'blocks';
+  /** The operator has accepted its blockers, so that its outcome is not `blocks`. */
+  readonly accepted: boolean;
+  readonly remarks: readonly Remark[];
+}
+
+/** A queue as it will be. */
+export interface PlannedQueue {
+  readonly queue: SurveyedQueue;
+  /** It is classic, and becomes a quorum queue. */
+  readonly converts: boolean;
+  /** To declare it with, including `x-queue-type`. */
+  readonly arguments: Table;
+  /** The arguments that it loses. */
+  readonly dropped: readonly string[];
+}
+
+/** Policies, or operator policies, for quorum queues. */
+export interface Rewritten {
+  /** New ones that apply only to quorum queues. They can be set while the old ones still mirror. */
+  readonly twins: readonly Policy[];
+  /** All that exist in the end: with the twins, without keys for mirrors, and without those of {@link Target.policies}. */
+  readonly final: readonly Policy[];
+}
+
+/** How long the clients of a virtual host, or all clients, will wait. */
+export interface Pause {
+  readonly vhost?: string;
+  readonly seconds: number;
+  readonly messages: number;
+  readonly bytes: number;
+}
+
+/** What a migration would do, and what it means for each queue and client. */
+export interface Judgement {
+  readonly verdicts: readonly Verdict[];
+  readonly queues: readonly PlannedQueue[];
+  readonly policies: Rewritten;
+  readonly operatorPolicies: Rewritten;
+  /** `classic` where durable classic queues remain: with relaxed checks, it matches declarations of both types. */
+  readonly defaultTypes: readonly { readonly vhost: string; readonly type: 'classic' | 'quorum' }[];
+  readonly pauses: readonly Pause[];
+  /** Names in `accept` that no blocker has. */
+  readonly unusedAccept: readonly string[];
+  /** Names in `classic` that no queue has. */
+  readonly unusedClassic: readonly string[];
+}
+
+export const difference = (rule: string, reason: string, remedy: string): Remark => ({
+  rule,
+  blocks: false,
+  reason,
+  remedy,
+});
+
+export const blocker = (rule: string, reason: string, remedy: string): Remark => ({
+  rule,
+  blocks: true,
+  reason,
+  remedy,
+});
+
+/** `orders` in the virtual host `/`, `shop/orders` in `shop`; clients as in `client:shop/billing`. */
+export function idOf({ kind, vhost, name }: Subject): string {
+  const path = vhost === undefined || vhost === '/' ? name : `${vhost}/${name}`;
+  return kind === 'queue' ? path : `${kind}:${path}`;
+}
+
+/** The subjects that a name of the operator means: by their id, or else by a name that only one of them has. */
+export function named<T extends Subject>(subjects: readonly T[], name: string): readonly T[] {
+  const exact = subjects.filter((each) => idOf(each) === name);
+  if (exact.length > 0) return exact;
+  const loose = subjects.filter((each) => each.name === name || `${each.vhost}/${each.name}` === name);
+  return loose.length === 1 ? loose : [];
+}
+
+/** As in `1.5 MiB`. */
+export function size(bytes: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
+}
+
+export function sum<T>(items: readonly T[], of: (item: T) => number): number {
+  return items.reduce((total, item) => total + of(item), 0);
+}

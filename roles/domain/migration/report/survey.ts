@@ -1,0 +1,107 @@
+import { defineFact } from '../../../../lib/index.ts';
+import { erlangProbe, parseAnswer } from '../../rabbitmq/erlang/ask-erlang.ts';
+import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
+import { SURVEY } from './survey-expression.ts';
+
+/** Arguments of a queue, an exchange or a binding, or the definition of a policy. */
+export type Table = Readonly<Record<string, unknown>>;
+
+export interface SurveyedQueue {
+  readonly vhost: string;
+  readonly name: string;
+  /** `classic`, `quorum`, `stream`, or the type of a plugin. */
+  readonly type: string;
+  readonly durable: boolean;
+  readonly autoDelete: boolean;
+  readonly exclusive: boolean;
+  readonly arguments: Table;
+  /** What its policy and its operator policy set. */
+  readonly effective: Table;
+  /** The patterns of its virtual host's policies that match its name. */
+  readonly matches: readonly string[];
+  /** False if it is down or does not answer. Its counts are 0 then. */
+  readonly running: boolean;
+  /** Ready and unacknowledged. */
+  readonly messages: number;
+  readonly bytes: number;
+  readonly persistentMessages: number;
+  readonly persistentBytes: number;
+}
+
+export interface SurveyedExchange {
+  readonly vhost: string;
+  readonly name: string;
+  readonly type: string;
+  readonly durable: boolean;
+  readonly auto_delete: boolean;
+  readonly internal: boolean;
+  readonly arguments: Table;
+}
+
+/** Not those of the default exchange. */
+export interface SurveyedBinding {
+  readonly vhost: string;
+  readonly source: string;
+  readonly destination: string;
+  readonly destination_type: 'queue' | 'exchange';
+  readonly routing_key: string;
+  readonly arguments: Table;
+}
+
+export interface SurveyedConsumer {
+  readonly queue: string;
+  readonly exclusive: boolean;
+  /** Its channel has one prefetch count for all consumers. */
+  readonly globalQos: boolean;
+}
+
+/** A connection over the network. */
+export interface SurveyedClient {
+  readonly vhost: string;
+  readonly user: string;
+  /** The name that the client gave its connection. */
+  readonly label: string | null;
+  /** Its library with the version. */
+  readonly product: string | null;
+  /** The address that it comes from. */
+  readonly peer: string;
+  /** 0 means no limit, or another protocol than AMQP 0-9-1. */
+  readonly frameMax: number;
+  readonly consumers: readonly SurveyedConsumer[];
+}
+
+/** In bytes. The broker blocks publishers when `free` falls below `limit`. */
+export interface Disk {
+  readonly node: string;
+  readonly free: number;
+  readonly limit: number;
+}
+
+/** What a cluster holds and who uses it, without secrets and without the helpers of a migration. */
+export interface Survey {
+  readonly version: string;
+  /** In bytes. */
+  readonly maxMessageSize: number;
+  /** The deprecated features that the configuration permits or forbids. */
+  readonly permitted: Readonly<Record<string, boolean>>;
+  readonly plugins: { readonly enabled: readonly string[]; readonly available: readonly string[] };
+  readonly disks: readonly Disk[];
+  /** `largest` is the size of the largest message in its message stores, in bytes. */
+  readonly vhosts: readonly { readonly name: string; readonly largest: number }[];
+  readonly queues: readonly SurveyedQueue[];
+  readonly exchanges: readonly SurveyedExchange[];
+  readonly bindings: readonly SurveyedBinding[];
+  readonly policies: readonly Policy[];
+  readonly operatorPolicies: readonly Policy[];
+  /** Dynamic shovels and federation upstreams. */
+  readonly links: readonly { readonly vhost: string; readonly component: string; readonly name: string }[];
+  readonly clients: readonly SurveyedClient[];
+}
+
+/** Surveys the whole cluster through one of its nodes, from RabbitMQ 3.10 on. Undefined when the broker does not run. */
+export const askSurvey = defineFact<Survey | undefined>({
+  name: 'the queues and clients of the cluster',
+  fresh: true,
+  ...erlangProbe(SURVEY),
+  parse: (reply) => parseAnswer<Survey | null>(reply) ?? undefined,
+});
