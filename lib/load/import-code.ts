@@ -5,7 +5,7 @@ import { createJiti, type Jiti } from 'jiti';
 import * as library from '../index.ts';
 import { inputError, type Place, PlayError, reasonOf } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
-import { perRun } from '../util/run-scope.ts';
+import { isInRun, perRun } from '../util/run-scope.ts';
 import { ownPlace } from '../util/stack.ts';
 import { codeCache, withPrivateCode } from './code-cache.ts';
 import { loader } from './loader.ts';
@@ -38,16 +38,18 @@ export async function importCode(
   modules: Readonly<Record<string, object>> = {},
 ): Promise<ImportedCode> {
   const jiti = loaderFor(path, cacheDir, modules);
+  // Outside of a run, a file has nothing to do with those that were loaded before.
+  const files = isInRun() ? filesOfRun() : new Set<string>();
   const load = last.then(() =>
     withPrivateCode(cacheDir, () =>
-      afresh(jiti.cache, () => loader().whileLoading(path, () => importNow(jiti, path))),
+      afresh(jiti.cache, files, () => loader().whileLoading(path, () => importNow(jiti, path))),
     ),
   );
   last = load.catch(() => {});
   const loaded = await load.catch((thrown: unknown) => {
     throw thrownBy(thrown, path, what, ['ts-play', ...Object.keys(modules)]);
   });
-  return { exported: loaded.default, files: [...new Set([path, ...filesOfRun()])] };
+  return { exported: loaded.default, files: [...new Set([path, ...files])] };
 }
 
 /** The first text of each file in JavaScript. */
@@ -63,9 +65,13 @@ async function importNow(jiti: Jiti, path: string): Promise<{ readonly default?:
 }
 
 /** Modules are cached for the whole process. Those of other runs are forgotten first: their files may have changed. */
-async function afresh<T>(cache: Record<string, unknown>, load: () => Promise<T>): Promise<T> {
-  if (cached !== filesOfRun()) for (const file of cached) delete cache[file];
-  cached = filesOfRun();
+async function afresh<T>(
+  cache: Record<string, unknown>,
+  files: Set<string>,
+  load: () => Promise<T>,
+): Promise<T> {
+  if (cached !== files) for (const file of cached) delete cache[file];
+  cached = files;
   const before = new Set(Object.keys(cache));
   try {
     return await load();

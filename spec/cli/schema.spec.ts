@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { parse } from 'yaml';
@@ -92,6 +92,14 @@ all: { host: {} }`;
     assert.deepEqual(errorsIn(schemaOfInventory(used), text), []);
     const wrong = text.replace('ha_policy_mode: all', 'ha_policy_mode: al');
     assert.deepEqual(errorsIn(schemaOfInventory(used), wrong), ['/all/children/brokers/vars/ha_policy_mode']);
+  });
+
+  it('does not read the files of a playbook that was loaded before', async () => {
+    place.write({ 'gone.mts': PLAYBOOK });
+    await usedBy([place.path('gone.mts')], shipped);
+    rmSync(place.path('gone.mts'));
+    const { roles } = await usedBy([join(packageRoot, 'playbooks/site.ts')], shipped);
+    assert.ok(!roles.some(({ name }) => name === 'site'));
   });
 
   it('knows the roles that a playbook imports if its plays depend on a parameter', async () => {
