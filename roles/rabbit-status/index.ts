@@ -1,6 +1,7 @@
 import { check, defineRole, sh, type Task } from '../../lib/index.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
+import { underwayOn } from '../domain/migration/progress/unfinished.ts';
 import { askChecklist } from '../domain/rabbitmq/facts/checklist.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import {
@@ -41,7 +42,7 @@ export const rabbitStatus = defineRole({
           : context.group(own.rabbit_status_clients);
       const unready = await query(playHosts, askUnready);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
-      const [health, answers, disks, fronts, checklists, admissions, paths] = await Promise.all([
+      const [health, answers, disks, fronts, checklists, admissions, paths, migration] = await Promise.all([
         healthOf({ query, playHosts: ready }),
         query(ready, askBroker),
         query(
@@ -52,6 +53,7 @@ export const rabbitStatus = defineRole({
         query(ready, askChecklist),
         query(ready, askAdmission),
         pathsOf(context, proxies, clients),
+        underwayOn(context, ready),
       ]);
       const snapshots = new Map([...answers, ...disks]);
       const certificate = [...health.values()].find((view) => view.certificate !== null)?.certificate ?? null;
@@ -87,6 +89,7 @@ export const rabbitStatus = defineRole({
         unready,
         admissions,
         paths,
+        migration,
         accepted: own?.rabbit_status_accept ?? [],
         wantsLimits: own?.rabbit_status_queue_limits ?? false,
       });

@@ -1,4 +1,5 @@
 import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
+import type { Underway } from '../domain/migration/progress/unfinished.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -38,6 +39,7 @@ export interface Seen {
   readonly unready: ReadonlyMap<string, Unready | undefined>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
   readonly paths: Paths;
+  readonly migration?: Underway;
   /** Risks that are no problem. */
   readonly accepted: readonly Risk[];
 }

@@ -1,4 +1,5 @@
 import { few } from '../domain/few.ts';
+import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -88,6 +89,7 @@ export function statusOf(seen: Seen): Status {
     disabledFlags,
     losses,
     wrong: [
+      ...(seen.migration ? describeUnderway(seen.migration) : []),
       ...clusterProblems(views),
       ...disconnected(views),
       ...seen.connections,

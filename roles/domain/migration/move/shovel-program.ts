@@ -1,0 +1,115 @@
+import { INLET_PREFIX, MAX_NAME, SHOVEL_PREFIX } from './names.ts';
+
+/** How many queues are moved at the same time. */
+const SHOVELS = 8;
+/** After this time without a moved message, the move fails. */
+const STALL_SECONDS = 60;
+/** The most that one shovel holds in memory. */
+const PREFETCH = { messages: 500, bytes: 32 * 1024 * 1024 };
+
+/**
+ * Erlang for a job, from RabbitMQ 3.10 on. It binds:
+ * - `Count(Vhost, Queue)`: the exact number of ready and unacknowledged messages; 0 if there is no such queue.
+ * - `Move(Id, Bases, [{Vhost, Queue, ToVhost, ToQueue, MoreKeysOfTheShovel}])`: empties each queue once, and returns how many had messages. `Bases` are
+ *   `{Uri, Query}` of the destination, without a virtual host. The counts are kept under `Id`.
+ * - `StopShovels()`: removes the shovels that an earlier job has left.
+ *
+ * A shovel acknowledges a message only when the destination has confirmed it. It publishes to a fanout exchange of the queue, so that
+ * the routing key stays, on which dead-lettering depends, and the header CC makes no copies. That exchange goes with its binding:
+ * if the queue disappears, the shovel fails, where the default exchange would confirm and drop the messages.
+ *
+ * One process adds and removes all shovels, because their supervisor crashes if two do it at once. The counts of quorum queues in
+ * the broker's statistics are seconds old, so their leaders are asked.
+ */
+export const SHOVEL_PROGRAM = `
+Called = fun(V, Name) -> ["the queue ", Name, " on ", V] end,
+Total = fun(Leader) ->
+  try {ok, N, _} = ra:consistent_query(Leader, fun rabbit_fifo:query_messages_total/1, 10000), N
+  catch error:function_clause -> {ok, M, _} = ra:consistent_query(Leader, {rabbit_fifo, query_messages_total, []}, 10000), M end
+end,
+Count = fun(V, Name) ->
+  Ask = fun() -> case rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Name)) of
+    {error, not_found} -> 0;
+    {ok, Q} ->
+      N = case amqqueue:get_type(Q) of rabbit_quorum_queue -> Total(amqqueue:get_pid(Q)); _ -> proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages])) end,
+      true = is_integer(N), N
+  end end,
+  try Retry(20, Ask) catch _:Why -> Fail([Called(V, Name), " does not answer: ", Term(Why)]) end
+end,
+Prefetch = fun(V, Name, N) ->
+  try {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Name)), [{_, Bytes}] = rabbit_amqqueue:info(Q, [message_bytes]),
+    max(1, min(${PREFETCH.messages}, ${PREFETCH.bytes} * N div max(1, Bytes + 0)))
+  catch _:_ -> ${PREFETCH.messages} end
+end,
+Local = [{<<"amqp://">>, <<>>}],
+Uris = fun(Bases, V) -> [iolist_to_binary([Base, "/", [io_lib:format("%~2.16.0B", [Byte]) || <<Byte>> <= V], Query]) || {Base, Query} <- Bases] end,
+Inlet = fun(Name) -> case <<"${INLET_PREFIX}", Name/binary>> of Long when byte_size(Long) > ${MAX_NAME} -> <<"${INLET_PREFIX}", (Hex(Name))/binary>>; Short -> Short end end,
+ShovelName = fun(Name) -> <<"${SHOVEL_PREFIX}", (Hex(Name))/binary>> end,
+StopShovels = fun() ->
+  [rabbit_runtime_parameters:clear(proplists:get_value(vhost, P), <<"shovel">>, Name, Me) || P <- rabbit_runtime_parameters:list_component(<<"shovel">>),
+    Name <- [proplists:get_value(name, P)], HasPrefix(Name, <<"${SHOVEL_PREFIX}">>)]
+end,
+Connect = fun Next([Uri | Others], V) ->
+  {ok, Params} = amqp_uri:parse(binary_to_list(Uri)),
+  case catch amqp_connection:start(Params, Me) of
+    {ok, Connection} -> link(Connection), {ok, Channel} = amqp_connection:open_channel(Connection), {Connection, Channel};
+    _ when Others =/= [] -> Next(Others, V);
+    Why -> Fail(["can't connect to the virtual host ", V, " at ", amqp_uri:remove_credentials(binary_to_list(Uri)), ": ", Term(case Why of {error, Reason} -> Reason; _ -> failed end)])
+  end
+end,
+Call = fun(Bases, V, Method) ->
+  {_, Channel} = case get({destination, V}) of undefined -> New = Connect(Uris(Bases, V), V), put({destination, V}, New), New; Open -> Open end,
+  try amqp_channel:call(Channel, Method)
+  catch exit:{{shutdown, {server_initiated_close, _, Text}}, _} -> Fail(["the destination answers: ", Text]) end
+end,
+Disconnect = fun() -> [begin erase(Key), unlink(Connection), catch amqp_connection:close(Connection, 5000) end || {{destination, _} = Key, {Connection, _}} <- get()] end,
+Held = fun(Bases, V, Name) -> {_, _, Ready, Consumers} = Call(Bases, V, {'queue.declare', 0, Name, true, false, false, false, false, []}), {Ready, Consumers} end,
+Begin = fun(Bases, {{V, Name, ToV, To, More} = Item, N}) ->
+  {Before, _} = Held(Bases, ToV, To),
+  Call(Bases, ToV, {'exchange.declare', 0, Inlet(To), <<"fanout">>, false, true, true, false, false, []}),
+  Call(Bases, ToV, {'queue.bind', 0, To, Inlet(To), <<>>, false, []}),
+  Taken = max(N, Count(V, Name)),
+  ok = rabbit_runtime_parameters:set(V, <<"shovel">>, ShovelName(Name), [
+    {<<"src-protocol">>, <<"amqp091">>}, {<<"src-uri">>, Uris(Local, V)}, {<<"src-queue">>, Name}, {<<"src-prefetch-count">>, Prefetch(V, Name, N)},
+    {<<"dest-protocol">>, <<"amqp091">>}, {<<"dest-uri">>, Uris(Bases, ToV)}, {<<"dest-exchange">>, Inlet(To)},
+    {<<"ack-mode">>, <<"on-confirm">>}, {<<"reconnect-delay">>, 1} | More], none),
+  #{item => Item, taken => Taken, before => Before, left => Taken}
+end,
+Finish = fun(Id, Bases, #{item := {V, Name, ToV, To, _}, taken := Taken, before := Before, left := Left}) ->
+  rabbit_runtime_parameters:clear(V, <<"shovel">>, ShovelName(Name), Me),
+  Call(Bases, ToV, {'exchange.delete', 0, Inlet(To), false, false}),
+  % A busy quorum queue says 0 instead of answering late.
+  {After, Consumers} = case Held(Bases, ToV, To) of {0, 0} -> timer:sleep(200), Held(Bases, ToV, To); Answer -> Answer end,
+  Moved = #{vhost => ToV, name => To, taken => Taken - Left, arrived => After - Before, consumed => Consumers > 0},
+  application:set_env(ts_play, {moved, Id}, [Moved | application:get_env(ts_play, {moved, Id}, [])])
+end,
+Stuck = fun(#{item := {V, Name, _, _, _}, left := Left}) ->
+  State = case catch rabbit_shovel_status:lookup({V, ShovelName(Name)}) of
+    Info when is_list(Info) -> case proplists:get_value(info, Info) of {terminated, Why} -> Term(Why); {running, More} -> Term(proplists:get_value(blocked_status, More, running)); Other -> Term(Other) end;
+    _ -> "can't connect"
+  end,
+  [" ", Called(V, Name), " still has ", integer_to_list(Left), " (shovel: ", State, ");"]
+end,
+Pump = fun
+  Loop(_, _, [], [], _) -> ok;
+  Loop(Id, Bases, [First | Waiting], Active, _) when length(Active) < ${SHOVELS} -> Loop(Id, Bases, Waiting, [Begin(Bases, First) | Active], Now());
+  Loop(Id, Bases, Waiting, Active, Since) ->
+    Seen = [One#{left := Count(V, Name)} || #{item := {V, Name, _, _, _}} = One <- Active],
+    {Empty, Busy} = lists:partition(fun(#{left := Left}) -> Left =:= 0 end, Seen),
+    [Finish(Id, Bases, One) || One <- Empty],
+    Empty =:= [] andalso timer:sleep(50),
+    case {Seen =:= Active, Now() - Since > ${STALL_SECONDS * 1000}} of
+      {false, _} -> Loop(Id, Bases, Waiting, Busy, Now());
+      {true, false} -> Loop(Id, Bases, Waiting, Busy, Since);
+      {true, true} ->
+        Words = lists:map(Stuck, Busy),
+        [catch Finish(Id, Bases, One) || One <- Busy],
+        Fail(["no message has moved for ${STALL_SECONDS} s:", Words, " the destination may be full, have an alarm, or refuse a message for its size"])
+    end
+end,
+Move = fun(Id, Bases, Items) ->
+  StopShovels(),
+  Work = [Pair || {_, N} = Pair <- Each(fun({V, Name, _, _, _} = Item) -> {Item, Count(V, Name)} end, Items), N > 0],
+  try Pump(Id, Bases, lists:reverse(lists:keysort(2, Work)), [], Now()) after catch StopShovels(), Disconnect() end,
+  length(Work)
+end`;

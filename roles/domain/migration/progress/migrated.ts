@@ -1,0 +1,23 @@
+/** The global parameter that names the virtual hosts whose queues were migrated in place. */
+export const MIGRATED_PARAMETER = 'ts-play-migrated';
+const FORMAT = 1;
+
+/** An Erlang expression: the names of these virtual hosts. */
+export const MIGRATED = `case rabbit_runtime_parameters:value_global('${MIGRATED_PARAMETER}') of not_found -> []; Migrated -> maps:get(<<"vhosts">>, rabbit_data_coercion:to_map(Migrated), []) end`;
+
+/** Erlang for a job that binds `MarkMigrated`, a function of a virtual host. */
+export const MARK_MIGRATED = `
+MarkMigrated = fun(V) ->
+  Before = ${MIGRATED},
+  ok = rabbit_runtime_parameters:set_global('${MIGRATED_PARAMETER}', #{<<"format">> => ${FORMAT}, <<"vhosts">> => lists:usort([V | Before])}, Me)
+end`;
+
+/** The same from the global parameters of a cluster. */
+export function isMigrated(
+  { globalParameters }: { readonly globalParameters: readonly { name: string; value: unknown }[] },
+  vhost: string,
+): boolean {
+  const value = globalParameters.find(({ name }) => name === MIGRATED_PARAMETER)?.value;
+  const vhosts = typeof value === 'object' && value !== null && 'vhosts' in value ? value.vhosts : [];
+  return Array.isArray(vhosts) && vhosts.includes(vhost);
+}
