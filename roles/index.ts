@@ -6,6 +6,7 @@ import * as proxyLeave from './operations/proxy-leave/index.ts';
 import * as rabbitForget from './operations/rabbit-forget/index.ts';
 import * as rabbitGrow from './operations/rabbit-grow/index.ts';
 import * as rabbitLeave from './operations/rabbit-leave/index.ts';
+import * as rabbitMigrate from './operations/rabbit-migrate/index.ts';
 import * as rabbitRestart from './operations/rabbit-restart/index.ts';
 import * as rabbitRestore from './operations/rabbit-restore/index.ts';
 import * as rabbitStart from './operations/rabbit-start/index.ts';
@@ -33,6 +34,7 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/operations/rabbit-forget': rabbitForget,
   'ts-play/operations/rabbit-grow': rabbitGrow,
   'ts-play/operations/rabbit-leave': rabbitLeave,
+  'ts-play/operations/rabbit-migrate': rabbitMigrate,
   'ts-play/operations/rabbit-restart': rabbitRestart,
   'ts-play/operations/rabbit-restore': rabbitRestore,
   'ts-play/operations/rabbit-start': rabbitStart,

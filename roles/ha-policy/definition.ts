@@ -1,5 +1,5 @@
 import { can, reaches, takesKey } from '../domain/rabbitmq/capabilities.ts';
-import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { mirrorCopies, quorumMembers } from './intent.ts';
 
@@ -41,6 +41,37 @@ export function compile(vars: Vars, nodes: number, version: string): Compiled {
         : undefined,
     members: quorum ? quorumMembers(vars, nodes) : undefined,
   };
+}
+
+/** Only one policy applies to a queue. A copy has a priority that is so much lower that it replaces no policy of an application. */
+const LOWER = 100;
+
+export const copyName = (name: string): string => `${name}-fallback`;
+
+/** The policy for another virtual host. */
+export function copyOf(policy: Policy, vhost: string): Policy {
+  return { ...policy, vhost, name: copyName(policy.name), priority: policy.priority - LOWER };
+}
+
+/** The variables without what is only for classic queues. */
+export function forQuorumQueues(vars: Vars): Vars {
+  const keys = Object.entries(vars.ha_policy_definition);
+  return {
+    ...vars,
+    ha_policy_replication: 'quorum',
+    ha_policy_apply_to: vars.ha_policy_apply_to === 'classic_queues' ? 'queues' : vars.ha_policy_apply_to,
+    ha_policy_definition: Object.fromEntries(
+      keys.filter(([key]) => !/^(ha-|queue-(mode|version)$)/.test(key)),
+    ),
+  };
+}
+
+/** The variables for a virtual host: mirrors don't come back after a migration, and new virtual hosts follow the main one. */
+export function asMigrated(vars: Vars, live: Live | undefined, vhost = vars.ha_policy_vhost): Vars {
+  const migrated = live?.migrated ?? [];
+  const mirrors = live?.policies?.some((each) => each.vhost === vhost && 'ha-mode' in each.definition);
+  const isDone = migrated.includes(vhost) || (migrated.includes(vars.ha_policy_vhost) && !mirrors);
+  return isDone ? forQuorumQueues(vars) : vars;
 }
 
 /** Whether this version replicates with quorum queues. */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defineRole, type HostView, type Task } from '../../lib/index.ts';
+import { noMigrationInPlace } from '../domain/migration/progress/unfinished.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
@@ -9,11 +10,12 @@ import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
-import { type Compiled, compile } from './definition.ts';
+import { asMigrated, type Compiled, compile } from './definition.ts';
 import { withExistingLimit } from './delivery-limit.ts';
 import { keepsAll, missingLosses } from './intent.ts';
 import { lintPolicies } from './lint.ts';
 import { completeMembers } from './members.ts';
+import { relaxChecks } from './migrated.ts';
 import { withOtherVhosts } from './other-vhosts.ts';
 import { operatorPolicy, policy } from './policy.ts';
 import { possiblePolicy } from './possible.ts';
@@ -21,6 +23,8 @@ import { unreplicatedQueues } from './queues.ts';
 import { refuse } from './refuse.ts';
 import { startsToSynchronise, synchronisation, synchronisationWarning } from './synchronisation.ts';
 import { validate } from './validate.ts';
+
+export { policiesAfterMigration } from './migrated.ts';
 
 /** Stands for an unknown version. Nothing is set on such a broker. */
 const UNKNOWN_VERSION = '3.8';
@@ -34,7 +38,7 @@ export const haPolicy = defineRole({
     for (const { vars: own } of hosts) validate(own, playHosts.length);
   },
   lint: lintPolicies,
-  gates: [possiblePolicy, ...completeCluster],
+  gates: [noMigrationInPlace, possiblePolicy, ...completeCluster],
   steps: [
     async (context) => {
       const { hosts, playHosts, check, query, warn } = context;
@@ -49,7 +53,7 @@ export const haPolicy = defineRole({
         return () => [];
       }
       const live = nodes.get(host.name)?.live;
-      const own = withExistingLimit(host.vars, live, context);
+      const own = withExistingLimit(asMigrated(host.vars, live), live, context);
       if (live?.version) refuse(own, playHosts.length, live.version);
       const wanted = compile(own, playHosts.length, live?.version ?? UNKNOWN_VERSION);
       const other = differentVersion(own, playHosts, nodes, wanted);
@@ -70,6 +74,7 @@ export const haPolicy = defineRole({
       return ({ name }) => (name === actor ? [...saved, ...all] : []);
     },
     completeMembers,
+    relaxChecks,
     async (context) => {
       const { hosts, playHosts, query, report, warn, check } = context;
       if (keepsAll(hosts)) return () => [];
@@ -79,10 +84,9 @@ export const haPolicy = defineRole({
       if (host === undefined) return () => [];
       const live = nodes.get(host.name)?.live;
       if (!live?.version) return () => [];
-      const wanted = compile(host.vars, playHosts.length, live.version);
-      const type = differentVersion(host.vars, playHosts, nodes, wanted)
-        ? undefined
-        : wanted.defaultQueueType;
+      const own = asMigrated(host.vars, live);
+      const wanted = compile(own, playHosts.length, live.version);
+      const type = differentVersion(own, playHosts, nodes, wanted) ? undefined : wanted.defaultQueueType;
       // Both queries at once take only one round trip when the play looks ahead.
       const [unreplicated, kept] = await Promise.all([
         query([host], unreplicatedQueues(wanted)),

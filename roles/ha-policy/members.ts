@@ -6,7 +6,7 @@ import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
 import { afterJoining } from '../domain/rabbitmq/rules/queue-members.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { membersComplete, membersReady, newMembers } from '../domain/rabbitmq/tasks/members-complete.ts';
-import { type Compiled, compile } from './definition.ts';
+import { asMigrated, type Compiled, compile } from './definition.ts';
 import { keepsAll } from './intent.ts';
 
 /**
@@ -23,7 +23,9 @@ export async function completeMembers(context: StepContext<Vars>): Promise<Layou
   if (!host || !version) return () => [];
   const health = (await query([host], askReplicated)).get(host.name);
   if (!health?.running || health.queues === null) return () => [];
-  const wanted = keepsAll(hosts) ? undefined : compile(host.vars, playHosts.length, version);
+  const wanted = keepsAll(hosts)
+    ? undefined
+    : compile(asMigrated(host.vars, nodes.get(host.name)?.live), playHosts.length, version);
   const predicted = check
     ? (now: Health) => {
         const joined = afterJoining(now, blankNodes([...nodes.values()], now));

@@ -13,12 +13,7 @@ import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
 import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
-import { type Compiled, compile } from './definition.ts';
-
-/** Only one policy applies to a queue. A copy has a priority that is so much lower that it replaces no policy of an application. */
-const LOWER = 100;
-
-const copyName = ({ ha_policy_name: name }: Vars) => `${name}-fallback`;
+import { asMigrated, type Compiled, compile, copyName, copyOf } from './definition.ts';
 
 /**
  * Adds the tasks that replicate the inventory's other virtual hosts, and tells later roles what all of them manage.
@@ -37,9 +32,12 @@ export async function withOtherVhosts(
     others: [],
     claimed: [],
   };
-  const wanted = compile(host.vars, context.playHosts.length, live.version);
+  const { version } = live;
+  const wantedOn = (name: string) =>
+    compile(asMigrated(host.vars, live, name), context.playHosts.length, version);
+  const wanted = wantedOn(own);
   const others = before.main === own && mode !== 'none' ? await chosen(context, host, live) : [];
-  const tasks = [...main, ...tasksFor(others, host, wanted)];
+  const tasks = [...main, ...tasksFor(others, host, wantedOn)];
   context.handOff(replication, {
     main: before.main,
     others: [...new Set([...before.others, ...others])],
@@ -69,7 +67,7 @@ async function chosen(
   host: RoleHost<Vars>,
   live: Live,
 ): Promise<readonly string[]> {
-  const copy = copyName(host.vars);
+  const copy = copyName(host.vars.ha_policy_name);
   const excluded = [
     host.vars.ha_policy_vhost,
     // That of another use of this role.
@@ -102,15 +100,16 @@ async function chosen(
 function tasksFor(
   names: readonly string[],
   host: RoleHost<Vars>,
-  { policy, defaultQueueType }: Compiled,
+  wantedOn: (vhost: string) => Compiled,
 ): readonly Task[] {
   if (names.length === 0) return [];
-  const { pattern, applyTo, priority, definition } = policy;
-  const name = copyName(host.vars);
-  const policies = names.map((on) =>
-    definedPolicy({ vhost: on, name, pattern, 'apply-to': applyTo, priority: priority - LOWER, definition }),
-  );
-  const types = defaultQueueType ? withoutFixedType(names, host).map(quorumByDefault) : [];
+  const name = copyName(host.vars.ha_policy_name);
+  const policies = names.map((on) => {
+    const { pattern, applyTo, priority, definition } = copyOf(wantedOn(on).policy, on);
+    return definedPolicy({ vhost: on, name, pattern, 'apply-to': applyTo, priority, definition });
+  });
+  const typed = names.filter((on) => wantedOn(on).defaultQueueType);
+  const types = typed.length > 0 ? withoutFixedType(typed, host).map(quorumByDefault) : [];
   const held = askEntities(types);
   return [...batched(`policies ${name}`, policies), ...batched('default queue types', types)].map((entity) =>
     entityTask({ entity, held: () => held }),

@@ -3,6 +3,7 @@ import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
 import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';
+import { asMigrated } from './definition.ts';
 import { keepsAll } from './intent.ts';
 import { refuse } from './refuse.ts';
 
@@ -20,8 +21,8 @@ export const possiblePolicy: Gate = {
       hosts.map(({ name }) => name),
     );
     const own = hosts.find(({ name }) => name === actor)?.vars;
-    const version = nodes.get(actor ?? '')?.live?.version;
-    if (own && version) refuse(own, playHosts.length, version);
+    const live = nodes.get(actor ?? '')?.live;
+    if (own && live?.version) refuse(asMigrated(own, live), playHosts.length, live.version);
     return [];
   },
 };

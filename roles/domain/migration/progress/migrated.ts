@@ -1,5 +1,5 @@
 /** The global parameter that names the virtual hosts whose queues were migrated in place. */
-export const MIGRATED_PARAMETER = 'ts-play-migrated';
+const MIGRATED_PARAMETER = 'ts-play-migrated';
 const FORMAT = 1;
 
 /** An Erlang expression: the names of these virtual hosts. */

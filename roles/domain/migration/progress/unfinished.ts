@@ -1,6 +1,6 @@
 import type { Gate, StepContext } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { askUnfinished, type Unfinished } from '../move/closed.ts';
+import { askUnfinished, type Unfinished } from './closed.ts';
 import { type Progress, progressOf } from './progress.ts';
 
 /** An unfinished migration, as the hosts and their brokers know it. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { isMigrated } from '../../migration/progress/migrated.ts';
 import type { DefinedPolicy, Entities, GlobalParameter, Parameter } from '../facts/entities.ts';
 import { claimOf } from './claim.ts';
 import { partsThatDiffer, same, shown } from './compare.ts';
@@ -7,12 +8,15 @@ import { absent, type Entity } from './entity.ts';
 /** A runtime parameter, such as a shovel or a federation upstream. */
 export function parameter(wanted: Parameter): Entity {
   const now = ({ parameters }: Entities) => parameters.find((each) => isThat(each, wanted));
+  const isOutdated = (state: Entities) =>
+    wanted.component === 'operator_policy' && isOnlyForClassic(wanted.value) && isMigrated(state, wanted.vhost);
   return {
     title: `parameter ${wanted.component} ${wanted.name} on ${wanted.vhost}`,
     claims: {
       [claimOf('parameter', wanted.vhost, wanted.component, wanted.name)]: fingerprint(wanted.value),
     },
-    differences: (state) => valueChange('parameter', now(state), wanted.value),
+    kept: (state) => (isOutdated(state) ? [outdated(`operator policy ${wanted.name}`, wanted.vhost)] : []),
+    differences: (state) => (isOutdated(state) ? [] : valueChange('parameter', now(state), wanted.value)),
     edits: () => [{ do: 'import', definitions: { parameters: [{ ...wanted }] } }],
   };
 }
@@ -103,18 +107,33 @@ export function vhostLimits(vhost: string, limits: Readonly<Record<string, numbe
   };
 }
 
-/** A policy with exactly these properties. */
+/** A policy with exactly these properties. One for classic queues is left out where the queues were migrated. */
 export function definedPolicy(wanted: DefinedPolicy): Entity {
+  const isOutdated = (state: Entities) => isOnlyForClassic(wanted) && isMigrated(state, wanted.vhost);
   return {
     title: `policy ${wanted.name} on ${wanted.vhost}`,
     claims: { [claimOf('policy', wanted.vhost, wanted.name)]: JSON.stringify(wanted) },
-    differences({ policies }) {
-      const now = policies.find(({ vhost, name }) => vhost === wanted.vhost && name === wanted.name);
+    kept: (state) => (isOutdated(state) ? [outdated(`policy ${wanted.name}`, wanted.vhost)] : []),
+    differences(state) {
+      if (isOutdated(state)) return [];
+      const now = state.policies.find(({ vhost, name }) => vhost === wanted.vhost && name === wanted.name);
       if (now) return partsThatDiffer(now, wanted, ['pattern', 'apply-to', 'priority', 'definition']);
       return [{ what: 'policy', from: 'absent', to: shown(wanted.definition) }];
     },
     edits: () => [{ do: 'import', definitions: { policies: [{ ...wanted }] } }],
   };
+}
+
+/** Whether a policy mirrors, or has a key with which it would not apply to the quorum queues that it is meant for. */
+function isOnlyForClassic(policy: unknown): boolean {
+  const { definition, 'apply-to': to } = Object(policy);
+  return Object.keys(Object(definition)).some(
+    (key) => key.startsWith('ha-') || (to !== 'classic_queues' && /^queue-(mode|master-locator|version)$/.test(key)),
+  );
+}
+
+function outdated(what: string, vhost: string): string {
+  return `the ${what} on ${vhost} is not set, because it has keys for classic queues, and the queues were migrated: replace it in the inventory with the policies that the broker lists now`;
 }
 
 function valueChange(what: string, now: { readonly value: unknown } | undefined, value: unknown) {

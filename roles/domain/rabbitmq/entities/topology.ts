@@ -1,4 +1,5 @@
 import type { Change } from '../../../../lib/index.ts';
+import { isMigrated } from '../../migration/progress/migrated.ts';
 import {
   type Binding,
   type Ends,
@@ -28,7 +29,8 @@ export function queue(given: WantedQueue): Entity {
     refusal(state) {
       const now = found(state.queues, given);
       if (!now) return reserved('queue', given);
-      const differing = partsThatDiffer(withoutType(now), wanted, [
+      const isConverted = queueType(now.type) === 'quorum' && isMigrated(state, vhost);
+      const differing = partsThatDiffer(withoutType(now), isConverted ? asQuorum(wanted) : wanted, [
         'type',
         'durable',
         'auto_delete',
@@ -137,6 +139,18 @@ function reserved(kind: string, { vhost, name }: Named): string | undefined {
 
 /** Arguments that quorum queues refuse. */
 const CLASSIC_ONLY = ['x-max-priority', 'x-queue-mode', 'x-queue-version', 'x-queue-master-locator'];
+
+/** What a migration makes of a classic queue. */
+function asQuorum(wanted: WantedQueue): WantedQueue {
+  const kept = Object.entries(wanted.arguments).filter(
+    ([key]) => !CLASSIC_ONLY.includes(key) && !key.startsWith('x-ha-'),
+  );
+  return {
+    ...wanted,
+    type: wanted.type === 'classic' ? 'quorum' : wanted.type,
+    arguments: Object.fromEntries(kept),
+  };
+}
 
 function isDurableClassic({ type, durable, auto_delete, arguments: args }: WantedQueue): boolean {
   return durable && !auto_delete && (type === 'classic' || CLASSIC_ONLY.some((key) => key in args));

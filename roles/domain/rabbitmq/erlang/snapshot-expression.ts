@@ -1,3 +1,4 @@
+import { MIGRATED } from '../../migration/progress/migrated.ts';
 import { BOOTED } from './booted.ts';
 
 /**
@@ -32,6 +33,7 @@ permissions => Booted(fun() -> [#{user => P(user, X), vhost => P(vhost, X), conf
 policies => Booted(fun() -> [Policy(X) || X <- rabbit_policy:list()] end, null),
 operatorPolicies => Booted(fun() -> [Policy(X) || X <- rabbit_policy:list_op()] end, null),
 defaultQueueTypes => Booted(fun() -> maps:from_list([{V, case vhost:get_default_queue_type(rabbit_vhost:lookup(V)) of undefined -> null; X -> B(X) end} || V <- rabbit_vhost:list_names()]) end, null),
+migrated => Booted(fun() -> ${MIGRATED} end, null),
 queues => Booted(fun() -> length(rabbit_amqqueue:list()) end, null),
 exchanges => Booted(fun() -> length([1 || X <- rabbit_exchange:list(), N <- [element(4, element(2, X))], N =/= <<>>, binary:match(N, <<"amq.">>) =/= {0, 4}]) end, null),
 parameters => Booted(fun() -> length(rabbit_runtime_parameters:list()) end, null),

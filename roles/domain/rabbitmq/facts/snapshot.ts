@@ -61,6 +61,8 @@ export interface Live {
   readonly operatorPolicies: readonly Policy[] | null;
   /** By virtual host; null where none is set. */
   readonly defaultQueueTypes: Readonly<Record<string, string | null>> | null;
+  /** The virtual hosts whose queues were migrated in place. */
+  readonly migrated?: readonly string[] | null;
   readonly queues: number | null;
   /** Exchanges except the predeclared ones. */
   readonly exchanges: number | null;

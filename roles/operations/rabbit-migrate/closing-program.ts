@@ -1,7 +1,7 @@
-import { CLOSED_PREFIX } from './names.ts';
+import { CLOSED_PREFIX } from '../../domain/migration/move/names.ts';
 
 /** The version of the global parameter of a closed virtual host. */
-export const CLOSED_FORMAT = 1;
+const CLOSED_FORMAT = 1;
 
 /**
  * Erlang for a job, from RabbitMQ 3.10 on. It binds these functions of a virtual host:

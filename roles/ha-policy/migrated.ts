@@ -1,0 +1,48 @@
+import { isDeepStrictEqual } from 'node:util';
+import { playSteps, type RoleUse, type Step } from '../../lib/index.ts';
+import { relaxedChecks } from '../domain/migration/move/relaxed-checks.ts';
+import { ownedPolicies } from '../domain/migration/progress/owned-policies.ts';
+import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
+import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { varsOf } from '../domain/vars-of.ts';
+import { asMigrated, compile, copyOf, forQuorumQueues } from './definition.ts';
+import { keepsAll } from './intent.ts';
+
+/** A broker that joins a migrated cluster must accept the same declarations as the others. */
+export const relaxChecks: Step<Vars> = async (context) => {
+  const nodes = [...(await brokersOf(context)).values()];
+  const isDue = nodes.some(({ live }) => (live?.migrated ?? []).length > 0);
+  return () => (isDue ? [relaxedChecks({})] : []);
+};
+
+/** The policies of this role as they will be. A policy of the same name with other values is the operator's. */
+export function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
+  const { version, policies, vhosts } = live;
+  if (!version) return [];
+  const on = (vhost: string, own: Vars) => {
+    const { policy } = compile(own, nodes, version);
+    return vhost === policy.vhost ? policy : copyOf(policy, vhost);
+  };
+  return (vhosts ?? [])
+    .filter((vhost) =>
+      policies?.some((each) => isDeepStrictEqual(each, on(vhost, asMigrated(vars, live, vhost)))),
+    )
+    .map((vhost) => on(vhost, forQuorumQueues(vars)));
+}
+
+/** Tells a migration in place which policies this role sets afterwards, so that the next run of the role changes nothing. */
+export function policiesAfterMigration(): RoleUse {
+  return playSteps('policies of the inventory', [
+    async (context) => {
+      const hosts = context.hosts.map((host) => ({ vars: varsOf<Vars>(host, policySettings) }));
+      const live = [...(await brokersOf(context)).values()].find((node) => node.live?.running)?.live;
+      const [first] = keepsAll(hosts) ? [] : hosts;
+      context.handOff(
+        ownedPolicies,
+        first && live ? ownedAfter(first.vars, context.playHosts.length, live) : [],
+      );
+      return () => [];
+    },
+  ]);
+}

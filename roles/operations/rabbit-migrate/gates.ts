@@ -1,0 +1,39 @@
+import type { Gate } from '../../../lib/index.ts';
+import { progressOf } from '../../domain/migration/progress/progress.ts';
+import { describeUnderway } from '../../domain/migration/progress/unfinished.ts';
+import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
+import { compareVersions } from '../../domain/rabbitmq/rules/versions.ts';
+
+/** The first version with policies for one type of queues, and with a default queue type that can change. */
+const SINCE = '3.12';
+
+/** Why brokers of these versions can't migrate in place; none if they can. */
+export function versionProblems(versions: readonly string[]): readonly string[] {
+  const [oldest, ...others] = [...new Set(versions)].sort(compareVersions);
+  if (oldest === undefined) return ['no broker runs: ts-play playbooks/start-cluster.ts -i INVENTORY'];
+  if (compareVersions(oldest, SINCE) < 0) {
+    return [
+      `RabbitMQ ${oldest} can't migrate in place, which needs ${SINCE} or later: its clients could not declare their queues any more. Move to a new cluster with playbooks/blue-green.ts, or upgrade first`,
+    ];
+  }
+  return others.length === 0
+    ? []
+    : [
+        `the brokers run ${[oldest, ...others].join(' and ')}: finish the upgrade with upgrade-rolling.ts first`,
+      ];
+}
+
+export const canMigrate: Gate = {
+  name: 'the cluster can migrate its queues in place',
+  at: ['preflight'],
+  async check(context) {
+    const { playHosts, next } = context;
+    const [nodes, progress] = await Promise.all([brokersOf(context), progressOf(context, playHosts)]);
+    if (progress && progress.way !== 'migrate-queues') return describeUnderway({ progress, vhosts: [] });
+    const left = playHosts.filter(({ name }) => nodes.has(name) && !next.some((host) => host.name === name));
+    return [
+      ...versionProblems([...nodes.values()].flatMap(({ live }) => (live?.running && live.version) || [])),
+      ...(left.length > 0 ? ['queues belong to the whole cluster: leave out --limit, and use --vhost'] : []),
+    ];
+  },
+};

@@ -1,0 +1,41 @@
+import { defineOperation, type Play, playSteps, type RoleUse, type VarsOf } from '../../../lib/index.ts';
+import { noBlockers } from '../../domain/migration/report/gate.ts';
+import { healthy } from '../../domain/rabbitmq/gates/cluster.ts';
+import { canMigrate } from './gates.ts';
+import { params } from './params.ts';
+import { finish, finishEarlier, migrate, prepare, report } from './steps.ts';
+
+/** Replaces durable classic queues with quorum queues, after the report of {@link migrationPlays}. */
+export const rabbitMigrate = defineOperation({
+  name: 'rabbit-migrate',
+  description: 'Replaces durable classic queues with quorum queues, one virtual host at a time.',
+  params,
+  steps: (given) => (given.open ? [finish(given)] : [prepare, migrate, finish(given)]),
+});
+
+/**
+ * The plays of a migration in place: the rest of an earlier run, the report, and the migration.
+ * @param beforeReport roles that say which policies the inventory sets afterwards
+ */
+export function migrationPlays(
+  given: VarsOf<typeof params>,
+  beforeReport: readonly RoleUse[] = [],
+): readonly Play[] {
+  const brokers = { hosts: 'brokers', become: true, anyErrorsFatal: true };
+  const reporting: Play = {
+    ...brokers,
+    name: 'report',
+    gates: [{ ...healthy, at: ['before'], within: 20 }, noBlockers],
+    roles: [...beforeReport, playSteps('report', [report(given)])],
+  };
+  return [
+    {
+      ...brokers,
+      name: 'unfinished work',
+      gates: [canMigrate],
+      roles: [playSteps('continue', [finishEarlier(given)])],
+    },
+    ...(given.open ? [] : [reporting]),
+    { ...brokers, name: 'migrate', roles: [rabbitMigrate(given)] },
+  ];
+}

@@ -1,0 +1,60 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Judgement } from '../../domain/migration/report/model.ts';
+import type { Survey } from '../../domain/migration/report/survey.ts';
+import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+
+/** A policy to set, or to remove if its definition is empty. */
+export type PolicyEdit = Policy & { readonly isOperator: boolean };
+
+/** What changes in one virtual host. */
+export interface Conversion {
+  readonly vhost: string;
+  /** The classic queues to replace, each with the arguments that its quorum queue does not get. */
+  readonly queues: readonly (readonly [name: string, dropped: readonly string[]])[];
+  /** The other queues that the report has seen. */
+  readonly staying: readonly string[];
+  readonly policies: readonly PolicyEdit[];
+}
+
+/**
+ * The virtual hosts that have classic queues to replace, or policies for mirrors.
+ * @param owned the policies that the inventory sets afterwards
+ */
+export function conversionsOf(
+  vhosts: readonly string[],
+  survey: Pick<Survey, 'policies' | 'operatorPolicies'>,
+  judgement: Pick<Judgement, 'queues' | 'policies' | 'operatorPolicies'>,
+  owned: readonly Policy[],
+): readonly Conversion[] {
+  const edits = [
+    ...editsOf(survey.policies, [...judgement.policies.final, ...owned], false),
+    ...editsOf(survey.operatorPolicies, judgement.operatorPolicies.final, true),
+  ];
+  const mirroring = [...survey.policies, ...survey.operatorPolicies].filter(
+    ({ definition }) => 'ha-mode' in definition,
+  );
+  return vhosts
+    .map((vhost) => ({
+      vhost,
+      queues: judgement.queues
+        .filter(({ queue, converts }) => converts && queue.vhost === vhost)
+        .map(({ queue, dropped }) => [queue.name, dropped] as const),
+      staying: judgement.queues.flatMap(({ queue, converts }) =>
+        !converts && queue.vhost === vhost ? queue.name : [],
+      ),
+      policies: edits.filter((edit) => edit.vhost === vhost),
+    }))
+    .filter(({ vhost, queues }) => queues.length > 0 || mirroring.some((each) => each.vhost === vhost));
+}
+
+/** New policies come first and removals last, so that no queue is without its limits in between. */
+function editsOf(now: readonly Policy[], wanted: readonly Policy[], isOperator: boolean): PolicyEdit[] {
+  const isIn = (list: readonly Policy[], { vhost, name }: Policy) =>
+    list.some((each) => each.vhost === vhost && each.name === name);
+  const changed = wanted.filter((policy) => !now.some((each) => isDeepStrictEqual(each, policy)));
+  return [
+    ...changed.filter((policy) => !isIn(now, policy)),
+    ...changed.filter((policy) => isIn(now, policy)),
+    ...now.filter((policy) => !isIn(wanted, policy)).map((policy) => ({ ...policy, definition: {} })),
+  ].map((policy) => ({ ...policy, isOperator }));
+}

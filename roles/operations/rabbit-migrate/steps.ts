@@ -1,0 +1,136 @@
+import {
+  defineHandoff,
+  didYouMean,
+  type NoVars,
+  PlayError,
+  type Step,
+  type StepContext,
+  type VarsOf,
+} from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
+import { shovelReady } from '../../domain/migration/move/messages.ts';
+import { relaxedChecks } from '../../domain/migration/move/relaxed-checks.ts';
+import { ownedPolicies } from '../../domain/migration/progress/owned-policies.ts';
+import { progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
+import { CONTINUE_IN_PLACE, underwayOn } from '../../domain/migration/progress/unfinished.ts';
+import { showReport } from '../../domain/migration/report/gate.ts';
+import { askSurvey } from '../../domain/migration/report/survey.ts';
+import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
+import { actingHost } from '../../domain/rabbitmq/rules/founding-node.ts';
+import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { convert, resume } from './convert.ts';
+import type { params } from './params.ts';
+import { type Conversion, conversionsOf } from './plan.ts';
+import { showResult } from './result.ts';
+
+type Params = VarsOf<typeof params>;
+type Context = StepContext<NoVars>;
+
+const planned = defineHandoff<readonly Conversion[]>({
+  name: 'the virtual hosts to migrate',
+  from: 'the report of the migration',
+  scope: 'run',
+});
+
+/** One running member does the work for the whole cluster. */
+async function actorOf(context: Context): Promise<string> {
+  const names = context.hosts.map(({ name }) => name);
+  const actor = actingHost(await brokersOf(context), names);
+  if (actor !== undefined) return actor;
+  throw new PlayError({
+    kind: 'failed',
+    what: 'no member of the cluster runs',
+    next: 'ts-play playbooks/start-cluster.ts -i INVENTORY',
+  });
+}
+
+/** Finishes the virtual host that an earlier run has begun, with the plan of that run. No blocker may keep it closed. */
+export const finishEarlier =
+  ({ open }: Params): Step<NoVars> =>
+  async (context) => {
+    const { progress, vhosts } = await underwayOn(context);
+    if (open && progress === undefined && vhosts.length === 0) context.warn('no migration is unfinished');
+    if (vhosts.length === 0) return () => [];
+    const actor = await actorOf(context);
+    const tasks = vhosts.flatMap(({ vhost }) => resume(progress?.startedAt ?? '', vhost, open));
+    return ({ name }) => (name === actor ? [shovelReady(), ...tasks] : []);
+  };
+
+/** Shows what the migration means, and plans it. */
+export const report =
+  ({ vhost, accept, classic }: Params): Step<NoVars> =>
+  async (context) => {
+    const actor = await actorOf(context);
+    const survey = (await context.query([{ name: actor }], askSurvey)).get(actor);
+    if (survey === undefined)
+      throw new PlayError({ kind: 'failed', what: `the broker on ${actor} does not answer` });
+    const all = survey.vhosts.map(({ name }) => name).sort();
+    const unknown = vhost.find((name) => !all.includes(name));
+    if (unknown !== undefined) {
+      const next = didYouMean(unknown, all) ?? `the cluster has ${few(all)}`;
+      throw new PlayError({ kind: 'input', what: `--vhost ${unknown}: there is no such virtual host`, next });
+    }
+    const vhosts = vhost.length > 0 ? [...new Set(vhost)] : all;
+    const policies = (await context.received(ownedPolicies, () => [])).filter((each) =>
+      vhosts.includes(each.vhost),
+    );
+    const target = { ...survey, way: 'in-place', policies, vhosts, accept, classic } as const;
+    context.handOff(planned, conversionsOf(vhosts, survey, showReport(context, survey, target), policies));
+    return () => [];
+  };
+
+/** What every broker needs, before any virtual host is closed. */
+export const prepare: Step<NoVars> = async ({ received }) => {
+  const isDue = (await received(planned)).length > 0;
+  return () => (isDue ? [shovelReady(), relaxedChecks({})] : []);
+};
+
+/** One virtual host after the other. Its progress is on all hosts before it is closed. */
+export const migrate: Step<NoVars> = async (context) => {
+  const { hosts, playHosts, received, check } = context;
+  const conversions = await received(planned);
+  if (conversions.length === 0 || hosts.length < playHosts.length) return () => [];
+  const [actor, earlier] = await Promise.all([actorOf(context), progressOf(context, hosts)]);
+  const startedAt = earlier?.startedAt ?? new Date().toISOString();
+  const names = hosts.map(({ name }) => name);
+  const tasks = conversions.flatMap((conversion, index) => {
+    const progress = {
+      way: 'migrate-queues',
+      startedAt,
+      serial: (earlier?.serial ?? 0) + index + 1,
+      phase: `at the virtual host ${conversion.vhost}, ${index + 1} of ${conversions.length}`,
+      next: CONTINUE_IN_PLACE,
+      details: null,
+    } as const;
+    return [...names.map((on) => progressStored({ progress }, { on })), ...convert(startedAt, conversion)];
+  });
+  // The definitions of a continued migration would push out the original ones.
+  const saved = earlier === undefined ? definitionsFirst(context, names) : [];
+  if (!check) {
+    const vhosts = conversions.map(({ vhost }) => vhost);
+    context.report({
+      title: 'each virtual host is closed while its queues are replaced',
+      text: `${few(vhosts)}\nIf this run ends early, status.ts shows whether one is still closed. Then ${CONTINUE_IN_PLACE}.`,
+      data: { vhosts },
+    });
+  }
+  return ({ name }) => (name === actor ? [...saved, ...tasks] : []);
+};
+
+/** Shows the result and removes the progress; or says what a failure has left. */
+export const finish =
+  ({ open }: Params): Step<NoVars> =>
+  async (context) => {
+    const { hosts, playHosts, check, warn } = context;
+    const { progress, vhosts } = await underwayOn(context, hosts);
+    if (!check && (vhosts.length > 0 || (!open && hosts.length < playHosts.length))) {
+      for (const { vhost } of vhosts.filter(({ closed }) => closed))
+        warn(`the virtual host ${vhost} is closed: ${CONTINUE_IN_PLACE}`);
+      return () => [];
+    }
+    if (!check && progress !== undefined) {
+      const conversions = open ? [] : await context.received(planned);
+      await showResult(context, await actorOf(context), progress.startedAt, conversions);
+    }
+    return () => [progressStored({ progress: undefined })];
+  };

@@ -1,0 +1,36 @@
+import { join } from 'node:path';
+import { packageRoot } from '../../../../lib/util/package.ts';
+import { scriptsEnded } from '../../../e2e/support/cluster.ts';
+import { LAB, tsPlay } from '../../../e2e/support/lab.ts';
+
+export interface Kill {
+  /** The name of a shipped playbook. */
+  readonly playbook: string;
+  readonly inventory: string;
+  readonly args?: readonly string[];
+  /** All hosts on which the run may leave a script. */
+  readonly hosts: readonly string[];
+  /** The run is killed when a line of its JSON output matches, */
+  readonly at: RegExp;
+  /** and a random time of up to so many milliseconds has passed. Default 0. */
+  readonly within?: number;
+}
+
+/** Kills a run with SIGKILL. @returns its last event, or undefined if it ended before */
+export async function killedRun({ playbook, inventory, args = [], hosts, at, within = 0 }: Kill) {
+  let timer: NodeJS.Timeout | undefined;
+  const path = join(packageRoot, 'playbooks', `${playbook}.ts`);
+  const { code, stdout, stderr } = await tsPlay(
+    [path, '-i', inventory, '-e', `lab_name=${LAB}`, '--output', 'json', ...args],
+    {
+      onLine(line, kill) {
+        if (at.test(line)) timer ??= setTimeout(() => kill('SIGKILL'), Math.random() * within);
+      },
+    },
+  );
+  clearTimeout(timer);
+  if (code === 0) return undefined;
+  if (code !== null) throw new Error(`${playbook} failed before it was killed:\n${stdout.slice(-4000)}${stderr}`);
+  await scriptsEnded(hosts);
+  return stdout.trim().split('\n').at(-1) ?? '';
+}

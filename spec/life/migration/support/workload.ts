@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { sh } from '../../../../lib/index.ts';
+import { packageRoot } from '../../../../lib/util/package.ts';
+import { erlangData } from '../../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
+import { evaluate } from '../../../../roles/domain/rabbitmq/scripts/commands.ts';
+import { command, LAB, on, tsPlay } from '../../../e2e/support/lab.ts';
+import { LARGE, type Ledger, type Scale, SMALL, type WorkloadSpec } from './model.ts';
+
+/** `TS_PLAY_MIGRATION_RUNS=10` asks for ten large runs. Without it, there is one small run. */
+export const RUNS = Number(process.env.TS_PLAY_MIGRATION_RUNS ?? 1);
+export const SCALE: Scale = process.env.TS_PLAY_MIGRATION_RUNS ? LARGE : SMALL;
+
+/** Evaluates Erlang in the broker of a host, faster than rabbitmqctl. @returns the printed value */
+export async function inBroker(host: string, erlang: string): Promise<string> {
+  const answer = await on(host, `${sh`${evaluate(erlang, 600)}`}`);
+  const [, value] = /^\{ok, (.*)\}$/s.exec(answer) ?? [];
+  assert.ok(value !== undefined, answer);
+  return value;
+}
+
+/**
+ * Creates the virtual hosts, for the user admin. Before 4.0 all their queues have mirrors, and one policy also has a dead-letter
+ * exchange and a limit. `/` keeps the policy of site.ts.
+ * @param anew deletes them first
+ */
+export async function createVhosts(host: string, { vhosts }: Scale, anew = false): Promise<void> {
+  await inBroker(
+    host,
+    `Mirrors = [Key || rabbit_misc:version() < "4", Key <- [{<<"ha-mode">>, <<"all">>}, {<<"ha-sync-mode">>, <<"automatic">>}]],
+[begin
+  ${anew} andalso rabbit_vhost:exists(V) andalso rabbit_vhost:delete(V, <<"spec">>),
+  rabbit_vhost:exists(V) orelse rabbit_vhost:add(V, <<"spec">>),
+  ok = rabbit_auth_backend_internal:set_permissions(<<"admin">>, V, <<".*">>, <<".*">>, <<".*">>, <<"spec">>),
+  Mirrors =/= [] andalso rabbit_policy:list(V) =:= [] andalso rabbit_policy:set(V, <<"mirrors">>, <<".*">>, Mirrors, -1, <<"queues">>, <<"spec">>),
+  ok = rabbit_policy:set(V, <<"work">>, <<"^work[.]">>, [{<<"dead-letter-exchange">>, <<"dead">>}, {<<"max-length">>, 1000000} | Mirrors], 5, <<"queues">>, <<"spec">>)
+end || V <- ${erlangData(vhosts)}], ok.`,
+  );
+}
+
+async function getPika(): Promise<void> {
+  const script = `/usr/bin/python3 -c 'import pika' && exit
+get() { apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends python3-pika; }
+get || { apt-get update && get; }`;
+  const { code, stderr } = await command(['sh', '-c', script]);
+  assert.equal(code, 0, `this spec needs Debian's python3-pika: ${stderr}`);
+}
+
+/**
+ * Fills the virtual hosts of {@link createVhosts}, and lets clients work in them for as long as `work` takes. Then it waits until each
+ * client works again, and consumes everything.
+ */
+export async function underWorkload(
+  { hostname, port, ...scale }: Scale & Pick<WorkloadSpec, 'hostname' | 'port'>,
+  work: () => Promise<void>,
+): Promise<Ledger> {
+  await getPika();
+  const pika = join(packageRoot, 'spec/life/migration/support/pika_client.py');
+  const spec: WorkloadSpec = { ...scale, hostname, port, username: 'admin', password: 'lab-admin-password', pika };
+  let onLine: (line: string) => void = () => {};
+  const ready = new Promise<string>((resolve) => {
+    onLine = resolve;
+  });
+  const script = new URL('./clients.js', import.meta.url).pathname;
+  const ended = tsPlay(['lab', 'enter', '--name', LAB, '--', process.execPath, script], {
+    stdin: JSON.stringify(spec),
+    limit: 3_600_000,
+    onLine,
+  });
+  const pid = await Promise.race([ready, ended]);
+  if (typeof pid !== 'string') throw new Error(`the clients did not start: ${pid.stderr}`);
+  try {
+    await work();
+  } catch (error) {
+    process.kill(Number(pid), 'SIGKILL');
+    throw error;
+  }
+  process.kill(Number(pid), 'SIGUSR2');
+  const { code, stdout, stderr } = await ended;
+  assert.equal(code, 0, stderr);
+  return JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
+}
+
+/** No confirmed message is lost or altered, and no broker refused a declaration. */
+export function assertNothingLost(ledger: Ledger, { backlog }: Scale): void {
+  const { confirmed, confirmedToPika, lostExamples, altered, refusals } = ledger;
+  assert.deepEqual({ lostExamples, altered, refusals }, { lostExamples: [], altered: 0, refusals: [] }, summary(ledger));
+  assert.ok(confirmed > backlog && confirmedToPika > 0, summary(ledger));
+}
+
+/** The figures in one line. */
+export function summary({ confirmed, lost, duplicates, reordered, traffic }: Ledger): string {
+  const pauses = traffic.map(
+    ({ vhost, pause, reconnects }) => `${vhost} ${((pause.to - pause.from) / 1000).toFixed(1)} s (${reconnects} reconnects)`,
+  );
+  return `${confirmed} confirmed, ${lost} lost, ${duplicates} duplicates, ${reordered.length} queues reordered; pauses: ${pauses.join(', ')}`;
+}
