@@ -74,7 +74,6 @@ export const haPolicy = defineRole({
       return ({ name }) => (name === actor ? [...saved, ...all] : []);
     },
     completeMembers,
-    relaxChecks,
     async (context) => {
       const { hosts, playHosts, query, report, warn, check } = context;
       if (keepsAll(hosts)) return () => [];
@@ -103,6 +102,7 @@ export const haPolicy = defineRole({
       if (advice) report(advice);
       return () => [];
     },
+    relaxChecks,
   ],
 });
 

@@ -1,11 +1,11 @@
 import { defineFact, type Fact, type Task } from '../../../lib/index.ts';
-import { CLOSING_PROGRAM } from './closing-program.ts';
 import { brokerJob } from '../../domain/migration/move/job.ts';
 import { INLET_PREFIX } from '../../domain/migration/move/names.ts';
 import { SHOVEL_PROGRAM } from '../../domain/migration/move/shovel-program.ts';
 import { MARK_MIGRATED } from '../../domain/migration/progress/migrated.ts';
 import { CONTINUE_IN_PLACE } from '../../domain/migration/progress/unfinished.ts';
 import { erlangData, erlangProbe, parseAnswer } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { CLOSING_PROGRAM } from './closing-program.ts';
 import type { Conversion } from './plan.ts';
 import { REPLACE_PROGRAM } from './replace-program.ts';
 import { STAGING_PROGRAM } from './staging-program.ts';

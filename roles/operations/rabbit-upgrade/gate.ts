@@ -1,4 +1,5 @@
 import { type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
+import { noMigrationInPlace } from '../../domain/migration/progress/unfinished.ts';
 import { erlangAfter } from '../../domain/rabbitmq/install/erlang.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
 import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
@@ -12,16 +13,18 @@ export function canUpgrade(packageName: string, version: string | undefined): Ga
   return {
     name: 'the upgrade to the new version is possible',
     at: ['before'],
-    async check({ playHosts, query }) {
-      const [checked, flags, usage] = await Promise.all([
+    async check(context) {
+      const { playHosts, query } = context;
+      const [checked, flags, usage, migrating] = await Promise.all([
         Promise.all(playHosts.map((host) => checkHost({ query }, host, packageName, version))),
         query(playHosts, askFlags),
         query(
           playHosts.filter((host) => !host.setting(joinSettings, 'rabbit_allow_refused_clients')),
           askUsage,
         ),
+        noMigrationInPlace.check(context),
       ]);
-      const reasons = checked.flatMap(({ problem }) => problem ?? []);
+      const reasons = [...migrating, ...checked.flatMap(({ problem }) => problem ?? [])];
       const next = checked.findLast(({ target }) => target !== undefined)?.target;
       const known = [...flags.values()].find((each) => each !== undefined);
       if (next === undefined || known === undefined) return reasons;

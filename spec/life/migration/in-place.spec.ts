@@ -9,21 +9,36 @@ import { INVENTORY, lab, on, type Played, play, tasksWith, troubles, until } fro
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
 import { killedRun } from './support/kills.ts';
 import type { Ledger } from './support/model.ts';
-import { assertNothingLost, createVhosts, inBroker, RUNS, SCALE, summary, underWorkload } from './support/workload.ts';
+import {
+  assertNothingLost,
+  createVhosts,
+  inBroker,
+  RUNS,
+  SCALE,
+  summary,
+  underWorkload,
+} from './support/workload.ts';
 
 const [FIRST] = BROKERS;
 const [OLD, NEW] = ['3.13.7', '4.1.3'];
 const WORKLOAD = { ...SCALE, hostname: '192.0.2.13', port: 5672 };
 
-const reports = ({ events }: Played) => events.flatMap((each) => (each.type === 'report' ? each.text : [])).join('\n');
+const reports = ({ events }: Played) =>
+  events.flatMap((each) => (each.type === 'report' ? each.text : [])).join('\n');
 const queuesOfType = (type: string) =>
-  inBroker(FIRST, `length([Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_${type}_queue]).`);
+  inBroker(
+    FIRST,
+    `length([Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_${type}_queue]).`,
+  );
 
 /** While one virtual host was closed, the others confirmed messages. */
 function assertOthersWorked({ traffic }: Ledger): void {
   for (const { vhost, pause } of traffic) {
     for (const other of traffic.filter((each) => each.vhost !== vhost))
-      assert.ok(other.confirms.some((at) => at > pause.from && at < pause.to), `${other.vhost} beside ${vhost}`);
+      assert.ok(
+        other.confirms.some((at) => at > pause.from && at < pause.to),
+        `${other.vhost} beside ${vhost}`,
+      );
   }
 }
 
@@ -50,7 +65,12 @@ describe('migrate-queues.ts on real brokers', function () {
       rabbit_source: await brokerRelease(version, folder),
       rabbit_entities_queues: [{ name: 'declared', type: 'classic', arguments: { 'x-queue-mode': 'lazy' } }],
       rabbit_entities_policies: [
-        { name: 'own', pattern: '^declared$', priority: 9, definition: { 'ha-mode': 'all', 'message-ttl': 60000 } },
+        {
+          name: 'own',
+          pattern: '^declared$',
+          priority: 9,
+          definition: { 'ha-mode': 'all', 'message-ttl': 60000 },
+        },
       ],
     });
     writeFileSync(inventory, stringify({ all: { ...all, children: { brokers, proxies: {} } } }));
@@ -74,7 +94,10 @@ describe('migrate-queues.ts on real brokers', function () {
     const refused = await run('migrate-queues');
     assert.match(troubles(refused), /x-max-priority 5.*--accept urgent/);
     assert.deepEqual(tasksWith('changed', refused), []);
-    assert.match(reports(await succeeds('migrate-queues', '--check', '--accept', 'urgent')), /estimated pause/);
+    assert.match(
+      reports(await succeeds('migrate-queues', '--check', '--accept', 'urgent')),
+      /estimated pause/,
+    );
     assert.equal(await queuesOfType('quorum'), '0');
   });
 
@@ -91,7 +114,13 @@ describe('migrate-queues.ts on real brokers', function () {
         await killedRun({ ...kill, at: /"type"/, within: 3000 + SCALE.backlog / 2 });
         result = reports(await succeeds('migrate-queues', ...args));
       });
-      console.log(`      ${summary(ledger)}\n${result.split('\n').filter((line) => /closed for|were moved|^estimated/.test(line)).join('\n').replaceAll(/^/gm, '      ')}`);
+      console.log(
+        `      ${summary(ledger)}\n${result
+          .split('\n')
+          .filter((line) => /closed for|were moved|^estimated/.test(line))
+          .join('\n')
+          .replaceAll(/^/gm, '      ')}`,
+      );
       assertNothingLost(ledger, SCALE);
       assert.deepEqual(ledger.reordered, []);
       assertOthersWorked(ledger);
@@ -119,7 +148,8 @@ describe('migrate-queues.ts on real brokers', function () {
   [] -> rabbit_disk_monitor:set_disk_free_limit(1 bsl 60); _ when N > 0 -> timer:sleep(10), Wait(N - 1) end end)(30000) end), ok.`,
       );
       const cut = run('migrate-queues');
-      const shovels = () => inBroker(FIRST, 'length(rabbit_runtime_parameters:list_component(<<"shovel">>)).');
+      const shovels = () =>
+        inBroker(FIRST, 'length(rabbit_runtime_parameters:list_component(<<"shovel">>)).');
       assert.notEqual(await until(shovels, (count) => count !== '0', 240), '0');
       await lab('kill', FIRST);
       assert.match(JSON.stringify((await cut).events), /the virtual host cut is closed: .*--open/);

@@ -9,7 +9,9 @@ import { absent, type Entity } from './entity.ts';
 export function parameter(wanted: Parameter): Entity {
   const now = ({ parameters }: Entities) => parameters.find((each) => isThat(each, wanted));
   const isOutdated = (state: Entities) =>
-    wanted.component === 'operator_policy' && isOnlyForClassic(wanted.value) && isMigrated(state, wanted.vhost);
+    wanted.component === 'operator_policy' &&
+    isOnlyForClassic(wanted.value) &&
+    isMigrated(state, wanted.vhost);
   return {
     title: `parameter ${wanted.component} ${wanted.name} on ${wanted.vhost}`,
     claims: {
@@ -128,7 +130,8 @@ export function definedPolicy(wanted: DefinedPolicy): Entity {
 function isOnlyForClassic(policy: unknown): boolean {
   const { definition, 'apply-to': to } = Object(policy);
   return Object.keys(Object(definition)).some(
-    (key) => key.startsWith('ha-') || (to !== 'classic_queues' && /^queue-(mode|master-locator|version)$/.test(key)),
+    (key) =>
+      key.startsWith('ha-') || (to !== 'classic_queues' && /^queue-(mode|master-locator|version)$/.test(key)),
   );
 }
 

@@ -19,7 +19,11 @@ export class Book {
   }
 }
 
-async function withChannel(spec: WorkloadSpec, vhost: string, use: (channel: ConfirmChannel) => Promise<void>) {
+async function withChannel(
+  spec: WorkloadSpec,
+  vhost: string,
+  use: (channel: ConfirmChannel) => Promise<void>,
+) {
   const { hostname, port, username, password } = spec;
   const model = await connect({ hostname, port, username, password, vhost: encodeURIComponent(vhost) });
   await use(await model.createConfirmChannel());
@@ -95,7 +99,8 @@ export function drain(spec: WorkloadSpec, vhost: string, book: Book): Promise<vo
         const number = Number(text.split(' ')[1]);
         if (number < highest && !book.deliveries.has(text)) book.reordered.add(queue);
         highest = Math.max(highest, number);
-        if (!text.startsWith(`${queue} `) || !isIntact(message, queue, number, spec.username)) book.altered += 1;
+        if (!text.startsWith(`${queue} `) || !isIntact(message, queue, number, spec.username))
+          book.altered += 1;
         book.exchanges.add(message.fields.exchange);
         take(message, text);
       });
@@ -108,7 +113,12 @@ export function drain(spec: WorkloadSpec, vhost: string, book: Book): Promise<vo
   });
 }
 
-function isIntact({ fields, properties }: ConsumeMessage, queue: string, number: number, user: string): boolean {
+function isIntact(
+  { fields, properties }: ConsumeMessage,
+  queue: string,
+  number: number,
+  user: string,
+): boolean {
   const { messageId, userId, headers, deliveryMode } = properties;
   return (
     fields.routingKey === routeOf(queue, number)[1] &&

@@ -27,7 +27,15 @@ function start(vhost: string, book: Book) {
     book.confirmed.add(messageText('run', 'proof', event[3]));
     seen.confirms.push(event[1]);
   };
-  const queue = { kind: 'proof', vhost, name: 'proof', type: 'classic', durable: true, control: false, consumed: true } as const;
+  const queue = {
+    kind: 'proof',
+    vhost,
+    name: 'proof',
+    type: 'classic',
+    durable: true,
+    control: false,
+    consumed: true,
+  } as const;
   const own = { ...spec, run: 'run', queues: [queue], publishers: 1, rate: 20, atMost: AT_MOST };
   const clients = [new Publisher(own, queue, 'proof', record), new Consumer(own, queue, record)];
   const pika = spawn('/usr/bin/python3', [spec.pika], { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -61,7 +69,8 @@ const all = await Promise.all(
 /** Waits until each publisher has got further confirms. */
 async function working(): Promise<void> {
   const before = all.map(({ seen }) => ({ seen, proof: seen.confirms.length, pika: seen.pika }));
-  const idle = () => before.some(({ seen, proof, pika }) => seen.confirms.length < proof + 5 || seen.pika < pika + 5);
+  const idle = () =>
+    before.some(({ seen, proof, pika }) => seen.confirms.length < proof + 5 || seen.pika < pika + 5);
   for (let round = 0; idle(); round += 1) {
     if (round > 1200) throw new Error(`a client gets no confirms: ${[...refusals]}`);
     await sleep(100);

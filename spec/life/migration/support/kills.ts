@@ -30,7 +30,8 @@ export async function killedRun({ playbook, inventory, args = [], hosts, at, wit
   );
   clearTimeout(timer);
   if (code === 0) return undefined;
-  if (code !== null) throw new Error(`${playbook} failed before it was killed:\n${stdout.slice(-4000)}${stderr}`);
+  if (code !== null)
+    throw new Error(`${playbook} failed before it was killed:\n${stdout.slice(-4000)}${stderr}`);
   await scriptsEnded(hosts);
   return stdout.trim().split('\n').at(-1) ?? '';
 }

@@ -56,7 +56,14 @@ export async function underWorkload(
 ): Promise<Ledger> {
   await getPika();
   const pika = join(packageRoot, 'spec/life/migration/support/pika_client.py');
-  const spec: WorkloadSpec = { ...scale, hostname, port, username: 'admin', password: 'lab-admin-password', pika };
+  const spec: WorkloadSpec = {
+    ...scale,
+    hostname,
+    port,
+    username: 'admin',
+    password: 'lab-admin-password',
+    pika,
+  };
   let onLine: (line: string) => void = () => {};
   const ready = new Promise<string>((resolve) => {
     onLine = resolve;
@@ -84,14 +91,19 @@ export async function underWorkload(
 /** No confirmed message is lost or altered, and no broker refused a declaration. */
 export function assertNothingLost(ledger: Ledger, { backlog }: Scale): void {
   const { confirmed, confirmedToPika, lostExamples, altered, refusals } = ledger;
-  assert.deepEqual({ lostExamples, altered, refusals }, { lostExamples: [], altered: 0, refusals: [] }, summary(ledger));
+  assert.deepEqual(
+    { lostExamples, altered, refusals },
+    { lostExamples: [], altered: 0, refusals: [] },
+    summary(ledger),
+  );
   assert.ok(confirmed > backlog && confirmedToPika > 0, summary(ledger));
 }
 
 /** The figures in one line. */
 export function summary({ confirmed, lost, duplicates, reordered, traffic }: Ledger): string {
   const pauses = traffic.map(
-    ({ vhost, pause, reconnects }) => `${vhost} ${((pause.to - pause.from) / 1000).toFixed(1)} s (${reconnects} reconnects)`,
+    ({ vhost, pause, reconnects }) =>
+      `${vhost} ${((pause.to - pause.from) / 1000).toFixed(1)} s (${reconnects} reconnects)`,
   );
   return `${confirmed} confirmed, ${lost} lost, ${duplicates} duplicates, ${reordered.length} queues reordered; pauses: ${pauses.join(', ')}`;
 }
