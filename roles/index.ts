@@ -3,6 +3,7 @@ import * as haPolicy from './ha-policy/index.ts';
 import * as haproxyBuild from './haproxy-build/index.ts';
 import * as keepalivedBuild from './keepalived-build/index.ts';
 import * as proxyLeave from './operations/proxy-leave/index.ts';
+import * as rabbitBlueGreen from './operations/rabbit-blue-green/index.ts';
 import * as rabbitForget from './operations/rabbit-forget/index.ts';
 import * as rabbitGrow from './operations/rabbit-grow/index.ts';
 import * as rabbitLeave from './operations/rabbit-leave/index.ts';
@@ -31,6 +32,7 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/roles/rabbit-join': rabbitJoin,
   'ts-play/roles/rabbit-status': rabbitStatus,
   'ts-play/operations/proxy-leave': proxyLeave,
+  'ts-play/operations/rabbit-blue-green': rabbitBlueGreen,
   'ts-play/operations/rabbit-forget': rabbitForget,
   'ts-play/operations/rabbit-grow': rabbitGrow,
   'ts-play/operations/rabbit-leave': rabbitLeave,

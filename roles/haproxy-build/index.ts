@@ -4,7 +4,9 @@ import { provide } from '../domain/build/provide.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
 import { UNIT } from '../domain/haproxy/paths.ts';
 import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
+import { switchedTo } from '../domain/haproxy/tasks/held.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
+import { noSwitch } from '../domain/migration/progress/switch.ts';
 import { openFirewalls } from '../domain/protection/gate.ts';
 import { haproxyNeeds } from '../domain/protection/proxies.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
@@ -15,7 +17,7 @@ import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } f
 import { lintHaproxy } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { haproxyOrigin } from './recipe.ts';
-import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
+import { accountTasks, configTask, handlers, serviceTasks, unitTasks } from './tasks.ts';
 import { validateHaproxy } from './validate.ts';
 
 export { sessionsQuestion } from '../deprecated/sessions.ts';
@@ -31,7 +33,12 @@ export const haproxyBuild = defineRole({
   appliesTo: managesHaproxy,
   validate: validateHaproxy,
   lint: lintHaproxy,
-  gates: [ownFiles, ownConfig, openFirewalls('HAProxy', haproxyNeeds, managesHaproxy)],
+  gates: [
+    ownFiles,
+    ownConfig,
+    openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
+    noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
+  ],
   steps: [
     (context) => build.make(context),
     async (context) => {
@@ -88,4 +95,24 @@ export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
   description: 'Updates the proxies that have HAProxy already.',
   steps: haproxyBuild.definition.steps.map(onExisting),
+});
+
+/**
+ * Only haproxy.cfg, for the operation rabbit-blue-green: it names the group of the backends, and reloads the proxies when all of them
+ * have the file.
+ */
+export const haproxySwitch = defineRole({
+  ...haproxySettings,
+  description: 'Writes the configuration for another cluster.',
+  appliesTo: managesHaproxy,
+  steps: [
+    async (context) => {
+      const group = await context.received(switchedTo, () => undefined);
+      if (group === undefined) return () => [];
+      const versioned = await versionedVars(context);
+      return ({ name, vars }) => [
+        configTask(versioned.get(name) ?? vars, context.group(group), positionOf(name, context.playHosts)),
+      ];
+    },
+  ],
 });

@@ -134,20 +134,29 @@ export function serviceTasks(
       { notify: reload, tags },
     ),
     ...secretTasks(vars),
-    file(
-      {
-        path: CONFIG,
-        content: haproxyConfig(vars, backends, position),
-        ...PUBLIC,
-        ...keepForeign,
-        validate: (candidate) => sh`${keepLoaded}
-${haproxy} -c -f ${candidate} -f ${USERS}`,
-      },
-      { notify: reload, tags },
-    ),
+    configTask(vars, backends, position, reload),
     ...leftoverTasks(vars),
     service({ name: 'haproxy', state: 'started', enabled: true }, { tags: ['service'] }),
   ];
+}
+
+export function configTask(
+  vars: HaproxyVars,
+  backends: readonly HostView[],
+  position: number,
+  notify?: Handler,
+): Task {
+  return file(
+    {
+      path: CONFIG,
+      content: haproxyConfig(vars, backends, position),
+      ...PUBLIC,
+      ...keepForeign,
+      validate: (candidate) => sh`${keepLoaded}
+${program(vars)} -c -f ${candidate} -f ${USERS}`,
+    },
+    { ...(notify && { notify }), tags },
+  );
 }
 
 /** Separate files for secrets. They are written before the configuration that refers to them. */

@@ -16,6 +16,7 @@ import {
   topicPermission,
   topicPermissionAbsent,
 } from '../domain/rabbitmq/entities/permission.ts';
+import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import {
   binding,
   bindingAbsent,
@@ -30,7 +31,7 @@ import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
 import { featureFlags } from './feature-flags.ts';
-import { entitiesOfFile, type IsTaken } from './files.ts';
+import { entitiesOfFile } from './files.ts';
 
 /** What a run adds to the variables. */
 export interface Circumstances extends Pick<StepContext<Vars>, 'earlierPlan'> {

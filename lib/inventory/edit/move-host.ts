@@ -8,6 +8,7 @@ import type { Inventory } from '../inventory.ts';
 import { draftOf, inventoryOf, type Parts, partsOf, withPart } from '../parts.ts';
 import { type Part, textPart } from '../sources/formats.ts';
 import { inPlaybook } from '../vars/templates.ts';
+import type { HostMove } from './host-move.ts';
 import { movedInIni } from './move-in-ini.ts';
 import { movedInYaml } from './move-in-yaml.ts';
 
@@ -24,13 +25,7 @@ export interface InventoryEdit {
   readonly byHand?: readonly string[];
 }
 
-/** Between which groups {@link moveHost} moves a host. */
-export interface HostMove {
-  readonly from: string;
-  readonly to?: string | undefined;
-  /** If no file can be edited, move the host for this run, and leave the file to the user. */
-  readonly orByHand?: boolean;
-}
+export type { HostMove };
 
 /**
  * Moves a host with its variables from one group's own hosts to the end of another's, in YAML or INI; without `to` it only
@@ -63,7 +58,9 @@ export function moveHost(given: Inventory | InventoryEdit, host: string, move: H
   const advice =
     to === undefined
       ? `remove ${host} from the group ${source}`
-      : `move ${host} from the group ${source} to the group ${to}`;
+      : move.stays
+        ? `add ${host} to the group ${to}`
+        : `move ${host} from the group ${source} to the group ${to}`;
   if (!move.orByHand) {
     throw inputError(`can't move ${host} between groups: ${whyNot(home, move)}`, {
       where: place,
@@ -89,7 +86,7 @@ function edited(
   start: InventoryEdit,
   made: Parts,
   host: string,
-  { from, to }: HostMove,
+  move: HostMove,
 ): InventoryEdit | undefined {
   if (kind !== 'YAML' && kind !== 'INI') return undefined;
   const before = readFileSync(file, 'utf8');
@@ -97,8 +94,7 @@ function edited(
   const text = (kind === 'YAML' ? movedInYaml : movedInIni)(
     file === start.file ? start.text : before,
     host,
-    from,
-    to,
+    move,
   );
   if (text === undefined) return undefined;
   const patch = text === before ? '' : unifiedDiff({ before, after: text, path: file });
@@ -128,7 +124,8 @@ function isMoved(inventory: Inventory, host: string, move: HostMove): boolean {
 }
 
 /** The groups by which the host is in `from`: that group itself, and those below it. No host can leave `all`. */
-function groupsListing({ tree }: Inventory, host: string, { from, to }: HostMove): readonly string[] {
+function groupsListing({ tree }: Inventory, host: string, { from, to, stays }: HostMove): readonly string[] {
+  if (stays) return [];
   const below = new Set([from]);
   if (from !== 'all')
     for (const group of below)

@@ -1,18 +1,52 @@
-import { type Document, isMap, isScalar, type Pair, parseDocument, YAMLMap } from 'yaml';
+import { type Document, isMap, isScalar, type Pair, parseDocument, stringify, YAMLMap } from 'yaml';
+import type { HostMove } from './host-move.ts';
+
+const parsed = (text: string) => parseDocument(text, { version: '1.2', merge: true, uniqueKeys: false });
 
 /** The text with the host in the other group; undefined if the host has no entry of its own in `from`, or `to` has no `hosts`. */
-export function movedInYaml(
-  text: string,
-  host: string,
-  from: string,
-  to: string | undefined,
-): string | undefined {
-  const doc = parseDocument(text, { version: '1.2', merge: true, uniqueKeys: false });
+export function movedInYaml(given: string, host: string, move: HostMove): string | undefined {
+  const { from, to } = move;
+  const text = move.addsGroup && to !== undefined ? withGroup(given, to, from) : given;
+  const doc = parsed(text);
   const source = hostsOf(doc.contents, from);
   const target = to === undefined ? undefined : hostsOf(doc.contents, to);
+  if (move.stays) return target && withEntry(text, doc, target, host, null);
   const pair = source && pairOf(source, host);
   if (pair === undefined || (to !== undefined && target === undefined)) return undefined;
   return moved(text, { doc, pair, source, target: target && pairOf(target, host) ? undefined : target });
+}
+
+/** Adds an empty group to the map that has the hosts of `beside`, unless the group exists. */
+function withGroup(text: string, group: string, beside: string): string {
+  const doc = parsed(text);
+  const [parent] = mapsWith(doc.contents, beside).filter((map) => {
+    const value = pairOf(map, beside)?.value;
+    return isMap(value) && value.has('hosts');
+  });
+  if (parent === undefined || mapsWith(doc.contents, group).length > 0) return text;
+  return withEntry(text, doc, parent, group, { hosts: null });
+}
+
+/** The maps of groups that have this one. */
+function mapsWith(node: unknown, group: string): readonly YAMLMap[] {
+  if (!isMap(node)) return [];
+  const below = node.items.filter((item) => !['hosts', 'vars'].includes(keyOf(item) ?? ''));
+  return [...(pairOf(node, group) ? [node] : []), ...below.flatMap(({ value }) => mapsWith(value, group))];
+}
+
+/** Adds an entry at the end of a map. */
+function withEntry(text: string, doc: Document, map: YAMLMap, key: string, value: object | null): string {
+  const last = map.items.at(-1);
+  const above = last ?? bareKeys.get(map);
+  if (map.flow || above === undefined) {
+    map.set(key, doc.createNode(value));
+    return doc.toString({ lineWidth: 0, flowCollectionPadding: false });
+  }
+  const { end } = linesOf(text, above);
+  const entry = stringify({ [key]: value }, { nullStr: '', version: '1.1' });
+  const added = indented(entry, columnOf(text, above) + (last ? 0 : 2));
+  const lines = text.includes('\r\n') ? added.replaceAll('\n', '\r\n') : added;
+  return `${text.slice(0, end)}${text[end - 1] === '\n' ? '' : '\n'}${lines}${text.slice(end)}`;
 }
 
 /** The lines `hosts:` that have nothing under them, by the maps that stand in for their values. */

@@ -36,7 +36,7 @@ Run = fun(#{<<"id">> := Id, <<"bases">> := Pairs, <<"queues">> := Queues}) ->
   Items = [{V, Name, V, Name, []} || [V, Name] <- Queues],
   Pass = fun
     Again(0) -> Fail(["messages keep arriving in", [[" ", Called(V, Name), ";"] || [V, Name] <- Queues, Count(V, Name) > 0], " a client or a shovel still publishes to this cluster"]);
-    Again(Left) -> Move(Id, lists:map(fun list_to_tuple/1, Pairs), Items) =:= 0 orelse Again(Left - 1)
+    Again(Left) -> Move(Id, lists:map(fun erlang:list_to_tuple/1, Pairs), Items) =:= 0 orelse Again(Left - 1)
   end,
   Pass(${PASSES})
 end`;

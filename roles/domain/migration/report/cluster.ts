@@ -147,7 +147,7 @@ function ofNewCluster(survey: Survey, target: Target): readonly Matter[] {
         blocker(
           'link',
           `this ${component} runs inside the old cluster, and its addresses may mean that cluster`,
-          'check its URIs; if you accept this, it is removed there after the switch, and starts on the new cluster',
+          'remove it now and set it again afterwards; if you accept this, it runs there until the switch, and then on the new cluster',
         ),
       ),
       vhost,

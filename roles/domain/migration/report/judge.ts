@@ -11,7 +11,14 @@ import {
 } from './model.ts';
 import { pausesOf } from './pause.ts';
 import { type Policies, rewritePolicies } from './policies.ts';
-import { overflowBlocker, planQueue, queueRemarks, rejectsToDlx, whyClassic } from './queues.ts';
+import {
+  expiryRemarks,
+  overflowBlocker,
+  planQueue,
+  queueRemarks,
+  rejectsToDlx,
+  whyClassic,
+} from './queues.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
 
 /** Decides what a migration does with each queue, policy and virtual host, and what each queue and client will notice. */
@@ -38,6 +45,8 @@ export function judge(survey: Survey, target: Target): Judgement {
     .filter(({ vhost }) => moves(vhost))
     .sort((a, b) => a.vhost.localeCompare(b.vhost) || a.name.localeCompare(b.name))
     .map((queue) => planQueue(queue, wouldConvert(queue) && !rejectsToDlx(queue), target));
+  const pauses = pausesOf(queues, target);
+  const pauseOf = (name: string) => pauses.find(({ vhost = name }) => vhost === name)?.seconds ?? 0;
   const subjects: readonly Judged[] = [
     ...judgeCluster(survey, queues, target, after),
     ...queues.map((planned) => {
@@ -49,6 +58,7 @@ export function judge(survey: Survey, target: Target): Judgement {
         remarks: [
           ...(wouldConvert(queue) && !converts ? [overflowBlocker] : []),
           ...queueRemarks(planned, survey, target, after),
+          ...expiryRemarks(planned, pauseOf(queue.vhost)),
         ],
       };
     }),
@@ -72,7 +82,7 @@ export function judge(survey: Survey, target: Target): Judgement {
         vhost: name,
         type: staying.some(({ queue }) => queue.vhost === name) ? 'classic' : 'quorum',
       })),
-    pauses: pausesOf(queues, target),
+    pauses,
     unusedAccept: target.accept.filter((name) => named(blocked, name).length === 0),
     unusedClassic: target.classic.filter((name) => named(all, name).length === 0),
   };

@@ -68,6 +68,16 @@ export function queueRemarks(
   ];
 }
 
+/** Nothing uses a queue during the pause, so one with an expiry may be deleted with its messages. */
+export function expiryRemarks({ queue }: PlannedQueue, seconds: number): readonly Remark[] {
+  const expires = settingOf(queue, 'expires');
+  // Twice the estimate, which is rough.
+  if (typeof expires !== 'number' || expires > seconds * 2000 || queue.exclusive || queue.autoDelete)
+    return [];
+  const reason = `it expires after ${expires / 1000} s without use, which may happen during the pause, with its messages`;
+  return [blocker('expires', reason, 'raise its expiry, or let consumers reduce the backlog')];
+}
+
 function ofConversion({ queue, dropped }: PlannedQueue, target: Target): readonly Remark[] {
   const others = dropped.filter((key) => key !== 'x-max-priority');
   return [
@@ -163,6 +173,16 @@ function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target): readon
   const isLimited = ['max-length', 'max-length-bytes'].some((key) => settingOf(queue, key) !== undefined);
   return [
     ...tooLarge(queue, survey, target),
+    ...(queue.messages > Number(settingOf(queue, 'max-length')) ||
+    queue.bytes > Number(settingOf(queue, 'max-length-bytes'))
+      ? [
+          blocker(
+            'limit',
+            'with its unacknowledged messages it exceeds its length limit, so some would be dropped or refused',
+            'raise the limit, or let consumers catch up',
+          ),
+        ]
+      : []),
     difference(
       'exchange',
       'its moved messages keep their routing key, but consumers see the exchange ts-play.moved.QUEUE',

@@ -21,6 +21,7 @@ export function reportOf(survey: Survey, target: Target, { verdicts, pauses }: J
     count('queue', 'queues'),
     `${count('client', 'clients')}; clients that are not connected now are not checked`,
     `disk: ${free.length > 0 ? `${size(Math.min(...free))} or more can be used on each node` : 'not known yet'}`,
+    'messages that wait in a queue at the pause keep their routing key; consumers see the exchange ts-play.moved.QUEUE',
     ...pauses.map(pauseLine),
   ].join('\n');
   const { way, version } = target;

@@ -1,0 +1,23 @@
+import type { HostView } from '../../../../lib/index.ts';
+import { joinSettings } from '../settings/join.ts';
+import { claimOf } from './claim.ts';
+
+/** Whether something else manages the thing that a claim names. */
+export type IsTaken = (thing: string) => boolean;
+
+/** What the role rabbit-join manages: its administrator, guest, and the name of the cluster. */
+export function takenByJoin({ setting }: Pick<HostView, 'setting'>): IsTaken {
+  if (setting(joinSettings, 'rabbit_admin_password') === undefined) return () => false;
+  const admin = setting(joinSettings, 'rabbit_admin_user');
+  const removed = setting(joinSettings, 'rabbit_guest') === 'remove' && admin !== 'guest' ? ['guest'] : [];
+  const things = [admin, ...removed].map((name) => claimOf('user', name));
+  if (setting(joinSettings, 'rabbit_cluster_name') !== undefined)
+    things.push(claimOf('global parameter', 'cluster_name'));
+  const beginnings = removed.flatMap((name) => [
+    claimOf('permissions', name, ''),
+    claimOf('topic permissions', name, ''),
+  ]);
+  if (setting(joinSettings, 'rabbit_admin_permissions') === 'all')
+    beginnings.push(claimOf('permissions', admin, ''));
+  return (thing) => things.includes(thing) || beginnings.some((start) => thing.startsWith(start));
+}

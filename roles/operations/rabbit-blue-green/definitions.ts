@@ -1,0 +1,147 @@
+import type { HostView, Task } from '../../../lib/index.ts';
+import { MIGRATED_PARAMETER, migratedValue } from '../../domain/migration/progress/migrated.ts';
+import type { Judgement } from '../../domain/migration/report/model.ts';
+import type { Survey, SurveyedQueue } from '../../domain/migration/report/survey.ts';
+import { combined } from '../../domain/rabbitmq/entities/combined.ts';
+import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
+import { definedPolicy, globalParameter, parameter } from '../../domain/rabbitmq/entities/parameter.ts';
+import { permission, topicPermission } from '../../domain/rabbitmq/entities/permission.ts';
+import { takenByJoin } from '../../domain/rabbitmq/entities/taken-by-join.ts';
+import { binding, exchange, queue } from '../../domain/rabbitmq/entities/topology.ts';
+import { user } from '../../domain/rabbitmq/entities/user.ts';
+import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
+import type { Binding, Entities, Parameter } from '../../domain/rabbitmq/facts/entities.ts';
+import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
+
+/** The login of the shovels. It exists only during a migration. */
+export const MOVER = 'ts-play-mover';
+/** They describe one cluster, or a migration. */
+const OWN_PARAMETERS =
+  /^(internal_cluster_id|cluster_name|cluster_tags|imported_definition_hash_value|ts-play-.*)$/;
+
+/** The old cluster at one moment. */
+export interface Old {
+  readonly survey: Survey;
+  readonly entities: Entities;
+  readonly judgement: Judgement;
+}
+
+/** An entity for the new cluster. Two with the same key are equal. */
+export interface Defined {
+  readonly key: string;
+  readonly entity: Entity;
+  /** It may have gone from the new cluster by itself, because nothing uses it yet. */
+  readonly expires?: boolean;
+}
+
+const defined = <T>(make: (wanted: T) => Entity, wanted: T, expires = false): Defined => {
+  const entity = make(wanted);
+  return { key: JSON.stringify([entity.title, wanted]), entity, expires };
+};
+
+/** Shovels and federation upstreams. They start as soon as they are imported. */
+export const isLink = ({ component, name }: Parameter): boolean =>
+  ['shovel', 'federation-upstream'].includes(component) && !name.startsWith('ts-play-');
+
+/** Whether a queue outlives its clients, and can be declared by its name. */
+export const canMove = ({ exclusive, name }: SurveyedQueue): boolean =>
+  !exclusive && !name.startsWith('amq.');
+
+export const policyEntity = ({ applyTo, ...rest }: Policy): Entity =>
+  definedPolicy({ ...rest, 'apply-to': applyTo });
+
+/** Users, virtual hosts, policies and parameters, without what the inventory decides on this new broker. */
+export function settingsOf({ entities, judgement }: Old, host: HostView): readonly Defined[] {
+  const vhosts = judgement.defaultTypes.map((each) => each.vhost);
+  const isCopied = (each: { readonly user: string; readonly vhost: string }) =>
+    each.user !== MOVER && vhosts.includes(each.vhost);
+  const isTaken = takenByJoin(host);
+  const copied = [
+    ...judgement.defaultTypes.map(({ vhost: name, type }) => {
+      const { description, tags } = entities.vhosts.find((each) => each.name === name) ?? {};
+      return defined(vhost, { name, description, tags, default_queue_type: type });
+    }),
+    ...entities.users
+      .filter(({ name }) => name !== MOVER)
+      .map(({ name, tags, limits, hash, algorithm }) =>
+        defined(user, { name, tags, limits, hash: { value: hash, algorithm } }),
+      ),
+    ...entities.permissions.filter(isCopied).map((each) => defined(permission, each)),
+    ...entities.topicPermissions.filter(isCopied).map((each) => defined(topicPermission, each)),
+    ...entities.globalParameters
+      .filter(({ name }) => !OWN_PARAMETERS.test(name))
+      .map((each) => defined(globalParameter, each)),
+    defined(globalParameter, { name: MIGRATED_PARAMETER, value: migratedValue(vhosts) }),
+    ...entities.parameters
+      .filter(
+        (each) =>
+          vhosts.includes(each.vhost) &&
+          !['operator_policy', 'shovel', 'federation-upstream'].includes(each.component),
+      )
+      .map((each) => defined(parameter, each)),
+    ...judgement.policies.final.map((each) => defined(policyEntity, each)),
+    ...judgement.operatorPolicies.final.map(({ vhost: on, name, applyTo, ...rest }) =>
+      defined(parameter, {
+        vhost: on,
+        component: 'operator_policy',
+        name,
+        value: { ...rest, 'apply-to': applyTo },
+      }),
+    ),
+  ];
+  // What the role rabbit-join would add in its next run.
+  const admin = host.setting(joinSettings, 'rabbit_admin_user');
+  const granted = vhosts.map((on) => defined(permission, fullAccess(admin, on)));
+  const isOfJoin = ({ entity }: Defined) => Object.keys(entity.claims).some(isTaken);
+  return [...copied.filter((each) => !isOfJoin(each)), ...granted.filter(isOfJoin)];
+}
+
+export const fullAccess = (name: string, on: string) => ({
+  user: name,
+  vhost: on,
+  configure: '.*',
+  write: '.*',
+  read: '.*',
+});
+
+/** Exchanges, and the chosen queues with their bindings. */
+export function topologyOf(
+  { survey, judgement }: Old,
+  chosen: (queue: SurveyedQueue) => boolean,
+): readonly Defined[] {
+  const queues = judgement.queues.filter((each) => canMove(each.queue) && chosen(each.queue));
+  const expires = (each: SurveyedQueue) => 'x-expires' in each.arguments || 'expires' in each.effective;
+  const byName = new Map(queues.map((each) => [`${each.queue.vhost}\0${each.queue.name}`, each.queue]));
+  const bound = (each: Binding): readonly Defined[] => {
+    if (each.destination_type === 'exchange') return [defined(binding, each)];
+    const destination = byName.get(`${each.vhost}\0${each.destination}`);
+    return destination === undefined ? [] : [defined(binding, each, expires(destination))];
+  };
+  return [
+    ...survey.exchanges.filter(({ name }) => !name.startsWith('amq.')).map((each) => defined(exchange, each)),
+    ...queues.map(({ queue: each, arguments: table }) =>
+      defined(
+        queue,
+        {
+          vhost: each.vhost,
+          name: each.name,
+          durable: each.durable,
+          auto_delete: each.autoDelete,
+          arguments: table,
+        },
+        expires(each),
+      ),
+    ),
+    ...survey.bindings.flatMap(bound),
+  ];
+}
+
+/** One task for these entities, or none. */
+export function imported(title: string, entities: readonly Entity[]): readonly Task[] {
+  if (entities.length === 0) return [];
+  // Without claims: the roles after it may set the same things in the way of the inventory.
+  const entity = { ...combined(title, entities), claims: {} };
+  const held = askEntities([entity]);
+  return [entityTask({ entity, held: () => held }, { timeLimit: 3600 })];
+}

@@ -1,0 +1,131 @@
+import {
+  defineHandoff,
+  type InventoryEdit,
+  inventoryPlay,
+  type Play,
+  PlayError,
+  playSteps,
+} from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
+import { askMoved, tally } from '../../domain/migration/move/messages.ts';
+import { progressStored } from '../../domain/migration/progress/progress.ts';
+import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { judge } from '../../domain/migration/report/judge.ts';
+import { idOf } from '../../domain/migration/report/model.ts';
+import type { SurveyedQueue } from '../../domain/migration/report/survey.ts';
+import { parameter, parameterAbsent } from '../../domain/rabbitmq/entities/parameter.ts';
+import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { imported, isLink, topologyOf } from './definitions.ts';
+import { NEW, OLD } from './inventory.ts';
+import { movable, moverRemoved } from './mover.ts';
+import type { Params } from './params.ts';
+import { backlogMoved, disconnected } from './pause.ts';
+import { everywhere, readOld } from './prepare.ts';
+import { surveyOf, targetOf } from './report.ts';
+import { actorOf, CONTINUE, type Context, enter, namesOf, nothing, only, stageOf } from './stage.ts';
+
+/** When the last proxy has let the clients in. Missing if an earlier run did that. */
+export const admittedAt = defineHandoff<number>({
+  name: 'end of the pause',
+  from: 'blue-green.ts',
+  scope: 'run',
+});
+
+const idsOf = (queues: readonly SurveyedQueue[]) =>
+  queues.map(({ vhost, name }) => idOf({ kind: 'queue', vhost, name }));
+
+/** After the switch: moves what is left, and verifies that nothing is. */
+export function restPlay(params: Params): Play {
+  const due = (step: (context: Context) => Promise<typeof nothing>) => async (context: Context) =>
+    hasReached(await stageOf(context), 'moved') ? nothing : step(context);
+  const steps = [
+    due(async (context) => {
+      const [source, actor] = [actorOf(context, OLD), actorOf(context, NEW)];
+      if (context.check) return only([source], () => [disconnected()]);
+      const [read, now] = await Promise.all([readOld(context, source), surveyOf(context, actor)]);
+      const old = { ...read, judgement: judge(read.survey, await targetOf(context, read.survey, params)) };
+      // They have expired there, or a client has declared them here while a run was dead.
+      const present = new Set(idsOf(now.queues));
+      const missing = movable(read.survey).filter(
+        (each) => each.messages > 0 && !present.has(idsOf([each]).join()),
+      );
+      const isMissing = (queue: SurveyedQueue) => missing.includes(queue);
+      const again = missing.length > 0 ? topologyOf(old, isMissing).map(({ entity }) => entity) : [];
+      const links = read.entities.parameters.filter(isLink);
+      const tasks = [
+        disconnected(),
+        ...(links.length > 0 ? definitionsFirst(context, [source.name]) : []),
+        ...imported('queues that the new cluster lacks', again).map((task) => ({ ...task, on: actor.name })),
+        ...imported('shovels and federation upstreams', links.map(parameter)).map((task) => ({
+          ...task,
+          on: actor.name,
+        })),
+        ...imported('shovels and federation upstreams absent', links.map(parameterAbsent)),
+      ];
+      return only([source], () => tasks);
+    }),
+    due(async (context) => backlogMoved(context, await surveyOf(context, actorOf(context, OLD)), CONTINUE)),
+    due(async (context) => {
+      if (!context.check) await verify(context);
+      return enter(context, { stage: 'moved' });
+    }),
+  ];
+  return { name: 'rest', ...everywhere, roles: [playSteps('migration-rest', steps)] };
+}
+
+async function verify(context: Context): Promise<void> {
+  const progress = await stageOf(context);
+  const [survey, counts] = await Promise.all([
+    surveyOf(context, actorOf(context, OLD)),
+    context.query(context.group(OLD), askMoved(progress?.startedAt ?? '')),
+  ]);
+  const filled = survey.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
+  const left = filled.filter((each) => movable(survey).includes(each));
+  if (left.length > 0) {
+    const what = `messages still arrive on the old cluster, in ${few(idsOf(left))}`;
+    throw new PlayError({
+      kind: 'failed',
+      what,
+      next: `stop the clients that connect past the proxies, and ${CONTINUE}`,
+    });
+  }
+  if (filled.length > 0)
+    context.warn(`the messages of these queues stay on the old cluster: ${few(idsOf(filled))}`);
+  const stray = [...new Set(survey.clients.map(({ user, peer }) => `${user} from ${peer}`))];
+  if (stray.length > 0)
+    context.warn(`clients still use the old cluster, and nothing moves their messages: ${few(stray)}`);
+  const { shortfall, ...moved } = tally([...counts.values()].flatMap((each) => each ?? []));
+  if (shortfall !== undefined) context.warn(shortfall);
+  const end = await context.received(admittedAt, () => Number.NaN);
+  const pause = Math.round((end - Date.parse(progress?.details.heldAt ?? '')) / 100) / 10;
+  context.report({
+    title: 'the clients use the new cluster',
+    text: [
+      `moved: ${moved.messages} messages of ${moved.queues} queues, with ${moved.duplicates} duplicates`,
+      `pause: ${Number.isNaN(pause) ? 'ended by an earlier run' : `${pause} s`}`,
+      `The old cluster still runs, on ${namesOf(context.group(OLD)).join(', ')}. Stop it when you no longer need it.`,
+    ].join('\n'),
+    data: { ...moved, pause: Number.isNaN(pause) ? null : pause },
+  });
+}
+
+const forgotten = (name: string, hosts: string): Play => ({
+  name,
+  hosts,
+  become: true,
+  anyErrorsFatal: true,
+  tasks: [progressStored({ progress: undefined })],
+});
+
+/** For a run whose inventory describes the new cluster already. */
+export const lastPlay = (): Play => forgotten('old cluster', OLD);
+
+/** The old brokers keep the progress until the inventory has changed, so that no run with the old one sends the clients back. */
+export function finishPlays(edit: InventoryEdit, write: boolean): readonly Play[] {
+  const tidy = (context: Context) => (context.check ? nothing : only([actorOf(context, NEW)], moverRemoved));
+  return [
+    { ...forgotten('end', NEW), roles: [playSteps('migration-end', [tidy])] },
+    { ...inventoryPlay(edit, { write }), anyErrorsFatal: true },
+    ...(write && edit.byHand === undefined ? [lastPlay()] : []),
+  ];
+}

@@ -1,0 +1,85 @@
+import { defineOperation, type Play, playSteps, type RoleUse } from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
+import { askAdmission, clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
+import { SWITCH_OPERATION } from '../../domain/migration/progress/switch.ts';
+import { backPlays } from './back.ts';
+import { admittedAt, finishPlays, restPlay } from './finish.ts';
+import { NEW, PROXIES, type Replacement } from './inventory.ts';
+import { type Params, params } from './params.ts';
+import { pausePlay } from './pause.ts';
+import { beginPlay, linksPlay } from './prepare.ts';
+
+import { reportPlay } from './report.ts';
+import { namesOf, nothing } from './stage.ts';
+
+export { lastPlay } from './finish.ts';
+export { type Replacement, replaceBrokers } from './inventory.ts';
+export { definitionsCopied } from './prepare.ts';
+
+/** Ends the pause: each proxy loads its configuration for the new cluster. {@link blueGreenPlays} puts it in its place. */
+export const rabbitBlueGreen = defineOperation({
+  name: SWITCH_OPERATION,
+  description: 'Moves clients and messages to a new cluster with quorum queues, behind the same proxies.',
+  params,
+  validate(_params, hosts, { playHosts }) {
+    const left = namesOf(playHosts).filter((name) => !namesOf(hosts).includes(name));
+    if (left.length > 0) throw new Error(`all proxies must switch together: don't leave out ${few(left)}`);
+  },
+  steps: () => [
+    async ({ hosts, group, query, handOff }) => {
+      const isHeld = [...(await query(hosts, askAdmission)).values()].some(({ held }) => held);
+      handOff(admittedAt, isHeld ? 0 : Number.NaN);
+      return () => [clientsAdmitted({ hosts: namesOf(group(NEW)) })];
+    },
+    async ({ received, handOff }) => {
+      if ((await received(admittedAt)) === 0) handOff(admittedAt, Date.now());
+      return nothing;
+    },
+  ],
+});
+
+const toNew = playSteps('migration-switch', [
+  ({ handOff }) => {
+    handOff(switchedTo, NEW);
+    return nothing;
+  },
+]);
+
+/** What the playbook contributes to {@link blueGreenPlays}. */
+export interface SiteRoles {
+  /** Build the new cluster, with {@link definitionsCopied} among them. */
+  readonly brokers: readonly RoleUse[];
+  /** Write the configuration of the proxies for it, or for the old one again. */
+  readonly switch: readonly RoleUse[];
+  /** Whatever else the proxies need for it. */
+  readonly proxies: readonly RoleUse[];
+}
+
+/** All plays of the migration, for the inventory of the replacement. */
+export function blueGreenPlays(
+  given: Params & { readonly write: boolean },
+  { edit }: Replacement,
+  site: SiteRoles,
+): readonly Play[] {
+  const { write, ...own } = given;
+  if (own.back) return backPlays(true, site.switch);
+  const all = { become: true, anyErrorsFatal: true };
+  return [
+    reportPlay(own),
+    beginPlay(own),
+    { name: 'new cluster', hosts: NEW, ...all, maxFailed: 0, roles: site.brokers },
+    linksPlay(),
+    pausePlay(own),
+    // No proxy reloads unless all have the new file.
+    {
+      name: 'switch',
+      hosts: PROXIES,
+      ...all,
+      maxFailed: 0,
+      roles: [toNew, ...site.switch, rabbitBlueGreen(own), ...site.proxies],
+    },
+    ...backPlays(false, site.switch),
+    restPlay(own),
+    ...finishPlays(edit, write),
+  ];
+}

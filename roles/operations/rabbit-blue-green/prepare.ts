@@ -1,0 +1,175 @@
+import {
+  defineHandoff,
+  type HostView,
+  type Play,
+  PlayError,
+  playSteps,
+  type RoleUse,
+} from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
+import { shovelReady, stopMoves } from '../../domain/migration/move/messages.ts';
+import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { judge } from '../../domain/migration/report/judge.ts';
+import { idOf, type Target } from '../../domain/migration/report/model.ts';
+import { blockersOf } from '../../domain/migration/report/render.ts';
+import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
+import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
+import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
+import { plugins } from '../../domain/rabbitmq/tasks/plugins.ts';
+import {
+  type Defined,
+  imported,
+  MOVER,
+  type Old,
+  policyEntity,
+  settingsOf,
+  topologyOf,
+} from './definitions.ts';
+import { NEW, OLD, PROXIES } from './inventory.ts';
+import { destinationOf, linksTried, moverAdded } from './mover.ts';
+import type { Params } from './params.ts';
+import { refuseUnreachable } from './proxies.ts';
+import { surveyOf, targetOf } from './report.ts';
+import { actorOf, CONTINUE_OR_BACK, type Context, enter, nothing, only, stageOf } from './stage.ts';
+
+/** A play on the hosts of both clusters and the proxies. No step begins after one has failed. */
+export const everywhere = { hosts: `${OLD},${NEW},${PROXIES}`, become: true, maxFailed: 0 } as const;
+
+/** What this run has imported before the pause. */
+export const prepared = defineHandoff<{
+  readonly old: Old;
+  readonly target: Target;
+  readonly defined: readonly Defined[];
+}>({
+  name: 'imported definitions',
+  from: 'blue-green.ts',
+  scope: 'run',
+});
+
+export async function readOld(context: Context, host: HostView): Promise<Pick<Old, 'survey' | 'entities'>> {
+  const [survey, answers] = await Promise.all([
+    surveyOf(context, host),
+    context.query([host], askEntities([])),
+  ]);
+  const entities = answers.get(host.name);
+  if (entities !== undefined) return { survey, entities };
+  throw new PlayError({
+    kind: 'failed',
+    what: `the definitions on ${host.name} could not be read`,
+    next: CONTINUE_OR_BACK,
+  });
+}
+
+/** Records that the migration has begun, and ends the shovels of a killed run, whose password nobody knows any more. */
+export function beginPlay({ classic }: Params): Play {
+  const begin = async (context: Context) => {
+    const progress = await stageOf(context);
+    if (hasReached(progress, 'moved')) return nothing;
+    const kept = [...new Set([...classic, ...(progress?.details.classic ?? [])])];
+    const stored = await enter(context, { stage: progress?.details.stage ?? 'preparing', classic: kept });
+    const old = only(context.group(OLD), () => [
+      shovelReady(),
+      ...(progress ? stopMoves(CONTINUE_OR_BACK) : []),
+    ]);
+    // A killed run may have been moving messages back.
+    const running = await context.query(progress ? context.group(NEW) : [], askSurvey);
+    const back = context.group(NEW).filter(({ name }) => running.get(name) !== undefined);
+    const fresh = only(back, () => stopMoves(CONTINUE_OR_BACK));
+    return (host: Parameters<typeof stored>[0]) => [...stored(host), ...old(host), ...fresh(host)];
+  };
+  return { name: 'begin', ...everywhere, roles: [playSteps('migration-begin', [begin])] };
+}
+
+/** Copies the definitions to the new cluster. For its play, after the role rabbit-join and before the policy of the inventory. */
+export function definitionsCopied(params: Params): RoleUse {
+  return playSteps('migration-definitions', [
+    async (context) => {
+      const [first] = context.group(OLD);
+      if (first === undefined || hasReached(await stageOf(context), 'switching')) return nothing;
+      const { survey } = await readOld(context, first);
+      const { plugins: known } = await targetOf(context, survey, params);
+      // With the shovel, for the way back.
+      const names = [...new Set([...survey.plugins.enabled, 'rabbitmq_shovel'])];
+      const wanted = names.filter((name) => known?.available.includes(name) ?? true);
+      return () => [plugins({ names: wanted })];
+    },
+    async (context) => {
+      const progress = await stageOf(context);
+      const [first] = context.group(OLD);
+      if (first === undefined || hasReached(progress, 'switching')) return nothing;
+      const actor = actorOf(context, NEW);
+      const read = await readOld(context, first);
+      const target = await targetOf(context, read.survey, params);
+      const old = { ...read, judgement: judge(read.survey, target) };
+      const blockers = hasReached(progress, 'holding') || context.check ? [] : blockersOf(old.judgement);
+      if (blockers.length > 0) throw blocked(blockers);
+      // Auto-delete queues go with their consumers. The others follow in the pause.
+      const defined = [...settingsOf(old, actor), ...topologyOf(old, ({ autoDelete }) => !autoDelete)];
+      context.handOff(prepared, { old, target, defined });
+      const now = (await context.query([actor], askSurvey)).get(actor.name);
+      if (now === undefined && context.check) return nothing;
+      const users = (await context.query([actor], askEntities([]))).get(actor.name)?.users ?? [];
+      const extra = now && !context.check ? leftovers({ survey: now, users }, old) : [];
+      if (extra.length > 0)
+        context.warn(`the new cluster keeps what the old one does not have: ${few(extra)}`);
+      // Before the queues, which get their members from them. The role ha-policy completes them.
+      const own = (target.policies ?? []).filter(
+        ({ vhost, name }) =>
+          read.survey.vhosts.some((each) => each.name === vhost) &&
+          !now?.policies.some((each) => each.vhost === vhost && each.name === name),
+      );
+      const all = [...own.map(policyEntity), ...defined.map(({ entity }) => entity)];
+      return only([actor], () => imported('the definitions of the old cluster', all));
+    },
+  ]);
+}
+
+function blocked(blockers: readonly string[]): PlayError {
+  const what = 'something blocks the migration now that the new cluster runs; clients stay on the old one';
+  return new PlayError({ kind: 'failed', what, why: blockers.join('\n'), next: CONTINUE_OR_BACK });
+}
+
+/** What an earlier attempt has imported, and was removed from the old cluster since. */
+function leftovers(
+  { survey, users }: { readonly survey: Survey } & Pick<Entities, 'users'>,
+  old: Old,
+): readonly string[] {
+  const titles = ({ queues, bindings }: Survey, logins: Entities['users']) => [
+    ...logins.filter(({ name }) => ![MOVER, 'guest'].includes(name)).map(({ name }) => `user ${name}`),
+    ...queues.map(({ vhost, name }) => `queue ${idOf({ kind: 'queue', vhost, name })}`),
+    ...bindings.map(
+      (each) => `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
+    ),
+  ];
+  const known = new Set(titles(old.survey, old.entities.users));
+  return titles(survey, users).filter((title) => !known.has(title));
+}
+
+/** Gives the shovels their login, and tries it. */
+export function linksPlay(): Play {
+  const withVhosts =
+    (layout: (context: Context, vhosts: readonly string[]) => Promise<typeof nothing>) =>
+    async (context: Context) => {
+      if (hasReached(await stageOf(context), 'moved')) return nothing;
+      const { vhosts } = await surveyOf(context, actorOf(context, context.check ? OLD : NEW));
+      return layout(
+        context,
+        vhosts.map(({ name }) => name),
+      );
+    };
+  const steps = [
+    withVhosts(async (context, vhosts) => {
+      const actor = actorOf(context, NEW);
+      if (context.check && (await context.query([actor], askSurvey)).get(actor.name) === undefined)
+        return nothing;
+      const tasks = await moverAdded(context, vhosts);
+      return only([actor], () => tasks);
+    }),
+    withVhosts(async (context, vhosts) => {
+      if (!context.check) await refuseUnreachable(context);
+      const to = await destinationOf(context, context.group(NEW));
+      return only([actorOf(context, OLD)], () => linksTried(to, vhosts));
+    }),
+  ];
+  return { name: 'shovels', ...everywhere, roles: [playSteps('migration-shovels', steps)] };
+}

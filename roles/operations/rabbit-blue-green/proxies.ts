@@ -1,0 +1,56 @@
+import { action, defineFact, type HostView, lines, PlayError, sh, type Task } from '../../../lib/index.ts';
+import { clientAddress } from '../../domain/haproxy/client-address.ts';
+import { askGreetings, missingGreeting } from '../../domain/haproxy/facts/greeting.ts';
+import { BACKEND, serverName } from '../../domain/haproxy/names.ts';
+import { haproxySettings } from '../../domain/haproxy/settings.ts';
+import { askFunction } from '../../domain/haproxy/socket.ts';
+import { type Admission, askAdmission, clientsHeld } from '../../domain/haproxy/tasks/held.ts';
+import { NEW, PROXIES } from './inventory.ts';
+import { CONTINUE_OR_BACK, type Reading } from './stage.ts';
+
+const askRunning = defineFact<Admission | undefined>({
+  ...askAdmission,
+  parse: (reply) => (reply.code === 0 ? askAdmission.parse(reply) : undefined),
+});
+
+/** The cluster to which each running HAProxy sends clients. */
+export async function sidesOf({ query, group }: Reading): Promise<ReadonlyMap<string, 'old' | 'new'>> {
+  const green = group(NEW).map(({ name }) => serverName(name));
+  return new Map(
+    [...(await query(group(PROXIES), askRunning))].flatMap(([proxy, running]) =>
+      running ? [[proxy, running.servers.some((name) => green.includes(name)) ? 'new' : 'old'] as const] : [],
+    ),
+  );
+}
+
+/** Ends the sessions to these brokers, as a failover would. New connections wait. */
+export function holdClients(brokers: readonly HostView[]): readonly Task[] {
+  const ends = brokers.map(
+    ({ name }) => sh`ask shutdown sessions server ${`${BACKEND}/${serverName(name)}`} >/dev/null`,
+  );
+  return [clientsHeld({}), action({ title: 'end the sessions', run: lines(askFunction, ...ends) })];
+}
+
+/** @throws PlayError unless each proxy gets an AMQP greeting from each new broker */
+export async function refuseUnreachable({ query, group }: Reading): Promise<void> {
+  const found = await Promise.all(
+    group(PROXIES).map(async (proxy) => {
+      const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
+      const endpoints = group(NEW).map((broker) => ({
+        address: clientAddress(broker),
+        port,
+        speaks: 'amqp' as const,
+      }));
+      const answers = await query([proxy], { ...askGreetings(endpoints), fresh: true });
+      return endpoints.flatMap((endpoint) =>
+        missingGreeting(endpoint, answers) ? `${proxy.name} to ${endpoint.address}:${port}` : [],
+      );
+    }),
+  );
+  if (found.flat().length === 0) return;
+  throw new PlayError({
+    kind: 'failed',
+    what: `the proxies don't reach the new brokers: ${found.flat().join(', ')}`,
+    next: `open that port to the proxies, and ${CONTINUE_OR_BACK}`,
+  });
+}

@@ -1,0 +1,216 @@
+import {
+  defineFact,
+  type Gate,
+  type HostView,
+  type Play,
+  PlayError,
+  playSteps,
+  sh,
+} from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
+import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
+import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { noBlockers, showReport } from '../../domain/migration/report/gate.ts';
+import type { Target } from '../../domain/migration/report/model.ts';
+import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
+import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
+import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
+import { wantedBroker } from '../../domain/rabbitmq/install/source.ts';
+import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
+import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
+import { configSettings } from '../../domain/rabbitmq/settings/config.ts';
+import { policySettings, type Vars } from '../../domain/rabbitmq/settings/policy.ts';
+import { varsOf } from '../../domain/vars-of.ts';
+import { NEW, OLD, PROXIES } from './inventory.ts';
+import type { Params } from './params.ts';
+import { sidesOf } from './proxies.ts';
+import { actorOf, type Context, namesOf, nothing, type Reading, stageOf } from './stage.ts';
+
+const OLDEST = { from: '3.10', to: '4.0' };
+/** The default of RabbitMQ 4, in bytes. */
+const MAX_MESSAGE_SIZE = 16 * 1024 * 1024;
+const PACKAGE = 'rabbitmq-server';
+
+/** The first play: it changes nothing. A migration that keeps clients waiting already goes on without a report. */
+export function reportPlay(params: Params): Play {
+  const show = async (context: Context) => {
+    if (hasReached(await stageOf(context), 'holding')) return nothing;
+    const survey = await surveyOf(context, actorOf(context, OLD));
+    const target = await targetOf(context, survey, params);
+    if (target.plugins === undefined)
+      context.warn(
+        `no new broker runs yet, so the report assumes ${target.version}; the run checks again when they do`,
+      );
+    showReport(context, survey, target);
+    for (const { name } of context
+      .group(PROXIES)
+      .filter((proxy) => namesOldBroker(proxy, context.group(OLD))))
+      context.warn(
+        `haproxy_extra_config of ${name} names old brokers, and is not switched: change it yourself afterwards`,
+      );
+    return nothing;
+  };
+  return {
+    name: 'report',
+    hosts: OLD,
+    become: true,
+    anyErrorsFatal: true,
+    gates: [canBegin, noBlockers],
+    roles: [playSteps('migration-report', [show])],
+  };
+}
+
+function namesOldBroker(proxy: HostView, brokers: readonly HostView[]): boolean {
+  const words = (proxy.setting(haproxySettings, 'haproxy_extra_config') ?? '').split(/[\s:]+/);
+  return brokers.some(({ name, address }) => words.includes(name) || words.includes(address));
+}
+
+/** @throws PlayError if its broker does not run */
+export async function surveyOf({ query }: Reading, host: HostView): Promise<Survey> {
+  const survey = (await query([host], askSurvey)).get(host.name);
+  if (survey !== undefined) return survey;
+  throw new PlayError({
+    kind: 'failed',
+    what: `the broker on ${host.name} does not answer`,
+    next: 'see ts-play playbooks/status.ts',
+  });
+}
+
+const canBegin: Gate = {
+  name: 'both clusters and the proxies are ready for a switch',
+  at: ['before'],
+  async check(context) {
+    const { group, query } = context;
+    const [progress, old, fresh, sides, surveys] = await Promise.all([
+      stageOf(context),
+      query(group(OLD), askHealth),
+      query(group(NEW), askHealth),
+      sidesOf(context),
+
+      query(group(NEW), askSurvey),
+    ]);
+    const silent = namesOf(group(NEW)).filter((name) => !fresh.has(name));
+    const always = [
+      ...silent.map((name) => `${name} does not answer`),
+      ...group(PROXIES).flatMap((proxy) => proxyProblem(proxy, sides.has(proxy.name)) ?? []),
+    ];
+    if (hasReached(progress, 'holding')) return always;
+    const views = [...old.values()].flatMap((each) => (each?.running ? [each] : []));
+    const from = views[0]?.version ?? OLDEST.from;
+    const versions = await Promise.all(
+      group(NEW).map((host) => versionOf(context, host, fresh.get(host.name)?.version)),
+    );
+    const used = [...surveys].filter(([, each]) => each?.queues.some(({ messages }) => messages > 0));
+    return [
+      ...always,
+      ...namesOf(group(OLD)).flatMap((name) =>
+        old.get(name)?.running ? [] : `the broker on ${name} does not run or answer`,
+      ),
+      ...(views.length > 0 ? clusterProblems(views) : []),
+      ...(compareVersions(from, OLDEST.from) < 0
+        ? [`the old cluster runs ${from}: upgrade it to ${OLDEST.from} first`]
+        : []),
+      ...namesOf(group(NEW)).flatMap((name, index) => {
+        const version = versions[index];
+        if (views[0]?.members.includes(fresh.get(name)?.node ?? ''))
+          return `${name} is a member of the old cluster`;
+        if (version === undefined || compareVersions(version, OLDEST.to) >= 0) return [];
+        return `${name} has RabbitMQ ${version}, and the new cluster needs ${OLDEST.to} or later: remove it there, and set rabbit_source in the group green`;
+      }),
+      ...[...sides].flatMap(([name, side]) =>
+        side === 'old'
+          ? []
+          : `the proxy ${name} uses the hosts of green already: this inventory may be out of date`,
+      ),
+      ...(progress === undefined && used.length > 0
+        ? [`the new cluster must be unused, but queues on ${few(used.map(([name]) => name))} have messages`]
+        : []),
+    ];
+  },
+};
+
+function proxyProblem(proxy: HostView, answers: boolean): string | undefined {
+  if (!managesHaproxy(proxy))
+    return `ts-play can't switch ${proxy.name}, which has haproxy_install: keep; let site.ts take over its HAProxy first`;
+  if (proxy.setting(haproxySettings, 'haproxy_backend_group') !== NEW)
+    return `haproxy_backend_group of ${proxy.name} must be ${NEW}`;
+  return answers
+    ? undefined
+    : `HAProxy on ${proxy.name} does not answer: start it, or remove the host from the group ${PROXIES} if it is lost`;
+}
+
+/** The version that a new broker runs, has installed, or will get. */
+async function versionOf({ query }: Reading, host: HostView, running: string | null | undefined) {
+  const installed = running ?? (await query([host], askInstalled(PACKAGE))).get(host.name)?.broker?.version;
+  const version = installed ?? wantedBroker(host, PACKAGE)?.version;
+  return version && plainVersion(version);
+}
+
+const askAddresses = defineFact<readonly string[]>({
+  name: 'the addresses of the host',
+  script: sh`ip -o addr show scope global`,
+  parse: ({ stdout }) => [...stdout.matchAll(/ inet6? ([^/ ]+)/g)].flatMap(([, address]) => address ?? []),
+});
+
+/** The new cluster as it is, with what the inventory will set there. */
+export async function targetOf(context: Context, old: Survey, params: Params): Promise<Target> {
+  const { group, query } = context;
+  const [answers, addresses, progress] = await Promise.all([
+    query(group(NEW), askSurvey),
+    query(group(PROXIES), askAddresses),
+    stageOf(context),
+  ]);
+  const surveys = [...answers.values()].filter((each) => each !== undefined);
+  const [live] = surveys;
+  const [host] = group(NEW);
+  const settings = host?.setting(configSettings, 'rabbit_config_settings') ?? {};
+  const permits = Object.entries(settings).flatMap(([key, value]) => {
+    const [, feature] = /^deprecated_features\.permit\.(.+)/.exec(key) ?? [];
+    return feature === undefined ? [] : [[feature, value === 'true'] as const];
+  });
+  // With the PROXY protocol, brokers see the addresses of the clients themselves.
+  const hidesProxies = group(PROXIES).some((proxy) =>
+    proxy.setting(haproxySettings, 'haproxy_proxy_protocol'),
+  );
+  return {
+    way: 'blue-green',
+    version: (host && (await versionOf(context, host, live?.version))) || OLDEST.to,
+    maxMessageSize: Number(settings['max_message_size']) || (live?.maxMessageSize ?? MAX_MESSAGE_SIZE),
+    permitted: { ...live?.permitted, ...Object.fromEntries(permits) },
+    disks: [...new Map(surveys.flatMap(({ disks }) => disks).map((disk) => [disk.node, disk])).values()],
+    plugins: live?.plugins,
+    policies: host ? ownPolicies(varsOf<Vars>(host, policySettings), old) : [],
+    shortestPause: params.shortest_pause,
+    proxies: hidesProxies
+      ? undefined
+      : [...[...addresses.values()].flat(), ...group(PROXIES).map(({ address }) => address)],
+    classic: [...new Set([...params.classic, ...(progress?.details.classic ?? [])])],
+    accept: params.accept,
+  };
+}
+
+/** What the role ha-policy sets on RabbitMQ 4, as far as it decides about messages: its policy, and the copies that exist. */
+function ownPolicies(vars: Vars, old: Survey): readonly Policy[] {
+  if (vars.ha_policy_mode === 'keep') return [];
+  const more = Object.fromEntries(
+    Object.entries(vars.ha_policy_definition).filter(
+      ([key]) => !/^(ha-|queue-(mode|version|master))/.test(key),
+    ),
+  );
+  const limit = vars.ha_policy_delivery_limit;
+  const main: Policy = {
+    vhost: vars.ha_policy_vhost,
+    name: vars.ha_policy_name,
+    pattern: vars.ha_policy_pattern,
+    priority: vars.ha_policy_priority,
+    applyTo: vars.ha_policy_apply_to === 'queues' ? 'quorum_queues' : vars.ha_policy_apply_to,
+    definition: {
+      'queue-leader-locator': 'balanced',
+      ...(limit !== undefined && { 'delivery-limit': limit }),
+      ...more,
+    },
+  };
+  const copies = old.policies.filter(({ name }) => name === `${main.name}-fallback`);
+  return [main, ...copies.map(({ vhost, name, priority }) => ({ ...main, vhost, name, priority }))];
+}

@@ -1,0 +1,243 @@
+import assert from 'node:assert/strict';
+import { judge } from '../../../../roles/domain/migration/report/judge.ts';
+import type { Target } from '../../../../roles/domain/migration/report/model.ts';
+import { blockersOf, reportOf } from '../../../../roles/domain/migration/report/render.ts';
+import type {
+  Survey,
+  SurveyedClient,
+  SurveyedQueue,
+} from '../../../../roles/domain/migration/report/survey.ts';
+import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+
+const MIB = 1024 * 1024;
+const queue = (name: string, more: Partial<SurveyedQueue> = {}): SurveyedQueue => ({
+  ...{ vhost: '/', name, type: 'classic', durable: true, autoDelete: false, exclusive: false, running: true },
+  ...{
+    arguments: {},
+    effective: {},
+    matches: [],
+    messages: 0,
+    bytes: 0,
+    persistentMessages: 0,
+    persistentBytes: 0,
+  },
+  ...more,
+});
+const filled = (messages: number, bytes: number) => ({
+  messages,
+  bytes,
+  persistentMessages: messages,
+  persistentBytes: bytes,
+});
+const policy = (name: string, definition: Policy['definition'], more: Partial<Policy> = {}): Policy => ({
+  ...{ vhost: '/', name, pattern: '.*', applyTo: 'queues', priority: 0, definition },
+  ...more,
+});
+const client = (more: Partial<SurveyedClient>): SurveyedClient => ({
+  ...{
+    vhost: '/',
+    user: 'app',
+    label: null,
+    product: null,
+    peer: '192.0.2.1',
+    frameMax: 131072,
+    consumers: [],
+  },
+  ...more,
+});
+
+function judged(given: Partial<Survey>, wanted: Partial<Target> = {}) {
+  const survey: Survey = {
+    ...{
+      version: '3.10.8',
+      maxMessageSize: 128 * MIB,
+      permitted: {},
+      plugins: { enabled: [], available: [] },
+    },
+    ...{ disks: [], vhosts: [{ name: '/', largest: 0 }], queues: [], exchanges: [], bindings: [], links: [] },
+    ...{ policies: [], operatorPolicies: [], clients: [] },
+    ...given,
+  };
+  const target: Target = {
+    ...{
+      way: 'blue-green',
+      version: '4.1.3',
+      maxMessageSize: 16 * MIB,
+      permitted: {},
+      disks: [],
+      classic: [],
+      accept: [],
+    },
+    ...wanted,
+  };
+  const judgement = judge(survey, target);
+  const of = (id: string) => {
+    const found = judgement.verdicts.find((each) => each.id === id);
+    return [found?.outcome, ...(found?.remarks.map(({ rule }) => rule) ?? [])].join(' ');
+  };
+  return {
+    ...judgement,
+    of,
+    blockers: blockersOf(judgement),
+    text: reportOf(survey, target, judgement).text,
+  };
+}
+
+describe('the report of a migration', () => {
+  const cases: readonly (readonly [string, Partial<SurveyedQueue>, string, Partial<Target>?])[] = [
+    ['an empty durable queue', {}, 'moves as it is'],
+    ['a backlog', filled(5, 50), 'moves with a difference exchange'],
+    [
+      'a backlog with a TTL',
+      { ...filled(5, 50), arguments: { 'x-message-ttl': 9 } },
+      'moves with a difference exchange ttl',
+    ],
+    ['a lazy queue', { arguments: { 'x-queue-mode': 'lazy' } }, 'moves with a difference arguments'],
+    ['priorities on 4.1', { arguments: { 'x-max-priority': 9 } }, 'moves with a difference priorities'],
+    [
+      'priorities on 3.13',
+      { arguments: { 'x-max-priority': 9 } },
+      'blocks priorities',
+      { version: '3.13.7' },
+    ],
+    ['reject-publish-dlx', { arguments: { 'x-overflow': 'reject-publish-dlx' } }, 'blocks overflow classic'],
+    ['an auto-delete queue', { autoDelete: true }, 'stays classic classic'],
+    [
+      'a transient queue on 4.3',
+      { durable: false },
+      'blocks classic transient_nonexcl_queues',
+      { version: '4.3.0' },
+    ],
+    ['a queue that is down', { running: false }, 'blocks down'],
+    ['a stream with messages', { type: 'stream', messages: 1 }, 'blocks unmovable'],
+    ['a message that is too large', filled(1, 17 * MIB), 'blocks message-size exchange'],
+    ['many small messages', filled(100_000, 100 * MIB), 'moves with a difference exchange'],
+    ['an expiry within the pause', { arguments: { 'x-expires': 1000 } }, 'blocks expires'],
+    [
+      'more messages than the limit',
+      { ...filled(3, 3), arguments: { 'x-max-length': 2 } },
+      'blocks limit exchange',
+    ],
+    [
+      'a limit and the shortest pause',
+      { ...filled(1, 1), arguments: { 'x-max-length': 2 } },
+      'blocks exchange limit',
+      { shortestPause: true },
+    ],
+  ];
+  for (const [what, given, verdict, target] of cases)
+    it(`judges ${what}`, () =>
+      assert.equal(judged({ queues: [queue('q', given)] }, target).of('q'), verdict));
+
+  it('suspects only the queues that can hold the large message of a virtual host', () => {
+    const queues = [queue('a', filled(1000, 21 * MIB)), queue('b', filled(1000, 17 * MIB))];
+    const { of } = judged({ queues, vhosts: [{ name: '/', largest: 20 * MIB }] });
+    assert.deepEqual(
+      [of('a'), of('b')],
+      ['blocks message-size exchange', 'moves with a difference exchange'],
+    );
+  });
+
+  it('judges consumers only by the queues that change their type', () => {
+    const clients = [
+      client({ label: 'billing', consumers: [{ queue: 'q', exclusive: true, globalQos: true }] }),
+    ];
+    const survey = { queues: [queue('q')], clients };
+    assert.equal(judged(survey).of('client:billing'), 'blocks global-qos exclusive-consumer');
+    const kept = judged(survey, { classic: ['q'] });
+    assert.equal(kept.of('client:billing'), 'moves as it is');
+    assert.deepEqual(kept.defaultTypes, [{ vhost: '/', type: 'classic' }]);
+  });
+
+  it('blocks small frames from 4.1 on, and clients past the proxies', () => {
+    const clients = [client({ frameMax: 4096 })];
+    assert.equal(
+      judged({ clients }, { version: '4.0.5' }).of('client:app'),
+      'moves with a difference frame-max',
+    );
+    assert.equal(
+      judged({ clients }, { proxies: ['192.0.2.11'] }).of('client:app'),
+      'blocks frame-max past-proxies',
+    );
+  });
+
+  it('blocks a backlog that does not fit on the disk', () => {
+    const disks = [{ node: 'rabbit@a', free: 60 * MIB, limit: 50 * MIB }];
+    const { blockers } = judged({ queues: [queue('q', filled(10, 8 * MIB))] }, { disks });
+    assert.match(blockers.join(), /needs up to 16 MiB .* rabbit@a has 10 MiB.*--accept cluster:disk/);
+  });
+
+  it('accepts a blocker by its name, but not by one that two virtual hosts have', () => {
+    const queues = ['a', 'b'].map((vhost) => queue('q', { vhost, running: false }));
+    assert.deepEqual(judged({ queues }, { accept: ['q'] }).unusedAccept, ['q']);
+    const { blockers, text } = judged({ queues }, { accept: ['a/q'], classic: ['typo'] });
+    assert.deepEqual(
+      blockers.map((each) => each.slice(0, 14)),
+      ['--classic typo', 'b/q: it is dow'],
+    );
+    assert.match(text, /a\/q\n {4}accepted: it is down/);
+  });
+
+  it('prints no control character of a name', () => {
+    assert.match(judged({ queues: [queue('a\x1b[2J')] }).text, /a\\x1b\[2J/);
+  });
+
+  it('estimates a longer pause for a backlog, unless it moves later', () => {
+    const seconds = (messages: number, shortestPause = false) =>
+      judged({ queues: [queue('q', filled(messages, messages))] }, { shortestPause }).pauses[0]?.seconds ?? 0;
+    assert.ok(seconds(100_000) > seconds(0));
+    assert.equal(seconds(100_000, true), seconds(0));
+  });
+});
+
+describe('policies for quorum queues', () => {
+  const mirrors = { 'ha-mode': 'all', 'ha-sync-mode': 'automatic' };
+  const limits = { 'message-ttl': 5, 'max-length': 6, 'dead-letter-exchange': 'dead' };
+  const definition = { ...mirrors, ...limits, 'queue-mode': 'lazy' };
+  const survey = {
+    policies: [policy('p', definition)],
+    queues: [queue('q', { matches: ['.*'], effective: definition })],
+  };
+
+  it('keep their name, TTL, limits and dead-lettering on a new cluster', () => {
+    const { policies, of } = judged(survey);
+    assert.deepEqual(policies.final, [policy('p', limits)]);
+    assert.equal(of('q'), 'moves as it is');
+  });
+
+  it('get a twin in place', () => {
+    const { policies, of } = judged({ ...survey, version: '3.13.7' }, { way: 'in-place', version: '3.13.7' });
+    const twin = policy('p-quorum', limits, { applyTo: 'quorum_queues' });
+    const rest = policy('p', { ...limits, 'queue-mode': 'lazy' }, { applyTo: 'classic_queues' });
+    assert.deepEqual(policies, { twins: [twin], final: [rest, twin] });
+    assert.equal(of('q'), 'moves as it is');
+  });
+
+  it('still hide a policy of lower priority if they only mirrored', () => {
+    const policies = [policy('ha', mirrors, { priority: 1 }), policy('short', { 'message-ttl': 1 })];
+    const result = judged({ policies, queues: [queue('q', { matches: ['.*'], effective: mirrors })] });
+    assert.deepEqual(
+      result.policies.final.map(({ name }) => name),
+      ['ha', 'short'],
+    );
+    assert.equal(result.of('q'), 'moves as it is');
+  });
+
+  it('block where a quorum queue would get a TTL that it did not have', () => {
+    const { blockers } = judged({ ...survey, queues: [queue('q', { type: 'quorum', matches: ['.*'] })] });
+    assert.match(blockers.join(), /the policy p would apply, which changes message-ttl from none to 5/);
+  });
+
+  it('block where the policy of the inventory lacks what the old one had', () => {
+    const own = policy('p', { 'delivery-limit': 20 }, { applyTo: 'quorum_queues' });
+    assert.match(judged(survey, { policies: [own] }).blockers.join(), /message-ttl from 5 to none/);
+  });
+
+  it('keep the limits of operator policies', () => {
+    const operatorPolicies = [policy('cap', { 'max-length': 2, 'ha-mode': 'all' })];
+    const queues = [queue('q', { matches: ['.*'], effective: { ...definition, 'max-length': 2 } })];
+    const result = judged({ ...survey, version: '3.13.7', operatorPolicies, queues });
+    assert.deepEqual(result.operatorPolicies.final, [policy('cap', { 'max-length': 2 })]);
+    assert.equal(result.of('q'), 'moves as it is');
+  });
+});
