@@ -102,6 +102,10 @@ export class HostBatches {
     }
   }
 
+  get isLeased(): boolean {
+    return this.#lease.isHeld;
+  }
+
   /** The host's current boot, as far as it is known; see {@link defineBoot}. */
   get boot(): string | undefined {
     return this.#boot;

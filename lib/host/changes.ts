@@ -57,6 +57,8 @@ export interface ChangesOptions {
   /** Called with a text for the user when a change waits for another run. */
   readonly onWait: (text: string) => void;
   readonly shared: Shared;
+  /** Awaited before each change, when the run has the lease. So who ends that lease knows that no change follows. */
+  readonly beforeChange?: (() => Promise<void>) | undefined;
 }
 
 export interface ChangeOptions extends BatchOptions {
@@ -95,6 +97,14 @@ export class HostChanges {
 
   /** @throws PlayError `failed` when another run is changing the host, {@link Waited} when it has ended meanwhile */
   async make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<BatchResult> {
+    const { beforeChange } = this.#options;
+    if (beforeChange && !this.#batches.isLeased)
+      await this.#make([], LOOK_SECONDS, { ...options, restartSeconds: undefined });
+    if (beforeChange) await beforeChange();
+    return this.#make(parts, limitSeconds, options);
+  }
+
+  async #make(parts: readonly Part[], limitSeconds: number, options: ChangeOptions): Promise<BatchResult> {
     const { host, shared, onWait } = this.#options;
     const made = [...shared.followed].find((each) => isSame(each, options));
     if (made && shared.followed.delete(made)) throw new Waited(made.reply);

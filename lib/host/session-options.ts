@@ -65,4 +65,6 @@ export interface SessionOptions {
   readonly patience?: Patience | undefined;
   /** Called with a text for the user when a change waits for another run, or the host weakens a guarantee. */
   readonly onWait?: ((text: string) => void) | undefined;
+  /** Awaited before each change, when the run has the lease. */
+  readonly beforeChange?: (() => Promise<void>) | undefined;
 }

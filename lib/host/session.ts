@@ -56,6 +56,7 @@ export class HostSession {
       reconnectSeconds = 0,
       patience = 'refuse',
       onWait = () => {},
+      beforeChange,
     }: SessionOptions = {},
   ) {
     this.name = name;
@@ -81,7 +82,7 @@ export class HostSession {
       follows: patience === 'follow',
       author,
     });
-    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared });
+    this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared, beforeChange });
     this.#renew = renew;
   }
 

@@ -22,7 +22,7 @@ export interface ImportedCode {
 /** Files are loaded one after the other, so that an error in a timer belongs to one of them. */
 let last: Promise<unknown> = Promise.resolve();
 /** The user's files that the current run has loaded, and those of the run that loaded last. */
-const filesOfRun = perRun(() => new Set<string>());
+export const filesOfRun = perRun(() => new Set<string>());
 let cached = new Set<string>();
 
 /**

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { PlayError } from '../util/errors.ts';
+import { perRun } from '../util/run-scope.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
@@ -382,6 +383,9 @@ export function defineTask<Want, State>(
   };
 }
 
+/** The files and folders of the controller that the tasks of the current run read. */
+export const localSources = perRun(() => new Set<string>());
+
 /** A path that exists only in the working directory is taken from there, as playbooks of the first release expect. */
 function localPath(folder: string, path: string): string {
   const beside = resolve(folder, path);
@@ -396,9 +400,11 @@ function checked<Want, State>(
   call: (want: Want) => Task,
 ): Want {
   try {
-    const want = type.localPaths?.(given, (path) =>
-      isAbsolute(path) ? path : localPath(callerFolder(), path),
-    );
+    const want = type.localPaths?.(given, (path) => {
+      const absolute = isAbsolute(path) ? path : localPath(callerFolder(), path);
+      if (type.download === undefined) localSources().add(absolute);
+      return absolute;
+    });
     refuseReplaced(want ?? given);
     type.validate?.(want ?? given);
     if (options.on !== undefined && options.notify !== undefined) {

@@ -1,6 +1,7 @@
 import { refuseKeyFile } from '../connection/ssh/vars.ts';
 import { hashKey } from '../journal/key.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
 import { eventError, lastEvents, redacting } from '../run/emit.ts';
 import type { RunOptions } from '../run/options.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
@@ -69,14 +70,15 @@ export async function perform(
   return { ...result, ...recorded, exitCode, errors: [...result.errors, ...unwritten.map(eventError)] };
 }
 
-async function delegate(
-  { playbook, request }: Job,
-  executor: Executor,
-  options: RunOptions,
-): Promise<unknown> {
+async function delegate(job: Job, executor: Executor, options: RunOptions): Promise<unknown> {
+  return executor(job.playbook, options, await checkedRequest(job, options));
+}
+
+/** The request of a job as an executor gets it, after the checks that need no host. @throws PlayError `input` */
+export async function checkedRequest({ playbook, request }: Job, options: RunOptions): Promise<RunRequest> {
   // This also tells which variables are secret.
   const { extra } = await prepareRun(playbook, { ...options, write: false, designOnly: true });
-  return executor(playbook, options, storedRequest(request, hider(playbook, extra)));
+  return storedRequest(request, hider(playbook, extra));
 }
 
 function refuseLogin({ request, asked }: Job, { password, becomePassword }: RequestContext): void {

@@ -14,7 +14,7 @@ import { Answers, type TaskHosts } from './answers.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
 import { exitFailure, failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
-import { describeChange, type TaskOutcome } from './outcome.ts';
+import { type AroundTask, describeChange, type TaskOutcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import { Results } from './results.ts';
 import { StepMarkers } from './step-markers.ts';
@@ -43,6 +43,7 @@ export interface ConvergeOptions extends TaskHosts {
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Whether the run applies the plan of an earlier ts-play. */
   readonly isEarlierPlan?: boolean;
+  readonly around?: AroundTask | undefined;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }
@@ -120,7 +121,9 @@ class Convergence {
 
   async #timed(index: number, task: Task): Promise<TaskOutcome> {
     const started = performance.now();
-    const outcome = await this.#attempts(index, task);
+    const { around, selected } = this.#options;
+    const work = () => this.#attempts(index, task);
+    const outcome = await (around && selected(task) ? around(task, work) : work());
     const durationMs = Math.round(performance.now() - started);
     if (outcome.status !== 'failed') return { ...outcome, durationMs };
     const status = this.#blocks.isRescued ? 'rescued' : 'failed';

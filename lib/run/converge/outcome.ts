@@ -1,5 +1,5 @@
 import type { Basis, Status } from '../../model/results/events.ts';
-import type { Change } from '../../model/task.ts';
+import type { Change, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 
 /** The result of one task. */
@@ -11,6 +11,12 @@ export interface TaskOutcome {
   readonly basis?: Basis;
   readonly durationMs: number;
 }
+
+/** Runs a selected task by calling `work`, or gives its outcome without that. */
+export type AroundTask = (
+  task: Task,
+  work: () => Promise<Omit<TaskOutcome, 'durationMs'>>,
+) => Promise<Omit<TaskOutcome, 'durationMs'>>;
 
 /** Whether the next task must not run. A `rescued` task has failed, too: the `rescue` of its block comes next. */
 export function hasFailed({ status }: Pick<TaskOutcome, 'status'>): boolean {

@@ -21,6 +21,7 @@ export interface CheckedInput extends PlanDraft {
 
 /**
  * Checks the plays against the inventory.
+ * @param isChecked another process has checked the tasks and the connections of all hosts
  * @throws PlayError `input` with all mistakes, also those that were found earlier
  */
 export async function checkInput(
@@ -28,18 +29,24 @@ export async function checkInput(
   options: RunOptions,
   mistakes: Mistakes,
   warnings: Warnings,
+  isChecked = false,
 ): Promise<CheckedInput> {
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = (text: string) => warnings.add(text);
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
-  await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => mistakes.add(thrown));
+  if (!isChecked)
+    await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => mistakes.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
-  if (mistakes.error === undefined)
+  if (!isChecked && mistakes.error === undefined)
     await refuseUnknownTags(playbook, plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));
   for (const play of plays) mistakes.attempt(() => refuseStaticConflicts([play], options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const contacted = new Set([...plays.flatMap(({ hosts }) => hosts), ...locked]);
+  if (isChecked) {
+    mistakes.refuse();
+    return { plays, locked, connections, contacted };
+  }
   for (const host of contacted) {
     const route = mistakes.attempt(() => connections.route(host));
     for (const text of route?.warnings ?? []) warnings.add(text, host.name);

@@ -46,10 +46,14 @@ export interface PreparedRun extends CheckedInput {
   readonly warnings: Warnings;
 }
 
-/** The checks of {@link prepare}, within the current run. Runs, plans, lint, syntax check and lists all begin here. */
+/**
+ * The checks of {@link prepare}, within the current run. Runs, plans, lint, syntax check and lists all begin here.
+ * @param isChecked another process has checked the tasks and the connections of all hosts
+ */
 export async function prepareRun(
   requested: Playbook | ParametricPlaybook,
   asked: RunOptions,
+  isChecked = false,
 ): Promise<PreparedRun> {
   checkOptions(asked);
   if (typeof requested !== 'object' || requested === null)
@@ -68,7 +72,7 @@ export async function prepareRun(
   const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
   const warnings = new Warnings();
   await loadUsedSecrets(playbook, options.inventory, options);
-  const checked = await checkInput(playbook, options, mistakes, warnings);
+  const checked = await checkInput(playbook, options, mistakes, warnings, isChecked);
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
   // Also those of plays that are left out: a host may print their secrets.

@@ -40,6 +40,8 @@ export interface BatchOptions {
   readonly later?: boolean;
   /** How many hosts may fail. If there are more, no further step starts. */
   readonly mayFail?: number | undefined;
+  /** Only the steps from the first index to before the second. The earlier ones have run elsewhere. */
+  readonly steps?: readonly [number, number] | undefined;
 }
 
 /** A step, and the tasks that it returned for each host. */
@@ -60,6 +62,7 @@ export class PlayRun {
   readonly #facts: PlayFacts;
   readonly #later: boolean;
   readonly #mayFail: number;
+  readonly #steps: BatchOptions['steps'];
   readonly #omits: ReturnType<Omissions['forBatch']>;
   readonly #unfinished = new Set<string>();
   readonly #claims = new Map<string, ClaimBook>();
@@ -68,13 +71,14 @@ export class PlayRun {
     play: PlannedPlay,
     hosts: readonly InventoryHost[],
     running: Running,
-    { later = false, mayFail = Number.POSITIVE_INFINITY }: BatchOptions = {},
+    { later = false, mayFail = Number.POSITIVE_INFINITY, steps }: BatchOptions = {},
   ) {
     this.#play = play;
     this.#running = running;
     this.#omits = running.omissions.forBatch(play);
     this.#later = later;
     this.#mayFail = mayFail;
+    this.#steps = steps;
     const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
     this.#shells = new Shells(play, running);
     this.#made = new MadeChanges(this.#shells, running);
@@ -99,7 +103,10 @@ export class PlayRun {
     });
     const expected = expectedFacts().get(this.#play.play) ?? [];
     await this.#facts.gather([...expected].filter((name) => this.#hosts.has(name)));
-    const stages = stagesOf(this.#play, this.#running);
+    const all = stagesOf(this.#play, this.#running);
+    const [from = 0, to] = this.#steps ?? [];
+    for (const stage of all.slice(0, from)) await this.#recall(stage);
+    const stages = all.slice(from, to);
     const { lookedAhead, pool } = this.#running;
     if (this.#later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
     await this.#runSections(
@@ -107,6 +114,14 @@ export class PlayRun {
       this.#shells,
     );
     return this.#hosts.failed;
+  }
+
+  /** The selected tasks of all steps, for the hosts as they are now. None of them runs. */
+  async tasks(): Promise<readonly Task[]> {
+    const tasks: Task[][] = [];
+    for (const stage of stagesOf(this.#play, this.#running))
+      tasks.push([...(await this.#layOut(stage, this.#shells)).values()].flat().filter(stage.selected));
+    return tasks.flat();
   }
 
   /** The hosts that have not failed, but did not run all steps because too many others failed. */
@@ -184,6 +199,16 @@ export class PlayRun {
     });
   }
 
+  /** Notes what a step has claimed that has run elsewhere. */
+  async #recall(stage: Stage): Promise<void> {
+    const all = await this.#layOut(stage, this.#shells);
+    const whyOmitted = this.#omits(stage, all);
+    for (const [host, tasks] of all)
+      this.#claimsOf(host).add(
+        tasks.filter((task) => stage.selected(task) && !isRescue(task) && !whyOmitted(host, task)),
+      );
+  }
+
   /** The tasks of each host. Without any if the step failed. */
   async #layOut(stage: Stage, shells: Shells): Promise<LaidOutStage['tasks']> {
     const { options } = this.#running;
@@ -254,6 +279,7 @@ export class PlayRun {
       onApply: (task, apply) => this.#made.add(of, task, apply),
       confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
       isConfirmed: (...given) => confirm === undefined || confirm.isCertain?.(proposal(...given)) === true,
+      around: this.#running.around?.(of),
       progress,
       signal: options.signal,
     };

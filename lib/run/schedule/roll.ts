@@ -1,26 +1,53 @@
-import type { InventoryHost } from '../../inventory/inventory.ts';
+// The rules of batches and failures. This file loads no other, so that an executor can apply them far from the hosts.
 import type { GateMoment } from '../../model/flow/gate.ts';
-import { isInProcessPlay } from '../../model/in-process.ts';
-import { undoName } from '../../model/play.ts';
-import type { PlannedPlay } from '../prepare/plan.ts';
-import { Omissions } from '../prepare/steps/omissions.ts';
-import { TagBook } from '../prepare/steps/tag-book.ts';
-import { checkPlayGates } from './play-gates.ts';
-import { PlayRun } from './play-run.ts';
-import type { Running } from './running.ts';
+import type { Play } from '../../model/play.ts';
+import type { Listener } from '../../model/results/events.ts';
+
+/** What the rules need of a planned play. */
+export interface Rolled<Host> {
+  readonly name: string;
+  readonly hosts: readonly Host[];
+  readonly batches: readonly (readonly Host[])[];
+  readonly maxFailed?: number | undefined;
+  readonly play: Pick<Play, 'always' | 'anyErrorsFatal' | 'maxFailed'>;
+}
+
+/** The work on the hosts. */
+export interface RollWork<Host> {
+  readonly emit: Listener;
+  /** Whether all gates hold. */
+  gates(moment: GateMoment, next: readonly Host[], waits?: boolean): Promise<boolean>;
+  batch(
+    hosts: readonly Host[],
+    options: { readonly later: boolean; readonly mayFail: number | undefined },
+  ): Promise<{ readonly failed: readonly string[]; readonly unfinished: readonly string[] }>;
+  undo(hosts: readonly Host[]): Promise<void>;
+  wasReached(host: string): boolean;
+}
+
+/** Warns that the run ends after a play, if one of the others would have started. */
+export function warnOfStop(
+  after: string,
+  waiting: readonly Pick<Rolled<unknown>, 'name' | 'play'>[],
+  emit: Listener,
+): void {
+  const names = waiting.filter(({ play }) => !play.always).map(({ name }) => name);
+  const text = `the run stops after play "${after}"; plays not started: ${names.join(', ')}`;
+  if (names.length > 0) emit({ type: 'warning', text });
+}
 
 /** Runs a play batch by batch. Stops if a gate does not hold or a host fails. */
-export class Roll {
-  readonly #planned: PlannedPlay;
-  readonly #running: Running;
+export class Roll<Host extends { readonly name: string }> {
+  readonly #planned: Rolled<Host>;
+  readonly #work: RollWork<Host>;
   /** Hosts that later plays must not use: those that failed or lost their connection, and those that a stopped play skipped. */
   readonly #removed: Set<string>;
   /** The hosts that this play must not use. */
   readonly #excluded: Set<string>;
 
-  constructor(planned: PlannedPlay, running: Running, removed: Set<string>) {
+  constructor(planned: Rolled<Host>, work: RollWork<Host>, removed: Set<string>) {
     this.#planned = planned;
-    this.#running = { ...running, handoffs: running.handoffs.forPlay() };
+    this.#work = work;
     this.#removed = removed;
     this.#excluded = planned.play.always ? new Set() : removed;
   }
@@ -28,7 +55,7 @@ export class Roll {
   /** @returns false if a gate did not hold or a failure is fatal: no later play may start */
   async run(): Promise<boolean> {
     const { name, hosts, batches, play, maxFailed } = this.#planned;
-    const { emit, pool } = this.#running;
+    const { emit, gates, wasReached } = this.#work;
     let hasFailed = false;
     const allFailed: string[] = [];
     emit({ type: 'play', play: name, hosts: this.#remaining(hosts).map((host) => host.name) });
@@ -36,24 +63,23 @@ export class Roll {
     for (const [turn, batch] of batches.entries()) {
       const next = this.#remaining(batch);
       if (next.length === 0) continue;
-      if (!(await checkPlayGates(this.#planned, this.#running, moment, next))) {
+      if (!(await gates(moment, next))) {
         this.#stop('a gate does not hold', turn);
         return false;
       }
-      const playRun = new PlayRun(this.#planned, next, this.#running, {
+      const { failed, unfinished } = await this.#work.batch(next, {
         later: moment === 'between',
         mayFail: maxFailed === undefined ? undefined : maxFailed - allFailed.length,
       });
-      const failed = await playRun.run();
       this.#exclude(failed);
       if (failed.length > 0) {
         allFailed.push(...failed);
-        await this.#undo(next);
+        await this.#work.undo(next);
         // A host that was never reached has not failed.
-        hasFailed ||= isInProcessPlay(play) || failed.some((host) => pool.roundTrips(host) > 0);
+        hasFailed ||= failed.some(wasReached);
         if (maxFailed !== undefined && allFailed.length > maxFailed) {
           const why = `${allFailed.join(', ')} failed, but maxFailed is ${play.maxFailed}`;
-          this.#stop(why, turn + 1, playRun.unfinished);
+          this.#stop(why, turn + 1, unfinished);
           return false;
         }
         if (maxFailed === undefined && turn < batches.length - 1) {
@@ -63,13 +89,12 @@ export class Roll {
       }
       moment = 'between';
     }
-    const holds =
-      moment === 'before' || (await checkPlayGates(this.#planned, this.#running, 'after', [], !hasFailed));
+    const holds = moment === 'before' || (await gates('after', [], !hasFailed));
     emit({ type: 'play-end', play: name });
     return holds && !(hasFailed && play.anyErrorsFatal);
   }
 
-  #remaining(hosts: readonly InventoryHost[]): readonly InventoryHost[] {
+  #remaining(hosts: readonly Host[]): readonly Host[] {
     return hosts.filter(({ name }) => !this.#excluded.has(name));
   }
 
@@ -78,27 +103,6 @@ export class Roll {
       this.#removed.add(host);
       this.#excluded.add(host);
     }
-  }
-
-  /** Runs the play's `undo` on all hosts of the batch, also on those that succeeded: they may depend on the failed ones. */
-  async #undo(batch: readonly InventoryHost[]): Promise<void> {
-    const { play, name } = this.#planned;
-    if (play.undo === undefined || this.#running.options.check) return;
-    const { undo: tasks, become, vars } = play;
-    const undo = {
-      name: undoName(name),
-      hosts: play.hosts,
-      tasks,
-      ...(become === undefined ? {} : { become }),
-      ...(vars === undefined ? {} : { vars }),
-    };
-    this.#running.emit({ type: 'play', play: undo.name, hosts: batch.map((host) => host.name) });
-    const planned = { ...this.#planned, name: undo.name, play: undo, roles: [], batches: [batch] };
-    // `undo` always runs completely, even if the run was limited to some roles or tags.
-    const options = { ...this.#running.options, roles: [], tags: [], skipTags: [] };
-    const complete = { options, tags: new TagBook(), omissions: new Omissions() };
-    await new PlayRun(planned, batch, { ...this.#running, ...complete }).run();
-    this.#running.emit({ type: 'play-end', play: undo.name });
   }
 
   /** Excludes the hosts of the remaining batches from later plays, because those depend on this one. */
@@ -111,7 +115,7 @@ export class Roll {
       ...(unfinished.length > 0 ? [`hosts not finished: ${unfinished.join(', ')}`] : []),
       ...(left.length > 0 ? [`hosts not changed: ${left.join(', ')}`] : []),
     ];
-    this.#running.emit({ type: 'warning', text: parts.join('; ') });
-    this.#running.emit({ type: 'play-end', play: name, ...(unfinished.length > 0 ? { unfinished } : {}) });
+    this.#work.emit({ type: 'warning', text: parts.join('; ') });
+    this.#work.emit({ type: 'play-end', play: name, ...(unfinished.length > 0 ? { unfinished } : {}) });
   }
 }

@@ -3,17 +3,41 @@ import { allEnded } from '../../util/all-ended.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
 import { preflight } from './play-gates.ts';
-import { Roll } from './roll.ts';
+import { Roll, warnOfStop } from './roll.ts';
+import { rollWork } from './roll-work.ts';
 import type { Running } from './running.ts';
 
-/** Runs all plays: one after the other, or side by side in the branches of `parallel`. */
-export async function runPlays(plays: readonly PlannedPlay[], running: Running): Promise<void> {
+/** What the other plays of a run mean for those that run now. */
+export interface OtherPlays {
+  /** The hosts that earlier plays have removed. Those of these plays are added. */
+  readonly removed: Set<string>;
+  /** Whether only plays with `always` may start. */
+  readonly isOver: boolean;
+  /** The hosts that earlier plays have reached. */
+  readonly reached: ReadonlySet<string>;
+  readonly later: readonly PlannedPlay[];
+}
+
+/**
+ * Runs all plays: one after the other, or side by side in the branches of `parallel`.
+ * @returns whether only plays with `always` may follow
+ */
+export async function runPlays(
+  plays: readonly PlannedPlay[],
+  running: Running,
+  { removed, isOver, reached, later }: OtherPlays = {
+    removed: new Set(),
+    isOver: false,
+    reached: new Set(),
+    later: [],
+  },
+): Promise<boolean> {
   const holds = await preflight(plays, running);
   if (!holds) running.emit({ type: 'warning', text: 'the run was refused before its first change' });
   const sections = sectionsOf(plays, ({ play }) => play.branches, running.options);
-  await new PlayOrder(plays, !holds)
-    .run(sections, new Set(), running)
-    .finally(() => factBook().use(undefined));
+  const order = new PlayOrder([...plays, ...later], isOver || !holds, reached);
+  await order.run(sections, removed, running).finally(() => factBook().use(undefined));
+  return order.isOver;
 }
 
 class PlayOrder {
@@ -21,10 +45,16 @@ class PlayOrder {
   readonly #waiting: Set<PlannedPlay>;
   /** Set when only plays with `always` may start. */
   #over: boolean;
+  readonly #reached: ReadonlySet<string>;
 
-  constructor(plays: readonly PlannedPlay[], over: boolean) {
+  constructor(plays: readonly PlannedPlay[], over: boolean, reached: ReadonlySet<string>) {
     this.#waiting = new Set(plays);
     this.#over = over;
+    this.#reached = reached;
+  }
+
+  get isOver(): boolean {
+    return this.#over;
   }
 
   /** @param removed hosts that later plays of this branch must not use */
@@ -61,16 +91,10 @@ class PlayOrder {
   async #play(planned: PlannedPlay, removed: Set<string>, running: Running): Promise<void> {
     if (this.#over && !planned.play.always) return;
     this.#waiting.delete(planned);
-    const holds = await new Roll(planned, running, removed).run();
+    const holds = await new Roll(planned, rollWork(planned, running, this.#reached), removed).run();
     running.options.signal?.throwIfAborted();
     if (holds || this.#over) return;
     this.#over = true;
-    const left = [...this.#waiting].filter(({ play }) => !play.always);
-    if (left.length === 0) return;
-    const names = left.map(({ name }) => name).join(', ');
-    running.emit({
-      type: 'warning',
-      text: `the run stops after play "${planned.name}"; plays not started: ${names}`,
-    });
+    warnOfStop(planned.name, [...this.#waiting], running.emit);
   }
 }

@@ -46,6 +46,12 @@ export class TagBook {
     for (const tag of tags) this.#known.add(tag);
   }
 
+  /** Adds what the book of another part of the run has seen. */
+  merge({ known, hasSeenTasks }: Pick<TagBook, 'known' | 'hasSeenTasks'>): void {
+    this.add(known);
+    this.#hasSeenTasks ||= hasSeenTasks;
+  }
+
   /** All tags that exist, in order. */
   get known(): readonly string[] {
     return [...this.#known].sort();

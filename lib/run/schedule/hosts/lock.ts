@@ -35,10 +35,10 @@ export async function withLock(
   lock: Lock | undefined,
   plays: readonly PlannedPlay[],
   running: Running,
-  work: () => Promise<void>,
+  work: () => Promise<unknown>,
 ): Promise<void> {
   // Check mode changes nothing, so it needs no lock.
-  if (lock === undefined || running.options.check) return work();
+  if (lock === undefined || running.options.check) return void (await work());
   const releases: (() => void)[] = [];
   try {
     const { forks = FORKS, wait, follow } = running.options;

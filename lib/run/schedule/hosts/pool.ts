@@ -20,6 +20,10 @@ import type { Connect, RunOptions } from '../../options.ts';
 const BRANCH_SHELLS = 4;
 
 export interface PoolOptions {
+  /** Awaited when a session is open, before anything uses it. */
+  readonly onSession?: ((session: HostSession) => Promise<void>) | undefined;
+  /** Awaited before each change on a host. */
+  readonly beforeChange?: (() => Promise<void>) | undefined;
   readonly connect: Connect;
   readonly emit: Emit;
   readonly redactor: Redactor;
@@ -104,7 +108,7 @@ export class Pool {
 
   /** A host counts as connected when its first shell is open, so that the duration includes everything. */
   async #open(host: InventoryHost, become: BecomeUser | undefined): Promise<HostSession> {
-    const { emit, redactor, author, sudoPassword, run } = this.#options;
+    const { emit, redactor, author, sudoPassword, run, onSession, beforeChange } = this.#options;
     const first = !this.#used.has(host.name);
     const shared = this.#used.get(host.name) ?? newShared();
     this.#used.set(host.name, shared);
@@ -123,11 +127,13 @@ export class Pool {
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
       onWait: (text) => emit({ type: 'warning', host: host.name, text }),
+      beforeChange,
     });
     this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
     await session.open();
     const durationMs = Math.round(performance.now() - started);
     if (first) emit({ type: 'connected', host: host.name, durationMs });
+    await onSession?.(session);
     return session;
   }
 

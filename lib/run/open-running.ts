@@ -1,0 +1,81 @@
+import PQueue from 'p-queue';
+import { makeAuthor } from '../host/lease/apply-record.ts';
+import type { Listener, RunEvent } from '../model/results/events.ts';
+import { runRedactor } from '../util/secrets/redact.ts';
+import { Turns } from './converge/turns.ts';
+import { redacting } from './emit.ts';
+import type { Connect } from './options.ts';
+import { sudoPassword } from './prepare/become.ts';
+import type { PreparedRun } from './prepare/prepare.ts';
+import { Handoffs } from './prepare/steps/handoffs.ts';
+import { Omissions } from './prepare/steps/omissions.ts';
+import { TagBook } from './prepare/steps/tag-book.ts';
+import { Pool, type PoolOptions } from './schedule/hosts/pool.ts';
+import { SecretFiles } from './schedule/hosts/secret-files.ts';
+import type { Running } from './schedule/running.ts';
+
+/** What an executor adds that runs only a part of a run in this process. */
+export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> &
+  Partial<Pick<Running, 'author' | 'around' | 'forks'>>;
+
+/** The name of a run in its output and on its hosts. */
+export function runName({ options, playbook }: PreparedRun): string {
+  return options.playbookName ?? playbook.name ?? 'playbook';
+}
+
+/** The first event of a run. */
+export function runEvent(prepared: PreparedRun): RunEvent {
+  return {
+    type: 'run',
+    playbook: runName(prepared),
+    check: prepared.options.check ?? false,
+    plays: prepared.plays.map(({ name, hosts }) => ({ play: name, hosts: hosts.map((host) => host.name) })),
+  };
+}
+
+/** The state of a run that has not contacted a host yet. The caller closes its pool. */
+export function openRunning(
+  prepared: PreparedRun,
+  listener: Listener,
+  signal: AbortSignal,
+  { onSession, beforeChange, ...hooks }: RunHooks = {},
+): Running {
+  const { playbook, extra, connections } = prepared;
+  const redactor = runRedactor();
+  const stopping = new AbortController();
+  const options = { ...prepared.options, signal: AbortSignal.any([stopping.signal, signal]) };
+  const emit = redacting(listener, redactor);
+  const connect: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
+  const { author = makeAuthor(runName(prepared), playbook.lock?.name) } = hooks;
+  const pool = new Pool({
+    connect,
+    emit,
+    redactor,
+    author,
+    sudoPassword: (host) => sudoPassword(host, connections, options),
+    run: options,
+    onSession,
+    beforeChange,
+  });
+  return {
+    options,
+    extra,
+    emit,
+    connections,
+    pool,
+    redactor,
+    tags: new TagBook(options),
+    omissions: new Omissions(options),
+    author,
+    stop: (error) => stopping.abort(error),
+    pendingChanges: new Map(),
+    branch: '',
+    lookedAhead: new Map(),
+    handoffs: new Handoffs(),
+    ids: { last: 0 },
+    turns: new Turns(),
+    secretFiles: options.diff ? new SecretFiles() : undefined,
+    forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
+    ...hooks,
+  };
+}

@@ -1,0 +1,57 @@
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isInProcessPlay } from '../../model/in-process.ts';
+import { undoName } from '../../model/play.ts';
+import type { PlannedPlay } from '../prepare/plan.ts';
+import { Omissions } from '../prepare/steps/omissions.ts';
+import { TagBook } from '../prepare/steps/tag-book.ts';
+import { checkPlayGates } from './play-gates.ts';
+import { PlayRun } from './play-run.ts';
+import type { RollWork } from './roll.ts';
+import type { Running } from './running.ts';
+
+/** The work of a play, in this process. @param reached the hosts that other processes of the run have reached */
+export function rollWork(
+  planned: PlannedPlay,
+  shared: Running,
+  reached: ReadonlySet<string>,
+): RollWork<InventoryHost> {
+  const running = { ...shared, handoffs: shared.handoffs.forPlay() };
+  const { emit, pool, options } = running;
+  return {
+    emit,
+    gates: (moment, next, waits) => checkPlayGates(planned, running, moment, next, waits),
+    async batch(hosts, how) {
+      const playRun = new PlayRun(planned, hosts, running, how);
+      return { failed: await playRun.run(), unfinished: playRun.unfinished };
+    },
+    async undo(hosts) {
+      if (planned.play.undo === undefined || options.check) return;
+      const play = undoName(planned.name);
+      emit({ type: 'play', play, hosts: hosts.map((host) => host.name) });
+      await undoRun(planned, hosts, running).run();
+      emit({ type: 'play-end', play });
+    },
+    wasReached: (host) => isInProcessPlay(planned.play) || pool.roundTrips(host) > 0 || reached.has(host),
+  };
+}
+
+/** A play's `undo` as a play. It is for all hosts of a batch, also for those that succeeded: they may depend on the failed ones. */
+export function undoPlay(planned: PlannedPlay, batch: readonly InventoryHost[]): PlannedPlay {
+  const { undo: tasks = [], become, vars, hosts } = planned.play;
+  const name = undoName(planned.name);
+  const play = {
+    name,
+    hosts,
+    tasks,
+    ...(become === undefined ? {} : { become }),
+    ...(vars === undefined ? {} : { vars }),
+  };
+  return { ...planned, name, play, roles: [], batches: [batch] };
+}
+
+/** `undo` always runs completely, even if the run was limited to some roles or tags. */
+export function undoRun(planned: PlannedPlay, batch: readonly InventoryHost[], running: Running): PlayRun {
+  const options = { ...running.options, roles: [], tags: [], skipTags: [] };
+  const complete = { options, tags: new TagBook(), omissions: new Omissions() };
+  return new PlayRun(undoPlay(planned, batch), batch, { ...running, ...complete });
+}
