@@ -86,6 +86,17 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('./commands/journal/report.ts')).reportCommand,
   },
   {
+    name: 'worker',
+    description: () =>
+      'serves runs of this project from a Temporal server: ts-play worker --temporal HOST:PORT',
+    load: async () => (await import('./commands/temporal/worker.ts')).workerCommand,
+  },
+  {
+    name: 'attach',
+    description: () => 'follows a run on Temporal: ts-play attach ID',
+    load: async () => (await import('./commands/temporal/attach.ts')).attachCommand,
+  },
+  {
     name: 'init',
     description: () => 'creates a small project: an inventory, a playbook, a role and its spec',
     load: async () => (await import('./commands/init.ts')).initCommand,

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output } from '../report/options.ts';
+import type { TemporalFlags } from './options/temporal-options.ts';
 import type { VaultFlags } from './options/vault-options.ts';
 import type { Shipped } from './shipped.ts';
 
@@ -18,7 +19,7 @@ export interface CommandContext {
 }
 
 /** The flags of `ts-play PLAYBOOK`, as commander gives them. Most are fields of the request. */
-export interface RunFlags extends Omit<RunRequest, 'playbook' | keyof VaultFlags>, VaultFlags {
+export interface RunFlags extends Omit<RunRequest, 'playbook' | keyof VaultFlags>, VaultFlags, TemporalFlags {
   readonly role?: readonly string[];
   readonly step?: boolean;
   readonly verbose?: number;

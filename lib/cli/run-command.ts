@@ -36,6 +36,10 @@ export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'
 export async function runCommand(playbook: string, flags: RunFlags, command: RunCommand): Promise<number> {
   let output = outputOf(flags);
   try {
+    const fleet =
+      flags.temporal === undefined
+        ? undefined
+        : (await import('./temporal.ts')).onTemporal(flags, command.args);
     const job = await (command.open ?? openJob)(
       { playbook, ...requestFields(flags) },
       {
@@ -46,14 +50,15 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
       },
     );
     if (flags.listHosts || flags.listTasks || flags.syntaxCheck) return await printPrepared(job, flags);
-    return await runJob(job, flags, output, command);
+    if (fleet && flags.detach) return await fleet.detach(job).then(() => EXIT.ok);
+    return await runJob(job, flags, output, { ...command, ...(fleet && { executor: fleet.executor }) });
   } catch (thrown) {
     return failedCommand(thrown, output);
   }
 }
 
 /** The live view has no room for scripts. Without a terminal it is the same as plain. */
-function outputOf({ output: given, verbose = 0, step }: RunFlags, setting?: Output): Output {
+export function outputOf({ output: given, verbose = 0, step }: RunFlags, setting?: Output): Output {
   const output = given ?? setting;
   // It would draw over the questions.
   if (step && output !== 'json') return 'plain';
@@ -76,7 +81,8 @@ async function printPrepared(
   return EXIT.ok;
 }
 
-async function runJob(
+/** Performs a job, and shows it. @returns the exit code */
+export async function runJob(
   given: Job,
   flags: RunFlags,
   output: Output,

@@ -30,7 +30,8 @@ const ALLOWED = {
   load: 'vault inventory model run index',
   'saved-plan': 'model report journal run index load',
   request: 'vault inventory connection model host report journal run load saved-plan',
-  cli: 'request load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
+  temporal: 'vault inventory connection model host journal run load request',
+  cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
 };
 
 /** @param {string} file */

@@ -25,6 +25,7 @@ export async function bundle(root) {
     commandLine(compiled(root, cli), common),
     library(root, programs, common),
     reportPage(root),
+    workflow(root, common),
   ]);
   const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
   writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), notices(root, inputs));
@@ -65,6 +66,18 @@ function reportPage(root) {
     minify: true,
     charset: 'utf8',
     logLevel: 'error',
+  });
+}
+
+/** The workflow of runs on Temporal. It shares no file with the library: a worker's sandbox has no modules of Node.js. */
+function workflow(root, common) {
+  return build({
+    ...common,
+    entryPoints: [{ in: join(root, 'dist/lib/temporal/workflow/index.js'), out: 'temporal-workflow' }],
+    platform: 'browser',
+    format: 'esm',
+    sourcemap: false,
+    external: ['@temporalio/workflow'],
   });
 }
 

@@ -1,6 +1,6 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
 //   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, size, growth, version, loading,
-//                 tree, large-file, file-tasks (repeatable)
+//                 tree, large-file, file-tasks, fleet-ssh, fleet-simulated (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
@@ -12,6 +12,7 @@ import { fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
 import { smallFiles } from './changes/tree.mjs';
 import { interrupt } from './execute.mjs';
+import { fleetOverSsh, simulatedFleet } from './fleet/parts.mjs';
 import { Lab, root } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
@@ -34,6 +35,8 @@ const parts = {
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
   'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, peer: true, lab: true },
+  'fleet-ssh': { measure: fleetOverSsh, rounds: 3, lab: true },
+  'fleet-simulated': { measure: simulatedFleet, rounds: 1 },
   growth: { measure: growth, rounds: growthRounds },
   size: { measure: size, rounds: 1, lab: true },
   version: { measure: startUp, rounds: versionRounds },

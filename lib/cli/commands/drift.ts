@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { driftReporter } from '../../report/drift.ts';
 import type { CommandContext, RunFlags } from '../context.ts';
 import { withOptionsOfRun } from '../options/run-options.ts';
+import { addTemporalOptions } from '../options/temporal-options.ts';
 import { runCommand } from '../run-command.ts';
 
 /** Options of a run that make no sense for a look that changes nothing. */
@@ -20,5 +21,8 @@ export function driftCommand({ args, exit }: CommandContext): Command {
       const how = { args, usage: `ts-play drift ${given}`, reporter: driftReporter };
       exit(await runCommand(given, { ...flags, drift: true, journal: false }, how));
     });
-  return withOptionsOfRun(command, (long) => LEFT_OUT.has(long));
+  return addTemporalOptions(
+    withOptionsOfRun(command, (long) => LEFT_OUT.has(long)),
+    args,
+  );
 }

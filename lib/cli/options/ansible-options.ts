@@ -14,6 +14,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   '--timeout': SETTING('ansible_timeout'),
   '--ssh-common-args': SETTING('ansible_ssh_common_args'),
   '--ssh-extra-args': SETTING('ansible_ssh_extra_args'),
+  '--detach': 'only runs on Temporal can be left: add --temporal ADDRESS',
   '--playbook-dir': 'start ts-play in that folder',
 };
 

@@ -4,6 +4,7 @@ import { EXIT } from '../../model/results/exit-code.ts';
 import { version } from '../../util/package.ts';
 import { nearest } from '../../util/text/nearest.ts';
 import { replacementOf } from './ansible-options.ts';
+import { addTemporalOptions, positive } from './temporal-options.ts';
 import { addVaultOptions } from './vault-options.ts';
 
 /** `ts-play [playbook]` with the options of every run. */
@@ -68,6 +69,7 @@ export function runProgram(args: readonly string[]): Command {
       'after',
       `\nExit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable, ${EXIT.aborted} interrupted, ${EXIT.unexpected} unexpected error.`,
     );
+  addTemporalOptions(program, args);
   // After a playbook, --version may be one of its parameters.
   if (args.length === 0 || /^(-V|--version|-h|--help)$/.test(args[0] ?? ''))
     program.version(version(), '-V, --version');
@@ -127,10 +129,4 @@ function someTags(value: string, before: readonly string[]): string[] {
   const tags = collectList(value, before);
   if (tags.length > before.length) return tags;
   throw new InvalidArgumentError('It must name at least one tag.');
-}
-
-function positive(value: string): number {
-  const count = Number(value);
-  if (Number.isInteger(count) && count > 0) return count;
-  throw new InvalidArgumentError('It must be a positive whole number.');
 }

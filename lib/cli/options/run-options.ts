@@ -3,7 +3,8 @@ import { refuseOption, runProgram } from './program.ts';
 import { addVaultOptions } from './vault-options.ts';
 
 /**
- * Adds the options of a run to a command, except those that it has already. A new option of a run is added by itself.
+ * Adds the options of a run to a command, except those that it has already. A new option of a run is added by itself,
+ * but not `--temporal`.
  * @param isLeftOut whether the command has no such option, for example `--check`
  */
 export function withOptionsOfRun(command: Command, isLeftOut: (long: string) => boolean): Command {
@@ -11,7 +12,8 @@ export function withOptionsOfRun(command: Command, isLeftOut: (long: string) => 
   const own = new Set(command.options.flatMap(({ short, long }) => [short, long]));
   for (const option of runProgram([command.name()]).options) {
     const { short, long = '' } = option;
-    if (isLeftOut(long) || own.has(long) || (short !== undefined && own.has(short))) continue;
+    if (long === '--temporal' || isLeftOut(long) || own.has(long) || (short !== undefined && own.has(short)))
+      continue;
     command.addOption(option);
   }
   command.exitOverride();

@@ -6,11 +6,11 @@ import { row, times } from '../table.mjs';
 
 export const rounds = 3;
 
-const HOSTS = 500;
+export const HOSTS = 500;
 /** A network that is reserved for benchmarks (RFC 2544). */
 const NETWORK = '198.18.0.0/22';
 const addresses = Array.from({ length: HOSTS }, (_, i) => `198.18.${Math.floor(i / 250)}.${(i % 250) + 1}`);
-const FORKS = 24;
+export const FORKS = 24;
 const TASKS = 20;
 const half = Array.from({ length: TASKS / 2 }, (_, index) => index);
 
@@ -51,8 +51,8 @@ echo 'MaxStartups 100' >/etc/ssh/sshd_config.d/bench.conf && systemctl reload ss
   return (await readFile(lab.sshConfig, 'utf8')).replace(/^Host .*/, `Host *\n  HostKeyAlias ${host}`);
 }
 
-/** Twenty converged tasks on many hosts, which are addresses of one sshd. */
-export async function manyHosts({ lab, temp, rounds: count, say }) {
+/** Boots the lab, and writes the playbook and the inventories of one and of all hosts. @returns their paths */
+export async function manyHostsProject(lab, temp) {
   await lab.up();
   const path = (name) => join(temp, name);
   const sshConfig = path('ssh_config');
@@ -72,6 +72,13 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
   const one = await inventoryOf('one.json', 1);
   const many = await inventoryOf('many.json', HOSTS);
   await writeFile(path('many.ts'), PLAYBOOK);
+  return { playbook: path('many.ts'), one, many, sshConfig };
+}
+
+/** Twenty converged tasks on many hosts, which are addresses of one sshd. */
+export async function manyHosts({ lab, temp, rounds: count, say }) {
+  const { one, many, sshConfig } = await manyHostsProject(lab, temp);
+  const path = (name) => join(temp, name);
   await writeFile(path('many.yml'), ANSIBLE);
   await writeFile(path('many.sh'), SCRIPT);
   await writeFile(path('list'), `${addresses.join('\n')}\n`);

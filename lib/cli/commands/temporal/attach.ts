@@ -1,0 +1,40 @@
+import { Command } from 'commander';
+import { projectSettings } from '../../../load/configuration.ts';
+import { driftReporter } from '../../../report/drift.ts';
+import { fieldsIn } from '../../../request/check-request.ts';
+import { argsFor } from '../../../temporal/client/known-runs.ts';
+import { attachedJob } from '../../../temporal/client/runs.ts';
+import type { CommandContext, RunFlags } from '../../context.ts';
+import { runProgram } from '../../options/program.ts';
+import { addServerOptions } from '../../options/temporal-options.ts';
+import { failedCommand } from '../../process/failed.ts';
+import { outputOf, runJob } from '../../run-command.ts';
+import { whenHungUp } from '../../temporal.ts';
+
+/** The options of a run that say how it is shown. */
+const SHARED: readonly string[] = ['--diff', '--verbose', '--output', '--report', '--junit'];
+
+/** `ts-play attach`. */
+export function attachCommand({ args, exit }: CommandContext): Command {
+  const command = addServerOptions(new Command('attach'))
+    .argument('<id>', 'the id of a run on Temporal, as --detach prints it')
+    .addHelpText(
+      'after',
+      '\nIt shows the run from its beginning, and ends with its exit code. Ctrl-C cancels the run.',
+    )
+    .action(async (id: string, flags: RunFlags) => {
+      const { temporal: address, namespace, report, junit, diff } = flags;
+      try {
+        const settings = await projectSettings('.');
+        const records = fieldsIn({ journal: settings.journal, report, junit, diff });
+        const job = await attachedJob(id, { address, namespace }, records, whenHungUp());
+        const how = { args: argsFor(id) ?? args, ...(job.request.drift && { reporter: driftReporter }) };
+        exit(await runJob(job, flags, outputOf(flags, settings.output), how));
+      } catch (thrown) {
+        exit(failedCommand(thrown, outputOf(flags)));
+      }
+    });
+  for (const option of runProgram([]).options)
+    if (SHARED.includes(option.long ?? '')) command.addOption(option);
+  return command;
+}

@@ -1,0 +1,44 @@
+import { Command } from 'commander';
+import { EXIT } from '../../../model/results/exit-code.ts';
+import { runWorker } from '../../../temporal/worker/serve.ts';
+import { inputError } from '../../../util/errors.ts';
+import { openVault } from '../../../vault/identities.ts';
+import type { CommandContext } from '../../context.ts';
+import { addServerOptions, positive, type TemporalFlags } from '../../options/temporal-options.ts';
+import { addVaultOptions, type VaultFlags, vaultOptions } from '../../options/vault-options.ts';
+import { writeErr, writeOut } from '../../process/terminal.ts';
+
+interface WorkerFlags extends TemporalFlags, VaultFlags {
+  readonly slots?: number;
+}
+
+const HELP = `
+The current folder is the project: the worker runs only its playbooks and inventories, with the keys of its own user.
+Ctrl-C or SIGTERM lets running changes end, and leaves the rest to other workers.`;
+
+/** `ts-play worker`. */
+export function workerCommand(_: CommandContext): Command {
+  const command = addServerOptions(new Command('worker'))
+    .option('--queue <name>', 'the task queue to serve (default: ts-play)')
+    .option('--slots <n>', 'number of slices to work on at the same time (default: 2)', positive);
+  return addVaultOptions(command)
+    .addHelpText('after', HELP)
+    .action(async (flags: WorkerFlags) => {
+      const { temporal: address, namespace, queue, slots } = flags;
+      const vault = vaultOptions(flags);
+      if (vault.ask || vault.vaultIds?.some((id) => /(^|@)prompt$/.test(id)))
+        throw inputError("a worker can't ask for a password", {
+          next: 'give it a file: --vault-password-file FILE',
+        });
+      await openVault(vault);
+      const stop = new AbortController();
+      for (const name of ['SIGINT', 'SIGTERM'])
+        process.on(name, () => {
+          if (stop.signal.aborted) process.exit(EXIT.aborted);
+          writeErr('stopping when the running changes have ended; a second signal stops at once\n');
+          stop.abort();
+        });
+      const onReady = (text: string) => writeOut(`${text}\n`);
+      await runWorker({ address, namespace, queue, slots, vault, signal: stop.signal, onReady });
+    });
+}

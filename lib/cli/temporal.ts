@@ -1,0 +1,41 @@
+import type { Executor } from '../request/check-request.ts';
+import type { Job } from '../request/job.ts';
+import { detach, executorOn } from '../temporal/client/runs.ts';
+import { refuseLocal } from '../temporal/client/submit.ts';
+import { FLEET_OPTIONS, type FleetOptions } from '../temporal/options.ts';
+import { sdk } from '../temporal/sdk.ts';
+import { checkKinds } from '../util/kinds.ts';
+import type { RunFlags } from './context.ts';
+import { writeErr, writeOut } from './process/terminal.ts';
+
+/** What `--temporal` changes in a command that runs a playbook. @throws PlayError `input` */
+export function onTemporal(
+  flags: RunFlags,
+  args: readonly string[],
+): { readonly executor: Executor; detach(job: Job): Promise<void> } {
+  const { temporal: address, namespace, queue, slice, workerTimeout } = flags;
+  const options: FleetOptions = { address, namespace, queue, slice, workerTimeout };
+  checkKinds(options, 'a run on Temporal', FLEET_OPTIONS);
+  refuseLocal({ ...flags, askVaultPass: false, vaultId: [], vaultPasswordFile: [] });
+  sdk('client');
+  const announce = (id: string) =>
+    writeErr(`run ${id} on Temporal; to follow it elsewhere: ts-play attach ${id}\n`);
+  return {
+    executor: executorOn(options, { leave: whenHungUp(), onStart: announce }),
+    async detach(job) {
+      const interrupt = new AbortController();
+      for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => interrupt.abort());
+      const attached = args.filter((word) => word !== '--detach');
+      const id = await detach(job, options, interrupt.signal, attached);
+      writeOut(`${flags.output === 'json' ? JSON.stringify({ type: 'detached', id }) : id}\n`);
+      if (process.stderr.isTTY) writeErr(`to follow it: ts-play attach ${id}\n`);
+    },
+  };
+}
+
+/** A closed terminal ends the client, but not its run. */
+export function whenHungUp(): AbortSignal {
+  const hungUp = new AbortController();
+  process.once('SIGHUP', () => hungUp.abort());
+  return hungUp.signal;
+}

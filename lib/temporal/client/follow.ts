@@ -1,0 +1,133 @@
+import type { Listener, RunEvent } from '../../model/results/events.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { PlayError } from '../../util/errors.ts';
+import { type Chunk, EVENTS, FAILURE, type Failure, type Part, WORKFLOW } from '../protocol.ts';
+import { userKey } from '../sealed.ts';
+import { decoded, firstRunOf, type HistoryEvent, historyOf } from './history.ts';
+import { Merge } from './merge.ts';
+import type { Reached } from './reach.ts';
+import { Watch } from './watch.ts';
+
+/** How to follow a run. */
+export interface Following {
+  readonly onEvent?: Listener | undefined;
+  /** Cancels the run. */
+  readonly signal?: AbortSignal | undefined;
+  /** Stops following; the run continues. */
+  readonly leave?: AbortSignal | undefined;
+  /** Whether this process has started the run. Then it ends the run if no worker takes it. */
+  readonly isOwn?: boolean;
+  /** Whether to return as soon as the workers have accepted the run. */
+  readonly isDetached?: boolean;
+}
+
+type Failed = NonNullable<HistoryEvent['workflowExecutionFailedEventAttributes']>['failure'];
+
+/**
+ * Passes on the events of a run, from `run` to `recap`. They are in the history of its workflow, so this needs no worker.
+ * @throws PlayError if the run has ended before its first part
+ */
+export async function follow(reached: Reached, id: string, how: Following): Promise<void> {
+  const merge = new Merge(userKey(), how.onEvent ?? (() => {}));
+  /** The events of the plan, until the run is certain to begin. */
+  let held: RunEvent[] | undefined = [];
+  const begin = () => {
+    for (const event of held ?? []) merge.emit(event);
+    held = undefined;
+  };
+  const warn = (text: string) => (held === undefined ? merge.emit({ type: 'warning', text }) : undefined);
+  const watch = new Watch(reached, id, how, warn);
+  const times = { first: 0, last: 0 };
+  const end = (exitCode: number, events: readonly RunEvent[] = []) => {
+    begin();
+    for (const event of events) merge.emit(event);
+    merge.recap(exitCode, Math.round(times.last - times.first), exitCode === EXIT.aborted);
+  };
+  try {
+    const execution = { workflowId: id, runId: await firstRunOf(reached, id, WORKFLOW) };
+    const onAway = () =>
+      warn(`Temporal at ${reached.server.address} does not answer; the run continues when it is back`);
+    for await (const event of historyOf(reached, execution, watch.signal, onAway)) {
+      watch.take(event);
+      times.last = Number(event.eventTime?.seconds) * 1000 + Number(event.eventTime?.nanos) / 1e6;
+      times.first ||= times.last;
+      const scheduled = event.activityTaskScheduledEventAttributes;
+      const signalled = event.workflowExecutionSignaledEventAttributes;
+      const { chunk } = decoded<{ chunk?: Chunk }>(event.activityTaskCompletedEventAttributes?.result) ?? {};
+      const sent = signalled?.signalName === EVENTS ? decoded<Chunk>(signalled.input) : undefined;
+      if (scheduled?.activityType?.name === 'tsPlayPart') {
+        if (how.isDetached) return;
+        begin();
+        for (const each of decoded<Part>(scheduled.input)?.events ?? []) merge.emit(each);
+      } else if (chunk?.part === 0) held = [...merge.read(chunk)];
+      else if (chunk) merge.take(chunk, true);
+      else if (sent) merge.take(sent, false);
+      const ending = endingOf(event, reached.server.address);
+      if (ending === undefined) continue;
+      const errors = errorsOf(ending, merge);
+      if (held !== undefined && errors.length > 0) throw asThrown(errors);
+      if (held?.length === 0)
+        throw new PlayError({ kind: 'aborted', what: 'the run was cancelled before it began' });
+      return end(ending.exitCode, [...(ending.events ?? []), ...errors]);
+    }
+    const error = watch.error;
+    if (held !== undefined) throw error;
+    end(EXIT.aborted, [{ type: 'warning', text: [error.what, error.next].filter(Boolean).join('; ') }]);
+  } finally {
+    await watch.end();
+  }
+}
+
+/** How the workflow has ended, if this is its last event. */
+function endingOf(event: HistoryEvent, address: string): Failure | undefined {
+  const completed = event.workflowExecutionCompletedEventAttributes;
+  const failed = event.workflowExecutionFailedEventAttributes;
+  const terminated = event.workflowExecutionTerminatedEventAttributes;
+  const unexpected = (what: string): Failure => ({
+    exitCode: EXIT.unexpected,
+    error: { kind: 'failed', what },
+  });
+  if (completed) return decoded<Failure>(completed.result);
+  if (event.workflowExecutionCanceledEventAttributes) return { exitCode: EXIT.aborted };
+  if (terminated)
+    return unexpected(`the workflow was terminated: ${terminated.reason || 'no reason was given'}`);
+  if (event.workflowExecutionTimedOutEventAttributes) return unexpected('the workflow has timed out');
+  if (!failed) return undefined;
+  const causes: NonNullable<Failed>[] = [];
+  for (let cause = failed.failure; cause; cause = cause.cause) causes.push(cause);
+  const own = causes.find((cause) => cause.applicationFailureInfo?.type === FAILURE);
+  const failure = decoded<Failure>(own?.applicationFailureInfo?.details);
+  if (failure === undefined)
+    return unexpected(`the workflow has failed: ${causes.map(({ message }) => message).join(': ')}`);
+  const { error } = failure;
+  return { ...failure, ...(error && { error: { ...error, next: error.next?.replace('ADDRESS', address) } }) };
+}
+
+type ErrorEvent = Extract<RunEvent, { type: 'error' }>;
+
+/** The whole errors, or what can be read of them without the key. */
+function errorsOf({ error, chunk }: Failure, merge: Merge): readonly ErrorEvent[] {
+  const whole =
+    chunk && merge.canRead(chunk) ? merge.read(chunk).filter((event) => event.type === 'error') : undefined;
+  return whole ?? (error ? [{ type: 'error', error }] : []);
+}
+
+function asThrown(events: readonly ErrorEvent[]): PlayError {
+  const [first, ...others] = events.map(
+    ({ host, error: { kind, what, where, why, next } }) =>
+      new PlayError({
+        kind,
+        what,
+        why,
+        next,
+        where: { host, file: where },
+        ...(kind === 'failed' && { cause: null }),
+      }),
+  );
+  return new PlayError({
+    kind: 'failed',
+    what: '',
+    ...first?.toTrouble(),
+    ...(others.length > 0 && { others }),
+  });
+}

@@ -1,0 +1,39 @@
+import type { Client } from '@temporalio/client';
+import type { TemporalOptions } from '../options.ts';
+import { CALL_MS, type Server, STATUS, sdk, serverOf, statusOf, unusable } from '../sdk.ts';
+
+/** A server that has answered. */
+export interface Reached {
+  readonly server: Server;
+  readonly client: Client;
+  close(): Promise<void>;
+}
+
+/** @throws PlayError `input` if the package, the server or the namespace is missing */
+export async function reach(options: TemporalOptions): Promise<Reached> {
+  const { Client, Connection } = sdk('client');
+  const server = serverOf(options);
+  const { address, namespace } = server;
+  const { tls, apiKey, metadata } = server.connection;
+  const connection = Connection.lazy({
+    address,
+    ...(tls !== undefined && { tls }),
+    ...(apiKey !== undefined && { apiKey }),
+    ...(metadata && { metadata }),
+    // The callers know what to try again.
+    interceptors: [],
+    channelArgs: { 'grpc.max_reconnect_backoff_ms': 2000, 'grpc.max_receive_message_length': -1 },
+  });
+  try {
+    await connection.withDeadline(Date.now() + CALL_MS, () =>
+      connection.workflowService.describeNamespace({ namespace }),
+    );
+  } catch (thrown) {
+    // An account may be allowed to run workflows, but not to read the namespace.
+    if (statusOf(thrown) !== STATUS.denied) {
+      await connection.close();
+      throw unusable(server, thrown);
+    }
+  }
+  return { server, client: new Client({ connection, namespace }), close: () => connection.close() };
+}

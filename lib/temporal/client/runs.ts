@@ -1,0 +1,104 @@
+// What the command line and the library do with runs on Temporal, within the current run.
+import type { Inventory } from '../../inventory/inventory.ts';
+import type { RunRequest } from '../../model/results/run-request.ts';
+import type { Executor } from '../../request/check-request.ts';
+import type { Job } from '../../request/job.ts';
+import { checkedRequest } from '../../request/perform.ts';
+import { resultOf } from '../../run/result.ts';
+import { inputError } from '../../util/errors.ts';
+import type { FleetOptions, TemporalOptions } from '../options.ts';
+import { type Submission, WORKFLOW } from '../protocol.ts';
+import { type Following, follow } from './follow.ts';
+import { decoded, firstRunOf, historyOf } from './history.ts';
+import { remember, serverFor } from './known-runs.ts';
+import { type Reached, reach } from './reach.ts';
+import { type Checked, submit } from './submit.ts';
+
+/** Where and how an attached run is recorded. */
+export type Records = Pick<RunRequest, 'journal' | 'report' | 'junit'>;
+
+async function withServer<T>(options: TemporalOptions, work: (reached: Reached) => Promise<T>): Promise<T> {
+  const reached = await reach(options);
+  try {
+    return await work(reached);
+  } finally {
+    await reached.close();
+  }
+}
+
+interface Starting extends Following {
+  readonly onStart?: (id: string) => void;
+  readonly args?: readonly string[] | undefined;
+}
+
+function start(checked: Checked, options: FleetOptions, how: Starting): Promise<string> {
+  return withServer(options, async (reached) => {
+    const id = await submit(reached, checked, options);
+    remember(id, reached.server, how.args);
+    how.onStart?.(id);
+    await follow(reached, id, { ...how, isOwn: true });
+    return id;
+  });
+}
+
+/** Has the workers do the work of a request. */
+export function executorOn(options: FleetOptions, how: Pick<Starting, 'leave' | 'onStart'> = {}): Executor {
+  return (playbook, given, request) =>
+    start([playbook, given, request], options, { ...how, onEvent: given.onEvent, signal: given.signal });
+}
+
+/** Starts a job. @returns its id, when the workers have accepted it */
+export async function detach(
+  job: Job,
+  options: FleetOptions,
+  signal?: AbortSignal,
+  args?: readonly string[],
+): Promise<string> {
+  const { report, junit } = job.request;
+  if (report !== undefined || junit !== undefined)
+    throw inputError('a detached run writes no report', {
+      next: `ask for it when you attach: ts-play attach ID --${report === undefined ? 'junit' : 'report'} FILE`,
+    });
+  const request = await checkedRequest(job, job.options);
+  return start([job.playbook, job.options, request], options, { isDetached: true, signal, args });
+}
+
+/** A job whose work is to follow a run. It needs no project. @throws PlayError `input` if there is no such run */
+export async function attachedJob(
+  id: string,
+  given: TemporalOptions,
+  records: Records,
+  leave?: AbortSignal,
+): Promise<Job> {
+  const known = serverFor(id);
+  const address = given.address ?? known.address;
+  const options = {
+    address,
+    namespace: given.namespace ?? (address === known.address ? known.namespace : undefined),
+  };
+  const submitted = await withServer(options, async (reached) => {
+    const execution = { workflowId: id, runId: await firstRunOf(reached, id, WORKFLOW) };
+    for await (const event of historyOf(reached, execution, new AbortController().signal, () => {}))
+      return decoded<Submission>(event.workflowExecutionStartedEventAttributes?.input)?.request;
+    return undefined;
+  });
+  // The keys and passwords that it names are those of the workers.
+  const {
+    privateKey: _key,
+    journal: _journal,
+    report: _report,
+    junit: _junit,
+    ...asked
+  } = submitted ?? { playbook: id };
+  const inventory: Inventory = { sources: [], hosts: new Map(), groups: new Map() };
+  return {
+    asked,
+    request: { ...asked, ...records },
+    playbook: { plays: [] },
+    options: { inventory, check: Boolean(asked.check || asked.drift) },
+    execute: (_, { onEvent, signal }) =>
+      resultOf([onEvent], signal, (emit, stop) =>
+        withServer(options, (reached) => follow(reached, id, { onEvent: emit, signal: stop, leave })),
+      ),
+  };
+}

@@ -1,0 +1,110 @@
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { basename, extname } from 'node:path';
+import { splitTerms } from '../../inventory/patterns/terms.ts';
+import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import type { RunRequest } from '../../model/results/run-request.ts';
+import type { RunOptions } from '../../run/options.ts';
+import type { PlannedPlay } from '../../run/prepare/plan.ts';
+import { prepareRun } from '../../run/prepare/prepare.ts';
+import { inputError } from '../../util/errors.ts';
+import { fingerprintOf } from '../fingerprint.ts';
+import type { FleetOptions } from '../options.ts';
+import { confined } from '../project-files.ts';
+import { DEFAULT_QUEUE, type Finished, type Submission, VERSION, WORKFLOW } from '../protocol.ts';
+import { CALL_MS, unusable } from '../sdk.ts';
+import { pack, publicKeyOf, userKey } from '../sealed.ts';
+import { isController, queueOf } from '../zones.ts';
+import type { Reached } from './reach.ts';
+
+/** A request that has passed the checks of this process, as an executor gets it. */
+export type Checked = readonly [
+  playbook: Playbook | ParametricPlaybook,
+  options: RunOptions,
+  request: RunRequest,
+];
+
+/** @throws PlayError `input` for options that need the user's terminal */
+export function refuseLocal({
+  askPass,
+  askBecomePass,
+  step,
+}: Partial<RunRequest> & { readonly step?: boolean }): void {
+  if (step)
+    throw inputError("workers can't ask before each change", { next: 'remove --step, or --temporal' });
+  if (askPass || askBecomePass)
+    throw inputError('passwords are not sent through Temporal', {
+      next: `instead of ${askPass ? '-k' : '-K'}, set ${askPass ? 'ansible_password' : 'ansible_become_password'} in the vault of the project`,
+    });
+}
+
+/** Starts the workflow of a run. @returns its id @throws PlayError `input` */
+export async function submit(
+  { client, server }: Reached,
+  [playbook, options, request]: Checked,
+  { queue, slice, workerTimeout }: FleetOptions,
+): Promise<string> {
+  refuseLocal(request);
+  if (request.redacted)
+    throw inputError('a variable of the command line is secret, and secrets are not sent through Temporal', {
+      next: 'encrypt it in a file of the project with ts-play vault, and give that: -e @secrets.yml',
+    });
+  const { journal: _journal, report: _report, junit: _junit, resume: _resume, limit, ...rest } = request;
+  const sent = confined({
+    ...rest,
+    ...(limit !== undefined && { limit: expanded(limit) }),
+    ...(options.diff && { diff: true }),
+  });
+  const { plays } = await prepareRun(playbook, { ...options, write: false, designOnly: true }, true);
+  const submission: Submission = {
+    version: VERSION,
+    request: sent,
+    fingerprint: await fingerprintOf(sent),
+    key: publicKeyOf(userKey()),
+    finished: options.finished && pack(finishedIn(plays, options.finished)),
+    slice,
+    workerTimeout,
+  };
+  const name = basename(request.playbook, extname(request.playbook)).replaceAll(/\W+/g, '-');
+  const workflowId = `${name.replace(/^-/, '')}-${randomBytes(5).toString('hex')}`;
+  const how = { workflowId, taskQueue: queue ?? firstQueue(plays), args: [submission] };
+  await client
+    .withDeadline(Date.now() + 2 * CALL_MS, () => client.workflow.start(WORKFLOW, how))
+    .catch((thrown: unknown) => {
+      throw unusable(server, thrown);
+    });
+  return workflowId;
+}
+
+/** If all hosts are in zones, the default queue needs no worker. */
+function firstQueue(plays: readonly PlannedPlay[]): string {
+  const hosts = plays.flatMap((play) => play.hosts).filter((host) => !isController(host));
+  const queues = hosts.map((host) => queueOf(host, DEFAULT_QUEUE));
+  return queues.includes(DEFAULT_QUEUE) ? DEFAULT_QUEUE : (queues[0] ?? DEFAULT_QUEUE);
+}
+
+/** Workers don't have the file of `--limit @FILE`. */
+function expanded(limit: string): string {
+  const terms = splitTerms(limit);
+  if (!terms.some((term) => term.startsWith('@'))) return limit;
+  return terms
+    .flatMap((term) => (term.startsWith('@') ? readFileSync(term.slice(1), 'utf8').split('\n') : term))
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .join(',');
+}
+
+function finishedIn(plays: readonly PlannedPlay[], finished: NonNullable<RunOptions['finished']>): Finished {
+  const all = new Map<string, Finished[number]>();
+  for (const { name: play, roles, hosts } of plays)
+    for (const role of [...roles.map(({ use }) => use.name), 'tasks']) {
+      const key = `${play}\n${role}`;
+      const known = all.get(key)?.[2] ?? [];
+      const seen = new Set(known);
+      const names = hosts.flatMap(({ name }) =>
+        seen.has(name) ? [] : Array(finished(play, name, role)).fill(name),
+      );
+      all.set(key, [play, role, [...known, ...names]]);
+    }
+  return [...all.values()];
+}

@@ -1,0 +1,71 @@
+import type { RunRequest } from '../model/results/run-request.ts';
+import type { RequestContext } from '../request/check-request.ts';
+import { checkContext } from '../request/check-request.ts';
+import { openJob } from '../request/job.ts';
+import { perform, type RequestResult } from '../request/perform.ts';
+import { asRun } from '../run/as-run.ts';
+import { inputError } from '../util/errors.ts';
+import { checkKinds, either, text } from '../util/kinds.ts';
+import { attachedJob, detach, executorOn, type Records } from './client/runs.ts';
+import { FLEET_OPTIONS, type FleetOptions, TEMPORAL_OPTIONS, type TemporalOptions } from './options.ts';
+
+export type { ActivityOptions, PlaybookActivities, PlaybookSummary } from './worker/run-playbook.ts';
+export { createActivities } from './worker/run-playbook.ts';
+export { runWorker, type WorkerOptions } from './worker/serve.ts';
+export type { FleetOptions, TemporalOptions };
+
+/** What stays in this process. `signal` cancels the run, and `vault` is for the checks before it is sent. */
+export type FleetContext = Pick<RequestContext, 'reporters' | 'onEvent' | 'signal' | 'vault'>;
+
+/**
+ * Runs a request through workers, like `ts-play PLAYBOOK --temporal ADDRESS`. The working directory is the project.
+ * @throws PlayError `input` for mistakes that are found before any host is contacted, and if the server or a worker is missing
+ */
+export function runOnTemporal(
+  request: RunRequest,
+  options: FleetOptions = {},
+  context: FleetContext = {},
+): Promise<RequestResult> {
+  return asRun(async () => {
+    check(options, FLEET_OPTIONS, context);
+    return perform(await openJob(request, context), { ...context, executor: executorOn(options) });
+  });
+}
+
+/** Like `--detach`. @returns the id of the run, when the workers have accepted it @throws PlayError `input` */
+export function startOnTemporal(
+  request: RunRequest,
+  options: FleetOptions = {},
+  context: Pick<FleetContext, 'signal' | 'vault'> = {},
+): Promise<string> {
+  return asRun(async () => {
+    check(options, FLEET_OPTIONS, context);
+    return detach(await openJob(request, context), options, context.signal);
+  });
+}
+
+/** Like `ts-play attach`: follows a run from its first event, also one that has ended. @throws PlayError `input` */
+export function attachRun(
+  id: string,
+  options: TemporalOptions & Records = {},
+  context: FleetContext = {},
+): Promise<RequestResult> {
+  return asRun(async () => {
+    const journal = either(text, [(value) => value === false, 'false']);
+    check(options, { ...TEMPORAL_OPTIONS, journal, report: text, junit: text }, context);
+    const { address, namespace, queue: _queue, ...records } = options;
+    return perform(await attachedJob(id, { address, namespace }, records), context);
+  });
+}
+
+function check(options: unknown, kinds: Parameters<typeof checkKinds>[2], context: FleetContext): void {
+  checkKinds(options, 'a run on Temporal', kinds);
+  checkContext(context);
+  const local = Object.entries(context).find(
+    ([name, value]) => value !== undefined && !['reporters', 'onEvent', 'signal', 'vault'].includes(name),
+  );
+  if (local)
+    throw inputError(`${local[0]} can't be sent to workers`, {
+      next: 'write it into the playbook or the inventory of the project',
+    });
+}

@@ -1,0 +1,81 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { AroundTask } from '../../run/converge/outcome.ts';
+import type { Running } from '../../run/schedule/running.ts';
+import { PlayError } from '../../util/errors.ts';
+import { digest } from '../fingerprint.ts';
+import type { Outcomes } from '../protocol.ts';
+import { type Attempt, handedOver } from './attempt.ts';
+
+/** An action has begun; the number of the attempt follows. */
+const BEGUN = 'begun';
+/** An action that was about to begin, and that the fence has kept from its host. */
+const UNSENT = 'unsent';
+/** How often, a second apart, the workflow is asked for the outcome of an action of an attempt that was only cut off. */
+const LATE_TRIES = 4;
+
+/**
+ * Keeps the attempts of an activity from repeating a task without a state, such as an action. The server knows that it begins
+ * before the host does. A task that has failed is not repeated either: its failure may have been shown.
+ * @param late the outcomes that an earlier attempt could not store any more
+ */
+export function atMostOnce(
+  attempt: Attempt,
+  isCheck: boolean,
+  late: (attempt: number) => Promise<Outcomes | undefined>,
+): NonNullable<Running['around']> {
+  const { outcomes } = attempt.checkpoint;
+  const seen = new Map<string, number>();
+  return ({ play, role, host }): AroundTask =>
+    async (task, work) => {
+      const name = `${play}\n${role}\n${task.title}`;
+      const count = (seen.get(`${host}\n${name}`) ?? 0) + 1;
+      seen.set(`${host}\n${name}`, count);
+      const key = () => digest(`${name}\n${count}`).slice(0, 10);
+      const own = () => (Object.hasOwn(outcomes, host) ? outcomes[host] : undefined);
+      const note = (outcome: string) => {
+        outcomes[host] = { ...own(), [key()]: outcome };
+        return attempt.save();
+      };
+      let earlier = own()?.[key()];
+      for (let tries = 0; earlier?.startsWith(BEGUN) && tries < LATE_TRIES; tries += 1) {
+        if (tries > 0) await sleep(1000);
+        earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[host]?.[key()] ?? earlier;
+        if (!earlier.startsWith(BEGUN)) void note(earlier);
+      }
+      if (earlier !== undefined && earlier !== UNSENT) return repeated(earlier, task.title);
+      const isAction = task.always && !isCheck;
+      if (isAction) {
+        await attempt.fence();
+        if (!(await note(`${BEGUN} ${attempt.context.info.attempt}`))) {
+          void note(UNSENT);
+          throw handedOver();
+        }
+      }
+      const outcome = await work().catch((thrown: unknown) => {
+        // With `retry`, an earlier try may have reached the host.
+        const isUnsent =
+          thrown instanceof PlayError && thrown.what === handedOver().what && !task.options.retry;
+        if (isAction && isUnsent) void note(UNSENT);
+        throw thrown;
+      });
+      if (isAction || outcome.status === 'failed') void note(outcome.status);
+      return outcome;
+    };
+}
+
+function repeated(outcome: string, task: string): Awaited<ReturnType<AroundTask>> {
+  if (outcome === 'changed') return { status: outcome, changes: [{ what: 'run' }] };
+  if (outcome === 'ok') return { status: outcome, changes: [] };
+  const trouble = outcome.startsWith(BEGUN)
+    ? {
+        what: 'its outcome is unknown, because its worker was lost while it ran',
+        why: 'an action never runs twice',
+        next: 'check on the host whether it has run, then run the playbook again',
+      }
+    : { what: 'it has failed on a worker that was lost afterwards', next: 'run the playbook again' };
+  return {
+    status: 'failed',
+    changes: [],
+    error: new PlayError({ kind: 'failed', where: { task }, ...trouble }),
+  };
+}

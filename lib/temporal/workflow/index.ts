@@ -1,0 +1,66 @@
+// The workflow of a run. It runs in Temporal's sandbox, so what it imports must not load a module of Node.js.
+import {
+  ApplicationFailure,
+  defineQuery,
+  defineSignal,
+  setHandler,
+  workflowInfo,
+} from '@temporalio/workflow';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { conclude } from '../../run/conclude.ts';
+import { EVENTS, FAILURE, LATE, type Outcomes, type Submission, VERSION } from '../protocol.ts';
+import { control, stopped } from './calls.ts';
+import { runPlays } from './plays.ts';
+import { type Progress, Waves } from './waves.ts';
+
+/** How many names of hosts the message of a failure has. */
+const MOST_NAMES = 10;
+
+/**
+ * Runs a request. It fails if the exit code is not 0.
+ * @param progress only from the workflow itself, when it continues with a new history
+ */
+export async function tsPlay(submission: Submission, progress?: Progress): Promise<unknown> {
+  // Clients read the events from the history.
+  setHandler(defineSignal(EVENTS), () => {});
+  const late = new Map<string, Outcomes>();
+  setHandler(defineSignal<[string, Outcomes]>(LATE), (attempt, outcomes) => void late.set(attempt, outcomes));
+  setHandler(defineQuery<Outcomes | undefined, [string]>(LATE), (attempt) => late.get(attempt));
+  if (typeof submission?.request !== 'object' || (submission.version ?? VERSION) !== VERSION)
+    throw stopped({
+      kind: 'input',
+      what: `the input of the workflow is not a request of version ${VERSION}`,
+      next: 'write {"request": {"playbook": "site.ts", "inventory": "inventory.yml"}}',
+    });
+
+  const waves = new Waves(submission, progress ?? (await planned(submission)));
+  await runPlays(waves);
+  const { drifted, failed, mistake } = waves;
+  const hasDrift = submission.request.drift === true && drifted.size > 0;
+  const exitCode = conclude({ exitCode: waves.exitCode, hasDrift, tags: waves.tags, mistake }, waves.emit);
+  const ending = { exitCode, events: waves.takeEvents() };
+  if (exitCode === EXIT.ok) return ending;
+  const parts = [
+    `exit code ${exitCode}`,
+    ...named('not finished', failed),
+    ...named('drift', hasDrift ? drifted : []),
+  ];
+  throw ApplicationFailure.nonRetryable(parts.join('; '), FAILURE, ending);
+}
+
+/** Has a worker plan the run, and makes sure that each zone has one before the first change. */
+async function planned(submission: Submission): Promise<Pick<Progress, 'outline'>> {
+  const { taskQueue } = workflowInfo();
+  const { outline } = await control(submission, taskQueue, (on) => on.tsPlayPlan(submission, taskQueue));
+  const others = outline.queues.filter((queue) => queue !== taskQueue);
+  await Promise.all(
+    others.map((queue) => control(submission, queue, (on) => on.tsPlayCheck(outline.ticket))),
+  );
+  return { outline };
+}
+
+function named(label: string, hosts: Iterable<string>): readonly string[] {
+  const all = [...hosts].sort();
+  const more = all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : '';
+  return all.length === 0 ? [] : [`${label}: ${all.slice(0, MOST_NAMES).join(', ')}${more}`];
+}

@@ -1,0 +1,184 @@
+import { CancellationScope, continueAsNew, workflowInfo } from '@temporalio/workflow';
+import type { Listener, RunEvent } from '../../model/results/events.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { TagBook } from '../../run/prepare/steps/tag-book.ts';
+import {
+  type Outline,
+  type PartResult,
+  type SliceWork,
+  type SpanWork,
+  type Submission,
+  VERSION,
+} from '../protocol.ts';
+import { runPart } from './calls.ts';
+
+/** The most parts of one queue that are scheduled or running. */
+const WINDOW = 50;
+
+/** A part that has not been scheduled yet. */
+export interface Job {
+  readonly queue: string;
+  readonly hosts: readonly string[];
+  readonly work: SliceWork | SpanWork;
+}
+
+/** The results of the parts of a wave, together. */
+export type WaveResult = Pick<PartResult, 'failed' | 'unfinished' | 'isOver' | 'tie'> & {
+  /** Whether one of the failed hosts had answered before. */
+  readonly hasReached?: boolean;
+};
+
+/** All that a run with a new history needs. It goes through its plays again, with the known results of their waves. */
+export interface Progress {
+  readonly outline: Outline;
+  /** The wave to continue, and the positions of its jobs that are done. */
+  readonly wave?: number;
+  readonly done?: readonly number[];
+  /** By wave; none for one in which nothing went wrong. */
+  readonly results?: Readonly<Record<number, WaveResult>>;
+  readonly parts?: number;
+  readonly exitCode?: number;
+  readonly mistake?: string | undefined;
+  readonly tags?: PartResult['tags'];
+  /** For each host of the outline: 1 if it was reached, and 2 more if it has drifted. */
+  readonly marks?: string;
+  readonly events?: readonly RunEvent[];
+}
+
+const NOTHING: WaveResult = { failed: [], unfinished: [] };
+
+/** Runs waves of parts. All parts of a wave may run at the same time, and the next wave begins when they have ended. */
+export class Waves {
+  readonly outline: Outline;
+  readonly submission: Submission;
+  readonly tags: TagBook;
+  /** The hosts that later plays must not use. */
+  readonly failed = new Set<string>();
+  readonly reached: Set<string>;
+  readonly drifted: Set<string>;
+  exitCode: number;
+  mistake: string | undefined;
+  readonly #from: Progress;
+  readonly #results: Record<number, WaveResult>;
+  #events: RunEvent[];
+  #wave = 0;
+  #parts: number;
+
+  constructor(submission: Submission, from: Progress) {
+    const { outline, marks = '', tags } = from;
+    this.submission = submission;
+    this.outline = outline;
+    this.tags = new TagBook(submission.request);
+    if (tags) this.tags.merge(tags);
+    this.reached = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 1));
+    this.drifted = new Set(outline.hosts.filter((_, at) => Number(marks[at]) & 2));
+    this.exitCode = from.exitCode ?? EXIT.ok;
+    this.mistake = from.mistake;
+    this.#from = from;
+    this.#results = { ...from.results };
+    this.#events = [...(from.events ?? [])];
+    this.#parts = from.parts ?? 0;
+  }
+
+  /** Keeps an event for the next part, unless an earlier history has it. */
+  readonly emit: Listener = (event) => {
+    if (this.#wave > (this.#from.wave ?? -1)) this.#events.push(event);
+  };
+
+  takeEvents(): readonly RunEvent[] {
+    return this.#events.splice(0);
+  }
+
+  /** @param mayFail with more failed hosts, no further part starts */
+  async run(title: string, jobs: readonly Job[], mayFail?: number): Promise<WaveResult> {
+    const wave = this.#wave++;
+    const result = () => this.#results[wave] ?? NOTHING;
+    if (wave < (this.#from.wave ?? 0)) return result();
+    const done = new Set(wave === this.#from.wave ? this.#from.done : []);
+    const running = new Map<Job, Promise<void>>();
+    const errors: unknown[] = [];
+    const scope = CancellationScope.current();
+    const share = Math.min(jobs.length, WINDOW * new Set(jobs.map(({ queue }) => queue)).size);
+    const room = () => (mayFail === undefined ? undefined : mayFail - result().failed.length);
+    const canStart = ({ queue }: Job) => {
+      const others = [...running.keys()];
+      const hosts = others.reduce((sum, each) => sum + each.hosts.length, 0);
+      // A local run can lose as many hosts before it stops.
+      if (hosts >= this.outline.forks + (room() ?? Number.POSITIVE_INFINITY)) return false;
+      return others.filter((each) => each.queue === queue).length < WINDOW;
+    };
+    do {
+      const isStopped = errors.length > 0 || (room() ?? 0) < 0 || scope.consideredCancelled;
+      // Temporal suggests this at a tenth of its limits. The rest is the room of the running parts.
+      const isFull = workflowInfo().continueAsNewSuggested && this.#parts > (this.#from.parts ?? 0);
+      if (!isStopped && isFull && done.size < jobs.length) {
+        await Promise.all(running.values());
+        if (errors.length === 0 && !scope.consideredCancelled)
+          await continueAsNew(this.submission, this.#progress(wave, done));
+      } else if (!isStopped)
+        for (const [at, job] of jobs.entries()) {
+          if (done.has(at) || !canStart(job)) continue;
+          done.add(at);
+          const ended = this.#start(`${title}: ${at + 1} of ${jobs.length}`, job, share, room())
+            .then((part) => this.#take(wave, job, part))
+            .catch((thrown: unknown) => void errors.push(thrown))
+            .finally(() => running.delete(job));
+          running.set(job, ended);
+        }
+      if (running.size === 0) break;
+      await Promise.race(running.values());
+    } while (running.size > 0 || done.size < jobs.length);
+    if (scope.consideredCancelled) await scope.cancelRequested;
+    if (errors.length > 0) throw errors[0];
+    const skipped = jobs.flatMap(({ hosts }, at) => (done.has(at) ? [] : hosts));
+    if (skipped.length > 0)
+      this.#results[wave] = { ...result(), unfinished: [...result().unfinished, ...skipped] };
+    return result();
+  }
+
+  #start(summary: string, { queue, hosts, work }: Job, share: number, mayFail?: number): Promise<PartResult> {
+    this.#parts += 1;
+    const part = {
+      version: VERSION,
+      ticket: this.outline.ticket,
+      number: this.#parts,
+      work: { ...work, mayFail },
+      drifted: work.kind === 'span' ? [...this.drifted] : hosts.filter((host) => this.drifted.has(host)),
+      share,
+      events: this.takeEvents(),
+    };
+    return runPart(this.submission, queue, part, summary);
+  }
+
+  #take(wave: number, { hosts }: Job, part: PartResult): void {
+    const unreached = new Set(part.unreached);
+    for (const host of hosts) if (!unreached.has(host)) this.reached.add(host);
+    for (const host of part.drifted) this.drifted.add(host);
+    this.tags.merge(part.tags);
+    this.exitCode = Math.max(this.exitCode, part.exitCode);
+    this.mistake ??= part.mistake;
+    const { failed, unfinished, isOver, tie } = part;
+    if (failed.length + unfinished.length === 0 && !isOver && tie === undefined) return;
+    const known = this.#results[wave] ?? NOTHING;
+    this.#results[wave] = {
+      failed: [...known.failed, ...failed],
+      unfinished: [...known.unfinished, ...unfinished],
+      hasReached: known.hasReached || failed.some((host) => this.reached.has(host)),
+      tie: known.tie ?? tie,
+      isOver,
+    };
+  }
+
+  #progress(wave: number, done: ReadonlySet<number>): Progress {
+    const { outline, exitCode, mistake, reached, drifted } = this;
+    return {
+      ...{ outline, exitCode, mistake, wave },
+      done: [...done],
+      results: this.#results,
+      parts: this.#parts,
+      tags: { known: this.tags.known, hasSeenTasks: this.tags.hasSeenTasks },
+      marks: outline.hosts.map((host) => Number(reached.has(host)) + 2 * Number(drifted.has(host))).join(''),
+      events: this.#events,
+    };
+  }
+}

@@ -1,0 +1,37 @@
+// @ts-check
+// The server and the workers of the specs, for scripts.
+import { prepareClone } from '../../../lib/launch/setup.mjs';
+
+/** @typedef {import('../../temporal/support/fleet.ts').Fleet} Fleet */
+
+/**
+ * Calls `work` with a fleet whose server runs.
+ * @template T
+ * @param {(fleet: Fleet) => Promise<T>} work
+ */
+export async function withFleet(work) {
+  await prepareClone({ specs: true });
+  const support = new URL('../../../dist/spec/temporal/support', import.meta.url);
+  const { NO_SERVER, temporalProgram } = await import(`${support}/server.js`);
+  const program = temporalProgram();
+  if (program === undefined) throw new Error(`runs on Temporal can't be measured: ${NO_SERVER}`);
+  /** @type {Fleet} */
+  const fleet = new (await import(`${support}/fleet.js`)).Fleet(program);
+  try {
+    await fleet.server.start();
+    return await work(fleet);
+  } finally {
+    await fleet.end();
+  }
+}
+
+/**
+ * The milliseconds of a run that must succeed without a change.
+ * @param {() => import('../../temporal/support/fleet.ts').Program} start
+ */
+export async function timed(start) {
+  const began = performance.now();
+  const { code, output } = await start().ended;
+  if (code !== 0 || !/nothing changed/.test(output)) throw new Error(output.slice(-2000));
+  return performance.now() - began;
+}

@@ -1,0 +1,150 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { BUNDLED, localHosts, type Program, useFleet } from './support/fleet.ts';
+import { until } from './support/server.ts';
+
+/** The middle task of each host waits for the file `go`: on h1 a command with a guard, on h2 an action if `-e second=action`. */
+const PLAYBOOK = `import { action, command, definePlaybook, sh } from 'ts-play';
+export default definePlaybook({ plays: [{ name: 'work', hosts: 'all', tasks: ({ name, vars }) => {
+  const out = String(vars['out']);
+  const log = (title: string) => sh\`echo \${title} $WORKER >> \${out}/\${name}\`;
+  const run = sh\`: > \${out}/\${name}.begun; i=0; until [ -e \${out}/go ]; do [ $((i += 1)) -lt 1200 ]; sleep 0.1; done
+\${log('middle')}; : > \${out}/\${name}.done\`;
+  const isAction = name === 'h2' && vars['second'] === 'action';
+  return [
+    action({ title: 'first', run: log('first') }),
+    isAction ? action({ title: 'middle', run }) : command({ run, creates: out + '/' + name + '.done' }, { title: 'middle' }),
+    command({ run: sh\`\${log('last')}; : > \${out}/\${name}.last\`, creates: out + '/' + name + '.last' }, { title: 'last' }),
+  ];
+} }] });
+`;
+const TIMEOUT = 8;
+
+describe('a run through workers, with faults', function () {
+  this.timeout(240_000);
+  const fleet = useFleet(BUNDLED);
+  let worker: Program;
+  let name = '';
+  const nextWorker = async () => {
+    name += 'w';
+    worker = await fleet().worker(name);
+  };
+  before(async () => {
+    fleet().write({ 'work.ts': PLAYBOOK, 'inventory.yml': localHosts(2) });
+    await nextWorker();
+  });
+  beforeEach(() => fleet().clear());
+
+  const go = () => fleet().write({ go: '' }, fleet().out);
+  const results = ({ events }: Program, host: string) =>
+    events.flatMap((event) =>
+      event.type === 'task' && event.host === host ? `${event.task} ${event.status}` : [],
+    );
+  const ALL_CHANGED = ['first changed', 'middle changed', 'last changed'];
+
+  /** Starts a run, and waits until both hosts are in the middle task and the server knows it. */
+  async function begun(...more: readonly string[]): Promise<Program> {
+    const args = [
+      '-i',
+      'inventory.yml',
+      '-e',
+      `out=${fleet().out}`,
+      '--worker-timeout',
+      String(TIMEOUT),
+      '--output',
+      'json',
+    ];
+    const client = fleet().submit(['work.ts', ...args, ...more]);
+    const isInMiddle = (host: string) =>
+      existsSync(join(fleet().out, `${host}.begun`)) &&
+      client.events.some(
+        (event) => event.type === 'applying' && event.host === host && event.task === 'middle',
+      );
+    await until(
+      'the hosts are in the middle',
+      () => ['h1', 'h2'].every(isInMiddle) || client.code !== undefined,
+    );
+    assert.equal(client.code, undefined, client.output);
+    return client;
+  }
+
+  it('continues on another worker after one is killed, and fails the host whose action was running', async () => {
+    const [client, lost] = [await begun('-e', 'second=action'), name];
+    worker.child.kill('SIGKILL');
+    await nextWorker();
+    await until('the next attempt has begun', () => client.stdout.includes('continues its hosts'));
+    go();
+    await client.ended;
+    assert.equal(client.code, 2, client.output);
+    assert.deepEqual(fleet().lines('h1'), [`first ${lost}`, `middle ${lost}`, `last ${name}`]);
+    assert.deepEqual(results(client, 'h1'), ALL_CHANGED);
+    assert.deepEqual(fleet().lines('h2'), [`first ${lost}`, `middle ${lost}`]);
+    assert.deepEqual(results(client, 'h2'), ['first changed', 'middle failed', 'last skipped']);
+    assert.match(client.stdout, /its outcome is unknown, because its worker was lost/);
+  });
+
+  it('ends while the first worker is frozen, which changes nothing when it continues', async () => {
+    const [client, frozen, lost] = [await begun(), worker, name];
+    frozen.child.kill('SIGSTOP');
+    go();
+    await nextWorker();
+    await client.ended;
+    assert.equal(client.code, 0, client.output);
+    // It ends only after its activity.
+    for (const signal of ['SIGCONT', 'SIGTERM'] as const) frozen.child.kill(signal);
+    await frozen.ended;
+    for (const host of ['h1', 'h2']) {
+      assert.deepEqual(fleet().lines(host), [`first ${lost}`, `middle ${lost}`, `last ${name}`]);
+      assert.deepEqual(results(client, host), ALL_CHANGED);
+    }
+  });
+
+  it('lets a worker that is stopped finish its action, and leave the rest', async () => {
+    const [client, leaving, left] = [await begun('-e', 'second=action'), worker, name];
+    leaving.child.kill('SIGTERM');
+    await until('the worker stops', () => leaving.stderr.includes('stopping'));
+    go();
+    await Promise.all([nextWorker(), leaving.ended, client.ended]);
+    assert.deepEqual([leaving.code, client.code], [0, 0], client.output + leaving.output);
+    assert.deepEqual(fleet().lines('h2'), [`first ${left}`, `middle ${left}`, `last ${name}`]);
+    assert.deepEqual(results(client, 'h2'), ALL_CHANGED);
+  });
+
+  it('survives its client and the server, also if an action ends meanwhile', async () => {
+    const client = await begun('-e', 'second=action');
+    const attached = fleet().start(['attach', client.id, '--output', 'json']);
+    await until('the second client follows', () => attached.stdout.includes('applying'));
+    client.child.kill('SIGHUP');
+    await client.ended;
+    assert.match(client.stdout, /the run continues without this client/);
+    await fleet().server.kill();
+    go();
+    await until('the action has ended', () => existsSync(join(fleet().out, 'h2.done')));
+    await fleet().server.start();
+    await attached.ended;
+    assert.equal(attached.code, 0, attached.output);
+    for (const host of ['h1', 'h2']) {
+      assert.deepEqual(fleet().lines(host), [`first ${name}`, `middle ${name}`, `last ${name}`]);
+      assert.deepEqual(results(attached, host), ALL_CHANGED);
+    }
+  });
+
+  it('is cancelled by Ctrl-C, and names the interrupted tasks', async () => {
+    const client = await begun();
+    client.child.kill('SIGINT');
+    await client.ended;
+    assert.equal(client.code, 130, client.output);
+    const recap = client.events.at(-1);
+    assert.ok(recap?.type === 'recap');
+    assert.deepEqual(recap.interrupted?.map(({ host, task }) => `${host} ${task}`).sort(), [
+      'h1 middle',
+      'h2 middle',
+    ]);
+    assert.match(
+      fleet().server.command('workflow', 'describe', '-w', client.id, '--output', 'json'),
+      /STATUS_CANCELED/,
+    );
+    assert.deepEqual(fleet().lines('h1'), [`first ${name}`]);
+  });
+});

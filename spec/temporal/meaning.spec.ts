@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunEvent } from '../../lib/model/results/events.ts';
+import type { RunRequest } from '../../lib/model/results/run-request.ts';
+import { type RequestResult, runRequest } from '../../roles/project.ts';
+import { runOnTemporal } from '../../roles/temporal.ts';
+import { type Case, caseOf, INVENTORY, PLAYBOOK } from './support/cases.ts';
+import { UNBUNDLED, useFleet } from './support/fleet.ts';
+
+const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
+const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 10);
+/** With it, Temporal suggests a new history after a few parts. */
+const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
+
+describe('a run through workers', function () {
+  this.timeout(180_000);
+  const fleet = useFleet(UNBUNDLED, ...SHORT_HISTORIES);
+  const [folder, env] = [process.cwd(), { ...process.env }];
+  before(async () => {
+    fleet().write({ 'random.ts': PLAYBOOK, 'inventory.yml': INVENTORY });
+    await Promise.all(['a', 'b'].map((name) => fleet().worker(name)));
+    process.chdir(fleet().project);
+    Object.assign(process.env, fleet().env);
+  });
+  after(() => {
+    process.chdir(folder);
+    for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
+    Object.assign(process.env, env);
+  });
+
+  /** All that must be the same, and the reasons for unsliced plays. */
+  async function outcome(
+    given: Case,
+    perform: (request: RunRequest, onEvent: (event: RunEvent) => void) => Promise<RequestResult>,
+  ) {
+    const { out } = fleet();
+    fleet().clear();
+    fleet().write({ 'case.json': JSON.stringify(given) }, fleet().folder);
+    const events: RunEvent[] = [];
+    const request = {
+      playbook: 'random.ts',
+      inventory: 'inventory.yml',
+      vars: { out },
+      journal: false as const,
+    };
+    const result = await perform({ ...request, ...given.request }, (event) => events.push(event));
+    const warnings = events.flatMap((event) => (event.type === 'warning' ? event.text : []));
+    const log = fleet().lines('log');
+    const isLinear = (step: string) => given.plays[Number(step[1])]?.['strategy'] === undefined;
+    const steps = log
+      .map((line) => line.split(' ')[0] ?? '')
+      .map((step) => (isLinear(step) ? step : step.slice(0, 2)));
+    const files = readdirSync(out, { recursive: true, withFileTypes: true }).filter(
+      ({ name }) => name !== 'log',
+    );
+    const same = {
+      exitCode: result.exitCode,
+      hosts: Object.entries(result.hosts).map(([host, { roundTrips: _, ...counts }]) => [host, counts]),
+      tasks: result.tasks
+        .toSorted((one, other) => one.host.localeCompare(other.host))
+        .map(({ host, play, role, task, status, changes, error }) => [
+          host,
+          play,
+          role,
+          task,
+          status,
+          changes,
+          error?.what,
+        ]),
+      plays: events.filter(
+        (event) =>
+          ['run', 'play', 'play-end'].includes(event.type) && !('play' in event && event.play === 'idle'),
+      ),
+      // Locally, hosts are named in the order in which they have failed.
+      warnings: warnings
+        .filter((text) => !text.includes('unsliced'))
+        .map((text) => text.split(/\W+/).sort().join(' ')),
+      log: log.toSorted(),
+      order: steps.filter((step, at) => step !== steps[at - 1]),
+      files: files
+        .map((file) => join(file.parentPath, file.name))
+        .map((path, at) => `${path} ${files[at]?.isFile() ? readFileSync(path, 'utf8') : ''}`)
+        .sort(),
+    };
+    return { same, unsliced: warnings.filter((text) => text.includes('unsliced')) };
+  }
+
+  async function compare(given: Case) {
+    const local = await outcome(given, (request, onEvent) => runRequest(request, { onEvent }));
+    const options = { address: fleet().server.address, slice: given.slice };
+    const spread = await outcome(given, (request, onEvent) => runOnTemporal(request, options, { onEvent }));
+    assert.deepEqual(JSON.parse(JSON.stringify(spread.same)), JSON.parse(JSON.stringify(local.same)));
+    return spread;
+  }
+
+  const item = (kind: string, ...on: readonly string[]) => ({ kind, on });
+  const fixed = (plays: Case['plays'], request: Case['request'] = {}): Case => ({
+    plays,
+    request,
+    isParallel: false,
+    slice: 2,
+  });
+
+  for (let seed = FIRST; seed < FIRST + CASES; seed += 1)
+    it(`has the result of a local run, for the random playbook ${seed}`, async () => {
+      await compare(caseOf(seed));
+    });
+
+  it('lets all hosts finish a step before the next, also across new histories', async () => {
+    const play = { hosts: 'up', steps: [[item('log')], [item('fail', 'h3')]], tasks: [item('log')] };
+    const { same, unsliced } = await compare(fixed([play, play]));
+    assert.deepEqual(same.order, ['p0s0', 'p0s1', 'p0own', 'p1s0', 'p1s1', 'p1own']);
+    assert.deepEqual(unsliced, []);
+    assert.match(fleet().server.command('workflow', 'list', '--output', 'json'), /CONTINUED_AS_NEW/);
+  });
+
+  it('changes no host if more than maxFailed are unreachable, and starts no slice after too many failures', async () => {
+    const absent = await compare(fixed([{ hosts: 'all', maxFailed: 0, tasks: [item('log')] }]));
+    assert.deepEqual(absent.same.log, []);
+    const failing = await compare(
+      fixed([{ hosts: 'up', maxFailed: 0, tasks: [item('fail', 'h3')] }], { forks: 1 }),
+    );
+    assert.deepEqual(failing.same.log, ['p0own h1 fail', 'p0own h2 fail', 'p0own h3 fail']);
+  });
+
+  it('predicts in check mode what earlier plays would have made', async () => {
+    const plays = [item('folder'), item('line', 'h1'), item('line', 'h1')].map((task) => ({
+      hosts: 'up',
+      tasks: [task],
+    }));
+    const { same } = await compare(fixed(plays, { check: true }));
+    assert.deepEqual(
+      same.tasks.slice(0, 3).map((task) => task[4]),
+      ['would change', 'would change', 'ok'],
+    );
+  });
+
+  it('runs what ties hosts together on one worker, and says why', async () => {
+    const { unsliced } = await compare(
+      fixed([
+        { hosts: 'up', tasks: [item('once')] },
+        { hosts: 'up', tasks: [item('facts', 'h1', 'h2')] },
+        { hosts: 'up', handoff: true },
+        { hosts: 'odd', tasks: [item('log')] },
+        { hosts: 'odd', handoff: true },
+      ]),
+    );
+    assert.deepEqual(unsliced, [
+      'play "p0" runs unsliced on one worker, because play "p0" has a task with once',
+      'play "p1" runs unsliced on one worker, because play "p1" has a task with once',
+      'the plays "p2", "p3", "p4" run unsliced on one worker, because play "p2" has the role role, whose steps can read other hosts and use handoffs',
+    ]);
+  });
+});
