@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 
-/** @typedef {{ name: string, type: string, isOptional: boolean, doc: string }} Property */
+/** @typedef {{ name: string, types: string[], isOptional: boolean, doc: string }} Property With the members of its union. */
 /** @typedef {readonly Property[]} Form The properties of one member of a union. */
 /** @typedef {import('oxc-parser').Node} Node */
 
@@ -40,18 +40,28 @@ export class Declarations {
   }
 
   /**
+   * A declaration of this file, or of the one from which it is imported.
+   * @param {string} name
+   * @returns {{ file: Declarations, node: Node, doc: string }}
+   */
+  find(name) {
+    const own = this.all.find((each) => each.name === name);
+    if (own) return { ...own, file: this };
+    const from = this.#parsed.module.staticImports.find(({ entries }) =>
+      entries.some(({ localName }) => localName.value === name),
+    );
+    if (!from) throw new Error(`${this.#path}: the reference can't describe the type ${name}`);
+    return new Declarations(join(dirname(this.#path), from.moduleRequest.value)).find(name);
+  }
+
+  /**
    * The forms that a value of an object type can have, with inherited properties.
    * @param {string} name
    * @returns {Form[]}
    */
   forms(name) {
-    const own = this.all.find((each) => each.name === name);
-    if (own) return this.#forms(own.node);
-    const from = this.#parsed.module.staticImports.find(({ entries }) =>
-      entries.some(({ localName }) => localName.value === name),
-    );
-    if (!from) throw new Error(`${this.#path}: the reference can't describe the type ${name}`);
-    return new Declarations(join(dirname(this.#path), from.moduleRequest.value)).forms(name);
+    const { file, node } = this.find(name);
+    return file.#forms(node);
   }
 
   /**
@@ -93,12 +103,13 @@ export class Declarations {
   #properties(members) {
     return members.flatMap((member) => {
       if (member.type !== 'TSPropertySignature' || !member.typeAnnotation) return [];
-      const type = this.#code(member.typeAnnotation.typeAnnotation)
-        .replace(/\s+/g, ' ')
-        .replace(/readonly | \| undefined$/g, '');
-      return type === 'undefined'
+      const whole = member.typeAnnotation.typeAnnotation;
+      const types = (whole.type === 'TSUnionType' ? whole.types : [whole])
+        .map((each) => this.#code(each).replace(/\s+/g, ' ').replaceAll('readonly ', ''))
+        .filter((type) => type !== 'undefined');
+      return types.length === 0
         ? []
-        : [{ name: this.#code(member.key), type, isOptional: member.optional, doc: this.#doc(member) }];
+        : [{ name: this.#code(member.key), types, isOptional: member.optional, doc: this.#doc(member) }];
     });
   }
 

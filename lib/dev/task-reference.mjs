@@ -1,6 +1,6 @@
 // @ts-check
 // The reference in docs/tasks.md, generated from the types and doc comments in lib/tasks.
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
 
@@ -17,9 +17,9 @@ const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
  */
 export function taskReference(root) {
   const folder = join(root, 'lib/tasks');
-  const files = readFileSync(join(folder, 'index.ts'), 'utf8').match(/(?<= from ')[^']+/g);
-  const tasks = [...new Set(files)]
-    .flatMap((name) => tasksIn(join(folder, name)))
+  const exports = readFileSync(join(folder, 'index.ts'), 'utf8').matchAll(/\{([^}]*)\} from '([^']+)'/g);
+  const tasks = [...exports]
+    .flatMap(([, names = '', path = '']) => tasksIn(join(folder, path), names.match(/\w+Want\b/g) ?? []))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const rows = tasks.map(({ name, summary }) => [`[\`${name}\`](#${name.toLowerCase()})`, summary]);
   return [
@@ -31,15 +31,13 @@ export function taskReference(root) {
   ].join('\n\n');
 }
 
-/** @param {string} path */
-function tasksIn(path) {
+/**
+ * @param {string} path
+ * @param {readonly string[]} types the first one has the arguments; the others are parts of it
+ */
+function tasksIn(path, types) {
   const file = new Declarations(path);
   const exported = file.all.filter(({ isExported }) => isExported);
-  // A task type with a folder of its own may have its types there.
-  const apart = path.replace(/\.ts$/, '/want.ts');
-  const wants = existsSync(apart) ? new Declarations(apart) : file;
-  // The first type has the arguments; the others are parts of it.
-  const types = wants.all.filter(({ name, isExported }) => isExported && name.endsWith('Want'));
   return exported
     .filter(({ code }) => TASK.test(code))
     .map(({ name, doc }) => {
@@ -48,8 +46,8 @@ function tasksIn(path) {
       const summary = prose(words);
       const used = [...new Set(example.match(/\b[a-z]\w*(?=\()|\bsh(?=`)/g))].sort().join(', ');
       const parts = types.flatMap((type, i) => [
-        `${i > 0 ? `\`${type.name}\`: ` : ''}${prose(type.doc)}`,
-        argumentTable(wants.forms(type.name)),
+        `${i > 0 ? `\`${type}\`: ` : ''}${prose(file.find(type).doc)}`,
+        argumentTable(file.forms(type)),
       ]);
       const code = `\`\`\`ts\nimport { ${used} } from 'ts-play';\n\n${example.trim()};\n\`\`\``;
       return {
@@ -68,20 +66,20 @@ function argumentTable(forms) {
   const names = [...new Set(forms.flat().map(({ name }) => name))];
   const rows = [...names.filter(isRequired), ...names.filter((name) => !isRequired(name))].map((name) => {
     const all = forms.flat().filter((each) => each.name === name);
-    const type = [...new Set(all.map((each) => each.type))].join(' | ');
+    const type = [...new Set(all.flatMap((each) => each.types))]
+      .join(' | ')
+      .replace(/^\((.* => .*)\)$/, (whole, inner) => (whole.includes(') | ') ? whole : inner));
     const doc = prose(all.find((each) => each.doc)?.doc ?? '');
     const usual = DEFAULT.exec(doc)?.[1] ?? (type === 'boolean' ? '`false`' : 'none');
-    return [
-      `\`${name}\``,
-      `\`${type}\``,
-      isRequired(name) ? '**required**' : usual,
-      doc.replace(DEFAULT, ''),
-    ];
+    const description = doc.replace(DEFAULT, '');
+    if (description === '')
+      throw new Error(`the argument ${name} beside ${names[0]} needs a description in its doc comment`);
+    return [`\`${name}\``, `\`${type}\``, isRequired(name) ? '**required**' : usual, description];
   });
   const choices = required.map((form) =>
     form
       .filter(({ name }) => !isRequired(name))
-      .map(({ name, type }) => `\`${name}${type.startsWith("'") ? `: ${type}` : ''}\``)
+      .map(({ name, types: [type = ''] }) => `\`${name}${type.startsWith("'") ? `: ${type}` : ''}\``)
       .join(' with '),
   );
   const choice = forms.length > 1 ? `One of these is required: ${choices.join(', ')}.\n\n` : '';
