@@ -2,7 +2,8 @@ import { keysOf } from '../../model/keys.ts';
 import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
 import { lines } from '../../util/sh.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
-import { trafficText } from './firewall/rules.ts';
+import { parseRichRule } from './firewall/rich-rule.ts';
+import { type Edit, trafficText } from './firewall/rules.ts';
 import { BACKENDS, type Firewall, firewallsFact } from './firewall/state.ts';
 import { type FirewallWant, portsOf, trafficOf, validate } from './firewall/want.ts';
 
@@ -13,9 +14,16 @@ export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
   name: 'firewall',
   keys: keysOf<FirewallWant>({
     port: true,
+    service: true,
     protocol: true,
     from: true,
+    direction: true,
+    to: true,
     state: true,
+    comment: true,
+    policy: true,
+    sources: true,
+    richRule: true,
     exclusive: true,
     enabled: true,
     zone: true,
@@ -38,19 +46,26 @@ export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
 };
 
 /**
- * Open or closed ports in firewalld or ufw. A change that would close the SSH port of the run is refused.
+ * Open or closed ports and services in firewalld or ufw. A change that would close the SSH port of the run is refused.
  * @example
  * firewall({ port: [22, 80, 443], enabled: true })
  */
 export const firewall = defineTask(firewallType);
 
 function title(want: FirewallWant): string {
-  const { from, state = 'open', exclusive, enabled, zone } = want;
-  const ports = portsOf(want).map(trafficText).join(', ');
+  const { from = want.to, state = 'open', exclusive, enabled, zone, policy, richRule, sources } = want;
+  const ports = portsOf(want)
+    .map((each) => trafficText(each))
+    .join(', ');
   return [
     'firewall',
     enabled !== undefined && `${enabled ? 'on' : 'off'}${ports && ','}`,
+    want.direction === 'out' && 'outgoing',
+    policy && `${policy} by default${ports && ','}`,
     ports && `${ports} ${state}`,
+    sources && `sources ${[sources].flat().join(', ')}`,
+    richRule,
+    state === 'absent' && state,
     from && `${exclusive && from.length > 0 ? 'only ' : ''}to ${[from].flat().join(', ') || 'nobody'}`,
     zone && `in the zone ${zone}`,
   ]
@@ -59,13 +74,19 @@ function title(want: FirewallWant): string {
 }
 
 function claims(want: FirewallWant): Claims {
-  const { from, state = 'open', exclusive, enabled, zone, backend = 'firewall' } = want;
-  const name = zone ? `${backend} zone ${zone}` : backend;
+  const { from, state = 'open', exclusive, enabled, zone, backend = 'firewall', policy, comment } = want;
+  const name = `${zone ? `${backend} zone ${zone}` : backend}${want.direction === 'out' ? ' outgoing' : ''}`;
+  const entries = [want.sources ?? [], want.richRule === undefined ? [] : parseRichRule(want.richRule).key];
   const whole = exclusive ? `open only to ${[from].flat().sort().join(', ')}` : state;
   return Object.fromEntries([
     ...trafficOf(want).map((traffic) => [`${name} ${trafficText(traffic)}`, state]),
     // A task that closes the port to all senders would remove the rules of this one.
     ...(state === 'open' ? portsOf(want).map((ports) => [`${name} ${trafficText(ports)}`, whole]) : []),
+    ...(comment
+      ? trafficOf(want).map((traffic) => [`${name} comment of ${trafficText(traffic)}`, comment])
+      : []),
+    ...entries.flat().map((entry) => [`${name} ${entry}`, want.state ?? 'present']),
+    ...(policy ? [[`${name} policy`, policy]] : []),
     ...(enabled === undefined ? [] : [[`${backend} state`, enabled ? 'on' : 'off']]),
   ]);
 }
@@ -74,17 +95,35 @@ function claims(want: FirewallWant): Claims {
 function changesOf({ before, after, edits, turns }: Plan): readonly Change[] {
   const rules = new Map<string, Change>();
   const stored = after.isRunning ? '' : ` (${after.backend} is off)`;
-  for (const { how, rule, chain } of edits) {
-    const what = `${trafficText(rule)}${before.backend === 'ufw' ? '' : ` in the zone ${chain.name}`}`;
-    const action = rule.allows ? 'allow' : 'deny';
-    const [from, to] =
-      how === 'remove' ? [action, 'no rule'] : ['no rule', how === 'prepend' ? `${action} first` : action];
+  for (const edit of edits) {
+    const [subject, from, to] = described(edit);
+    const what = `${subject}${before.backend === 'ufw' ? '' : ` in the zone ${edit.chain.name}`}`;
     rules.set(what, { what, from: rules.get(what)?.from ?? from, to: `${to}${stored}` });
   }
   return [
     ...rules.values(),
     ...(turns ? [{ what: before.backend, from: stateOf(before), to: stateOf(after) }] : []),
   ];
+}
+
+function described({
+  how,
+  rule,
+  chain,
+}: Edit): readonly [what: string, from: string | undefined, to: string] {
+  const traffic = trafficText(rule, chain.isOutgoing);
+  const action = (allows: boolean) => (allows ? 'allow' : 'deny');
+  if (how === 'comment') return [`comment of ${traffic}`, undefined, rule.comment ?? ''];
+  if (how === 'policy')
+    return [
+      `${chain.isOutgoing ? 'outgoing' : 'incoming'} policy`,
+      action(chain.allows),
+      action(rule.allows),
+    ];
+  const [what, absent, present] = rule.isEntry
+    ? [rule.words?.join(' ').replace(/^rich-rule /, '') ?? '', 'absent', 'present']
+    : [traffic, 'no rule', `${action(rule.allows)}${how === 'prepend' ? ' first' : ''}`];
+  return how === 'remove' ? [what, present, absent] : [what, absent, present];
 }
 
 function stateOf({ isRunning, isEnabled }: Firewall): string {

@@ -34,12 +34,14 @@ function reachedBy(...senders: readonly string[]): readonly [Script, string] {
 
 const PROGRAMS = {
   ufw: {
+    service: 'WWW Full',
     named: sh`ufw allow WWW comment web`,
     wide: sh`ufw allow 70:90/tcp`,
     reload: sh`ufw reload`,
     vrrp: sh`iptables -S | grep -cE ${`${PEER}.* -p (112|vrrp) -j ACCEPT`}`,
   },
   firewalld: {
+    service: 'http',
     named: sh`firewall-cmd --add-service=http`,
     wide: sh`firewall-cmd --add-port=70-90/tcp; firewall-cmd --permanent --add-port=70-90/tcp`,
     reload: sh`firewall-cmd --reload`,
@@ -47,9 +49,37 @@ const PROGRAMS = {
   },
 };
 
+/** What only this program has. */
+const OWN: Readonly<Record<keyof typeof PROGRAMS, TaskCase>> = {
+  ufw: {
+    title: 'filters outgoing traffic, and changes a comment',
+    tasks: [
+      firewall({ direction: 'out', policy: 'closed' }),
+      firewall({ direction: 'out', service: 'http', to: PEER }),
+      firewall({ port: 22, comment: 'für "all"' }),
+    ],
+    shows: [
+      sh`ufw status | grep -c '22/tcp.*# für "all"'
+curl -s --connect-timeout 20 ${PEER} || echo $?; curl -s --connect-timeout 0.3 ${OTHER} || echo $?`,
+      // Refused by the peer, and dropped on the way out.
+      '2\n7\n28',
+    ],
+  },
+  firewalld: {
+    title: 'has a rich rule in any spelling, and a source of a zone',
+    tasks: [
+      firewall({
+        richRule: `rule source address=${PEER} family='ipv4' service name=http log prefix='zz web' drop`,
+      }),
+      firewall({ zone: 'trusted', sources: OTHER }),
+    ],
+    shows: reachedBy(OTHER),
+  },
+};
+
 /** Each case starts from the result of the one before. */
 function casesOf(backend: keyof typeof PROGRAMS): readonly TaskCase[] {
-  const { named, wide, reload, vrrp } = PROGRAMS[backend];
+  const { service, named, wide, reload, vrrp } = PROGRAMS[backend];
   const [onlyPeer] = reachedBy(PEER);
   return [
     {
@@ -73,8 +103,8 @@ function casesOf(backend: keyof typeof PROGRAMS): readonly TaskCase[] {
       shows: reachedBy(OTHER),
     },
     {
-      title: 'opens it again, except to one sender',
-      tasks: [firewall({ port: 80 }), firewall({ port: 80, from: OTHER, state: 'closed' })],
+      title: 'opens it again by its name, except to one sender',
+      tasks: [firewall({ service }), firewall({ service, from: OTHER, state: 'closed' })],
       shows: reachedBy(PEER),
     },
   ];
@@ -116,6 +146,9 @@ export function describeFirewall(host: string): void {
         const stdout = await on(host, fact.script.reveal());
         assert.deepEqual(fact.parse({ code: 0, stdout, stderr: '' }), ['91/tcp', `vrrp from ${OTHER}`]);
       });
+
+      for (const { title, check } of taskContract([{ ...OWN[backend], changes }], options))
+        it(`${title} (${backend})`, check);
 
       it(`refuses to close the SSH port of the run (${backend})`, async () => {
         assert.match(await overSsh({ port: '1-1000', state: 'closed' }), /would close the SSH port/);

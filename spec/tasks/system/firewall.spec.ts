@@ -58,6 +58,14 @@ describe('firewall', () => {
       [{ port: 1, from: '10.0.0.0/33' }, /neither an IP address/],
       [{ port: 1, from: [] }, /from is empty/],
       [{ port: 1, exclusive: true }, /needs from/],
+      [{ protocol: 'all' }, /needs from or to/],
+      [{ service: 'ssh', protocol: 'udp' }, /own protocols/],
+      [{ port: 1, to: '10.0.0.1' }, /for direction: 'out'/],
+      [{ port: 1, comment: "it's" }, /single quote/],
+      [{ sources: '10.0.0.1' }, /needs zone/],
+      [{ richRule: 'rule drop', port: 1 }, /can't have port/],
+      [{ richRule: 'rule drop', state: 'closed' }, /present, absent/],
+      [{ richRule: 'rule log prefix="a' }, /no rich rule/],
       [JSON.parse('{"port":1,"state":"enabled"}'), /open, closed/],
     ];
     for (const [want, error] of wrong) assert.throws(() => firewall(want), error);
@@ -71,6 +79,12 @@ describe('firewall', () => {
       [firewalld(''), { port: 80, zone: 'outside' }, /no zone/],
       [ufw([]), { port: 80, from: '2001:db8::1' }, /IPV6=yes/],
       [ufw([tuple('deny', '1:99')]), { port: 80 }, /denies 1-99\/tcp/],
+      [ufw([]), { service: 'web' }, /no service 'web'/],
+      [ufw([]), { richRule: 'rule masquerade' }, /no rich rules/],
+      [firewalld(''), { port: 80, comment: 'web' }, /no comments/],
+      [firewalld(''), { port: 80, direction: 'out' }, /no outgoing/],
+      [firewalld(''), { policy: 'open' }, /public is not open/],
+      [firewalld(''), { zone: 'internal', sources: '172.16.0.0/12' }, /source of the zone trusted/],
     ];
     for (const [host, want, error] of wrong) assert.throws(() => commands(host, want), error);
   });
@@ -81,6 +95,7 @@ describe('firewall', () => {
         { state: 'closed' },
         { state: 'closed', from: '192.0.2.0/24' },
         { from: '10.0.0.1', exclusive: true },
+        { port: undefined, protocol: 'all', from: '192.0.2.1', state: 'closed' },
       ] as const)
         assert.throws(
           () => commands(host, { port: '2000-3000', ...want }),
@@ -93,6 +108,37 @@ describe('firewall', () => {
     }
     assert.throws(() => commands(ufw([], ''), { port: 22, enabled: true }), /SSH port/);
     assert.equal(commands(ufw([], ''), { port: 2222, enabled: true }).at(-1), 'ufw --force enable');
+  });
+
+  it('refuses a policy, a service, a source or a rich rule that closes the SSH port', () => {
+    const [open, rich] = [firewalld('services: ssh'), 'rule service name="ssh" accept'];
+    const wrong: readonly (readonly [string, FirewallWant])[] = [
+      [ufw([], 'DEFAULT_INPUT_POLICY=ACCEPT'), { policy: 'closed' }],
+      [open, { service: 'ssh', state: 'closed' }],
+      [open, { zone: 'internal', sources: '192.0.2.0/24' }],
+      [open, { richRule: 'rule family=ipv4 source address=192.0.2.0/24 drop' }],
+      [open, { richRule: 'rule family=ipv4 source not address=10.0.0.0/8 service name=ssh reject' }],
+      [firewalld(`rich rules:\n\t${rich}`), { richRule: rich, state: 'absent' }],
+    ];
+    for (const [host, want] of wrong) assert.throws(() => commands(host, want), /SSH port of this run/);
+    assert.deepEqual(commands(ufw([tuple('allow', '2222')]), { port: 2222, direction: 'out' }), [
+      'ufw allow out proto tcp from any to 0.0.0.0/0 port 2222',
+    ]);
+  });
+
+  it('finds a rich rule in the form that firewalld prints', () => {
+    const host = firewalld('rich rules:\n\trule source mac="0A:00:00:00:00:01" log limit value="1/m" drop');
+    const richRule = 'rule priority=0 drop source mac=0a:00:00:00:00:01 log limit value=1/minute';
+    assert.deepEqual(commands(host, { richRule }), []);
+    assert.equal(commands(host, { richRule: richRule.replace('1/minute', '1/h') }).length, 2);
+  });
+
+  it('adds and removes a service with several ports as a whole', () => {
+    const start = 'firewall-offline-cmd --zone=public';
+    assert.deepEqual(commands(firewalld('', null), { service: 'web' }), [`${start} --add-service=web`]);
+    assert.deepEqual(commands(firewalld('services: web', null), { service: 'web', state: 'closed' }), [
+      `${start} --remove-service-from-zone=web`,
+    ]);
   });
 
   it('keeps rules that also cover other traffic', () => {

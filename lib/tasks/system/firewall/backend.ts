@@ -1,5 +1,5 @@
 import type { Script } from '../../../util/sh.ts';
-import type { Chain, Edit, Rule } from './rules.ts';
+import type { Chain, Edit, Rule, Traffic } from './rules.ts';
 
 /** A part of a probe's output, by the name in its line `== NAME`. */
 export type Section = (name: string) => string | undefined;
@@ -14,6 +14,8 @@ export interface Ruleset {
   readonly defaultZone?: string | undefined;
   /** Rules in the syntax of iptables that the program loads besides its own. */
   readonly raw: string;
+  /** The traffic of a named service; empty if there is no such name. */
+  trafficOf(service: string): readonly Traffic[];
 }
 
 /** A program that manages the firewall of a host. */
@@ -22,7 +24,7 @@ export interface Backend {
   readonly probe: Script;
   parse(section: Section): Ruleset | undefined;
   /** The `words` of a new rule. */
-  wordsOf(rule: Rule): readonly string[];
+  wordsOf(rule: Rule, chain: Chain): readonly string[];
   edit(edits: readonly Edit[], isRunning: boolean): Script;
   /** Turns it on or off, now and at boot. */
   turn(on: boolean): Script;

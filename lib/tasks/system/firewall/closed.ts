@@ -15,16 +15,18 @@ export function closedPorts(
     parse(reply) {
       const running = firewallsFact.parse(reply).filter(({ isRunning }) => isRunning);
       const closed = wanted
-        .flatMap(trafficOf)
+        .flatMap((want) => trafficOf(want))
         .filter((traffic) => running.some((each) => isBlocked(each, traffic)));
-      return [...new Set(closed.map(trafficText))];
+      return [...new Set(closed.map((traffic) => trafficText(traffic)))];
     },
   };
 }
 
 function isBlocked(firewall: Firewall, traffic: Traffic): boolean {
-  const possible = firewall.chains.filter(({ sources, interfaces }) =>
-    traffic.from === undefined ? sources.length + interfaces.length > 0 : !sources.every(isNetwork),
+  const possible = firewall.chains.filter(
+    ({ sources, interfaces, isOutgoing }) =>
+      !isOutgoing &&
+      (traffic.from === undefined ? sources.length + interfaces.length > 0 : !sources.every(isNetwork)),
   );
   return (
     !acceptedIn(firewall.raw).some((accepted) => hasOverlap(accepted, traffic)) &&

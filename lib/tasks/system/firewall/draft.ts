@@ -1,27 +1,34 @@
 import type { Backend } from './backend.ts';
+import { parseRichRule } from './rich-rule.ts';
 import {
+  byPriority,
   type Chain,
   decidingRule,
   type Edit,
   isClosed,
   isInNetwork,
   isOpen,
+  isSame,
   isWithin,
+  partsOf,
   prefixOf,
   type Rule,
   type Traffic,
   trafficText,
 } from './rules.ts';
+import type { FirewallWant } from './want.ts';
 
 /** A chain while it is changed in memory, with the edits so far. */
 export class Draft {
   chain: Chain;
   readonly edits: Edit[] = [];
   readonly #backend: Backend;
+  readonly #want: FirewallWant;
 
-  constructor(chain: Chain, backend: Backend) {
+  constructor(chain: Chain, backend: Backend, want: FirewallWant) {
     this.chain = chain;
     this.#backend = backend;
+    this.#want = want;
   }
 
   /** A sender gets a rule of its own, so that it keeps its access when a rule for more senders is removed. */
@@ -35,20 +42,27 @@ export class Draft {
     );
     const first = decidingRule(this.chain, traffic);
     const isOwn = (rule: Rule) =>
-      rule.allows && !rule.isConditional && isWithin(traffic, rule) && isInNetwork(rule.from, traffic.from);
-    if (first === undefined || first.allows) {
-      if (!this.chain.rules.some(isOwn)) this.#add('append', { ...traffic, allows: true });
-    } else if (traffic.from === undefined || prefixOf(traffic.from) === 0) {
+      rule.allows &&
+      !rule.isConditional &&
+      isWithin(traffic, rule) &&
+      isInNetwork(rule.from, traffic.from) &&
+      (traffic.service === undefined || traffic.service.name === rule.service?.name);
+    if (first && !first.allows) {
       // A rule before all others would also let banned senders in.
-      throw new Error(
-        `${trafficText(traffic)} can't be opened, because a rule denies ${trafficText(first)}: remove that rule, or set from`,
-      );
-    } else this.#add('prepend', { ...traffic, allows: true });
+      if (traffic.from === undefined || prefixOf(traffic.from) === 0)
+        throw new Error(
+          `${trafficText(traffic)} can't be opened, because a rule denies ${trafficText(first)}: remove that rule, or set ${this.chain.isOutgoing ? 'to' : 'from'}`,
+        );
+      this.#add('prepend', { ...traffic, allows: true });
+    }
+    if (!this.chain.rules.some(isOwn)) this.#add('append', { ...traffic, allows: true });
+    this.#comment(traffic);
   }
 
   close(traffic: Traffic): void {
     this.#remove((rule) => rule.allows && isWithin(rule, traffic));
     if (!isClosed(this.chain, traffic)) this.#add('prepend', { ...traffic, allows: false });
+    this.#comment(traffic);
   }
 
   /** Closes the traffic to all but these senders, who may need {@link open} again afterwards. */
@@ -58,20 +72,88 @@ export class Draft {
     if (isOther(traffic) && isOpen(this.chain, traffic)) this.#add('prepend', { ...traffic, allows: false });
   }
 
+  setPolicy(allows: boolean): void {
+    const { chain } = this;
+    if (chain.allows === allows) return;
+    this.edits.push({ how: 'policy', rule: { allows }, chain });
+    this.chain = { ...chain, allows };
+  }
+
+  /** Adds or removes a source of a zone. */
+  setSource(source: string, isPresent: boolean): void {
+    const { chain } = this;
+    const found = chain.sources.find((each) => isSame({ from: each }, { from: source }));
+    if (isPresent === (found !== undefined)) return;
+    const rule = { allows: true, isEntry: true, words: ['source', found ?? source] };
+    this.edits.push({ how: isPresent ? 'append' : 'remove', rule, chain });
+    const others = chain.sources.filter((each) => each !== found);
+    this.chain = { ...chain, sources: isPresent ? [...others, source] : others };
+  }
+
+  /** Adds or removes a rich rule of a zone. @param rules what it allows or denies */
+  setRichRule(given: string, rules: readonly Rule[], isPresent: boolean): void {
+    const { chain } = this;
+    const { text, key } = parseRichRule(given);
+    const { richRules = [] } = chain;
+    const found = richRules.find((each) => parseRichRule(each).key === key);
+    if (isPresent === (found !== undefined)) return;
+    const rule = { allows: true, isEntry: true, words: ['rich-rule', found ?? text] };
+    this.edits.push({ how: isPresent ? 'append' : 'remove', rule, chain });
+    this.chain = {
+      ...chain,
+      richRules: isPresent ? [...richRules, text] : richRules.filter((each) => each !== found),
+      rules: isPresent
+        ? byPriority([...chain.rules, ...rules])
+        : chain.rules.filter(({ words }) => words?.[1] !== found),
+    };
+  }
+
+  /** The rules that match, with the other parts of their services. A service with several counts only if the task names it. */
+  #find(matches: (rule: Rule) => boolean): readonly Rule[] {
+    const named = [this.#want.service].flat();
+    const { rules } = this.chain;
+    const found = rules.filter(
+      (rule) =>
+        rule.words && (partsOf(rule).length === 1 || named.includes(rule.service?.name)) && matches(rule),
+    );
+    return rules.filter((rule) => found.some(({ words }) => String(words) === String(rule.words)));
+  }
+
+  #comment(traffic: Traffic): void {
+    const { chain } = this;
+    const { comment } = this.#want;
+    if (comment === undefined) return;
+    const old = this.#find(
+      (rule) =>
+        isSame(rule, traffic) && rule.service?.name === traffic.service?.name && rule.comment !== comment,
+    );
+    this.edits.push(...old.map((rule): Edit => ({ how: 'comment', rule: { ...rule, comment }, chain })));
+    this.chain = {
+      ...chain,
+      rules: chain.rules.map((rule) => (old.includes(rule) ? { ...rule, comment } : rule)),
+    };
+  }
+
   #remove(matches: (rule: Rule) => boolean): void {
     const { chain } = this;
-    const gone = chain.rules.filter((rule) => rule.words && matches(rule));
+    const gone = this.#find(matches);
     this.edits.push(...gone.map((rule): Edit => ({ how: 'remove', rule, chain })));
     this.chain = { ...chain, rules: chain.rules.filter((rule) => !gone.includes(rule)) };
   }
 
-  #add(how: 'append' | 'prepend', given: Rule): void {
+  /** A rule before all others is for one port, also of a service. */
+  #add(how: 'append' | 'prepend', wanted: Rule): void {
+    const given = { ...wanted, service: how === 'append' ? wanted.service : undefined };
     // ufw skips a rule that it has in another position.
-    this.#remove((rule) => !rule.isConditional && isWithin(rule, given) && isWithin(given, rule));
+    if (!given.service) this.#remove((rule) => !rule.isConditional && !rule.service && isSame(rule, given));
     const { chain } = this;
     const priority = how === 'append' ? 0 : Math.min(0, chain.rules[0]?.priority ?? 0) - 1;
-    const rule = { ...given, priority, words: this.#backend.wordsOf({ ...given, priority }) };
-    this.edits.push({ how, rule, chain });
-    this.chain = { ...chain, rules: how === 'append' ? [...chain.rules, rule] : [rule, ...chain.rules] };
+    const words = this.#backend.wordsOf({ ...given, priority }, chain);
+    const rules = partsOf({ ...given, priority, words, comment: this.#want.comment });
+    this.edits.push(...rules.map((rule) => ({ how, rule, chain })));
+    this.chain = {
+      ...chain,
+      rules: how === 'append' ? [...chain.rules, ...rules] : [...rules, ...chain.rules],
+    };
   }
 }

@@ -1,13 +1,16 @@
 import { lines, sh } from '../../../util/sh.ts';
 import type { Backend } from './backend.ts';
+import { attribute, richRules, trafficIn } from './rich-rule.ts';
 import {
+  byPriority,
   type Chain,
   familyOf,
-  isNetwork,
+  partsOf,
   protocolOf,
   type Rule,
   rangeOf,
   rangeText,
+  type Service,
   type Traffic,
 } from './rules.ts';
 
@@ -41,15 +44,21 @@ fi`,
       chains: [...zones('running'), ...zones('permanent')],
       defaultZone: /^DefaultZone=(\S+)/m.exec(settings)?.[1] ?? 'public',
       raw: section('firewalld raw') ?? '',
+      trafficOf: (name) => partsOf({ service: services(name) }),
     };
   },
-  wordsOf({ allows, protocol = '', ports, from, priority }) {
-    if (allows && !from && !priority)
+  wordsOf({ allows, protocol = '', ports, service, from, priority }) {
+    if (allows && !from && !priority) {
+      if (service) return ['service', service.name];
       return ports ? ['port', `${rangeText(ports)}/${protocol}`] : ['protocol', protocol];
+    }
+    const what = ports
+      ? `port port="${rangeText(ports)}" protocol="${protocol}"`
+      : protocol && `protocol value="${protocol}"`;
     const parts = [
       priority && `priority="${priority}"`,
       from && `family="${familyOf(from)}" source address="${from}"`,
-      ports ? `port port="${rangeText(ports)}" protocol="${protocol}"` : `protocol value="${protocol}"`,
+      service ? `service name="${service.name}"` : what,
     ];
     return ['rich-rule', `rule ${parts.filter(Boolean).join(' ')} ${allows ? 'accept' : 'reject'}`];
   },
@@ -62,16 +71,16 @@ fi`,
         ? ['firewall-cmd', ...(chain.isPermanent ? ['--permanent'] : [])]
         : ['firewall-offline-cmd'];
       const start = [...program, `--zone=${chain.name}`];
-      const option = `--${how === 'remove' ? how : 'add'}-${kind}${kind === 'service' && !isRunning ? '-from-zone' : ''}`;
+      const option = `--${how === 'remove' ? how : 'add'}-${kind}${kind === 'service' && how === 'remove' && !isRunning ? '-from-zone' : ''}`;
       const key = [...start, option].join(' ');
       calls.set(key, [...(calls.get(key) ?? start), `${option}=${value}`]);
     }
-    return lines(...[...calls.values()].map((words) => sh`${words}`));
+    return lines(...[...calls.values()].map((words) => sh`${[...new Set(words)]}`));
   },
   turn: (on) => sh`systemctl ${on ? 'enable' : 'disable'} --now firewalld`,
 };
 
-type Services = (name: string) => readonly Traffic[];
+type Services = (name: string) => Service;
 
 /** @param folders the elements of their files; the first folder that has a service defines it */
 function servicesIn(folders: readonly string[]): Services {
@@ -85,27 +94,17 @@ function servicesIn(folders: readonly string[]): Services {
       return included ? read(included, [...outer, name]) : [trafficIn(row)];
     });
   };
-  return (name) => read(name, []);
-}
-
-function attribute(text: string, name: string): string | undefined {
-  return new RegExp(`[ <]${name}="([^"]+)"`).exec(text)?.[1];
-}
-
-/** Of an element of a service, or of a rich rule. */
-function trafficIn(text: string): Traffic {
-  const port = attribute(text, 'port');
-  return {
-    protocol: protocolOf(attribute(text, 'protocol') ?? attribute(text, 'protocol value')),
-    ports: port ? rangeOf(port) : undefined,
-  };
+  return (name) => ({ name, parts: read(name, []) });
 }
 
 function zoneOf(text: string, isPermanent: boolean, services: Services): Chain {
   const list = (name: string) => new RegExp(`^ +${name}:(.*)`, 'm').exec(text)?.[1]?.match(/\S+/g) ?? [];
+  const rich = text.match(/(?<=^\s+)rule .*\S/gm) ?? [];
   const rules: Rule[] = [
-    ...(text.match(/(?<=^\s+)rule .*\S/gm) ?? []).flatMap((rule) => richRules(rule, services)),
-    ...list('services').flatMap((name) => split({ allows: true, words: ['service', name] }, services(name))),
+    ...rich.flatMap((rule) => richRules(rule, services)),
+    ...list('services').flatMap((name) =>
+      partsOf({ allows: true, words: ['service', name], service: services(name) }),
+    ),
     ...list('protocols').map((name) => ({
       allows: true,
       protocol: protocolOf(name),
@@ -121,29 +120,8 @@ function zoneOf(text: string, isPermanent: boolean, services: Services): Chain {
     isPermanent,
     sources: list('sources'),
     interfaces: list('interfaces'),
-    rules: rules.sort((a, b) => (a.priority ?? 0) - (b.priority ?? 0) || Number(a.allows) - Number(b.allows)),
+    rules: byPriority(rules),
+    richRules: rich,
     allows: list('target')[0] === 'ACCEPT',
   };
-}
-
-function richRules(text: string, services: Services): readonly Rule[] {
-  const bare = text.replaceAll(/"[^"]*"/g, '');
-  const action = / (accept|reject|drop)\b/.exec(bare)?.[1];
-  if (action === undefined || / icmp-/.test(bare)) return [];
-  const [source, family, service] = ['source address', 'family', 'service name'].map((name) =>
-    attribute(text, name),
-  );
-  const from = source !== undefined && isNetwork(source) ? source : undefined;
-  const rule = {
-    allows: action === 'accept',
-    from: from ?? (family && (family === 'ipv4' ? '0.0.0.0/0' : '::/0')),
-    priority: Number(attribute(text, 'priority') ?? 0),
-    isConditional: / (destination|source-port) /.test(bare) || (from === undefined && / source /.test(bare)),
-    words: ['rich-rule', text],
-  };
-  return split(rule, service ? services(service) : [/ source-port /.test(bare) ? {} : trafficIn(text)]);
-}
-
-function split(rule: Rule, parts: readonly Traffic[]): readonly Rule[] {
-  return parts.map((part) => ({ ...rule, ...part, words: parts.length === 1 ? rule.words : undefined }));
 }

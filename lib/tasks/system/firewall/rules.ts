@@ -3,20 +3,32 @@ import { BlockList, isIPv6 } from 'node:net';
 /** The first and the last port. */
 export type Range = readonly [number, number];
 
-/** Incoming packets. A missing property stands for all values. */
+/** Packets. A missing property stands for all values. */
 export interface Traffic {
   readonly protocol?: string | undefined;
   readonly ports?: Range | undefined;
-  /** An address or a network. */
+  /** An address or a network; for outgoing packets, that of the receiver. */
   readonly from?: string | undefined;
+  /** The named service of which it is one part. */
+  readonly service?: Service | undefined;
+}
+
+/** A service of firewalld, or an application of ufw. */
+export interface Service {
+  readonly name: string;
+  readonly parts: readonly Traffic[];
 }
 
 export interface Rule extends Traffic {
   readonly allows: boolean;
   /** It has conditions that are not evaluated here, such as an interface or an IP set. */
   readonly isConditional?: boolean;
-  /** The rule in the words of its program. Missing if it can't be removed alone, such as one port of a service with two. */
+  /** The rule in the words of its program; all parts of a service have the same. Missing if it can't be removed. */
   readonly words?: readonly string[] | undefined;
+  /** In an edit: `words` are a source or a rich rule as the task gives it, and the traffic says nothing. */
+  readonly isEntry?: boolean;
+  /** Only in ufw. */
+  readonly comment?: string | undefined;
   /** In firewalld, lower numbers come first. */
   readonly priority?: number;
 }
@@ -25,16 +37,21 @@ export interface Rule extends Traffic {
 export interface Chain {
   readonly name: string;
   readonly isPermanent: boolean;
+  /** Only in ufw. */
+  readonly isOutgoing?: boolean;
   /** The senders that it is for. */
   readonly sources: readonly string[];
   readonly interfaces: readonly string[];
   readonly rules: readonly Rule[];
+  /** Only in firewalld: the texts of all rich rules, also of those that decide about no port. */
+  readonly richRules?: readonly string[];
   /** For packets that match no rule. */
   readonly allows: boolean;
 }
 
 export interface Edit {
-  readonly how: 'append' | 'prepend' | 'remove';
+  /** `policy` changes the chain's `allows` to that of the rule. */
+  readonly how: 'append' | 'prepend' | 'remove' | 'comment' | 'policy';
   readonly rule: Rule;
   readonly chain: Chain;
 }
@@ -49,10 +66,23 @@ export function rangeText([first, last]: Range, separator = '-'): string {
   return first === last ? String(first) : `${first}${separator}${last}`;
 }
 
-/** As in `80/tcp from 10.0.0.0/8`. */
-export function trafficText({ protocol = 'all', ports, from }: Traffic): string {
-  const sender = from === undefined || prefixOf(from) === 0 ? '' : ` from ${from}`;
-  return `${ports ? `${rangeText(ports)}/` : ''}${protocol}${sender}`;
+/** As in `80/tcp from 10.0.0.0/8`, `http` or `outgoing 53/udp`. */
+export function trafficText({ protocol = 'all', ports, from, service }: Traffic, isOutgoing = false): string {
+  const peer = from === undefined || prefixOf(from) === 0 ? '' : ` ${isOutgoing ? 'to' : 'from'} ${from}`;
+  const what = service?.name ?? `${ports ? `${rangeText(ports)}/` : ''}${protocol}`;
+  return `${isOutgoing ? 'outgoing ' : ''}${what}${peer}`;
+}
+
+/** One item for each part of a service. */
+export function partsOf<T extends Traffic>(whole: T): readonly T[] {
+  return (whole.service?.parts ?? [{}]).map((part) => ({ ...whole, ...part }));
+}
+
+/** In the order in which firewalld applies them. */
+export function byPriority(rules: readonly Rule[]): readonly Rule[] {
+  return rules.toSorted(
+    (a, b) => (a.priority ?? 0) - (b.priority ?? 0) || Number(a.allows) - Number(b.allows),
+  );
 }
 
 /** Both programs also accept the number of a protocol. */
@@ -100,6 +130,10 @@ export function isWithin(inner: Traffic, outer: Traffic): boolean {
     own[1] <= other[1] &&
     isInNetwork(inner.from, outer.from)
   );
+}
+
+export function isSame(one: Traffic, other: Traffic): boolean {
+  return isWithin(one, other) && isWithin(other, one);
 }
 
 export function hasOverlap(one: Traffic, other: Traffic): boolean {

@@ -4,6 +4,7 @@ import type { Ruleset, Section } from './backend.ts';
 import { firewalld } from './firewalld.ts';
 import { type Chain, isInNetwork, prefixOf, rangeOf, type Traffic } from './rules.ts';
 import { ufw } from './ufw.ts';
+import type { FirewallWant } from './want.ts';
 
 export const BACKENDS = { firewalld, ufw } as const;
 
@@ -59,9 +60,14 @@ function parse({ code, stdout, stderr }: Reply): readonly Firewall[] {
   });
 }
 
-/** The chains that decide about a sender. firewalld chooses a zone by the source, or else by the interface. */
-export function chainsFor(firewall: Firewall, from: string | undefined, zone?: string): readonly Chain[] {
-  const { backend, chains, routes, defaultZone } = firewall;
+/** The chains that decide about a sender, or a receiver. firewalld chooses a zone by the source, or else by the interface. */
+export function chainsFor(
+  firewall: Firewall,
+  from: string | undefined,
+  { zone, direction }: Pick<FirewallWant, 'zone' | 'direction'> = {},
+): readonly Chain[] {
+  const { backend, routes, defaultZone } = firewall;
+  const chains = firewall.chains.filter(({ isOutgoing = false }) => isOutgoing === (direction === 'out'));
   const bySource = chains.filter(({ sources }) => sources.some((source) => isInNetwork(from, source)));
   if (backend === 'ufw') return from === undefined ? chains : bySource;
   const { device = '' } = routes.find(({ network }) => isInNetwork(from, network)) ?? routes.at(-1) ?? {};

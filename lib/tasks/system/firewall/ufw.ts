@@ -1,71 +1,132 @@
-import { lines, sh } from '../../../util/sh.ts';
+import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Backend } from './backend.ts';
-import { type Chain, prefixOf, type Rule, rangeOf, rangeText } from './rules.ts';
-
-const VERBS = { append: [], prepend: ['prepend'], remove: ['delete'] } as const;
+import {
+  type Chain,
+  type Edit,
+  partsOf,
+  prefixOf,
+  type Rule,
+  rangeOf,
+  rangeText,
+  type Traffic,
+} from './rules.ts';
 
 /** Reads the lines that `ufw status` reads. Unlike that command, they also have the rules of a firewall that is off. */
 export const ufw: Backend = {
   probe: sh`if command -v ufw >/dev/null; then
   echo '== ufw'
-  grep -hE '^(ENABLED|IPV6|DEFAULT_INPUT_POLICY)=' /etc/ufw/ufw.conf /etc/default/ufw
+  grep -hE '^(ENABLED|IPV6|DEFAULT_(IN|OUT)PUT_POLICY)=' /etc/ufw/ufw.conf /etc/default/ufw
   if iptables -S ufw-user-input >/dev/null 2>&1; then echo running; fi
   echo '== IPv4'; sed -n 's/^### tuple ### //p' /etc/ufw/user.rules || exit
   echo '== IPv6'; sed -n 's/^### tuple ### //p' /etc/ufw/user6.rules
   echo '== ufw raw'; grep -hE '^-[AI] (ufw-(before|after)-input|INPUT) ' /etc/ufw/before.rules /etc/ufw/after.rules
+  echo '== applications'; grep -shE '^(\[|ports)' /etc/ufw/applications.d/*
+  echo '== services'; grep -so '^[^#][^#]*' /etc/services
 fi`,
   parse(section) {
     const settings = section('ufw')?.replaceAll(/["']/g, '');
     if (settings === undefined) return undefined;
-    const chain = (name: string, source: string): Chain => ({
-      name,
-      isPermanent: true,
-      sources: [source],
-      interfaces: [],
-      rules: rulesOf(section(name) ?? ''),
-      allows: /^DEFAULT_INPUT_POLICY=ACCEPT/im.test(settings),
-    });
+    const chains = (name: string, source: string) =>
+      [false, true].map(
+        (isOutgoing): Chain => ({
+          name,
+          isPermanent: true,
+          isOutgoing,
+          sources: [source],
+          interfaces: [],
+          rules: rulesOf(section(name) ?? '', isOutgoing),
+          allows: new RegExp(`^DEFAULT_${isOutgoing ? 'OUT' : 'IN'}PUT_POLICY=ACCEPT`, 'im').test(settings),
+        }),
+      );
     return {
       isRunning: /^running$/m.test(settings),
       isEnabled: /^ENABLED=yes/im.test(settings),
-      chains: [chain('IPv4', '0.0.0.0/0'), ...(/^IPV6=yes/im.test(settings) ? [chain('IPv6', '::/0')] : [])],
+      chains: [
+        ...chains('IPv4', '0.0.0.0/0'),
+        ...(/^IPV6=yes/im.test(settings) ? chains('IPv6', '::/0') : []),
+      ],
       raw: section('ufw raw') ?? '',
+      trafficOf: (name) =>
+        application(section('applications') ?? '', name) ?? wellKnown(section('services') ?? '', name),
     };
   },
-  wordsOf: (rule) => [rule.allows ? 'allow' : 'deny', ...conditions(rule)],
-  edit: (edits) => lines(...edits.map(({ how, rule }) => sh`ufw ${[...VERBS[how], ...(rule.words ?? [])]}`)),
+  wordsOf: (rule, { isOutgoing = false }) => wordsOf([rule.allows ? 'allow' : 'deny'], rule, isOutgoing),
+  // The parts of an application have the same command, and so have the policies of both IP versions.
+  edit: (edits) => lines(...new Map(edits.map(command).map((each) => [String(each), each])).values()),
   turn: (on) => (on ? sh`ufw --force enable` : sh`ufw disable`),
 };
 
-function conditions({ protocol, from = 'any', ports }: Rule): readonly string[] {
+/** A rule that is added again keeps its position, and gets the new comment. */
+function command({ how, rule, chain }: Edit): Script {
+  const { allows, words = [], comment } = rule;
+  if (how === 'policy')
+    return sh`ufw default ${allows ? 'allow' : 'deny'} ${chain.isOutgoing ? 'outgoing' : 'incoming'}`;
+  if (how === 'remove') return sh`ufw delete ${words}`;
+  return sh`ufw ${[...(how === 'prepend' ? [how] : []), ...words, ...(comment ? ['comment', comment] : [])]}`;
+}
+
+/** @param action as in `allow`, and then how it logs */
+function wordsOf(action: readonly string[], traffic: Traffic, isOutgoing: boolean): readonly string[] {
+  const { protocol, from = 'any', ports, service } = traffic;
   return [
-    ...(protocol ? ['proto', protocol] : []),
-    ...['from', from, 'to', 'any'],
-    ...(ports ? ['port', rangeText(ports, ':')] : []),
+    ...action.toSpliced(1, 0, ...(isOutgoing ? ['out'] : [])),
+    ...(protocol && !service ? ['proto', protocol] : []),
+    ...(isOutgoing ? ['from', 'any', 'to', from] : ['from', from, 'to', 'any']),
+    ...(service ? ['app', service.name] : ports ? ['port', rangeText(ports, ':')] : []),
   ];
 }
 
+/** From `80,443` and `tcp`. */
+function listed(ports = '', protocol = 'any'): readonly Traffic[] {
+  return ports.split(',').map((port) => ({
+    protocol: protocol === 'any' ? undefined : protocol,
+    ports: port === 'any' ? undefined : rangeOf(port),
+  }));
+}
+
+/** A profile has lines such as `[Samba]` and `ports=137,138/udp|139,445/tcp`. */
+function application(profiles: string, name: string): readonly Traffic[] | undefined {
+  const ports = [...profiles.matchAll(/^\[(.*)\]\s*ports *= *(\S+)/gm)].find(
+    ([, each]) => each === name,
+  )?.[2];
+  const parts = ports?.split('|').flatMap((part) => listed(...part.split('/')));
+  return parts && partsOf({ service: { name, parts } });
+}
+
+/** A line is `NAME PORT/PROTOCOL ALIAS…`. */
+function wellKnown(services: string, name: string): readonly Traffic[] {
+  return services.split('\n').flatMap((line) => {
+    const [first, port = '', ...aliases] = line.trim().split(/\s+/);
+    return /\/(tcp|udp)$/.test(port) && [first, ...aliases].includes(name) ? listed(...port.split('/')) : [];
+  });
+}
+
 /** A line is `ACTION PROTOCOL PORTS TO SOURCE-PORTS FROM [APP SOURCE-APP] DIRECTION [comment=HEX]`. */
-function rulesOf(text: string): readonly Rule[] {
-  const rows = text.split('\n').map((line) => line.replace(/ comment=.*/, '').split(' '));
-  return rows.flatMap((row) => {
-    const [action = '', protocol, ports = '', to = '', sourcePorts, from = ''] = row;
+function rulesOf(text: string, isOutgoing: boolean): readonly Rule[] {
+  const way = isOutgoing ? 'out' : 'in';
+  const rows = text.split('\n').flatMap((line) => {
+    const [fields = '', hex] = line.split(' comment=');
+    const row = fields.split(' ');
+    const [action = '', protocol, ports, to = '', sourcePorts, from = ''] = row;
     const direction = row.at(-1) ?? '';
-    if (!direction.startsWith('in') || action.startsWith('route:')) return [];
-    const app = row.length > 7 ? row[6] : undefined;
-    const isConditional = direction !== 'in' || sourcePorts !== 'any' || prefixOf(to) > 0;
-    const isShared =
-      ports.includes(',') || rows.some((it) => app && it !== row && it[6] === app && it[5] === from);
-    return ports.split(',').map((port) => {
-      const rule = {
-        allows: /^(allow|limit)/.test(action),
-        protocol: protocol === 'any' ? undefined : protocol,
-        ports: port === 'any' ? undefined : rangeOf(port),
-        from,
-        isConditional,
-      };
-      const rest = app ? ['from', from, 'to', 'any', 'app', app.replaceAll('%20', ' ')] : conditions(rule);
-      return { ...rule, words: isConditional || isShared ? undefined : [...action.split('_'), ...rest] };
+    if (!direction.startsWith(way) || action.startsWith('route:')) return [];
+    const [own, peer] = isOutgoing ? [from, to] : [to, from];
+    const rule = {
+      allows: /^(allow|limit)/.test(action),
+      from: peer,
+      isConditional: direction !== way || sourcePorts !== 'any' || prefixOf(own) > 0,
+      comment: hex && Buffer.from(hex, 'hex').toString(),
+    };
+    const app = row.length > 7 && row[6] !== '-' ? row[6]?.replaceAll('%20', ' ') : undefined;
+    return [{ action, rule, app, parts: listed(ports, protocol) }];
+  });
+  return rows.flatMap(({ action, rule, app, parts }) => {
+    const all = rows.filter((row) => row.app === app && row.rule.from === rule.from);
+    const service = app === undefined ? undefined : { name: app, parts: all.flatMap((row) => row.parts) };
+    const isFixed = rule.isConditional || (parts.length > 1 && !service);
+    return parts.map((part) => {
+      const one = { ...rule, ...part, service };
+      return { ...one, words: isFixed ? undefined : wordsOf(action.split('_'), one, isOutgoing) };
     });
   });
 }

@@ -1,66 +1,131 @@
+import { parseRichRule } from './rich-rule.ts';
 import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
-/** Incoming traffic that the host's firewalld or ufw lets in or not, now and after a reboot. */
+/** Traffic that the host's firewalld or ufw lets pass or not, now and after a reboot. */
 export interface FirewallWant {
   /** A port, a range as in `'6000-6500'`, or a list of these. */
   readonly port?: number | string | readonly (number | string)[] | undefined;
-  /** `vrrp` has no ports, and needs ufw 0.36.2. Default `tcp`. */
-  readonly protocol?: 'tcp' | 'udp' | 'vrrp' | undefined;
+  /** Services of firewalld. For ufw, applications as in `'Nginx Full'`, or names in `/etc/services`. */
+  readonly service?: string | readonly string[] | undefined;
+  /** `vrrp` has no ports, and needs ufw 0.36.2. `all` is for all traffic of the networks in `from` or `to`. Default `tcp`. */
+  readonly protocol?: 'tcp' | 'udp' | 'vrrp' | 'all' | undefined;
   /** Addresses or networks, as in `10.0.0.0/8`. Default: all senders. */
   readonly from?: string | readonly string[] | undefined;
-  /** `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. Default `open`. */
-  readonly state?: 'open' | 'closed' | undefined;
+  /** `out` is only for ufw. Default `in`. */
+  readonly direction?: 'in' | 'out' | undefined;
+  /** In place of `from`, for outgoing traffic. Default: all receivers. */
+  readonly to?: string | readonly string[] | undefined;
+  /**
+   * `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. `present` and
+   * `absent` are for `richRule` and `sources`. Default `open`, or `present`.
+   */
+  readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
   /** Close the ports to senders that are not in `from`. Wider rules for certain senders stay, such as for a trusted network. */
   readonly exclusive?: boolean | undefined;
+  /** Only for ufw: the comment of the rules for exactly this traffic. Default: unchanged. */
+  readonly comment?: string | undefined;
+  /** For traffic in this `direction` that matches no rule. Only that of ufw can be changed. Default: unchanged. */
+  readonly policy?: 'open' | 'closed' | undefined;
   /** Turn the firewall on or off, after the rules have changed. Default: it stays as it is, and only stores the rules while it is off. */
   readonly enabled?: boolean | undefined;
   /** Only for firewalld. Default: the zone of the sender, or else of the interface that has the route to it, or the default route. */
   readonly zone?: string | undefined;
-  /** Default: the one that runs, or else the one that is installed. */
+  /** Only for firewalld: addresses or networks whose traffic `zone` decides. */
+  readonly sources?: string | readonly string[] | undefined;
+  /**
+   * Only for firewalld: a rule in its own language, as for logs, rate limits and forwarding. The check of the SSH port knows
+   * no IP sets, destinations or forwarded ports.
+   */
+  readonly richRule?: string | undefined;
+  /** The program that has the rules. Default: the one that runs, or else the one that is installed. */
   readonly backend?: 'firewalld' | 'ufw' | undefined;
 }
 
+/** Returns the traffic of a named service. */
+type Lookup = (service: string) => readonly Traffic[];
+
+/** Before the host is known, a service has only its name. */
+const byName: Lookup = (name) => [{ service: { name, parts: [] } }];
+
 /** One item for each port or range, without senders. */
-export function portsOf({ port = [], protocol = 'tcp' }: FirewallWant): readonly Traffic[] {
-  return protocol === 'vrrp'
-    ? [{ protocol }]
-    : [port].flat().map((each) => ({ protocol, ports: rangeOf(each) }));
+export function portsOf(
+  { port = [], protocol = 'tcp', service = [] }: FirewallWant,
+  lookup = byName,
+): readonly Traffic[] {
+  if (protocol === 'all') return [{}];
+  const own =
+    protocol === 'vrrp' ? [{ protocol }] : [port].flat().map((each) => ({ protocol, ports: rangeOf(each) }));
+  return [...own, ...[service].flat().flatMap(lookup)];
 }
 
-/** One item for each port and sender. */
-export function trafficOf(want: FirewallWant): readonly Traffic[] {
-  return portsOf(want).flatMap((ports) => [want.from].flat().map((from) => ({ ...ports, from })));
+/** One item for each port and sender or receiver. */
+export function trafficOf(want: FirewallWant, lookup = byName): readonly Traffic[] {
+  return portsOf(want, lookup).flatMap((ports) =>
+    [want.from ?? want.to].flat().map((from) => ({ ...ports, from })),
+  );
 }
 
 const CHOICES = {
-  protocol: ['tcp', 'udp', 'vrrp'],
-  state: ['open', 'closed'],
+  protocol: ['tcp', 'udp', 'vrrp', 'all'],
+  direction: ['in', 'out'],
+  policy: ['open', 'closed'],
   backend: ['firewalld', 'ufw'],
 };
+const OF_TRAFFIC = ['port', 'service', 'protocol', 'from', 'to', 'exclusive', 'comment'] as const;
 
 export function validate(want: FirewallWant): void {
-  const { port, protocol, from, state, exclusive, enabled, zone } = want;
-  for (const name of ['protocol', 'state', 'backend'] as const) {
+  const isEntry = (want.richRule ?? want.sources) !== undefined;
+  const choices = { ...CHOICES, state: isEntry ? ['present', 'absent'] : ['open', 'closed'] };
+  for (const name of ['protocol', 'direction', 'policy', 'state', 'backend'] as const) {
     const value = want[name];
-    if (value !== undefined && !CHOICES[name].includes(value))
-      throw new Error(`firewall has no ${name} '${value}': use one of ${CHOICES[name].join(', ')}`);
+    if (value !== undefined && !choices[name].includes(value))
+      throw new Error(`firewall has no ${name} '${value}': use one of ${choices[name].join(', ')}`);
   }
+  for (const name of ['from', 'to', 'sources'] as const) {
+    for (const each of [want[name] ?? []].flat())
+      if (!isNetwork(each))
+        throw new Error(`${name}: '${each}' is neither an IP address nor a network as in 10.0.0.0/8`);
+    if (want[name]?.length === 0 && !(name === 'from' && want.exclusive))
+      throw new Error(`${name} is empty: name the addresses, or remove it`);
+  }
+  if (isEntry) validateEntry(want);
+  else validateTraffic(want);
+}
+
+function validateEntry(want: FirewallWant): void {
+  const other = OF_TRAFFIC.find((name) => want[name] !== undefined);
+  if (other) throw new Error(`richRule and sources can't have ${other}: write a second firewall task`);
+  if (want.sources !== undefined && want.zone === undefined) throw new Error('sources needs zone');
+  if (want.richRule !== undefined) parseRichRule(want.richRule);
+}
+
+function validateTraffic(want: FirewallWant): void {
+  const { port, service, protocol, from, to, direction, state, exclusive, comment, policy, enabled, zone } =
+    want;
   if (protocol === 'vrrp' && port !== undefined) throw new Error('vrrp has no ports: remove port');
+  if (protocol === 'all' && ((port ?? service) !== undefined || (from ?? to) === undefined || exclusive))
+    throw new Error("protocol: 'all' needs from or to, and no port, service or exclusive");
+  if (service !== undefined && protocol !== undefined && protocol !== 'vrrp' && port === undefined)
+    throw new Error('a service has its own protocols: remove protocol');
+  const isSetting = policy !== undefined || (enabled !== undefined && (zone ?? direction) === undefined);
   if (
     portsOf(want).length === 0 &&
-    (enabled === undefined || (protocol ?? from ?? state ?? zone) !== undefined)
+    (!isSetting || (protocol ?? from ?? to ?? state ?? comment) !== undefined)
   )
-    throw new Error("firewall needs a port, or protocol: 'vrrp', or only enabled");
+    throw new Error(
+      "firewall needs a port, a service or protocol: 'vrrp' or 'all'; or only enabled or policy",
+    );
   for (const each of [port ?? []].flat()) {
     const [first, last] = rangeOf(each);
     if (!/^\d+([-:]\d+)?$/.test(String(each)) || first < 1 || first > last || last > 65535)
       throw new Error(`'${each}' is neither a port from 1 to 65535 nor a range as in '6000-6500'`);
   }
-  for (const each of [from ?? []].flat())
-    if (!isNetwork(each))
-      throw new Error(`from: '${each}' is neither an IP address nor a network as in 10.0.0.0/8`);
+  if (direction === 'out' ? from !== undefined : to !== undefined)
+    throw new Error("from is for incoming traffic, and to for direction: 'out'");
   if (exclusive && (from === undefined || state === 'closed'))
     throw new Error("exclusive needs from and state: 'open'");
-  if (!exclusive && from?.length === 0)
-    throw new Error('from is empty: name the senders, or remove it for all');
+  if (comment !== undefined && !/^[^'\p{Cc}]+$/u.test(comment))
+    throw new Error("ufw's comments are one line without a single quote: change comment");
+  if (/^(?:in|out|log|log-all)$/.test(comment ?? ''))
+    throw new Error(`ufw would take the comment '${comment}' for a keyword: add a word to it`);
 }
