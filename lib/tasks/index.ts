@@ -23,6 +23,7 @@ export { type HttpWant, http } from './network/http.ts';
 export { type HttpRequest, type HttpResponse, httpFact } from './network/http-request.ts';
 export { type WaitForPortWant, waitForPort } from './network/wait-for-port.ts';
 export { type PackageWant, packages } from './packages/package.ts';
+export { type PackageAutoremoveWant, packageAutoremove } from './packages/package-autoremove.ts';
 export {
   type PackageFilesWant,
   type PackageFileWant,
@@ -36,6 +37,7 @@ export { type PackageUpgradeWant, packageUpgrade } from './packages/package-upgr
 export { type PipWant, pip } from './packages/pip.ts';
 export { daemonReload, reload, restart } from './services/handlers.ts';
 export { type ServiceWant, service, type UnitState, unitFact } from './services/service.ts';
+export { type AlternativeWant, alternative } from './system/alternative.ts';
 export { closedPorts, type FirewallWant, firewall } from './system/firewall.ts';
 export { type HostnameWant, hostname } from './system/hostname.ts';
 export { type RebootWant, reboot, requireReboot } from './system/reboot.ts';

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   definePlaybook,
+  packageAutoremove,
   packageLists,
   packageRepository,
   packages,
@@ -128,11 +129,11 @@ pkill -9 -x dnf; rm /run/slow-tree; sleep 1`,
   });
 
   const TOOLS = sh`cd /tmp
-add() {
+build() {
   printf 'Name: %s\nVersion: %s\nRelease: 1\nSummary: x\nLicense: x\nBuildArch: noarch\n%s\n%%description\n%%files\n' "$@" >zz.spec
   rpmbuild --quiet -bb -D '_rpmdir /tmp' zz.spec
-  rpm -i "noarch/$1-$2-1.noarch.rpm"
-}`;
+}
+add() { build "$@"; rpm -i "noarch/$1-$2-1.noarch.rpm"; }`;
   const contract = taskContract(
     [
       { title: 'refresh their package lists', tasks: packageLists(), reports: /old → fresh/ },
@@ -154,6 +155,29 @@ add() {
         title: 'keep all versions of an install-only package',
         given: sh`${TOOLS}; for v in 1 2; do add zzmod $v 'Provides: installonlypkg(kernel-module)'; done`,
         tasks: packages({ names: 'zzmod' }),
+      },
+      {
+        title: 'take an unsigned package from a disabled repository, and name its conflict',
+        given: sh`${TOOLS}; add zzold 1 ''; build zzdep 1 ''; build zznew 1 'Conflicts: zzold
+Requires: zzdep'; createrepo_c -q noarch
+printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.repos.d/zz.repo`,
+        tasks: packages({
+          names: 'zznew',
+          enableRepositories: ['zz'],
+          disableRepositories: ['*'],
+          insecure: true,
+          removeConflicts: true,
+        }),
+        reports: /package zzold: 1-1 → absent/,
+        shows: [sh`rpm -q --qf '%{NAME} ' zznew zzdep`, 'zznew zzdep '],
+        changes: ['package zz*'],
+      },
+      {
+        title: 'remove a dependency that nothing needs',
+        given: sh`rpm -e zznew`,
+        tasks: packageAutoremove(),
+        reports: /^package zzdep: 1-1 → absent$/,
+        changes: ['package zzdep'],
       },
       {
         title: 'refuse an unknown package in check mode, too',

@@ -6,7 +6,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { pathResource } from '../support/path-resource.ts';
+import { fileResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 import { type FileState, fileAfter, fileFact, hashedProbe } from './file-state.ts';
@@ -30,6 +30,8 @@ export type { Backup, Validate } from './support/replace.ts';
 export interface FileOptions extends Attributes {
   /** Absolute path. If it is a symbolic link, the target is written; `absent` removes the link. */
   readonly path: string;
+  /** False: only create a missing file, and leave an existing one as it is, also its owner and mode. Default `true`. */
+  readonly update?: boolean | undefined;
   /** Never show the content; not needed if the content is a Secret. */
   readonly secret?: boolean | undefined;
   /**
@@ -72,6 +74,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   name: 'file',
   keys: keysOf<FileWant>({
     path: true,
+    update: true,
     secret: true,
     shown: true,
     validate: true,
@@ -89,13 +92,7 @@ export const fileType: TaskType<FileWant, FileState> = {
     ...(contentOf(want)?.secret ? { [`secret file ${hostPath(want.path)}`]: 'yes' } : {}),
     ...installClaim(want.path, contentOf(want)?.text),
   }),
-  resources: (want) => [
-    pathResource(
-      want.path,
-      { exists: want.state !== 'absent', type: 'file', content: fingerprint(contentOf(want)?.sha256) },
-      want,
-    ),
-  ],
+  resources: (want) => [fileResource(want.path, want, fingerprint(contentOf(want)?.sha256))],
   leaves({ entry }, want) {
     const { sha256, inline } = contentOf(want) ?? {};
     return sha256
@@ -157,6 +154,8 @@ function validate(want: FileWant): void {
   if (want.state !== 'absent' && (want.content === undefined) === (want.source === undefined)) {
     throw new Error(`file ${want.path} needs either content or source`);
   }
+  if (want.state === 'absent' && want.update === false)
+    throw new Error(`file ${want.path} can't be absent with update: false`);
   const content = contentOf(want);
   if (content?.secret && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
     throw new Error(`file ${want.path} is secret, but mode ${want.mode} gives permissions to all users`);
@@ -181,6 +180,7 @@ function diff(
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to: 'present', ...shown('') }];
   if (entry.kind !== 'file')
     throw new Error(`${want.path} is ${entry.kind === 'directory' ? 'a directory' : 'not a regular file'}`);
+  if (want.update === false) return [];
   const changes: Change[] = [];
   if (sha256 !== content?.sha256) changes.push({ what: 'content', ...shown(text) });
   return [...changes, ...attributeChanges(entry, wantedAttributes(want, entry))];

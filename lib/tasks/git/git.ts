@@ -25,6 +25,11 @@ export interface GitWant extends GitSource {
   readonly depth?: number | undefined;
   /** Also check out the submodules. Default `true`. */
   readonly submodules?: boolean | undefined;
+  /**
+   * Check out only an annotated tag or a commit with a good signature by a key that the task's user has; with a list, by one of
+   * these GnuPG fingerprints. Check mode does not verify, and neither does a run that changes nothing. Default `false`.
+   */
+  readonly verify?: boolean | readonly string[] | undefined;
 }
 
 const gitType: TaskType<GitWant, Checkout> = {
@@ -41,6 +46,7 @@ const gitType: TaskType<GitWant, Checkout> = {
     force: true,
     depth: true,
     submodules: true,
+    verify: true,
   }),
   title: ({ path, ref }) => `git ${path}${ref ? ` at ${ref}` : ''}`,
   resources: ({ path, repo, ref = 'HEAD' }) => [
@@ -64,6 +70,9 @@ const gitType: TaskType<GitWant, Checkout> = {
     validateName('branch, tag or commit', ref, /^(?![-+])[^\s~^:?*[\\]+$/);
     if (!Number.isInteger(depth) || depth < 1)
       throw new Error(`git ${path}: depth must be a positive integer`);
+    const { verify = false } = want;
+    if (typeof verify !== 'boolean' && !(Array.isArray(verify) && /^(?:[\dA-F]{40},)+$/i.test(`${verify},`)))
+      throw new Error(`git ${path}: verify must be true, or a list of fingerprints with 40 hex digits`);
   },
   fact: checkoutFact,
   diff,
@@ -130,8 +139,9 @@ fi
 git config remote.origin.url ${repo}
 git config remote.origin.fetch >/dev/null || git config remote.origin.fetch ${ALL_BRANCHES}
 ${fetchTarget(target, want)}
-commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`${repo} has no commit ${target.commit}`)}
-trap - EXIT
+commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`${repo} has no commit ${target.commit}`)}`,
+    want.verify && verifySignature(target, want.verify),
+    sh`trap - EXIT
 git checkout -q ${force} ${branch ? ['-B', branch] : '--detach'} "$commit" --
 git update-ref ${`${DEPLOYED}/${branch ? `heads/${encodeURIComponent(branch)}` : 'detached'}`} "$commit"`,
     branch !== undefined &&
@@ -143,6 +153,20 @@ git config branch.${branch}.merge refs/heads/${branch}`,
   git submodule -q sync --recursive
   git submodule -q update --init --checkout --recursive ${force}
 fi`,
+  );
+}
+
+/** gpg's line `VALIDSIG` has the fingerprints of the signing key and of its primary key. */
+function verifySignature({ name, commit }: Target, keys: true | readonly string[]): Script {
+  const what = name ?? commit;
+  return lines(
+    sh`kind=commit signed=$commit`,
+    name?.startsWith('refs/tags/') &&
+      sh`if [ "$(git cat-file -t ${name})" = tag ] && [ "$(git rev-parse ${`${name}^{commit}`})" = "$commit" ]; then kind=tag signed=${name}; fi`,
+    sh`status=$(git "verify-$kind" --raw "$signed" 2>&1) || { printf '%s\n' "$status" >&2; ${abort(`${what} has no good signature`)}; }`,
+    keys !== true &&
+      sh`printf '%s\n' "$status" | grep -qiE ${`^\\[GNUPG:\\] VALIDSIG (.* )?(${keys.join('|')})( |$)`} ||
+  ${abort(`${what} is signed by none of the keys in verify`)}`,
   );
 }
 

@@ -38,6 +38,14 @@ export interface PackageWant {
   readonly recommends?: boolean | undefined;
   /** apt: mark a package that was installed as a dependency as manually installed, like `apt install`, so that `apt autoremove` keeps it. Default `true`. */
   readonly markManual?: boolean | undefined;
+  /** dnf and yum: also use these repositories for this task. Ids, or patterns as in `'epel*'`. */
+  readonly enableRepositories?: readonly string[] | undefined;
+  /** dnf and yum: don't use these repositories, unless they are in `enableRepositories`. `'*'` stands for all. */
+  readonly disableRepositories?: readonly string[] | undefined;
+  /** dnf: remove installed packages that conflict with these, as apt does. Each one is reported. */
+  readonly removeConflicts?: boolean | undefined;
+  /** Install packages without checking their signatures. */
+  readonly insecure?: boolean | undefined;
 }
 
 export const packageType: TaskType<PackageWant, PackageState> = {
@@ -51,6 +59,10 @@ export const packageType: TaskType<PackageWant, PackageState> = {
     updateCache: true,
     recommends: true,
     markManual: true,
+    enableRepositories: true,
+    disableRepositories: true,
+    removeConflicts: true,
+    insecure: true,
   }),
   title: (want) =>
     ['package', namesOf(want).join(', '), want.version, want.state === 'present' ? undefined : want.state]
@@ -79,6 +91,10 @@ export const packageType: TaskType<PackageWant, PackageState> = {
     const names = namesOf(want);
     if (names.length === 0) throw new Error('package needs at least one name');
     for (const name of names) validateName('package', name, PACKAGE);
+    for (const ids of [want.enableRepositories ?? [], want.disableRepositories ?? []]) {
+      if (!Array.isArray(ids)) throw new Error('enableRepositories and disableRepositories must be lists');
+      for (const id of ids) validateName('repository', id, /^[\w*?][\w.:*?-]*$/);
+    }
     if (want.version !== undefined) validateName('version', want.version, VERSION);
     if ((want.version !== undefined || want.hold !== undefined) && (want.state ?? 'present') !== 'present')
       throw new Error(`version and hold need the state present, not ${want.state}`);
@@ -153,6 +169,15 @@ function predict(now: PackageState, want: PackageWant, pending: readonly Pending
 
 function diff(state: PackageState, want: PackageWant): readonly Change[] {
   const { installed, broken, newer, held, stale, automatic } = state;
+  if (
+    state.manager === 'apt' &&
+    [want.enableRepositories ?? [], want.disableRepositories ?? []].flat().length > 0
+  )
+    throw new Error(
+      "apt can't choose repositories for one task: remove enableRepositories and disableRepositories",
+    );
+  if (state.manager === 'yum' && want.removeConflicts)
+    throw new Error("yum can't remove conflicts: add packages({ names, state: 'absent' }) before it");
   const changes: Change[] = [];
   if (want.updateCache && want.state === 'latest' && stale)
     changes.push({ what: 'package lists', from: 'old', to: 'fresh' });

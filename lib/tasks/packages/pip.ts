@@ -25,6 +25,8 @@ export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   readonly virtualenv?: string | undefined;
   /** A new virtual environment also sees the system's packages. */
   readonly systemPackages?: boolean | undefined;
+  /** What creates it: Python's own module, or the program `virtualenv`. Default `'venv'`. */
+  readonly creator?: 'venv' | 'virtualenv' | undefined;
   /** The interpreter, also for a new virtual environment. Default `'python3'`. */
   readonly python?: string | undefined;
   /** More arguments of `pip install`, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in `env`. */
@@ -47,6 +49,7 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
     state: true,
     virtualenv: true,
     systemPackages: true,
+    creator: true,
     python: true,
     args: true,
     umask: true,
@@ -75,7 +78,9 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
   diff,
   apply(want, _changes, state) {
     const { virtualenv = '', python = 'python3', systemPackages, umask = '022' } = want;
-    const create = sh`${python} -m venv ${systemPackages ? '--system-site-packages' : []} ${virtualenv}`;
+    const creator =
+      want.creator === 'virtualenv' ? ['virtualenv', '--python', python] : [python, '-m', 'venv'];
+    const create = sh`${creator} ${systemPackages ? '--system-site-packages' : []} ${virtualenv}`;
     return inContext(
       lines(sh`umask ${umask}`, !state && create, rowsOf(want).length > 0 && callPip(want)),
       want,
@@ -94,6 +99,7 @@ function validate(want: PipWant): void {
   const { names = [], requirements, virtualenv, state, args = [], umask = '022' } = want;
   validateContext(want);
   validateChoice('state', state, ['present', 'latest', 'absent']);
+  validateChoice('creator', want.creator, ['venv', 'virtualenv']);
   if ((want.names ?? requirements ?? virtualenv) === undefined)
     throw new Error('pip needs names, requirements or virtualenv');
   if (!Array.isArray(names) || !Array.isArray(args)) throw new Error('names and args of pip must be lists');
@@ -137,7 +143,7 @@ function probe(want: PipWant): Script {
       // A creation that has failed leaves python without pip.
       virtualenv === undefined
         ? requireProgram(python)
-        : sh`if [ ! -e ${virtualenv}/bin/pip ]; then ${requireProgram(python)}; echo ${NO_ENVIRONMENT}; exit; fi`,
+        : sh`if [ ! -e ${virtualenv}/bin/pip ]; then ${requireProgram(want.creator === 'virtualenv' ? want.creator : python)}; echo ${NO_ENVIRONMENT}; exit; fi`,
       sh`unmet=$(${pythonOf(want)} -c ${PIP_PROBE} ${JSON.stringify([state, args, rows])}) || exit
 printf '%s\n' "$unmet"`,
       state === 'latest' &&

@@ -1,5 +1,15 @@
 import { type Script, sh } from '../../util/sh.ts';
 
+/** How the host reaches a URL. */
+export interface DownloadOptions {
+  /** The path on the host of the certificates to trust for a URL. Default: those of the system. */
+  readonly ca?: string | undefined;
+  /** Accept any certificate. Then only `sha256` protects the content. */
+  readonly insecure?: boolean | undefined;
+  /** Seconds to wait for a connection to the server. Default 20. */
+  readonly timeout?: number | undefined;
+}
+
 /** Throws if it is not an http(s) URL, or contains a login. @param what the thing at the URL, as in `an archive` */
 export function validateUrl(what: string, url: string): void {
   const parsed = URL.canParse(url) && !/\s/.test(url) ? new URL(url) : undefined;
@@ -13,11 +23,23 @@ export function validateUrl(what: string, url: string): void {
  * @param file the path, as a quoted shell word
  * @param otherwise what to do if the host can't download, as in `give the archive as a path`
  */
-export function download(url: string, sha256: string | undefined, file: Script, otherwise: string): Script {
+export function download(
+  url: string,
+  sha256: string | undefined,
+  file: Script,
+  otherwise: string,
+  { ca, insecure, timeout = 20 }: DownloadOptions = {},
+): Script {
+  const curl = [timeout, ...(ca ? ['--cacert', ca] : []), ...(insecure ? ['--insecure'] : [])];
+  const wget = [
+    timeout,
+    ...(ca ? ['--ca-certificate', ca] : []),
+    ...(insecure ? ['--no-check-certificate'] : []),
+  ];
   return sh`if command -v curl >/dev/null; then
-  curl -fgsSL --retry 3 --connect-timeout 20 -o ${file} -- ${url} </dev/null
+  curl -fgsSL --retry 3 --connect-timeout ${curl} -o ${file} -- ${url} </dev/null
 elif command -v wget >/dev/null; then
-  wget -q -T 20 -O ${file} -- ${url} </dev/null
+  wget -q -T ${wget} -O ${file} -- ${url} </dev/null
 else printf 'the host has neither curl nor wget: install one, or %s\n' ${otherwise} >&2; exit 1; fi
 ${sha256 === undefined ? sh`:` : verify(url, sha256, file)}`;
 }

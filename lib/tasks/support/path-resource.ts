@@ -33,6 +33,16 @@ export function pathResource(
   };
 }
 
+/** The resource of a task that writes a whole file. With `update: false` it wants only that there is one. */
+export function fileResource(
+  path: string,
+  want: Attributes & { readonly state?: string | undefined; readonly update?: boolean | undefined },
+  content: string,
+): Resource<'file'> {
+  const wish = { exists: want.state !== 'absent', type: 'file' } as const;
+  return want.update === false ? pathResource(path, wish) : pathResource(path, { ...wish, content }, want);
+}
+
 /** What is at a path. The content is undefined if it is not known. */
 export interface PathState {
   readonly entry: Entry;

@@ -2,7 +2,7 @@ import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import type { Change, Handler, Pending, Task, TaskOptions } from '../../model/task.ts';
 import { type Apply, defineTask, type TaskType } from '../../model/task.ts';
-import { sh } from '../../util/sh.ts';
+import { type Script, sh } from '../../util/sh.ts';
 import { newerKernel } from './kernels.ts';
 
 /** When a host restarts, and how long that may take. */
@@ -15,6 +15,8 @@ export interface RebootWant {
   readonly when?: 'needed' | 'always';
   /** How long the host may take until it accepts connections again, in seconds. Default 600. */
   readonly within?: number;
+  /** What restarts the host, as in ``sh`systemctl kexec` ``. Default: `systemctl reboot`, or `reboot`. */
+  readonly run?: Script;
 }
 
 /** Why a host needs a restart, for people. Empty if it needs none. */
@@ -48,9 +50,9 @@ done`,
   },
 });
 
-function restart({ within = DEFAULT_SECONDS }: RebootWant): Apply {
+function restart({ within = DEFAULT_SECONDS, run }: RebootWant): Apply {
   return {
-    script: sh`if [ -d /run/systemd/system ]; then systemctl reboot; else reboot; fi`,
+    script: run ?? sh`if [ -d /run/systemd/system ]; then systemctl reboot; else reboot; fi`,
     restartSeconds: within,
   };
 }
@@ -69,7 +71,7 @@ function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pen
 
 const whenNeeded: TaskType<RebootWant, RebootState> = {
   name: 'reboot',
-  keys: keysOf<RebootWant>({ when: true, within: true }),
+  keys: keysOf<RebootWant>({ when: true, within: true, run: true }),
   title: () => 'reboot if needed',
   validate,
   fact: () => rebootFact,

@@ -12,6 +12,23 @@ const FOLDERS = [
   '/lib/sysctl.d',
 ];
 
+/** Throws unless a boot reads this file. */
+export function validateFile(path: string): void {
+  if (path !== MAIN_FILE && !(FOLDERS.includes(posix.dirname(path)) && /^\/[^:\n]*\.conf$/.test(path)))
+    throw new Error(`a boot does not read ${path}: use /etc/sysctl.d/NAME.conf or ${MAIN_FILE}`);
+}
+
+/** Writes a file to `"$candidate"`, with this line in place of those that set `name`, or at the end. */
+export function withAssignment(path: string, name: string, line: string): Script {
+  const pattern = assignmentPattern(name);
+  return sh`if grep -aqsE ${pattern} ${path}; then
+  LC_ALL=C sed -E ${`s,${pattern}.*,${line.replace(/[\\&,]/g, '\\$&')},`} <${path}
+else
+  if [ -s ${path} ]; then cat ${path}; [ -z "$(tail -c 1 ${path})" ] || echo; fi
+  printf '%s\n' ${line}
+fi >"$candidate"`;
+}
+
 /** A line of a file that sets a value at boot. */
 export interface Assignment {
   readonly path: string;

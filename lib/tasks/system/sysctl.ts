@@ -14,6 +14,8 @@ import {
   MAIN_FILE,
   parseAssignments,
   plain,
+  validateFile,
+  withAssignment,
 } from './sysctl-values.ts';
 
 /**
@@ -27,6 +29,13 @@ export interface SysctlWant {
   readonly value: string | number;
   /** False: set it only in the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;
+  /**
+   * A file for several settings, in `/etc/sysctl.d`; its other lines stay. Not every host reads `/etc/sysctl.conf` at boot.
+   * Default: a file of its own.
+   */
+  readonly file?: string | undefined;
+  /** If the kernel has no such setting, as before its module is loaded, only persist it. */
+  readonly optional?: boolean | undefined;
 }
 
 export interface SysctlState {
@@ -38,24 +47,30 @@ export interface SysctlState {
   readonly later?: readonly Assignment[];
 }
 
+/** The task's file is a link to the main one. */
+const IS_MAIN = 'main';
+
 export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   name: 'sysctl',
-  keys: keysOf<SysctlWant>({ name: true, value: true, persist: true }),
+  keys: keysOf<SysctlWant>({ name: true, value: true, persist: true, file: true, optional: true }),
   title: ({ name, value }) => `sysctl ${name} = ${value}`,
   claims,
-  validate({ name, value }) {
+  validate({ name, value, persist, file }) {
+    if (file !== undefined) validateFile(file);
+    if (file !== undefined && persist === false)
+      throw new Error(`sysctl ${name} with persist: false needs no file`);
     validateName('kernel setting', name, /^[A-Za-z0-9_][A-Za-z0-9_:*@./-]*$/);
     if (/(^|[./])([./]|$)/.test(name)) throw new Error(`'${name}' is not the name of a kernel setting`);
     if (plain(value) === '' || /[\0\n]/.test(String(value))) throw new Error(`sysctl ${name} needs a value`);
   },
-  fact: ({ name }) =>
+  fact: ({ name, file }) =>
     defineFact({
       name: `kernel setting ${name}`,
       script: sh`printf 'running: '
 cat ${running(name)} 2>/dev/null || if [ -f ${running(name)} ]; then echo unreadable; else echo absent; fi
 echo 'persisted:'
-${assignmentsProbe(name)}`,
-      parse: (reply) => parse(reply, name),
+${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAIN}`, assignmentsProbe(name))}`,
+      parse: (reply) => parse(reply, name, file),
     }),
   diff,
   apply,
@@ -68,12 +83,13 @@ ${assignmentsProbe(name)}`,
  */
 export const sysctl = defineTask(sysctlType);
 
-function claims({ name, value, persist = true }: SysctlWant): Claims {
+function claims({ name, value, persist = true, file }: SysctlWant): Claims {
   const own = { [`sysctl ${dotted(name)}`]: plain(value) };
+  if (file !== undefined) return { ...own, [`file ${file}`]: 'lines' };
   return persist ? { ...own, [`file ${persisted(name)}`]: `sysctl ${plain(value)}` } : own;
 }
 
-function parse({ stdout }: Reply, name: string): SysctlState {
+function parse({ stdout }: Reply, name: string, file = persisted(name)): SysctlState {
   const [, now, kept = ''] = /^running: ([\s\S]*?)\npersisted:([\s\S]*)$/.exec(stdout) ?? [];
   if (now === undefined) throw new Error(`unexpected output for ${name}: '${stdout}'`);
   if (now === 'unreadable')
@@ -81,19 +97,23 @@ function parse({ stdout }: Reply, name: string): SysctlState {
       `can't read the kernel setting ${name}: run as root, or use action() if it can only be written`,
     );
   const all = parseAssignments(kept);
-  const later = all.filter(({ path }) => isLater(path, persisted(name)));
+  const own = kept.split('\n').includes(IS_MAIN) ? MAIN_FILE : file;
+  // systemd reads the main file only through this link.
+  const position = file === MAIN_FILE ? '99-sysctl.conf' : file;
+  const later = all.filter(({ path }) => path !== own && isLater(path, position));
   return {
     running: now === 'absent' ? undefined : plain(now),
-    persisted: all.findLast(({ path }) => path.endsWith(persisted(name)))?.value,
+    persisted: all.findLast(({ path }) => path.endsWith(own))?.value,
     ...(later.length > 0 && { later }),
   };
 }
 
-function diff(state: SysctlState, { name, value, persist = true }: SysctlWant): readonly Change[] {
-  if (state.running === undefined) throw new Error(`the kernel has no setting ${name}`);
+function diff(state: SysctlState, { name, value, persist = true, optional }: SysctlWant): readonly Change[] {
+  if (state.running === undefined && !optional) throw new Error(`the kernel has no setting ${name}`);
   const to = plain(value);
   const changes: Change[] = [];
-  if (!isSetTo(name, state.running, to)) changes.push({ what: 'running value', from: state.running, to });
+  if (state.running !== undefined && !isSetTo(name, state.running, to))
+    changes.push({ what: 'running value', from: state.running, to });
   if (persist && state.persisted !== to)
     changes.push({ what: 'persisted value', from: state.persisted ?? 'absent', to });
   for (const rival of persist ? rivals(state, to) : []) {
@@ -112,7 +132,7 @@ function rivals({ later = [] }: SysctlState, value: string): readonly Assignment
   ].flatMap((last) => (last && last.value !== value ? [last] : []));
 }
 
-function apply({ name, value }: SysctlWant, changes: readonly Change[], state: SysctlState): Script {
+function apply({ name, value, file }: SysctlWant, changes: readonly Change[], state: SysctlState): Script {
   const has = (what: string) => changes.some((change) => change.what === what);
   const write = (path: string) =>
     replaceFile({ path, content: textContent(`${name} = ${value}\n`), attributes: {} });
@@ -120,7 +140,14 @@ function apply({ name, value }: SysctlWant, changes: readonly Change[], state: S
   const commented = sh`sed -E ${`\\,${assignmentPattern(name)},s/^/# /`} <${MAIN_FILE} >"$candidate"`;
   return lines(
     has('running value') && sh`printf '%s\n' ${String(value)} >${running(name)}`,
-    has('persisted value') && write(persisted(name)),
+    has('persisted value') &&
+      (file === undefined
+        ? write(persisted(name))
+        : replaceFile({
+            path: file,
+            content: withAssignment(file, name, `${name} = ${value}`),
+            attributes: {},
+          })),
     ...(has('value at boot') ? rivals(state, plain(value)) : []).map(({ path }) =>
       path === MAIN_FILE
         ? replaceFile({ path, content: commented, attributes: {} })

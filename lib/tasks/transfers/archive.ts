@@ -25,6 +25,7 @@ import {
   knownSum,
   obtain,
   parseSource,
+  SOURCE_KEYS,
   type Sourced,
   type SourceState,
   sourceName,
@@ -32,16 +33,16 @@ import {
   sourceSum,
   validateSource,
 } from './source.ts';
+import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpack.ts';
 
 /**
  * tar may be compressed with gzip, bzip2, xz or zstd; zip needs `unzip` on the host. A URL without `sha256` is downloaded
- * again when the URL changes. A directory with a mount below it is not replaced.
+ * again when the URL changes. A directory with a mount below it is not replaced. Set-user-id programs run as the user who
+ * applies, unless another `owner` clears that bit.
  */
-export interface ArchiveWant extends Sourced {
+export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
   readonly to: string;
-  /** Number of leading path components to remove from the members' names. Default 0. */
-  readonly strip?: number | undefined;
   /** The owner of everything that is unpacked. Default: the user who applies. */
   readonly owner?: string | undefined;
   /** Its group. Default: that of the user who applies. */
@@ -67,13 +68,14 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   name: 'archive',
   keys: keysOf<ArchiveWant>({
     to: true,
-    source: true,
+    ...SOURCE_KEYS,
+    exclude: true,
+    args: true,
     strip: true,
     owner: true,
     group: true,
     mode: true,
     force: true,
-    sha256: true,
   }),
   title: (want) => `archive ${sourceName(want)} in ${want.to}`,
   claims: (want) => ({
@@ -119,12 +121,11 @@ fi`,
 export const archive = defineTask(archiveType);
 
 function validate(want: ArchiveWant): void {
-  const { to, strip } = want;
+  const { to } = want;
   if (posix.dirname(hostPath(to)) === hostPath(to)) throw new Error(`an archive can't be unpacked as '/'`);
   validateAttributes(want);
-  if (strip !== undefined && (!Number.isInteger(strip) || strip < 0))
-    throw new Error('strip must be a whole number, 0 or more');
   validateSource('an archive', want);
+  validateUnpacking(want);
   if ('onHost' in want.source && hostPath(want.source.onHost).startsWith(`${hostPath(to)}/`))
     throw new Error(
       `${want.source.onHost} would be deleted, because all of ${to} is replaced: keep it in another directory`,
@@ -193,35 +194,13 @@ function apply(
   };
 }
 
-/**
- * Unpacks `$from` in `$new`. Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
- * unzip can't strip names, so a zip archive becomes a tar archive first, whose names begin with `./`.
- */
-function unpack({ strip = 0 }: ArchiveWant): Script {
-  return sh`packed= strip=${strip || ''}
-case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
-  1f8b*) packed=-z ;;
-  425a68*) packed=-j ;;
-  fd377a585a00) packed=-J ;;
-  28b52ffd*) packed=--zstd ;;
-  504b0304* | 504b0506*)
-    command -v unzip >/dev/null || { echo "a zip archive needs unzip: add packages({ names: 'unzip' }) before it" >&2; exit 1; }
-    ln -s -- "$from" "$new/packed.zip"
-    (cd "$new"; export LC_ALL=C.UTF-8
-    # 1 is a warning, as for backslashes in names, unless a member can't be read. BusyBox has no -Z, and no warnings.
-    unzip -qo packed.zip -d tree </dev/null || { [ $? = 1 ] && unzip -Z packed.zip && unzip -qt packed.zip; } </dev/null >/dev/null || exit
-    cd tree; tar -c -f - . >"$file")
-    remove "$new/packed.zip" "$new/tree"
-    from=$file strip=${strip + 1} ;;
-esac
-(cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} <"$from")
-if [ -z "$(ls -A -- "$new")" ]; then
-  printf '%s: %s was not changed\n' ${strip ? `strip: ${strip} leaves nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
-fi`;
-}
-
 /** Without a checksum, that of the source's address identifies the archive. */
 function stampOf(want: ArchiveWant, sha256 = knownSum(want)): string {
   const { source, strip } = want;
-  return [sha256 ?? sha256Of(JSON.stringify(source)), ...(strip ? [`strip=${strip}`] : [])].join(' ');
+  const args = tarArguments(want);
+  return [
+    sha256 ?? sha256Of(JSON.stringify(source)),
+    ...(strip ? [`strip=${strip}`] : []),
+    ...(args.length > 0 ? [`args=${sha256Of(JSON.stringify(args)).slice(0, 12)}`] : []),
+  ].join(' ');
 }

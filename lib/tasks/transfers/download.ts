@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
-import { lines, sh } from '../../util/sh.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
 import {
   type Attributes,
   accountsOf,
@@ -15,13 +15,14 @@ import { type Entry, entryProbe, exists, parseEntry } from '../files/support/ent
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { pathAfter, pathResource } from '../support/path-resource.ts';
+import { fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import {
   absoluteSource,
   knownSum,
   obtain,
   parseSource,
+  SOURCE_KEYS,
   type Sourced,
   type SourceState,
   sourceProbe,
@@ -31,11 +32,16 @@ import {
 
 /**
  * A new file gets mode 0644, or that of a source on the host. A URL without `sha256` is downloaded only if `to` does not
- * exist, so put the version in that name.
+ * exist, so put the version in that name, or set `update`.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */
   readonly to: string;
+  /**
+   * True: a URL without `sha256` is downloaded in each run and in check mode, and replaces a file that differs. False: an existing
+   * file stays as it is, also its owner and mode. Default: the file is compared if that needs no download.
+   */
+  readonly update?: boolean | undefined;
 }
 
 interface DownloadState {
@@ -43,23 +49,37 @@ interface DownloadState {
   /** Empty if there is no file. */
   readonly sha256: string;
   readonly source?: SourceState;
+  /** The checksum of what the URL returns now, if it was asked. */
+  readonly served?: string;
 }
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
   name: 'download',
-  keys: keysOf<DownloadWant>({ to: true, source: true, sha256: true, owner: true, group: true, mode: true }),
+  keys: keysOf<DownloadWant>({
+    ...SOURCE_KEYS,
+    to: true,
+    update: true,
+    owner: true,
+    group: true,
+    mode: true,
+  }),
   title: ({ to }) => `download ${to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
   }),
   resources: (want) => [
+    fileResource(want.to, want, fingerprint(knownSum(want) ?? JSON.stringify(want.source))),
+  ],
+  leaves: ({ source, served }, want) => [
     pathResource(
       want.to,
-      { exists: true, type: 'file', content: fingerprint(knownSum(want) ?? JSON.stringify(want.source)) },
+      {
+        sha256: knownSum(want) ?? source?.sha256 ?? served,
+        ...(want.update === false && { content: 'download' }),
+      },
       want,
     ),
   ],
-  leaves: ({ source }, want) => [pathResource(want.to, { sha256: knownSum(want) ?? source?.sha256 })],
   predict(now, { to }, pending) {
     const { entry, sha256 = '' } = pathAfter(pending, to, now);
     return { ...now, entry, sha256 };
@@ -79,6 +99,7 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
           sourceProbe(want),
           entryProbe(hostPath(want.to)),
           sh`if [ -f "$p" ]; then sha256sum <"$p"; fi`,
+          isAskedAgain(want) && servedProbe(want),
         ),
         parse: (reply) => parse(reply, want.to),
       }),
@@ -95,24 +116,40 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
  */
 export const download = defineTask(downloadType);
 
-function parse({ stdout }: Reply, to: string): DownloadState {
+function isAskedAgain({ update, source, sha256 }: DownloadWant): boolean {
+  return update === true && 'url' in source && sha256 === undefined;
+}
+
+/** Prints the checksum of the URL's content, if there is a file to compare it with. */
+function servedProbe(want: DownloadWant): Script {
+  return sh`if [ -f "$p" ]; then (
+set -e
+copy=$(mktemp /var/tmp/ts-play.XXXXXX); trap 'rm -f -- "$copy"' EXIT; trap 'exit 143' HUP INT TERM
+${obtain(want, undefined, sh`"$copy"`).script}
+sha256sum <"$copy"
+); [ $? = 0 ] || echo failed; fi`;
+}
+
+function parse({ stdout, stderr }: Reply, to: string): DownloadState {
   const {
-    rows: [first, sum = ''],
+    rows: [first, sum = '', served],
     ...source
   } = parseSource(stdout);
   const entry = parseEntry(first, to);
   if (entry.kind === 'directory') throw new Error(`${to} is a directory: add the name of the file`);
   if (entry.kind === 'other') throw new Error(`${to} is not a regular file`);
   if (entry.kind === 'broken') throw new Error(`${to} is a dangling symbolic link`);
-  return { entry, sha256: sum.slice(0, 64), ...source };
+  if (served === 'failed') throw new Error(`can't download the source of ${to}: ${stderr}`);
+  return { entry, sha256: sum.slice(0, 64), ...source, ...(served && { served: served.slice(0, 64) }) };
 }
 
 function diff(
-  { entry, sha256, source }: DownloadState,
+  { entry, sha256, source, served }: DownloadState,
   want: DownloadWant,
   pending: readonly Pending[],
 ): readonly Change[] {
-  const wanted = sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending);
+  if (want.update === false && exists(entry)) return [];
+  const wanted = served ?? (sha256 === knownSum(want) ? sha256 : sourceSum(want, source, pending));
   const to = wanted?.slice(0, 12) ?? 'present';
   if (!exists(entry)) return [{ what: 'file', from: 'absent', to }];
   const content = (wanted ?? sha256) === sha256 ? [] : [{ what: 'file', from: sha256.slice(0, 12), to }];
@@ -128,5 +165,7 @@ function apply(want: DownloadWant, changes: readonly Change[], { entry, source }
   return {
     script: lines(sh`mkdir -p -- ${posix.dirname(path)}`, replaceFile({ path, content, attributes })),
     uploads,
+    // Some URLs return something else each time.
+    ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: undefined }).script }),
   };
 }

@@ -2,17 +2,19 @@ import { posix } from 'node:path';
 import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
-import { download, validateUrl, verify } from '../support/download.ts';
+import { type DownloadOptions, download, validateUrl, verify } from '../support/download.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 
 /** Where a file comes from. */
-export interface Sourced {
+export interface Sourced extends DownloadOptions {
   /** A path on the controller, a URL that the host downloads with curl or wget, or an absolute path on the host. */
   readonly source: { readonly path: string } | { readonly url: string } | { readonly onHost: string };
   /** The checksum in hex. Without it, what a URL returns is not verified, and new content at the URL is not noticed. */
   readonly sha256?: string;
 }
+
+export const SOURCE_KEYS = { source: true, sha256: true, ca: true, insecure: true, timeout: true } as const;
 
 /** A source on the host. */
 export interface SourceState {
@@ -36,6 +38,12 @@ export function validateSource(what: string, want: Sourced): void {
   else if ('url' in source) validateUrl(what, source.url);
   else if ('onHost' in source) hostPath(source.onHost);
   else throw new Error(`the source of ${what} needs path, url or onHost`);
+  const { ca, insecure, timeout } = want;
+  if (!('url' in source) && (ca ?? insecure ?? timeout) !== undefined)
+    throw new Error(`ca, insecure and timeout are for a URL: remove them from ${what}`);
+  if (ca !== undefined) hostPath(ca);
+  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0))
+    throw new Error('timeout must be a whole number of seconds above 0');
 }
 
 /** The name of the file, without its directory. */
@@ -90,10 +98,11 @@ export function sourceSum(
  * @param spare where to download it, as a quoted shell word
  */
 export function obtain(
-  { source }: Sourced,
+  want: Sourced,
   sha256: string | undefined,
   spare: Script,
 ): { readonly script: Script; readonly uploads: readonly Upload[] } {
+  const { source } = want;
   if ('path' in source) {
     const local = localFile(source.path);
     const upload = { from: local.path, sha256: sha256 ?? local.sha256 };
@@ -101,7 +110,7 @@ export function obtain(
   }
   const script =
     'url' in source
-      ? lines(download(source.url, sha256, spare, 'give the source as a path'), sh`from=${spare}`)
+      ? lines(download(source.url, sha256, spare, 'give the source as a path', want), sh`from=${spare}`)
       : lines(sh`from=${source.onHost}`, sha256 !== undefined && verify(source.onHost, sha256, sh`"$from"`));
   return { script, uploads: [] };
 }

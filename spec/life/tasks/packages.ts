@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import {
+  packageAutoremove,
   packageFiles,
   packageLists,
   packageRepository,
@@ -190,6 +191,14 @@ touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1
     shows: installed(`zza 2\n${full ? 'zzb 2' : 'zzb 1\nzzc 1'}\nzzd 1\nzze 1`),
     changes: ['package zz*'],
   })),
+  {
+    title: 'packageAutoremove names what it removes, and keeps what is needed or held',
+    given: sh`${TOOLS}; deb zza 1; deb zzb 1; deb zzc 1 'Depends: zzb'; deb zzd 1; dpkg -i r/*; apt-mark auto zza zzb zzd; apt-mark hold zzd`,
+    tasks: packageAutoremove({ purge: true }),
+    reports: /^package zza: 1 → absent$/,
+    shows: installed('zzb 1\nzzc 1\nzzd 1'),
+    changes: ['package zza'],
+  },
   {
     title: 'packages first finishes an interrupted installation',
     given: sh`${TOOLS}; deb zza 1; dpkg --unpack r/*; deb zzb 1; offer; touch /var/lib/dpkg/updates/0000`,

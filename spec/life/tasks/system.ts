@@ -1,13 +1,15 @@
-import { group, reboot, sh, sysctl, user } from '../../../lib/index.ts';
+import { alternative, group, reboot, sh, sysctl, user } from '../../../lib/index.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
 import { ROOT } from './world.ts';
 
 /** Network settings belong to the lab's host alone. */
 const name = 'net.ipv4.tcp_fin_timeout';
+const shared = '/etc/sysctl.d/70-zz.conf';
 
 export const resetAccounts = sh`sed -i '/^zz/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid`;
 export const resetSysctl = sh`rm -f /etc/sysctl.d/*zz* /etc/sysctl.d/*ts-play*; : >/etc/sysctl.conf; sysctl -qw ${name}=60`;
-export const resetSystem = sh`${resetAccounts}; ${resetSysctl}`;
+export const resetAlternatives = sh`rm -f /etc/alternatives/zz* /var/lib/dpkg/alternatives/zz`;
+export const resetSystem = sh`${resetAccounts}; ${resetSysctl}; ${resetAlternatives}`;
 
 const home = `${ROOT}/home`;
 const groups = sh`for g in zzold zznew zzmore; do groupadd $g; done`;
@@ -44,6 +46,30 @@ export const system: readonly TaskCase[] = [
     ],
     shows: [sh`sysctl -n ${name} net.ipv4.ip_local_reserved_ports`, '20\n35672-35673'],
     changes: ['content /etc/sysctl.d/60-ts-play-*'],
+  },
+  {
+    title: 'sysctl shares a file, also with a setting that the kernel lacks',
+    given: sh`printf '# kept\nnet/ipv4/tcp_fin_timeout=50\n# last' >${shared}`,
+    tasks: [
+      sysctl({ name, value: 20, file: shared }),
+      sysctl({ name: 'net.zz.later', value: 1, file: shared, optional: true }),
+    ],
+    shows: [sh`sysctl -n ${name}; cat ${shared}`, `20\n# kept\n${name} = 20\n# last\nnet.zz.later = 1`],
+    changes: [`content ${shared}`],
+  },
+  {
+    title: 'alternative selects a choice with a new priority, and keeps its slaves',
+    given: sh`cd ${ROOT}; touch a 'a man' b; update-alternatives --install ${ROOT}/link zz ${ROOT}/b 60
+update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man zzman ${ROOT}/'a man'`,
+    tasks: alternative({ name: 'zz', path: `${ROOT}/a`, priority: 20 }),
+    shows: [sh`readlink -f ${ROOT}/link ${ROOT}/man`, `${ROOT}/a\n${ROOT}/a man`],
+    changes: ['content /etc/alternatives/zz*', `content ${ROOT}/man`],
+  },
+  {
+    title: 'alternative refuses a file in the place of its link',
+    given: sh`touch ${ROOT}/a ${ROOT}/link`,
+    tasks: alternative({ name: 'zz', path: `${ROOT}/a`, link: `${ROOT}/link` }),
+    refused: /is no link/,
   },
   { title: 'reboot does nothing without a reason', tasks: reboot(), reports: /^$/ },
   ...Object.entries({ creates: groups, changes: account }).map(

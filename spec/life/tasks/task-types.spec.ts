@@ -15,6 +15,7 @@ import { fileReports } from './reports/files.ts';
 import { packageReports, serviceReports, systemReports } from './reports/system.ts';
 import { resetServices, services } from './services.ts';
 import { resetSystem, system } from './system.ts';
+import { transfers } from './transfers.ts';
 import { openHost, PREPARE, RESET, ROOT, withAcl } from './world.ts';
 
 const HOST = 'hadoop001';
@@ -45,6 +46,7 @@ describe('task types on a host with a history', function () {
 
   // Without /etc, whose snapshots would take most of the time.
   for (const [cases, reset] of [
+    [transfers, sh`:`],
     [fileReports, sh`:`],
     [systemReports, resetSystem],
     [packageReports, resetPackages],

@@ -1,8 +1,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { sha256Of } from '../../../lib/tasks/files/support/checksum.ts';
+import { archive } from '../../../lib/tasks/transfers/archive.ts';
 import { download } from '../../../lib/tasks/transfers/download.ts';
 import { applyOnce, converge, inEveryShell, look } from '../../support/sandbox.ts';
+
+describe('download and archive', () => {
+  it('refuse arguments that would have no effect, or would leave the directory', () => {
+    const [source, to] = [{ onHost: '/a.tar' }, '/opt/a'];
+    assert.throws(() => download({ source, to, insecure: true }), /are for a URL/);
+    assert.throws(() => download({ source: { url: 'https://example.org' }, to, timeout: 0 }), /above 0/);
+    for (const arg of ['-C', '-xP', '--directory=/', '--strip-components=1'])
+      assert.throws(() => archive({ source, to, args: [arg] }), /use source, to or strip/);
+  });
+});
 
 inEveryShell('download', (box) => {
   it('copies a file from the controller, and replaces another one', async () => {

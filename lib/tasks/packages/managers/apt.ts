@@ -126,10 +126,13 @@ function change(want: Packages, names: readonly string[]): Script {
 }
 
 /** The call of `get` or `get_held`, which is the same for a change and for its simulation. */
-function request({ state, version, recommends }: Packages, names: readonly string[]): Script {
+function request({ state, version, recommends, insecure }: Packages, names: readonly string[]): Script {
   // apt-get refuses to remove a held package without this option.
   if (state === 'absent') return sh`get remove --allow-change-held-packages -- ${names}`;
-  const options = recommends === undefined ? [] : [`--${recommends ? '' : 'no-'}install-recommends`];
+  const options = [
+    ...(recommends === undefined ? [] : [`--${recommends ? '' : 'no-'}install-recommends`]),
+    ...(insecure ? ['--allow-unauthenticated'] : []),
+  ];
   if (version === undefined) return sh`{ ${areKnown(names)} && get install ${options} -- ${names}; }`;
   return sh`{ ${chooseVersion}
 ${areKnown(names)} && chosen=$(choose ${version} ${names}) && get_held ${options} -- $chosen; }`;

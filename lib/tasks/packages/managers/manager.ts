@@ -11,6 +11,10 @@ export interface Packages {
   readonly recommends?: boolean | undefined;
   readonly version?: string | undefined;
   readonly hold?: boolean | undefined;
+  readonly enableRepositories?: readonly string[] | undefined;
+  readonly disableRepositories?: readonly string[] | undefined;
+  readonly removeConflicts?: boolean | undefined;
+  readonly insecure?: boolean | undefined;
 }
 
 export interface PackageState {

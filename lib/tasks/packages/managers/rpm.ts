@@ -28,8 +28,17 @@ export function rpm(manager: 'dnf' | 'yum'): Manager {
 const VERSION = '%|EPOCH?{%{EPOCH}:}:{}|%{VERSION}-%{RELEASE}';
 const ARCH = /\.(?:x86_64|aarch64|ppc64le|s390x|i686|noarch)$/;
 
-function probe(manager: 'dnf' | 'yum', { names, state, updateCache }: Packages): Script {
-  const expire = updateCache ? ['--setopt=metadata_expire=3600'] : [];
+/** A later option overrides an earlier one. */
+function repositories({ disableRepositories = [], enableRepositories = [] }: Packages): readonly string[] {
+  return [
+    ...disableRepositories.map((id) => `--disablerepo=${id}`),
+    ...enableRepositories.map((id) => `--enablerepo=${id}`),
+  ];
+}
+
+function probe(manager: 'dnf' | 'yum', want: Packages): Script {
+  const { names, state, updateCache } = want;
+  const options = [...repositories(want), ...(updateCache ? ['--setopt=metadata_expire=3600'] : [])];
   return lines(
     sh`if ! rows=$(rpm -q --qf ${`rpm|%{NAME}|%{ARCH}|${VERSION}\\n`} ${names} 2>/dev/null); then`,
     state === 'absent'
@@ -47,7 +56,7 @@ for name in ${names.map((name) => name.replace(ARCH, ''))}; do
 done`,
     state === 'present' && excludedProbe(manager),
     state === 'latest' &&
-      sh`updates=$(${manager} -q ${expire} check-update </dev/null)
+      sh`updates=$(${manager} -q ${options} check-update </dev/null)
 code=$?
 printf '%s\n' "$updates" | sed 's/^/update|/'
 if [ "$code" != 0 ] && [ "$code" != 100 ]; then echo ${`failed|${manager} check-update`}; fi`,
@@ -164,22 +173,26 @@ function installation(
   names: readonly string[],
   changes: readonly Change[],
 ): readonly (readonly string[])[] {
-  const { version, hold, recommends } = want;
+  const { version, hold, recommends, insecure, removeConflicts } = want;
   const run = [
+    ...repositories(want),
+    ...(insecure ? ['--nogpgcheck'] : []),
     // Old versions of yum don't support weak dependencies.
     ...(recommends === undefined || manager === 'yum'
       ? []
       : [`--setopt=install_weak_deps=${recommends ? 'True' : 'False'}`]),
     ...(version === undefined && hold === undefined ? [] : [ignoreHold(manager)]),
   ];
+  // dnf 5 takes this option only after the command.
+  const erase = removeConflicts ? ['--allowerasing'] : [];
   // `install` leaves an installed package as it is, unless it names a version. Then it also downgrades.
   const old = want.state === 'latest' ? names.filter((name) => isNewer(name, changes)) : [];
   const missing = names
     .filter((name) => !old.includes(name))
     .map((name) => (version === undefined ? name : withVersion(name, version)));
   return [
-    ...(missing.length > 0 ? [[...run, 'install', ...missing]] : []),
-    ...(old.length > 0 ? [[...run, 'upgrade', ...old]] : []),
+    ...(missing.length > 0 ? [[...run, 'install', ...erase, ...missing]] : []),
+    ...(old.length > 0 ? [[...run, 'upgrade', ...erase, ...old]] : []),
   ];
 }
 
@@ -192,7 +205,7 @@ function install(
   const { version, updateCache } = want;
   const calls = installation(manager, want, names, changes);
   const get = lines(...calls.map((args) => sh`${manager} -y ${args} </dev/null`));
-  const expire = sh`${manager} -q clean expire-cache </dev/null`;
+  const expire = sh`${manager} ${['-q', ...repositories(want)]} clean expire-cache </dev/null`;
   if (updateCache) return lines(expire, get);
   if (calls.some((args) => args.includes('upgrade'))) return get;
   // The lists may be too old to know a name, or refer to files that no longer exist.

@@ -1,4 +1,15 @@
-import { fetchFile, git, http, type PipWant, pip, secret, sh, waitForPort } from '../../../../lib/index.ts';
+import {
+  archive,
+  download,
+  fetchFile,
+  git,
+  http,
+  type PipWant,
+  pip,
+  secret,
+  sh,
+  waitForPort,
+} from '../../../../lib/index.ts';
 import type { TaskCase } from '../../../../lib/testing/index.ts';
 import { makeRemote } from '../../../support/git-remote.ts';
 import { folder, ROOT } from '../world.ts';
@@ -8,23 +19,25 @@ const [repo, path] = [`${ROOT}/remote`, `${ROOT}/app`];
 const inVenv = (want: PipWant) => pip({ virtualenv: VENV, args: OFFLINE, ...want });
 const [cert, key] = [`${ROOT}/cert`, `${ROOT}/key`];
 
-/** Serves the cases' files to `git:pw-123456`; with `tls`, only to the holder of its own certificate. */
+/** Serves the cases' files to `git:pw-123456`; with `tls`, only to the holder of its own certificate; with `open`, to all over TLS. */
 const serve = (
   tls = '',
 ) => sh`systemd-run -q -u zzserver -p Type=notify -p NotifyAccess=all --working-directory=${ROOT} python3 -c '
 import http.server as web, os, ssl, sys
 class Handler(web.SimpleHTTPRequestHandler):
     def do_GET(self):
-        if self.headers["Authorization"] == sys.argv[1]: return super().do_GET()
+        if sys.argv[2] == "open" or self.headers["Authorization"] == sys.argv[1]: return super().do_GET()
         self.send_response(401); self.send_header("WWW-Authenticate", "Basic"); self.end_headers()
 server = web.HTTPServer(("127.0.0.1", 8098), Handler)
 if sys.argv[2]:
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile="cert")
-    context.load_cert_chain("cert", "key"); context.verify_mode = ssl.CERT_REQUIRED
+    context.load_cert_chain("cert", "key")
+    if sys.argv[2] == "tls": context.verify_mode = ssl.CERT_REQUIRED
     server.socket = context.wrap_socket(server.socket, server_side=True)
 os.system("systemd-notify --ready"); server.serve_forever()' ${`Basic ${btoa('git:pw-123456')}`} ${tls}`;
 const login = { user: 'git', password: secret('pw-123456') };
-const serveTls = sh`openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost -out ${cert} -keyout ${key}; ${serve('tls')}`;
+const newCertificate = sh`openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost -out ${cert} -keyout ${key}`;
+const serveTls = sh`${newCertificate}; ${serve('tls')}`;
 const request = { url: 'https://localhost:8098/cert', ...login, clientCert: cert, clientKey: key };
 
 export const resetApplications = sh`systemctl stop zzserver || :`;
@@ -63,6 +76,38 @@ ssh-keygen -qt ed25519 -N '' -f ${key}; cp ${key}.pub ${ROOT}/.ssh/authorized_ke
     ],
   },
   { title: 'http checks the certificate', given: serveTls, tasks: http(request), refused: /self-signed/ },
+  {
+    title: 'download and archive accept a certificate only with ca or insecure',
+    given: sh`${newCertificate}; tar -C ${ROOT} -cf ${ROOT}/a.tar cert; ${serve('open')}`,
+    tasks: [
+      download({ source: { url: 'https://localhost:8098/cert' }, to: `${path}/cert`, ca: cert, timeout: 60 }),
+      archive({ source: { url: 'https://127.0.0.1:8098/a.tar' }, to: `${path}/a`, insecure: true }),
+      download({ source: { url: 'https://localhost:8098/cert' }, to: `${path}/refused` }),
+    ],
+    fails: /self-signed/,
+    shows: [sh`cmp ${path}/cert ${path}/a/cert; ls ${path}`, 'a\ncert'],
+    changes: [`content ${path}*`],
+  },
+  ...(
+    [
+      ['checks out a signed tag', { ref: 'signed', verify: true }, undefined],
+      ['refuses a commit without a signature', { verify: true }, /main has no good signature/],
+      [
+        'refuses the signature of another key',
+        { ref: 'signed', verify: ['0'.repeat(40)] },
+        /none of the keys/,
+      ],
+    ] as const
+  ).map(([title, want, fails]) => ({
+    title: `git ${title}`,
+    given: sh`${makeRemote(repo)}; ssh-keygen -qt ed25519 -N '' -f ${key}; echo "* $(cat ${key}.pub)" >${ROOT}/signers
+git -c gpg.format=ssh tag -u ${key} -m signed signed next
+git clone -qb v1 . ${path}; git -C ${path} config gpg.ssh.allowedSignersFile ${ROOT}/signers`,
+    tasks: git({ repo, path, ...want }),
+    ...(fails && { fails }),
+    shows: [sh`cat ${path}/f`, fails ? '1' : '3'] as const,
+    changes: [`content ${path}/*`],
+  })),
   {
     title: 'fetchFile copies a file that has no size',
     tasks: fetchFile({ path: '/proc/sys/kernel/hostname', to: `${folder}/hostname` }),

@@ -7,10 +7,11 @@ import { directoryKind, fileKind, linkKind, permissionsKind } from './kinds/file
 import { lineKind } from './kinds/line.ts';
 import { packagesKind } from './kinds/packages.ts';
 import { authorizedKeyKind, cronKind, hostnameKind, mountKind, timezoneKind } from './kinds/settings.ts';
-import { serviceKind, sysctlKind } from './kinds/system.ts';
+import { alternativeKind, serviceKind, sysctlKind } from './kinds/system.ts';
 import { archiveKind, downloadKind, treeKind } from './kinds/transfers.ts';
 
 export const kinds: readonly Kind[] = [
+  alternativeKind,
   archiveKind,
   authorizedKeyKind,
   commandKind,

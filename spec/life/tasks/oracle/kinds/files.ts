@@ -14,6 +14,7 @@ import {
   attributes,
   history,
   isKept,
+  maybe,
   modes,
   PATH,
   parent,
@@ -63,14 +64,21 @@ export const fileKind: Kind = {
     }
     const same = { content: pick(random, TEXTS), ...attributes(random) };
     const isChecked = chance(random, 0.2);
+    const update = maybe(random, [false], 0.15);
     return {
       given,
       ansible: {
         module: 'copy',
-        args: { ...same, dest: PATH, follow: true, validate: isChecked ? 'grep a %s' : undefined },
+        args: {
+          ...same,
+          dest: PATH,
+          follow: true,
+          force: update,
+          validate: isChecked ? 'grep a %s' : undefined,
+        },
       },
       tasks: () =>
-        file({ ...same, path: PATH, validate: isChecked ? (path) => sh`grep a ${path}` : undefined }),
+        file({ ...same, path: PATH, update, validate: isChecked ? (path) => sh`grep a ${path}` : undefined }),
     };
   },
   deliberate: replacing,

@@ -1,8 +1,8 @@
-import { lines, packages, packageUpgrade, sh } from '../../../../../lib/index.ts';
+import { lines, packageAutoremove, packages, packageUpgrade, sh } from '../../../../../lib/index.ts';
 import { chance, pick, several, some } from '../../../../oracle/random.ts';
 import { resetPackages, TOOLS } from '../../packages.ts';
 import type { Kind } from '../kind.ts';
-import { maybe } from '../paths.ts';
+import { maybe, refusal } from '../paths.ts';
 
 const REPOSITORY = '/srv/zzrepository';
 const NAMES = ['zza', 'zza', 'zzneeds', 'zzlikes', 'zzrival', 'zzvirtual', 'zzc++'];
@@ -40,6 +40,12 @@ grep -B2 'Installed: 1' /var/lib/apt/extended_states | sed -n 's/^Package:/auto/
         tasks: () => packageUpgrade({ full }),
       };
     }
+    if (chance(random, 0.1))
+      return {
+        given: lines(given, sh`apt-mark auto ${pick(random, installed)}`),
+        ansible: { module: 'apt', args: { autoremove: true } },
+        tasks: () => packageAutoremove(),
+      };
     const names = [...new Set(several(random, 2, () => pick(random, NAMES)))];
     const state = pick(random, ['present', 'present', 'latest', 'absent'] as const);
     const version = state === 'present' ? maybe(random, ['1.0-1', '2.0-1']) : undefined;
@@ -58,6 +64,14 @@ grep -B2 'Installed: 1' /var/lib/apt/extended_states | sed -n 's/^Package:/auto/
     };
   },
   deliberate: {
+    '`absent` also removes a held package': ({ args, ours, ansible }) =>
+      args['state'] === 'absent' &&
+      ours.status === 'changed' &&
+      /Held packages were changed/.test(ansible.error),
+    'a task with two packages that conflict fails': (each) =>
+      String(each.args['name']).includes('zzrival') &&
+      /zza|zzneeds/.test(String(each.args['name'])) &&
+      refusal(/broken packages/)(each),
     'a virtual package has no version': ({ args }) =>
       String(args['name']).includes(args['state'] === 'latest' ? 'zzvirtual' : 'zzvirtual='),
   },

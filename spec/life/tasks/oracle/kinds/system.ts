@@ -1,9 +1,12 @@
-import { lines, service, sh, sysctl } from '../../../../../lib/index.ts';
+import { alternative, lines, service, sh, sysctl } from '../../../../../lib/index.ts';
 import { chance, pick, some } from '../../../../oracle/random.ts';
 import { resetServices, UNITS } from '../../services.ts';
-import { resetSysctl } from '../../system.ts';
+import { resetAlternatives, resetSysctl } from '../../system.ts';
+import { ROOT } from '../../world.ts';
 import type { Kind } from '../kind.ts';
-import { maybe } from '../paths.ts';
+import { maybe, refusal } from '../paths.ts';
+
+const RUNTIME_MASK = /^\/run\/systemd\/system\/zz\.service$/m;
 
 export const serviceKind: Kind = {
   name: 'service',
@@ -50,8 +53,52 @@ export const serviceKind: Kind = {
         isEnabled === args['enabled']
       );
     },
+    '`masked: false` also removes a mask from `--runtime`': ({ args, before, ours, ansible }) =>
+      args['masked'] === false &&
+      ours.status !== 'failed' &&
+      [before, ansible.state, ours.state].map((state) => RUNTIME_MASK.test(state['shows'] ?? '')).join() ===
+        'true,true,false',
+    'a masked service is refused before any change': (each) =>
+      each.ansible.status !== 'changed' && refusal(/is masked/)(each),
     "a service that can't reload is restarted": ({ key, ours, ansible }) =>
       key === 'status' && ours.status === 'changed' && /reload is not applicable/.test(ansible.error),
+  },
+};
+
+export const alternativeKind: Kind = {
+  name: 'alternative',
+  weight: 3,
+  reset: resetAlternatives,
+  shows: sh`update-alternatives --query zz 2>/dev/null || :`,
+  make(random) {
+    const offered = some(random, ['a', 'b'], 0.7);
+    const args = {
+      name: 'zz',
+      path: `${ROOT}/${pick(random, ['a', 'a', 'b', 'c', 'gone'])}`,
+      link: maybe(random, [`${ROOT}/link`], 0.7),
+      priority: maybe(random, [10, 90]),
+      state: pick(random, ['selected', 'selected', 'present', 'absent'] as const),
+    };
+    return {
+      given: lines(
+        sh`touch a b c`,
+        ...offered.map(
+          (name) =>
+            sh`update-alternatives --install ${ROOT}/link zz ${ROOT}/${name} ${pick(random, [10, 60])}`,
+        ),
+        offered.length > 0 &&
+          chance(random, 0.4) &&
+          sh`update-alternatives --set zz ${ROOT}/${pick(random, offered)}`,
+      ),
+      ansible: { module: 'community.general.alternatives', args },
+      tasks: () => alternative(args),
+    };
+  },
+  deliberate: {
+    'a selected `alternative` is in manual mode': ({ key, args, ours, ansible }) =>
+      key === 'shows' &&
+      args['state'] === 'selected' &&
+      ours.state[key] === ansible.state[key]?.replace('Status: auto', 'Status: manual'),
   },
 };
 
@@ -74,6 +121,7 @@ export const sysctlKind: Kind = {
     const [name, values] = pick(random, Object.entries(SETTINGS));
     const files = some(random, ['sysctl.conf', 'sysctl.d/10-zz.conf', 'sysctl.d/90-zz.conf'], 0.4);
     const want = { name, value: pick(random, values) };
+    const file = maybe(random, ['/etc/sysctl.d/99-zz.conf', '/etc/sysctl.conf']);
     return {
       given: lines(
         ...files.map(
@@ -81,8 +129,8 @@ export const sysctlKind: Kind = {
             sh`echo ${`${pick(random, ['', ' ', '#'])}${name} = ${pick(random, values.slice(0, 3))}`} >/etc/${path}`,
         ),
       ),
-      ansible: { module: 'ansible.posix.sysctl', args: { ...want, sysctl_set: true } },
-      tasks: () => sysctl(want),
+      ansible: { module: 'ansible.posix.sysctl', args: { ...want, sysctl_set: true, sysctl_file: file } },
+      tasks: () => sysctl({ ...want, file }),
     };
   },
   deliberate: {

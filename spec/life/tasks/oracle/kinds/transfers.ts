@@ -29,22 +29,27 @@ export const downloadKind: Kind = {
     const same = attributes(random);
     if (chance(random, 0.5)) {
       const src = `${ROOT}/${name}`;
+      const update = name === 'source' ? maybe(random, [false], 0.2) : undefined;
       return {
         given,
-        ansible: { module: 'copy', args: { ...same, src, dest: PATH, remote_src: true, follow: true } },
-        tasks: () => download({ ...same, source: { onHost: src }, to: PATH }),
+        ansible: {
+          module: 'copy',
+          args: { ...same, src, dest: PATH, remote_src: true, follow: true, force: update },
+        },
+        tasks: () => download({ ...same, source: { onHost: src }, to: PATH, update }),
       };
     }
     const url = `${SERVER}/${name}`;
     const text = maybe(random, ['new', 'new', 'old'], 0.7);
     const sha256 = text && createHash('sha256').update(text).digest('hex');
+    const update = sha256 ? undefined : maybe(random, [true], 0.5);
     return {
       given,
       ansible: {
         module: 'get_url',
-        args: { ...same, url, dest: PATH, checksum: sha256 && `sha256:${sha256}` },
+        args: { ...same, url, dest: PATH, force: update, checksum: sha256 && `sha256:${sha256}` },
       },
-      tasks: () => download({ ...same, source: { url }, to: PATH, ...(sha256 && { sha256 }) }),
+      tasks: () => download({ ...same, source: { url }, to: PATH, update, ...(sha256 && { sha256 }) }),
     };
   },
   deliberate: {
@@ -58,6 +63,7 @@ export const downloadKind: Kind = {
     'a URL without a checksum is not asked again': (each) =>
       'url' in each.args &&
       !each.args['checksum'] &&
+      !each.args['force'] &&
       isKept({ ...each, key: 'content d/f' }) &&
       each.ours.status !== 'failed',
   },
@@ -71,6 +77,7 @@ export const archiveKind: Kind = {
     const isZip = src.endsWith('zip');
     const strip = isZip ? undefined : maybe(random, [1, 2]);
     const { owner, group } = strip ? {} : attributes(random);
+    const exclude = maybe(random, [['top/empty'], ['*b']], isZip ? 0 : 0.3);
     return {
       given: lines(
         parent(random),
@@ -88,12 +95,13 @@ export const archiveKind: Kind = {
           remote_src: true,
           owner,
           group,
+          exclude,
           extra_opts: strip && [`--strip-components=${strip}`],
         },
       },
       // Ansible writes no stamp.
       tasks: () => [
-        archive({ source: { onHost: src }, to: PATH, strip, owner, group }),
+        archive({ source: { onHost: src }, to: PATH, strip, exclude, owner, group }),
         action({ title: 'remove the stamp', run: sh`rm ${PATH}/.ts-play-archive` }),
       ],
     };
@@ -109,6 +117,12 @@ export const archiveKind: Kind = {
         before['mode d/f'] === '2775' ||
         (before['owner top/bin/run'] !== '0:0' &&
           ours.state[key] === (ours.state['owner d/f/top'] ?? '0:0'))),
+    'the set-user-id and set-group-id bits in an archive stay only for the user who unpacks it': (each) =>
+      each.key.startsWith('mode d/f/') &&
+      Boolean(each.args['owner'] ?? each.args['group']) &&
+      (each.ours.state[each.key]?.[0] === '0' ||
+        each.ours.state[each.key.replace('mode', 'owner')] === '0:0') &&
+      [0o2000, 0o4000].includes(differingBits(each)),
     'the owner of an `archive` is also that of its directory': ({ key, args }) =>
       key === 'owner d/f' && Boolean(args['owner'] ?? args['group']),
   },

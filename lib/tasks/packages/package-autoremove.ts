@@ -1,0 +1,30 @@
+import { keysOf } from '../../model/keys.ts';
+import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { plannedType } from './planned-change.ts';
+
+/** The manager decides which ones are not needed. Those that `packages` has installed stay, and so do held ones. */
+export interface PackageAutoremoveWant {
+  /** apt: also delete their configuration files. */
+  readonly purge?: boolean | undefined;
+}
+
+const autoremove = defineTask(
+  plannedType<PackageAutoremoveWant>(
+    {
+      name: 'package-autoremove',
+      keys: keysOf<PackageAutoremoveWant>({ purge: true }),
+      title: () => 'removal of unused packages',
+    },
+    'removals',
+    ({ purge }, manager) => ['autoremove', ...(purge && manager === 'apt' ? ['--purge'] : [])],
+  ),
+);
+
+/**
+ * Removes the packages that were installed as dependencies and are no longer needed; each one is reported.
+ * @example
+ * packageAutoremove({ purge: true })
+ */
+export function packageAutoremove(want: PackageAutoremoveWant = {}, options?: TaskOptions): Task {
+  return autoremove(want, options);
+}

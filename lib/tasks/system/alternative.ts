@@ -1,0 +1,134 @@
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { keysOf } from '../../model/keys.ts';
+import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { validateChoice } from '../support/choice.ts';
+import { validateName } from '../support/names.ts';
+import { hostPath } from '../support/paths.ts';
+import { willExist } from '../support/pending.ts';
+import { abort, printedLines } from '../support/programs.ts';
+
+/** For the `update-alternatives` of Debian and Ubuntu. The links that follow a choice, such as its manual pages, stay. */
+export interface AlternativeWant {
+  /** The group of choices, as in `editor`. */
+  readonly name: string;
+  /** The absolute path of the choice. */
+  readonly path: string;
+  /** The link that leads to the chosen one, as in `/usr/bin/editor`; required for a new group. Default: unchanged. */
+  readonly link?: string | undefined;
+  /** The highest one wins while none is selected. Default: unchanged, or 50. */
+  readonly priority?: number | undefined;
+  /** `selected` also holds when a package adds a higher priority. `present` only offers the choice. Default `'selected'`. */
+  readonly state?: 'selected' | 'present' | 'absent' | undefined;
+}
+
+interface AlternativeState {
+  readonly hasPath: boolean;
+  /** Undefined if there is no such group. */
+  readonly link: string | undefined;
+  /** The path in use, and ` (automatic)` if its priority chose it. */
+  readonly selected: string | undefined;
+  /** Undefined if the group lacks the choice. */
+  readonly priority: number | undefined;
+  /** The link, name and path of each of its slaves. */
+  readonly slaves: readonly (readonly string[])[];
+}
+
+const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
+  name: 'alternative',
+  keys: keysOf<AlternativeWant>({ name: true, path: true, link: true, priority: true, state: true }),
+  title: ({ name, path, state }) => `alternative ${name}: ${path}${state ? ` ${state}` : ''}`,
+  resources: ({ name, path, link, priority, state = 'selected' }) => [
+    { kind: 'alternatives', id: name, state: { link, selected: state === 'selected' ? path : undefined } },
+    { kind: 'alternative', id: `${path} of ${name}`, state: { exists: state !== 'absent', priority } },
+  ],
+  validate({ name, path, link, priority = 0, state }) {
+    validateName('group of alternatives', name, /^[^-\s/][^\s/]*$/);
+    validateChoice('state', state, ['selected', 'present', 'absent']);
+    for (const each of [path, link ?? path]) hostPath(each);
+    if (!Number.isInteger(priority)) throw new Error('priority must be a whole number');
+  },
+  fact: (want) =>
+    defineFact({
+      name: `alternatives of ${want.name}`,
+      script: probe(want),
+      parse: (reply) => parse(reply, want),
+    }),
+  predict(now, { name }, pending) {
+    if (
+      pending.some(({ resources }) =>
+        resources?.some(({ kind, id }) => kind === 'alternatives' && id === name),
+      )
+    )
+      throw new Error(`the alternatives of ${name} are not known yet`);
+    return now;
+  },
+  diff,
+  apply,
+};
+
+/**
+ * A choice among programs for one command, offered or selected with `update-alternatives`.
+ * @example
+ * alternative({ name: 'editor', path: '/usr/bin/vim.basic' })
+ */
+export const alternative = defineTask(alternativeType);
+
+/** update-alternatives would leave a file at the link's path, and still succeed. */
+function probe({ name, path, link, state }: AlternativeWant): Script {
+  return lines(
+    sh`export LC_ALL=C
+update-alternatives --help 2>&1 | grep -qe --query || ${abort('the host has no update-alternatives of Debian: use command()')}`,
+    link !== undefined &&
+      state !== 'absent' &&
+      sh`[ -L ${link} ] || [ ! -e ${link} ] || ${abort(`${link} exists and is no link: remove it first`)}`,
+    sh`[ ! -e ${path} ] || echo 'Path: exists'
+update-alternatives --query ${name} 2>/dev/null || :`,
+  );
+}
+
+/** The first paragraph is about the group, and each further one about a choice. */
+function parse(reply: Reply, { path }: AlternativeWant): AlternativeState {
+  const [group = '', ...choices] = printedLines(reply).join('\n').split('\n\n');
+  const field = (text: string, name: string) => new RegExp(`^${name}: (.*)`, 'm').exec(text)?.[1];
+  const slavesIn = (text: string) =>
+    new Map([...text.matchAll(/^ (\S+) (.+)/gm)].map(([, name = '', target = '']) => [name, target]));
+  const own = choices.find((choice) => field(choice, 'Alternative') === path) ?? '';
+  const [value, priority] = [field(group, 'Value'), field(own, 'Priority')];
+  return {
+    hasPath: field(group, 'Path') !== undefined,
+    link: field(group, 'Link'),
+    selected: value && `${value}${field(group, 'Status') === 'auto' ? ' (automatic)' : ''}`,
+    priority: priority === undefined ? undefined : Number(priority),
+    slaves: [...slavesIn(own)].map(([name, target]) => [slavesIn(group).get(name) ?? '', name, target]),
+  };
+}
+
+function diff(now: AlternativeState, want: AlternativeWant, pending: readonly Pending[]): readonly Change[] {
+  const { name, path, link = now.link, priority = now.priority, state = 'selected' } = want;
+  if (state === 'absent')
+    return now.priority === undefined ? [] : [{ what: 'choice', from: 'present', to: 'absent' }];
+  if (!willExist(pending, path, now.hasPath)) throw new Error(`${path} doesn't exist`);
+  if (link === undefined)
+    throw new Error(`the host has no alternatives of ${name}: give link to create them`);
+  const changes = [
+    now.priority === undefined
+      ? { what: 'choice', from: 'absent', to: 'present' }
+      : { what: 'priority', from: String(now.priority), to: String(priority) },
+    { what: 'link', from: now.link ?? 'absent', to: link },
+    ...(state === 'selected' ? [{ what: 'selected', from: now.selected ?? 'none', to: path }] : []),
+  ];
+  return changes.filter(({ from, to }) => from !== to);
+}
+
+/** `--install` forgets the slaves that it is not given again. */
+function apply(want: AlternativeWant, changes: readonly Change[], now: AlternativeState): Script {
+  const { name, path, link = now.link ?? '', priority = now.priority ?? 50, state = 'selected' } = want;
+  if (state === 'absent') return sh`update-alternatives --remove ${name} ${path}`;
+  const slaves = now.slaves.flatMap((slave) => ['--slave', ...slave]);
+  return lines(
+    changes.some(({ what }) => what !== 'selected') &&
+      sh`update-alternatives --install ${[link, name, path, priority, ...slaves]}`,
+    state === 'selected' && sh`update-alternatives --set ${name} ${path}`,
+  );
+}

@@ -1,0 +1,57 @@
+import { type Script, sh } from '../../util/sh.ts';
+
+/** Which members of an archive are unpacked, and under which names. */
+export interface Unpacking {
+  /** Number of leading path components to remove from the members' names. Default 0. */
+  readonly strip?: number | undefined;
+  /** Members that are left out, with the patterns of `tar --exclude`, as in `'*.md'` or `'app-1.4/docs'`. */
+  readonly exclude?: string | readonly string[] | undefined;
+  /** More arguments of `tar -x`, as in `['--wildcards', '*.so']`. It gets the names of a zip archive with `./` before them. */
+  readonly args?: readonly string[] | undefined;
+}
+
+/** With these, tar would read another archive, or write outside of the new directory. */
+const UNSUPPORTED = /^(?:-[a-zA-Z]*[CPf]|--(?:dir|abs|file(?:=|$)|strip))/;
+
+export function validateUnpacking({ strip, args = [] }: Unpacking): void {
+  if (strip !== undefined && (!Number.isInteger(strip) || strip < 0))
+    throw new Error('strip must be a whole number, 0 or more');
+  if (!Array.isArray(args)) throw new Error('args of an archive must be a list');
+  const wrong = args.find((arg) => UNSUPPORTED.test(arg));
+  if (wrong) throw new Error(`an archive can't have ${wrong} in args: use source, to or strip`);
+}
+
+/** What tar gets besides `strip`. */
+export function tarArguments({ exclude = [], args = [] }: Unpacking): readonly string[] {
+  return [...[exclude].flat().map((pattern) => `--exclude=${pattern.replace(/\/$/, '')}`), ...args];
+}
+
+/**
+ * Unpacks `$from` in `$new`. Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
+ * unzip can't strip names, so a zip archive becomes a tar archive first, whose names begin with `./`.
+ */
+export function unpack(want: Unpacking): Script {
+  const { strip = 0 } = want;
+  const args = tarArguments(want);
+  const cause = args.length > 0 ? 'exclude and args leave' : strip > 0 && `strip: ${strip} leaves`;
+  return sh`packed= strip=${strip || ''}
+case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
+  1f8b*) packed=-z ;;
+  425a68*) packed=-j ;;
+  fd377a585a00) packed=-J ;;
+  28b52ffd*) packed=--zstd ;;
+  504b0304* | 504b0506*)
+    command -v unzip >/dev/null || { echo "a zip archive needs unzip: add packages({ names: 'unzip' }) before it" >&2; exit 1; }
+    ln -s -- "$from" "$new/packed.zip"
+    (cd "$new"; export LC_ALL=C.UTF-8
+    # 1 is a warning, as for backslashes in names, unless a member can't be read. BusyBox has no -Z, and no warnings.
+    unzip -qo packed.zip -d tree </dev/null || { [ $? = 1 ] && unzip -Z packed.zip && unzip -qt packed.zip; } </dev/null >/dev/null || exit
+    cd tree; tar -c -f - . >"$file")
+    remove "$new/packed.zip" "$new/tree"
+    from=$file strip=${strip + 1} ;;
+esac
+(cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} ${args} <"$from")
+if [ -z "$(ls -A -- "$new")" ]; then
+  printf '%s: %s was not changed\n' ${cause ? `${cause} nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
+fi`;
+}
