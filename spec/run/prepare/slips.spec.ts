@@ -62,7 +62,7 @@ describe('an unknown key', () => {
 
   const others = ['closedPorts', 'packageOf', 'packagePlan', 'reload', 'restart'];
   const usual =
-    'path name names title that run to url files maxAge full when user ports rules port zone allow';
+    'path name names title that run to url files maxAge full purge when user ports rules port zone allow';
   for (const [name, make] of Object.entries(shipped)) {
     if (typeof make !== 'function' || others.includes(name) || name.endsWith('Fact')) continue;
     it(`is found by ${name}`, () => {

@@ -126,6 +126,13 @@ describe('firewall', () => {
     ]);
   });
 
+  it('closes by default only after it has opened the ports', () => {
+    assert.deepEqual(commands(ufw([], 'DEFAULT_INPUT_POLICY=ACCEPT'), { port: 2222, policy: 'closed' }), [
+      'ufw allow proto tcp from 0.0.0.0/0 to any port 2222',
+      'ufw default deny incoming',
+    ]);
+  });
+
   it('finds a rich rule in the form that firewalld prints', () => {
     const host = firewalld('rich rules:\n\trule source mac="0A:00:00:00:00:01" log limit value="1/m" drop');
     const richRule = 'rule priority=0 drop source mac=0a:00:00:00:00:01 log limit value=1/minute';

@@ -62,7 +62,10 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan
   const plan = {
     before,
     after: { ...before, isRunning, isEnabled, chains: [...drafts.values()].map(({ chain }) => chain) },
-    edits: [...drafts.values()].flatMap(({ edits }) => edits),
+    // The policy comes last, so that an interrupted run does not leave the task's ports closed.
+    edits: [...drafts.values()]
+      .flatMap(({ edits }) => edits)
+      .sort((a, b) => Number(a.how === 'policy') - Number(b.how === 'policy')),
     turns: isRunning !== before.isRunning || isEnabled !== before.isEnabled,
   };
   refuseLockout(plan);
