@@ -1,5 +1,5 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
-//   --only NAME   one part: first-run, converged, latency, ad-hoc, many-hosts, size, growth, version, loading,
+//   --only NAME   one part: first-run, floor, converged, latency, ad-hoc, many-hosts, size, growth, version, loading,
 //                 tree, large-file, file-tasks, fleet-ssh, fleet-simulated (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -17,7 +17,7 @@ import { Lab, root } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
-import { converged, rounds as convergedRounds } from './parts/converged.mjs';
+import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
@@ -31,6 +31,7 @@ const parts = {
   'large-file': { measure: largeFile, rounds: 3, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
+  floor: { measure: againstFloor, rounds: 15, lab: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },

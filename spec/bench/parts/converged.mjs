@@ -7,32 +7,50 @@ import { assertComplete } from '../standing.mjs';
 import { row, times } from '../table.mjs';
 
 export const rounds = 3;
-/** Rounds of the comparison with the floor. Each takes a second. */
-const FLOOR_ROUNDS = 9;
 
-/**
- * The job on converged hosts. Each tool has its own lab, because the two tools create different states. The floor is
- * measured before the second lab is started, because its brokers need CPU time too.
- */
-export async function converged({ lab, peerLab, temp, rounds: count, say }) {
+const unchanged = (what, run) => async () => {
+  const { ms, changed } = await run();
+  if (changed > 0) throw new Error(`${what} changed ${changed} things on converged hosts`);
+  return ms;
+};
+
+/** Builds the cluster if the lab has none. @returns a function that measures a rerun */
+async function prepareRerun({ lab, temp, say }) {
   const cache = join(temp, 'cache');
-  const ansible = new Ansible(peerLab, temp);
   await lab.up();
   say('converged rerun: ts-play sets up its lab');
   await play(lab, cache);
   await assertComplete(lab);
-  const floor = await prepareFloor(lab, temp);
-  const unchanged = (what, run) => async () => {
-    const { ms, changed } = await run();
-    if (changed > 0) throw new Error(`${what} changed ${changed} things on converged hosts`);
-    return ms;
-  };
   const rerun = unchanged('ts-play', () => play(lab, cache));
   // The first run of each tool fills its caches.
   await rerun();
-  await floor();
-  const floorRounds = await alternate({ floor, tsPlay: rerun }, FLOOR_ROUNDS);
+  return rerun;
+}
 
+/** The job on converged hosts, against its probes in one script. */
+export async function againstFloor(bench) {
+  const tsPlay = await prepareRerun(bench);
+  const floor = await prepareFloor(bench.lab, bench.temp);
+  await floor();
+  const measurements = await alternate({ floor, tsPlay }, bench.rounds);
+  return [
+    row({
+      what: 'Converged rerun against the floor',
+      measured: times(measurements.tsPlay),
+      against: `three parallel \`ssh HOST sh -s\`: ${times(measurements.floor)}`,
+      figure: ratio(measurements.tsPlay, measurements.floor),
+      bound: 'most',
+      target: 2,
+      unit: '× the floor',
+    }),
+  ];
+}
+
+/** The job on converged hosts. Each tool has its own lab, because the two tools create different states. */
+export async function converged(bench) {
+  const { peerLab, temp, rounds: count, say } = bench;
+  const ansible = new Ansible(peerLab, temp);
+  const rerun = await prepareRerun(bench);
   await peerLab.up();
   say('converged rerun: Ansible sets up its lab');
   await ansible.play();
@@ -56,16 +74,6 @@ export async function converged({ lab, peerLab, temp, rounds: count, say }) {
       bound: 'least',
       target: 25,
       unit: '× faster',
-    }),
-    row({
-      what: 'Converged rerun against the floor',
-      measured: times(floorRounds.tsPlay),
-      against: `three parallel \`ssh HOST sh -s\`: ${times(floorRounds.floor)}`,
-      figure: ratio(floorRounds.tsPlay, floorRounds.floor),
-      bound: 'most',
-      target: 2,
-      rounds: FLOOR_ROUNDS,
-      unit: '× the floor',
     }),
   ];
 }
