@@ -17,7 +17,7 @@ export const relaxChecks: Step<Vars> = async (context) => {
 };
 
 /** The policies of this role as they will be. A policy of the same name with other values is the operator's. */
-export function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
+function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
   const { version, policies, vhosts } = live;
   if (!version) return [];
   const on = (vhost: string, own: Vars) => {

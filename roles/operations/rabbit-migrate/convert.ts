@@ -52,7 +52,7 @@ Convert = fun(Id, V, Queues, Policies) ->
       Replace(Id, V, ${TRIES}),
       Settle(V, Policies),
       Unseal(V),
-      MoveBack(Id, V),
+      Refill(Id, V),
       Store(V, []),
       Open(V),
       Pause = #{ms => os:system_time(millisecond) - maps:get(<<"since">>, Record(V)), queues => length(Queues), classic => lists:map(NameOf, Remaining(V))},
@@ -64,13 +64,15 @@ Reopen = fun(Id, V, Policies) ->
   lists:all(fun({Name, _, _, _}) -> IsClassic(V, Name) end, Saved(V)) orelse Settle(V, Policies),
   Store(V, []),
   Open(V),
-  MoveBack(Id, V)
+  MoveBack(Id, V, Staged(V))
 end,
 Run = fun(#{<<"id">> := Id, <<"vhost">> := V, <<"onlyOpen">> := OnlyOpen} = Given) ->
   StopShovels(),
-  maps:is_key(<<"plan">>, Given) andalso Remember(V, maps:with([<<"plan">>], Given)),
+  IsNew = maps:is_key(<<"plan">>, Given),
+  IsNew andalso Remember(V, maps:with([<<"plan">>], Given)),
   try case {rabbit_vhost:exists(V), Record(V)} of
-    {true, #{<<"plan">> := Plan}} ->
+    % An earlier plan that has not closed it yet is made again, with a new report.
+    {true, #{<<"plan">> := Plan} = Known} when IsNew; is_map_key(<<"since">>, Known) ->
       #{<<"queues">> := Queues, <<"policies">> := Policies} = rabbit_json:decode(Plan),
       case OnlyOpen of true -> Reopen(Id, V, Policies); false -> Convert(Id, V, Queues, Policies) end;
     _ -> ok

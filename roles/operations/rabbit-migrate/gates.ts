@@ -8,7 +8,7 @@ import { compareVersions } from '../../domain/rabbitmq/rules/versions.ts';
 const SINCE = '3.12';
 
 /** Why brokers of these versions can't migrate in place; none if they can. */
-export function versionProblems(versions: readonly string[]): readonly string[] {
+function versionProblems(versions: readonly string[]): readonly string[] {
   const [oldest, ...others] = [...new Set(versions)].sort(compareVersions);
   if (oldest === undefined) return ['no broker runs: ts-play playbooks/start-cluster.ts -i INVENTORY'];
   if (compareVersions(oldest, SINCE) < 0) {

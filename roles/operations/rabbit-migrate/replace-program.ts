@@ -1,5 +1,5 @@
 /**
- * Erlang that replaces the classic queues of a closed virtual host. It binds `TryArguments`, `Save`, `Saved`, `Replace` and `Restore`.
+ * Erlang that replaces the classic queues of a closed virtual host. It binds `TryArguments`, `Save`, `Saved`, `Replace`, `Refill` and `Restore`.
  *
  * Arguments and bindings are in the record of the virtual host before a queue is deleted. Only an empty queue without consumers is
  * deleted, which the queue checks itself. While queues are missing:
@@ -57,6 +57,17 @@ end,
 Restore = fun(V) ->
   Each(fun(One) -> Recreate(V, One) end, Saved(V)),
   rabbit_exchange:delete(rabbit_misc:r(V, exchange, Keeper), false, Me)
+end,
+% Queues that expire are filled last. Asking an empty one for a message counts as a use.
+Refill = fun(Id, V) ->
+  {Expiring, Lasting} = ByExpiry(V, [Name || {Name, _, _, _} <- Saved(V)]),
+  MoveBack(Id, V, Lasting),
+  [begin
+    Recreate(V, One),
+    Count(V, Name) =:= 0 andalso (catch Call(Local, V, {'basic.get', 0, Name, false})),
+    Disconnect()
+  end || {Name, _, _, _} = One <- Saved(V), lists:member(Name, Expiring)],
+  MoveBack(Id, V, Staged(V))
 end,
 Replace = fun Again(Id, V, Tries) ->
   Names = [Name || {Name, _, _, _} <- Saved(V), IsClassic(V, Name)],

@@ -5,7 +5,7 @@ import { MAX_NAME, STAGING_PREFIX } from '../../domain/migration/move/names.ts';
  * where no policy and no limit applies. It binds `Stage`, `MoveOut`, `MoveBack`, `Staged` and `Unstage`.
  *
  * A message with its own TTL can expire there. If its queue has a dead-letter exchange, it goes to a second queue, and returns with a
- * TTL of 1 ms, so that its own queue dead-letters it.
+ * TTL of 1 ms, so that its own queue dead-letters it. Queues that expire when they are not used are emptied first.
  */
 export const STAGING_PROGRAM = `
 Staging = fun(V) -> case <<"${STAGING_PREFIX}", V/binary>> of Long when byte_size(Long) > ${MAX_NAME} -> <<"${STAGING_PREFIX}", (Hex(V))/binary>>; Short -> Short end end,
@@ -13,7 +13,10 @@ Expired = fun(Name) -> <<"ts-play.expired.", (Hex(Name))/binary>> end,
 NameOf = fun(Q) -> element(4, amqqueue:get_name(Q)) end,
 Find = fun(V, Name) -> case rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Name)) of {ok, Q} -> Q; {error, not_found} -> none end end,
 TypeOf = fun(V, Name) -> case Find(V, Name) of none -> none; Q -> amqqueue:get_type(Q) end end,
-DeadLetters = fun(Q) -> lists:keymember(<<"x-dead-letter-exchange">>, 1, amqqueue:get_arguments(Q)) orelse rabbit_policy:get(<<"dead-letter-exchange">>, Q) =/= undefined end,
+Has = fun(_, none) -> false; (Key, Q) -> lists:keymember(<<"x-", Key/binary>>, 1, amqqueue:get_arguments(Q)) orelse rabbit_policy:get(Key, Q) =/= undefined end,
+DeadLetters = fun(Q) -> Has(<<"dead-letter-exchange">>, Q) end,
+% Those that can expire, and the others. One that is gone has expired.
+ByExpiry = fun(V, Names) -> lists:partition(fun(Name) -> Find(V, Name) =:= none orelse Has(<<"expires">>, Find(V, Name)) end, Names) end,
 % The node that declares a queue becomes its leader, unless a policy says otherwise. Each node sees the other's changes a moment later.
 Declare = fun(V, Name, Args) ->
   Nodes = lists:sort(rabbit_maintenance:filter_out_drained_nodes_local_read(rabbit_nodes:list_running())),
@@ -38,7 +41,7 @@ Stage = fun(V, Names) ->
   [rabbit_policy:delete_op(S, proplists:get_value(name, P), Me) || P <- rabbit_policy:list_op(S)],
   Unlimited = [{<<"x-delivery-limit">>, long, -1} || rabbit_misc:version() >= "4"],
   Each(fun(Name) ->
-    Catch = case Find(V, Name) of none -> false; Q -> DeadLetters(Q) end,
+    Catch = DeadLetters(Find(V, Name)),
     Catch andalso begin
       Declare(S, Expired(Name), Unlimited),
       Bind(Fanout(S, Expired(Name)), <<>>, rabbit_misc:r(S, queue, Expired(Name)), [])
@@ -49,13 +52,15 @@ end,
 Filled = fun(V, Names) -> [Name || {Name, N} <- Each(fun(Name) -> {Name, Count(V, Name)} end, Names), N > 0] end,
 Staged = fun(V) -> [Name || Q <- rabbit_amqqueue:list(Staging(V)), Name <- [NameOf(Q)], not HasPrefix(Name, <<"ts-play.expired.">>)] end,
 IsStaging = fun(V) -> Filled(Staging(V), lists:map(NameOf, rabbit_amqqueue:list(Staging(V)))) =/= [] end,
-MoveOut = fun(Id, V, Names) -> Stage(V, Names), Move(<<Id/binary, " out">>, Local, [{V, Name, Staging(V), Name, []} || Name <- Names]) end,
-MoveBack = fun Again(Id, V) ->
+MoveOut = fun(Id, V, Names) ->
+  Stage(V, Names),
+  [Move(<<Id/binary, " out">>, Local, [{V, Name, Staging(V), Name, []} || Name <- Part]) || Part <- tuple_to_list(ByExpiry(V, Names))]
+end,
+MoveBack = fun Again(Id, V, Names) ->
   Back = <<Id/binary, " back">>,
-  Names = Staged(V),
   Soon = [{<<"dest-publish-properties">>, [{<<"expiration">>, <<"1">>}]}],
   Late = Move(Back, Local, [{Staging(V), Expired(Name), V, Name, Soon} || Name <- Names]),
-  Late + Move(Back, Local, [{Staging(V), Name, V, Name, []} || Name <- Names]) =:= 0 orelse Again(Id, V)
+  Late + Move(Back, Local, [{Staging(V), Name, V, Name, []} || Name <- Names]) =:= 0 orelse Again(Id, V, Names)
 end,
 Unstage = fun(V) ->
   IsStaging(V) andalso Fail(["the virtual host ", Staging(V), " still has messages"]),

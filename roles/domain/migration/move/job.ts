@@ -35,8 +35,8 @@ HasPrefix = fun(Text, Prefix) -> binary:longest_common_prefix([Text, Prefix]) =:
 Retry = fun Again(Tries, Work) -> try Work() catch Class:Why when Tries > 1, Class =/= throw -> timer:sleep(500), Again(Tries - 1, Work) end end,
 Each = fun Batches(_, []) -> []; Batches(Work, Items) ->
   {Batch, Later} = lists:split(min(16, length(Items)), Items),
-  Workers = [spawn_monitor(fun() -> exit(try {done, Work(Item)} catch Class:Why -> {raised, Class, Why} end) end) || Item <- Batch],
-  Ends = [receive {'DOWN', Ref, _, _, End} -> End end || {_, Ref} <- Workers],
+  Workers = [spawn_link(fun() -> exit(try {done, Work(Item)} catch Class:Why -> {raised, Class, Why} end) end) || Item <- Batch],
+  Ends = [receive {'EXIT', Worker, End} -> End end || Worker <- Workers],
   [case End of {done, Value} -> Value; {raised, Class, Why} -> erlang:raise(Class, Why, []); _ -> error(End) end || End <- Ends] ++ Batches(Work, Later)
 end,`;
 
