@@ -36,7 +36,7 @@ export async function showResult(
         ({ vhost, queues, ms }) =>
           `virtual host ${vhost}: ${queues} quorum queues, closed for ${(ms / 1000).toFixed(1)} s`,
       ),
-      `${messages} messages were moved, with ${duplicates} duplicates`,
+      `${messages} messages were moved, with ${duplicates > 0 ? 'at most ' : ''}${duplicates} duplicates`,
     ].join('\n'),
     data: { pauses, messages, duplicates },
   });

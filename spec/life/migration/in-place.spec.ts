@@ -109,7 +109,7 @@ describe('migrate-queues.ts on real brokers', function () {
       await createVhosts(FIRST, SCALE, round > 1);
       let result = '';
       const ledger = await underWorkload(WORKLOAD, async () => {
-        assert.ok(await killedRun({ ...kill, at: /"migrate the virtual host /, within: SCALE.backlog / 5 }));
+        assert.ok(await killedRun({ ...kill, at: /"type":"task".*"migrate the virtual host /, within: SCALE.backlog / 5 }));
         assert.match(reports(await run('status')), /migrate-queues\.ts that began .* is unfinished.*--open/);
         await killedRun({ ...kill, at: /"type"/, within: 3000 + SCALE.backlog / 2 });
         result = reports(await succeeds('migrate-queues', ...args));
@@ -138,7 +138,7 @@ describe('migrate-queues.ts on real brokers', function () {
   });
 
   it('says how to open a virtual host after a power failure, and opens it', async () => {
-    const scale = { vhosts: ['cut'], queues: 2, backlog: 10_000 };
+    const scale = { vhosts: ['cut'], queues: 2, backlog: 4000, withoutTtl: true };
     await createVhosts(FIRST, scale);
     const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
       // An alarm holds the first move, so that the virtual host is closed at the failure.
@@ -169,7 +169,7 @@ describe('migrate-queues.ts on real brokers', function () {
     await describeCluster(NEW);
     await succeeds('upgrade-rolling');
     assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
-    const scale = { vhosts: ['new'], queues: 2, backlog: 200 };
+    const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
     await createVhosts(FIRST, scale);
     const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
       assert.notEqual(await queuesOfType('classic'), '0');

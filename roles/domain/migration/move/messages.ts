@@ -92,7 +92,7 @@ export function askMoved(id: string): Fact<readonly Moved[] | undefined> {
 export interface Tally {
   readonly queues: number;
   readonly messages: number;
-  /** How many more arrived than were taken. */
+  /** How many more arrived than were taken. Dead letters that came meanwhile count too. */
   readonly duplicates: number;
   /** A warning about queues that have fewer messages than they confirmed. */
   readonly shortfall: string | undefined;

@@ -23,10 +23,7 @@ const PREFETCH = { messages: 500, bytes: 32 * 1024 * 1024 };
  */
 export const SHOVEL_PROGRAM = `
 Called = fun(V, Name) -> ["the queue ", Name, " on ", V] end,
-Total = fun(Leader) ->
-  try {ok, N, _} = ra:consistent_query(Leader, fun rabbit_fifo:query_messages_total/1, 10000), N
-  catch error:function_clause -> {ok, M, _} = ra:consistent_query(Leader, {rabbit_fifo, query_messages_total, []}, 10000), M end
-end,
+Total = fun(Leader) -> {ok, N, _} = ra:consistent_query(Leader, {rabbit_fifo, query_messages_total, []}, 10000), N end,
 Count = fun(V, Name) ->
   Ask = fun() -> case rabbit_amqqueue:lookup(rabbit_misc:r(V, queue, Name)) of
     {error, not_found} -> 0;

@@ -70,7 +70,7 @@ export function fill(spec: WorkloadSpec, vhost: string, book: Book): Promise<voi
     }
     for (let number = 1; spec.backlog > 0 && number <= DOOMED; number += 1) {
       publish(['events', 'bad'], `bad ${number}`);
-      publish(['events', 'late'], `late ${number}`, { expiration: number * TTL_STEP });
+      if (!spec.withoutTtl) publish(['events', 'late'], `late ${number}`, { expiration: number * TTL_STEP });
     }
     await channel.waitForConfirms();
   });

@@ -6,6 +6,8 @@ export interface Scale {
   /** Queues with a backlog. Each virtual host has five more. */
   readonly queues: number;
   readonly backlog: number;
+  /** No messages expire: a broker that dies can lose dead letters. */
+  readonly withoutTtl?: boolean;
 }
 
 export const SMALL: Scale = { vhosts: ['/', 'bücher & co'], queues: 6, backlog: 1200 };

@@ -157,7 +157,7 @@ describe('the operation rabbit-migrate', () => {
     const { text, warnings } = await migrate({}, { progress });
     assert.match(
       text,
-      /virtual host \/: 1 quorum queues, closed for 2\.5 s\n.*\n10 messages were moved, with 2 duplicates/,
+      /virtual host \/: 1 quorum queues, closed for 2\.5 s\n.*\n10 messages were moved, with at most 2 duplicates/,
     );
     assert.match(warnings.join('\n'), /short on \/.*\n.*still classic; .*: late on \/$/);
   });
