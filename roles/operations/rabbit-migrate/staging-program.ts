@@ -63,7 +63,7 @@ MoveBack = fun Again(Id, V, Names) ->
   Late + Move(Back, Local, [{Staging(V), Name, V, Name, []} || Name <- Names]) =:= 0 orelse Again(Id, V, Names)
 end,
 Unstage = fun(V) ->
-  IsStaging(V) andalso Fail(["the virtual host ", Staging(V), " still has messages"]),
+  IsStaging(V) andalso Fail(["the virtual host ", Staging(V), " still has messages; if their queues are gone for good, delete it"]),
   rabbit_vhost:exists(Staging(V)) andalso begin
     Each(fun(Q) -> rabbit_amqqueue:delete(Q, false, false, Me) end, rabbit_amqqueue:list(Staging(V))),
     rabbit_vhost:delete(Staging(V), Me)
