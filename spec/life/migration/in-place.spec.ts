@@ -8,7 +8,7 @@ import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts'
 import { INVENTORY, lab, on, type Played, play, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
 import { killedRun } from './support/kills.ts';
-import type { Ledger } from './support/model.ts';
+import { LARGE, type Ledger } from './support/model.ts';
 import {
   assertNothingLost,
   createVhosts,
@@ -109,7 +109,13 @@ describe('migrate-queues.ts on real brokers', function () {
       await createVhosts(FIRST, SCALE, round > 1);
       let result = '';
       const ledger = await underWorkload(WORKLOAD, async () => {
-        assert.ok(await killedRun({ ...kill, at: /"type":"task".*"migrate the virtual host /, within: SCALE.backlog / 5 }));
+        assert.ok(
+          await killedRun({
+            ...kill,
+            at: /"type":"task".*"migrate the virtual host /,
+            within: SCALE.backlog / 5,
+          }),
+        );
         assert.match(reports(await run('status')), /migrate-queues\.ts that began .* is unfinished.*--open/);
         await killedRun({ ...kill, at: /"type"/, within: 3000 + SCALE.backlog / 2 });
         result = reports(await succeeds('migrate-queues', ...args));
@@ -137,33 +143,36 @@ describe('migrate-queues.ts on real brokers', function () {
     assert.doesNotMatch(await on(FIRST, 'rabbitmqctl -q list_policies'), /ha-mode/);
   });
 
-  it('says how to open a virtual host after a power failure, and opens it', async () => {
-    const scale = { vhosts: ['cut'], queues: 2, backlog: 4000, withoutTtl: true };
-    await createVhosts(FIRST, scale);
-    const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
-      // An alarm holds the first move, so that the virtual host is closed at the failure.
-      await inBroker(
-        FIRST,
-        `spawn(fun() -> (fun Wait(N) -> case rabbit_auth_backend_internal:list_vhost_permissions(<<"cut">>) of
+  // It takes minutes, so only the large runs have it.
+  if (SCALE === LARGE) {
+    it('says how to open a virtual host after a power failure, and opens it', async () => {
+      const scale = { vhosts: ['cut'], queues: 2, backlog: 4000, withoutTtl: true };
+      await createVhosts(FIRST, scale);
+      const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
+        // An alarm holds the first move, so that the virtual host is closed at the failure.
+        await inBroker(
+          FIRST,
+          `spawn(fun() -> (fun Wait(N) -> case rabbit_auth_backend_internal:list_vhost_permissions(<<"cut">>) of
   [] -> rabbit_disk_monitor:set_disk_free_limit(1 bsl 60); _ when N > 0 -> timer:sleep(10), Wait(N - 1) end end)(30000) end), ok.`,
-      );
-      const cut = run('migrate-queues');
-      const shovels = () =>
-        inBroker(FIRST, 'length(rabbit_runtime_parameters:list_component(<<"shovel">>)).');
-      assert.notEqual(await until(shovels, (count) => count !== '0', 240), '0');
-      await lab('kill', FIRST);
-      assert.match(JSON.stringify((await cut).events), /the virtual host cut is closed: .*--open/);
-      await lab('start', FIRST);
-      await succeeds('start-cluster');
-      assert.match(reports(await run('status')), /clients can't connect to the virtual host cut: .*--open/);
-      assert.match(troubles(await run('site')), /is unfinished/);
-      await succeeds('migrate-queues', '--open');
-      assert.match(await on(FIRST, 'rabbitmqctl -q list_permissions -p cut'), /admin/);
-      await succeeds('migrate-queues');
+        );
+        const cut = run('migrate-queues');
+        const shovels = () =>
+          inBroker(FIRST, 'length(rabbit_runtime_parameters:list_component(<<"shovel">>)).');
+        assert.notEqual(await until(shovels, (count) => count !== '0', 240), '0');
+        await lab('kill', FIRST);
+        assert.match(JSON.stringify((await cut).events), /the virtual host cut is closed: .*--open/);
+        await lab('start', FIRST);
+        await succeeds('start-cluster');
+        assert.match(reports(await run('status')), /clients can't connect to the virtual host cut: .*--open/);
+        assert.match(troubles(await run('site')), /is unfinished/);
+        await succeeds('migrate-queues', '--open');
+        assert.match(await on(FIRST, 'rabbitmqctl -q list_permissions -p cut'), /admin/);
+        await succeeds('migrate-queues');
+      });
+      assertNothingLost(ledger, scale);
+      assert.equal(await queuesOfType('classic'), '0');
     });
-    assertNothingLost(ledger, scale);
-    assert.equal(await queuesOfType('classic'), '0');
-  });
+  }
 
   it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
     await describeCluster(NEW);

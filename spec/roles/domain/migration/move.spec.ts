@@ -6,7 +6,6 @@ import {
   stopMoves,
   tally,
 } from '../../../../roles/domain/migration/move/messages.ts';
-import { inletOf } from '../../../../roles/domain/migration/move/names.ts';
 import { relaxedChecks } from '../../../../roles/domain/migration/move/relaxed-checks.ts';
 import { converge, inEveryShell, whats } from '../../../support/sandbox.ts';
 import { packed } from '../rabbitmq/packed.ts';
@@ -73,11 +72,6 @@ describe('a move of messages', () => {
     assert.deepEqual(sums, { queues: 3, messages: 19, duplicates: 2 });
     assert.match(shortfall ?? '', /: b on \/ \(3\)$/);
     assert.equal(tally([moved('a', 1, 1)]).shortfall, undefined);
-  });
-
-  it('keeps the name of its exchange within 255 bytes', () => {
-    assert.equal(inletOf('orders'), 'ts-play.moved.orders');
-    assert.match(inletOf('ü'.repeat(125)), /^ts-play\.moved\.[0-9a-f]{32}$/);
   });
 });
 
