@@ -1,5 +1,6 @@
 import { defineParametricPlaybook } from 'ts-play';
 import { migrationPlays, rabbitMigrate } from 'ts-play/operations/rabbit-migrate';
+import { featureFlags } from 'ts-play/operations/rabbit-upgrade';
 import { policiesAfterMigration } from 'ts-play/roles/ha-policy';
 
 /**
@@ -11,6 +12,15 @@ export default defineParametricPlaybook({
   params: rabbitMigrate.params,
   make: ({ params }) => ({
     lock: { name: 'rabbitmq', hosts: 'brokers' },
-    plays: migrationPlays(params, [policiesAfterMigration()]),
+    plays: [
+      ...migrationPlays(params, [policiesAfterMigration()]),
+      // The upgrade to 4.x needs them.
+      {
+        name: 'feature flags',
+        hosts: 'brokers',
+        become: true,
+        tasks: params.open ? [] : [featureFlags({}, { once: true })],
+      },
+    ],
   }),
 });
