@@ -77,7 +77,7 @@ async function verify(context: Context): Promise<void> {
   const progress = await stageOf(context);
   const [survey, counts] = await Promise.all([
     surveyOf(context, actorOf(context, OLD)),
-    context.query(context.group(OLD), askMoved(progress?.startedAt ?? '')),
+    context.query(context.group(OLD), askMoved(progress?.details.heldAt ?? '')),
   ]);
   const filled = survey.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
   const left = filled.filter((each) => movable(survey).includes(each));

@@ -88,3 +88,14 @@ end`,
     next: `let the old brokers reach the AMQP port of the new ones, without the PROXY protocol; then ${CONTINUE_OR_BACK}`,
   });
 }
+
+/** Waits for the move that a killed run has left at work in this cluster. Stopping it would make duplicates, and lose its counts. */
+export function earlierMoveEnded(): readonly Task[] {
+  const program = `${SHOVEL_PROGRAM},\nRun = fun(_) -> StopShovels() end`;
+  return brokerJob({
+    title: 'let the move of an earlier run end',
+    program,
+    data: null,
+    next: CONTINUE_OR_BACK,
+  });
+}

@@ -28,9 +28,9 @@ end`;
 export const disconnected = (): Task =>
   action({ title: 'close the connections to the old cluster', run: runActions(DISCONNECT, [null]) });
 
-/** Moves what the old cluster has. The counts of all runs of a migration add up. */
+/** Moves what the old cluster has. The counts of all runs since the start of the pause add up. */
 export async function backlogMoved(context: Context, survey: Survey, next: string): Promise<Layout<NoVars>> {
-  const id = (await stageOf(context))?.startedAt ?? '';
+  const id = (await stageOf(context))?.details.heldAt ?? '';
   const to = await destinationOf(context, context.group(NEW));
   return only([actorOf(context, OLD)], () => moveMessages({ id, queues: movable(survey), to, next }));
 }

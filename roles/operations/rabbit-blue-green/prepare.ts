@@ -7,7 +7,7 @@ import {
   type RoleUse,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
-import { shovelReady, stopMoves } from '../../domain/migration/move/messages.ts';
+import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { idOf, type Target } from '../../domain/migration/report/model.ts';
@@ -26,7 +26,7 @@ import {
   topologyOf,
 } from './definitions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
-import { destinationOf, linksTried, moverAdded } from './mover.ts';
+import { destinationOf, earlierMoveEnded, linksTried, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { refuseUnreachable } from './proxies.ts';
 import { surveyOf, targetOf } from './report.ts';
@@ -60,22 +60,22 @@ export async function readOld(context: Context, host: HostView): Promise<Pick<Ol
   });
 }
 
-/** Records that the migration has begun, and ends the shovels of a killed run, whose password nobody knows any more. */
+/** Records that the migration has begun, and waits for the shovels of a killed run before their password changes. */
 export function beginPlay({ classic }: Params): Play {
   const begin = async (context: Context) => {
     const progress = await stageOf(context);
     if (hasReached(progress, 'moved')) return nothing;
     const kept = [...new Set([...classic, ...(progress?.details.classic ?? [])])];
     const stored = await enter(context, { stage: progress?.details.stage ?? 'preparing', classic: kept });
-    const old = only(context.group(OLD), () => [
-      shovelReady(),
-      ...(progress ? stopMoves(CONTINUE_OR_BACK) : []),
-    ]);
-    // A killed run may have been moving messages back.
-    const running = await context.query(progress ? context.group(NEW) : [], askSurvey);
-    const back = context.group(NEW).filter(({ name }) => running.get(name) !== undefined);
-    const fresh = only(back, () => stopMoves(CONTINUE_OR_BACK));
-    return (host: Parameters<typeof stored>[0]) => [...stored(host), ...old(host), ...fresh(host)];
+    const old = only(context.group(OLD), () => [shovelReady()]);
+    // It may have been moving messages back.
+    const hasMoved = progress?.details.heldAt !== undefined;
+    const running = await context.query(
+      hasMoved ? [actorOf(context, OLD), actorOf(context, NEW)] : [],
+      askSurvey,
+    );
+    const waits = (name: string) => (running.get(name) === undefined ? [] : earlierMoveEnded());
+    return (host: Parameters<typeof stored>[0]) => [...stored(host), ...old(host), ...waits(host.name)];
   };
   return { name: 'begin', ...everywhere, roles: [playSteps('migration-begin', [begin])] };
 }
