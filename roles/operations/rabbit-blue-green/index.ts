@@ -76,10 +76,12 @@ export function blueGreenPlays(
       hosts: PROXIES,
       ...all,
       maxFailed: 0,
-      roles: [toNew, ...site.switch, rabbitBlueGreen(own), ...site.proxies],
+      roles: [toNew, ...site.switch, rabbitBlueGreen(own)],
     },
     ...backPlays(false, site.switch),
     restPlay(own),
+    // The operation finds nothing to do here. With it, the roles don't refuse the unfinished switch.
+    { name: 'proxies', hosts: PROXIES, ...all, roles: [rabbitBlueGreen(own), ...site.proxies] },
     ...finishPlays(edit, write),
   ];
 }

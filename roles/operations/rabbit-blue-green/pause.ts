@@ -2,7 +2,7 @@ import { action, type Layout, type NoVars, type Play, playSteps, type Task } fro
 import { moveMessages } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
-import type { Survey } from '../../domain/migration/report/survey.ts';
+import { askTopology, type Survey } from '../../domain/migration/report/survey.ts';
 import { bindingAbsent } from '../../domain/rabbitmq/entities/topology.ts';
 import { runActions } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
 import { imported, settingsOf, topologyOf } from './definitions.ts';
@@ -58,7 +58,7 @@ export function pausePlay({ shortest_pause }: Params): Play {
     due(async (context) => {
       if (context.check) return nothing;
       const before = await context.received(prepared);
-      const read = await readOld(context, actorOf(context, OLD));
+      const read = await readOld(context, actorOf(context, OLD), askTopology);
       const old = { ...read, judgement: judge(read.survey, before.target) };
       context.handOff(prepared, { ...before, old });
       const actor = actorOf(context, NEW);

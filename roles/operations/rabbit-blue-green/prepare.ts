@@ -46,9 +46,13 @@ export const prepared = defineHandoff<{
   scope: 'run',
 });
 
-export async function readOld(context: Context, host: HostView): Promise<Pick<Old, 'survey' | 'entities'>> {
+export async function readOld(
+  context: Context,
+  host: HostView,
+  fact = askSurvey,
+): Promise<Pick<Old, 'survey' | 'entities'>> {
   const [survey, answers] = await Promise.all([
-    surveyOf(context, host),
+    surveyOf(context, host, fact),
     context.query([host], askEntities([])),
   ]);
   const entities = answers.get(host.name);

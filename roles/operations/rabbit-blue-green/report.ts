@@ -67,8 +67,8 @@ function namesOldBroker(proxy: HostView, brokers: readonly HostView[]): boolean 
 }
 
 /** @throws PlayError if its broker does not run */
-export async function surveyOf({ query }: Reading, host: HostView): Promise<Survey> {
-  const survey = (await query([host], askSurvey)).get(host.name);
+export async function surveyOf({ query }: Reading, host: HostView, fact = askSurvey): Promise<Survey> {
+  const survey = (await query([host], fact)).get(host.name);
   if (survey !== undefined) return survey;
   throw new PlayError({
     kind: 'failed',

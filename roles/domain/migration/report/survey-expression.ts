@@ -1,8 +1,9 @@
 /**
  * Erlang that binds `J` to a `Survey`, or to null while the broker does not run. It reads no message: the index of the message
  * store has their sizes. Queues and channels are asked side by side, and those that don't answer in time are left without counts.
+ * @param isFull false leaves out what takes time: counts, sizes, clients, plugins and disks
  */
-export const SURVEY = `
+export const surveyExpression = (isFull: boolean) => `
 T = fun(F, D) -> try F() catch _:_ -> D end end,
 B = fun(A) when is_atom(A) -> atom_to_binary(A, utf8); (X) when is_binary(X) -> case unicode:characters_to_binary(X) of X -> X; _ -> unicode:characters_to_binary(X, latin1) end; (L) -> unicode:characters_to_binary(L) end,
 G = fun proplists:get_value/2,
@@ -17,7 +18,7 @@ Each = fun(M, F, Calls) ->
 end,
 Group = fun(Pairs) -> lists:foldr(fun({K, V}, M) -> M#{K => [V | maps:get(K, M, [])]} end, #{}, Pairs) end,
 Survey = fun() ->
-Up = T(fun() -> rabbit_nodes:list_running() end, T(fun() -> rabbit_mnesia:cluster_nodes(running) end, [node()])),
+Up = [Node || ${isFull}, Node <- T(fun() -> rabbit_nodes:list_running() end, T(fun() -> rabbit_mnesia:cluster_nodes(running) end, [node()]))],
 Rows = fun(Name) -> lists:append([L || Node <- Up, L <- [rpc:call(Node, ets, tab2list, [Name], 5000)], is_list(L)]) end,
 Vhosts = [V || V <- rabbit_vhost:list_names(), binary:match(V, <<"ts-play-migration:">>) =/= {0, 18}],
 Policy = fun(X) -> #{vhost => G(vhost, X), name => G(name, X), pattern => G(pattern, X), applyTo => B(G('apply-to', X)), priority => G(priority, X), definition => Table(G(definition, X))} end,
@@ -25,13 +26,13 @@ Policies = [Policy(X) || V <- Vhosts, X <- rabbit_policy:list(V)],
 Operator = [Policy(X) || V <- Vhosts, X <- rabbit_policy:list_op(V)],
 Patterns = Group([{V, {P, C}} || {V, P} <- lists:usort([{V, P} || #{vhost := V, pattern := P} <- Policies ++ Operator]), {ok, C} <- [re:compile(P)]]),
 Listed = maps:values(maps:from_list([{amqqueue:get_name(X), X} || V <- Vhosts, X <- rabbit_amqqueue:list_down(V) ++ rabbit_amqqueue:list(V)])),
-Counts = Each(rabbit_amqqueue, info, [{amqqueue:get_name(X), [X, [state, messages, message_bytes, messages_persistent, message_bytes_persistent]]} || X <- Listed, amqqueue:get_type(X) =:= rabbit_classic_queue]),
-Stats = Each(rabbit_amqqueue, info, [{amqqueue:get_name(X), [X, [state, messages]]} || X <- Listed, amqqueue:get_type(X) =/= rabbit_classic_queue]),
+Counts = Each(rabbit_amqqueue, info, [{amqqueue:get_name(X), [X, [state, messages, message_bytes, messages_persistent, message_bytes_persistent]]} || ${isFull}, X <- Listed, amqqueue:get_type(X) =:= rabbit_classic_queue]),
+Stats = Each(rabbit_amqqueue, info, [{amqqueue:get_name(X), [X, [state, messages]]} || ${isFull}, X <- Listed, amqqueue:get_type(X) =/= rabbit_classic_queue]),
 Metrics = maps:from_list([{element(1, R), element(2, R)} || R <- Rows(queue_metrics)]),
 Queue = fun(X) ->
   {resource, V, queue, Name} = R = amqqueue:get_name(X),
   I = maps:get(R, Counts, maps:get(R, Stats, [{state, down}]) ++ maps:get(R, Metrics, [])),
-  #{vhost => V, name => B(Name), type => re:replace(B(amqqueue:get_type(X)), "^rabbit_|_queue$", "", [global, {return, binary}]), durable => amqqueue:is_durable(X), autoDelete => amqqueue:is_auto_delete(X), exclusive => amqqueue:get_exclusive_owner(X) =/= none,
+  #{vhost => V, name => B(Name), type => case amqqueue:get_type(X) of rabbit_classic_queue -> classic; rabbit_quorum_queue -> quorum; rabbit_stream_queue -> stream; Other -> Other end, durable => amqqueue:is_durable(X), autoDelete => amqqueue:is_auto_delete(X), exclusive => amqqueue:get_exclusive_owner(X) =/= none,
     arguments => Args(amqqueue:get_arguments(X)), effective => Table(rabbit_policy:effective_definition(X)),
     matches => [P || {P, C} <- maps:get(V, Patterns, []), re:run(Name, C, [{capture, none}]) =:= match],
     running => not lists:member(G(state, I), [down, crashed, stopped, minority, noproc, timeout]),
@@ -51,7 +52,7 @@ IsOwn = fun(Name) -> binary:match(Name, <<"ts-play.moved.">>) =:= {0, 14} end,
 version => B(rabbit_misc:version()),
 maxMessageSize => application:get_env(rabbit, max_message_size, 134217728),
 permitted => application:get_env(rabbit, permit_deprecated_features, #{}),
-plugins => #{enabled => T(fun() -> rabbit_plugins:read_enabled(rabbit_plugins:enabled_plugins_file()) end, []), available => T(fun() -> [element(2, P) || P <- rabbit_plugins:list(rabbit_plugins:plugins_dir())] end, [])},
+plugins => #{enabled => T(fun() -> rabbit_plugins:read_enabled(rabbit_plugins:enabled_plugins_file()) end, []), available => T(fun() -> [element(2, P) || ${isFull}, P <- rabbit_plugins:list(rabbit_plugins:plugins_dir())] end, [])},
 disks => [#{node => Node, free => Free, limit => Limit} || Node <- Up, Free <- [rpc:call(Node, rabbit_disk_monitor, get_disk_free, [], 5000)], is_integer(Free), Limit <- [rpc:call(Node, rabbit_disk_monitor, get_disk_free_limit, [], 5000)], is_integer(Limit)],
 vhosts => [#{name => V, largest => Largest(V)} || V <- Vhosts],
 queues => lists:map(Queue, Listed),

@@ -1,7 +1,7 @@
 import { defineFact } from '../../../../lib/index.ts';
 import { erlangProbe, parseAnswer } from '../../rabbitmq/erlang/ask-erlang.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
-import { SURVEY } from './survey-expression.ts';
+import { surveyExpression } from './survey-expression.ts';
 
 /** Arguments of a queue, an exchange or a binding, or the definition of a policy. */
 export type Table = Readonly<Record<string, unknown>>;
@@ -102,6 +102,13 @@ export interface Survey {
 export const askSurvey = defineFact<Survey | undefined>({
   name: 'the queues and clients of the cluster',
   fresh: true,
-  ...erlangProbe(SURVEY),
+  ...erlangProbe(surveyExpression(true)),
   parse: (reply) => parseAnswer<Survey | null>(reply) ?? undefined,
+});
+
+/** Only its definitions, for when clients wait. It has no counts and no clients, and calls no queue running. */
+export const askTopology = defineFact<Survey | undefined>({
+  ...askSurvey,
+  name: 'the queues of the cluster',
+  ...erlangProbe(surveyExpression(false)),
 });
