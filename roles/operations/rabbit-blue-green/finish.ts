@@ -13,6 +13,7 @@ import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { idOf } from '../../domain/migration/report/model.ts';
 import type { SurveyedQueue } from '../../domain/migration/report/survey.ts';
+import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import { parameter, parameterAbsent } from '../../domain/rabbitmq/entities/parameter.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { imported, isLink, topologyOf } from './definitions.ts';
@@ -52,28 +53,46 @@ export function restPlay(params: Params): Play {
       const isMissing = (queue: SurveyedQueue) => missing.includes(queue);
       const again = missing.length > 0 ? topologyOf(old, isMissing).map(({ entity }) => entity) : [];
       const links = read.entities.parameters.filter(isLink);
+      const copies = [
+        ...imported('queues that the new cluster lacks', again),
+        ...imported('shovels and federation upstreams', links.map(parameter)),
+      ];
+      return (host) => [
+        ...only([source], () => [disconnected()])(host),
+        ...only([actor], () => copies)(host),
+      ];
+    }),
+    due(async (context) => {
+      if (context.check) return nothing;
+      const [source, actor] = [actorOf(context, OLD), actorOf(context, NEW)];
+      const held = await context.query([source, actor], askEntities([]));
+      const [old = [], copied = []] = [source, actor].map(({ name }) =>
+        held.get(name)?.parameters.filter(isLink),
+      );
+      const missing = old.filter(
+        (link) => !copied.some((each) => parameter(each).title === parameter(link).title),
+      );
+      if (missing.length > 0) {
+        const what = `the new cluster lacks ${few(missing.map((link) => parameter(link).title))}`;
+        throw new PlayError({ kind: 'failed', what, next: CONTINUE });
+      }
+      if (old.length === 0) return nothing;
       const tasks = [
-        disconnected(),
-        ...(links.length > 0 ? definitionsFirst(context, [source.name]) : []),
-        ...imported('queues that the new cluster lacks', again).map((task) => ({ ...task, on: actor.name })),
-        ...imported('shovels and federation upstreams', links.map(parameter)).map((task) => ({
-          ...task,
-          on: actor.name,
-        })),
-        ...imported('shovels and federation upstreams absent', links.map(parameterAbsent)),
+        ...definitionsFirst(context, [source.name]),
+        ...imported('shovels and federation upstreams absent', old.map(parameterAbsent)),
       ];
       return only([source], () => tasks);
     }),
     due(async (context) => backlogMoved(context, await surveyOf(context, actorOf(context, OLD)), CONTINUE)),
     due(async (context) => {
-      if (!context.check) await verify(context);
+      if (!context.check) await verify(context, params);
       return enter(context, { stage: 'moved' });
     }),
   ];
   return { name: 'rest', ...everywhere, roles: [playSteps('migration-rest', steps)] };
 }
 
-async function verify(context: Context): Promise<void> {
+async function verify(context: Context, { shortest_pause }: Params): Promise<void> {
   const progress = await stageOf(context);
   const [survey, counts] = await Promise.all([
     surveyOf(context, actorOf(context, OLD)),
@@ -98,10 +117,14 @@ async function verify(context: Context): Promise<void> {
   if (shortfall !== undefined) context.warn(shortfall);
   const end = await context.received(admittedAt, () => Number.NaN);
   const pause = Math.round((end - Date.parse(progress?.details.heldAt ?? '')) / 100) / 10;
+  // Clients publish and consume during that move.
+  const duplicates = shortest_pause
+    ? `at most ${moved.duplicates} duplicates in the queues without consumers`
+    : `${moved.duplicates} duplicates`;
   context.report({
     title: 'the clients use the new cluster',
     text: [
-      `moved: ${moved.messages} messages of ${moved.queues} queues, with ${moved.duplicates} duplicates`,
+      `moved: ${moved.messages} messages of ${moved.queues} queues, with ${duplicates}`,
       `pause: ${Number.isNaN(pause) ? 'ended by an earlier run' : `${pause} s`}`,
       `The old cluster still runs, on ${namesOf(context.group(OLD)).join(', ')}. Stop it when you no longer need it.`,
     ].join('\n'),

@@ -170,11 +170,14 @@ function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target): readon
     const remedy = 'let its consumers finish; if you accept this, its messages stay on the old cluster';
     return [blocker('unmovable', `it has messages, and ${why} can not move to another cluster`, remedy)];
   }
-  const isLimited = ['max-length', 'max-length-bytes'].some((key) => settingOf(queue, key) !== undefined);
+  // The part of its limit that the backlog takes; 0 without a limit.
+  const share = Math.max(
+    queue.messages / Number(settingOf(queue, 'max-length') ?? Infinity),
+    queue.bytes / Number(settingOf(queue, 'max-length-bytes') ?? Infinity) || 0,
+  );
   return [
     ...tooLarge(queue, survey, target),
-    ...(queue.messages > Number(settingOf(queue, 'max-length')) ||
-    queue.bytes > Number(settingOf(queue, 'max-length-bytes'))
+    ...(share > 1
       ? [
           blocker(
             'limit',
@@ -191,9 +194,9 @@ function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target): readon
     ...(settingOf(queue, 'message-ttl') === undefined
       ? []
       : [difference('ttl', 'the TTL of its moved messages starts again', 'let consumers empty it first')]),
-    ...(target.shortestPause && isLimited
+    ...(target.shortestPause && share > 0
       ? [
-          blocker(
+          (share >= 0.5 ? blocker : difference)(
             'limit',
             'its backlog and new messages together may exceed its length limit, and the broker would drop some',
             'leave out --shortest-pause, or raise the limit',
