@@ -108,7 +108,12 @@ describe('the report of a migration', () => {
       'blocks classic transient_nonexcl_queues',
       { version: '4.3.0' },
     ],
-    ['a distant limit and the shortest pause', { ...filled(1, 1), arguments: { 'x-max-length': 100 } }, 'moves with a difference exchange limit', { shortestPause: true }],
+    [
+      'a distant limit and the shortest pause',
+      { ...filled(1, 1), arguments: { 'x-max-length': 100 } },
+      'moves with a difference exchange limit',
+      { shortestPause: true },
+    ],
     ['a queue that is down', { running: false }, 'blocks down'],
     ['a stream with messages', { type: 'stream', messages: 1 }, 'blocks unmovable'],
     ['a message that is too large', filled(1, 17 * MIB), 'blocks message-size exchange'],
