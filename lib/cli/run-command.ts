@@ -36,11 +36,12 @@ export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'
 export async function runCommand(playbook: string, flags: RunFlags, command: RunCommand): Promise<number> {
   let output = outputOf(flags);
   try {
+    const isListed = flags.listHosts || flags.listTasks || flags.syntaxCheck;
     const fleet =
-      flags.temporal === undefined
+      flags.temporal === undefined || isListed
         ? undefined
         : (await import('./temporal.ts')).onTemporal(flags, command.args);
-    const job = await (command.open ?? openJob)(
+    const job = await (fleet?.open ?? command.open ?? openJob)(
       { playbook, ...requestFields(flags) },
       {
         ...command,
@@ -49,7 +50,7 @@ export async function runCommand(playbook: string, flags: RunFlags, command: Run
         },
       },
     );
-    if (flags.listHosts || flags.listTasks || flags.syntaxCheck) return await printPrepared(job, flags);
+    if (isListed) return await printPrepared(job, flags);
     if (fleet && flags.detach) return await fleet.detach(job).then(() => EXIT.ok);
     return await runJob(job, flags, output, { ...command, ...(fleet && { executor: fleet.executor }) });
   } catch (thrown) {

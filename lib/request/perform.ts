@@ -71,7 +71,7 @@ export async function perform(
 }
 
 async function delegate(job: Job, executor: Executor, options: RunOptions): Promise<unknown> {
-  return executor(job.playbook, options, await checkedRequest(job, options));
+  return executor(job.playbook, options, job.checked ?? (await checkedRequest(job, options)));
 }
 
 /** The request of a job as an executor gets it, after the checks that need no host. @throws PlayError `input` */

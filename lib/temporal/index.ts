@@ -1,11 +1,11 @@
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RequestContext } from '../request/check-request.ts';
 import { checkContext } from '../request/check-request.ts';
-import { openJob } from '../request/job.ts';
 import { perform, type RequestResult } from '../request/perform.ts';
 import { asRun } from '../run/as-run.ts';
 import { inputError } from '../util/errors.ts';
 import { checkKinds, either, text } from '../util/kinds.ts';
+import { openForWorkers } from './client/open.ts';
 import { attachedJob, detach, executorOn, type Records } from './client/runs.ts';
 import { FLEET_OPTIONS, type FleetOptions, TEMPORAL_OPTIONS, type TemporalOptions } from './options.ts';
 
@@ -28,7 +28,7 @@ export function runOnTemporal(
 ): Promise<RequestResult> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
-    return perform(await openJob(request, context), { ...context, executor: executorOn(options) });
+    return perform(await openForWorkers(request, context), { ...context, executor: executorOn(options) });
   });
 }
 
@@ -40,7 +40,7 @@ export function startOnTemporal(
 ): Promise<string> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
-    return detach(await openJob(request, context), options, context.signal);
+    return detach(await openForWorkers(request, context), options, context.signal);
   });
 }
 

@@ -33,6 +33,8 @@ export interface Fingerprint {
 export interface Submission {
   readonly version?: number;
   readonly request: RunRequest;
+  /** Whether a client has checked the tasks and the connections of all hosts. */
+  readonly isChecked?: boolean;
   /** Default: that of the first worker. */
   readonly fingerprint?: Fingerprint;
   /** The public key for the texts of events. Default: that of the first worker. */

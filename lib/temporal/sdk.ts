@@ -14,7 +14,7 @@ const INSTALL = ['activity', 'client', 'envconfig', 'worker', 'workflow'].map(
   (name) => `@temporalio/${name}`,
 );
 /** How long the server may take to answer a call, in milliseconds. */
-export const CALL_MS = 5000;
+export const CALL_MS = 10_000;
 
 /** Loads a package of Temporal's SDK, which is optional. @throws PlayError `input` if it is not installed */
 export function sdk<Name extends keyof Packages>(name: Name): Packages[Name] {

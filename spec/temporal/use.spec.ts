@@ -149,6 +149,13 @@ describe('ts-play --temporal', function () {
     );
   });
 
+  it('needs the vault password only on the workers', async () => {
+    const { code, output } = await run('secret.ts', '-e', '@secrets.yml', '-v');
+    assert.equal(code, 2, output);
+    assert.deepEqual(fleet().lines('h1.token'), [SECRETS.token]);
+    assert.ok(output.includes('h1 | ***') && !output.includes(SECRETS.token), output);
+  });
+
   it('sends no secret of the command line, and no file from outside the project', async () => {
     fleet().write({ 'who.ts': FILES['who.ts'] }, fleet().folder);
     await Promise.all([

@@ -1,9 +1,9 @@
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { PlayError } from '../../util/errors.ts';
-import { type Chunk, EVENTS, FAILURE, type Failure, type Part, WORKFLOW } from '../protocol.ts';
+import { type Chunk, EVENTS, FAILURE, type Failure, type Part } from '../protocol.ts';
 import { userKey } from '../sealed.ts';
-import { decoded, firstRunOf, type HistoryEvent, historyOf } from './history.ts';
+import { decoded, type Execution, type HistoryEvent, historyOf } from './history.ts';
 import { Merge } from './merge.ts';
 import type { Reached } from './reach.ts';
 import { Watch } from './watch.ts';
@@ -27,7 +27,7 @@ type Failed = NonNullable<HistoryEvent['workflowExecutionFailedEventAttributes']
  * Passes on the events of a run, from `run` to `recap`. They are in the history of its workflow, so this needs no worker.
  * @throws PlayError if the run has ended before its first part
  */
-export async function follow(reached: Reached, id: string, how: Following): Promise<void> {
+export async function follow(reached: Reached, execution: Execution, how: Following): Promise<void> {
   const merge = new Merge(userKey(), how.onEvent ?? (() => {}));
   /** The events of the plan, until the run is certain to begin. */
   let held: RunEvent[] | undefined = [];
@@ -36,7 +36,7 @@ export async function follow(reached: Reached, id: string, how: Following): Prom
     held = undefined;
   };
   const warn = (text: string) => (held === undefined ? merge.emit({ type: 'warning', text }) : undefined);
-  const watch = new Watch(reached, id, how, warn);
+  const watch = new Watch(reached, execution.workflowId, how, warn);
   const times = { first: 0, last: 0 };
   const end = (exitCode: number, events: readonly RunEvent[] = []) => {
     begin();
@@ -44,7 +44,6 @@ export async function follow(reached: Reached, id: string, how: Following): Prom
     merge.recap(exitCode, Math.round(times.last - times.first), exitCode === EXIT.aborted);
   };
   try {
-    const execution = { workflowId: id, runId: await firstRunOf(reached, id, WORKFLOW) };
     const onAway = () =>
       warn(`Temporal at ${reached.server.address} does not answer; the run continues when it is back`);
     for await (const event of historyOf(reached, execution, watch.signal, onAway)) {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { inputError } from '../../util/errors.ts';
+import { WORKFLOW } from '../protocol.ts';
 import { CALL_MS, STATUS, statusOf, unusable } from '../sdk.ts';
 import type { Reached } from './reach.ts';
 
@@ -19,19 +20,22 @@ export function decoded<T>(
   return text === '' ? undefined : JSON.parse(text);
 }
 
-/** The run of the first history of a workflow. @throws PlayError `input` if there is no such workflow */
-export async function firstRunOf(
-  { client, server }: Reached,
-  id: string,
-  type: string,
-): Promise<string | undefined> {
+/** A workflow, with the run of its first history. */
+export interface Execution {
+  readonly workflowId: string;
+  readonly runId: string | undefined;
+}
+
+/** @throws PlayError `input` if there is no such run */
+export async function executionOf({ client, server }: Reached, id: string): Promise<Execution> {
   const found = await client
     .withDeadline(Date.now() + CALL_MS, () => client.workflow.getHandle(id).describe())
     .catch((thrown: unknown) => {
       if (!(thrown instanceof Error && thrown.name === 'WorkflowNotFoundError'))
         throw unusable(server, thrown);
     });
-  if (found?.type === type) return found.raw.workflowExecutionInfo?.firstRunId ?? undefined;
+  if (found?.type === WORKFLOW)
+    return { workflowId: id, runId: found.raw.workflowExecutionInfo?.firstRunId ?? undefined };
   throw inputError(`Temporal at ${server.address} has no run "${id}" in the namespace ${server.namespace}`, {
     next: `list the runs: temporal workflow list --address ${server.address} --namespace ${server.namespace}`,
   });
@@ -43,7 +47,7 @@ export async function firstRunOf(
  */
 export async function* historyOf(
   { client, server }: Reached,
-  execution: { readonly workflowId: string; readonly runId: string | undefined },
+  execution: Execution,
   signal: AbortSignal,
   onAway: () => void,
 ): AsyncGenerator<HistoryEvent> {

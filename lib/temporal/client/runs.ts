@@ -1,5 +1,4 @@
 // What the command line and the library do with runs on Temporal, within the current run.
-import type { Inventory } from '../../inventory/inventory.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import type { Executor } from '../../request/check-request.ts';
 import type { Job } from '../../request/job.ts';
@@ -7,10 +6,11 @@ import { checkedRequest } from '../../request/perform.ts';
 import { resultOf } from '../../run/result.ts';
 import { inputError } from '../../util/errors.ts';
 import type { FleetOptions, TemporalOptions } from '../options.ts';
-import { type Submission, WORKFLOW } from '../protocol.ts';
+import type { Submission } from '../protocol.ts';
 import { type Following, follow } from './follow.ts';
-import { decoded, firstRunOf, historyOf } from './history.ts';
+import { decoded, executionOf, historyOf } from './history.ts';
 import { remember, serverFor } from './known-runs.ts';
+import { UNREAD } from './open.ts';
 import { type Reached, reach } from './reach.ts';
 import { type Checked, submit } from './submit.ts';
 
@@ -33,10 +33,11 @@ interface Starting extends Following {
 
 function start(checked: Checked, options: FleetOptions, how: Starting): Promise<string> {
   return withServer(options, async (reached) => {
-    const id = await submit(reached, checked, options);
+    const execution = await submit(reached, checked, options);
+    const id = execution.workflowId;
     remember(id, reached.server, how.args);
     how.onStart?.(id);
-    await follow(reached, id, { ...how, isOwn: true });
+    await follow(reached, execution, { ...how, isOwn: true });
     return id;
   });
 }
@@ -59,7 +60,7 @@ export async function detach(
     throw inputError('a detached run writes no report', {
       next: `ask for it when you attach: ts-play attach ID --${report === undefined ? 'junit' : 'report'} FILE`,
     });
-  const request = await checkedRequest(job, job.options);
+  const request = job.checked ?? (await checkedRequest(job, job.options));
   return start([job.playbook, job.options, request], options, { isDetached: true, signal, args });
 }
 
@@ -76,8 +77,8 @@ export async function attachedJob(
     address,
     namespace: given.namespace ?? (address === known.address ? known.namespace : undefined),
   };
+  const execution = await withServer(options, (reached) => executionOf(reached, id));
   const submitted = await withServer(options, async (reached) => {
-    const execution = { workflowId: id, runId: await firstRunOf(reached, id, WORKFLOW) };
     for await (const event of historyOf(reached, execution, new AbortController().signal, () => {}))
       return decoded<Submission>(event.workflowExecutionStartedEventAttributes?.input)?.request;
     return undefined;
@@ -90,15 +91,14 @@ export async function attachedJob(
     junit: _junit,
     ...asked
   } = submitted ?? { playbook: id };
-  const inventory: Inventory = { sources: [], hosts: new Map(), groups: new Map() };
   return {
     asked,
     request: { ...asked, ...records },
     playbook: { plays: [] },
-    options: { inventory, check: Boolean(asked.check || asked.drift) },
+    options: { inventory: UNREAD, check: Boolean(asked.check || asked.drift) },
     execute: (_, { onEvent, signal }) =>
       resultOf([onEvent], signal, (emit, stop) =>
-        withServer(options, (reached) => follow(reached, id, { onEvent: emit, signal: stop, leave })),
+        withServer(options, (reached) => follow(reached, execution, { onEvent: emit, signal: stop, leave })),
       ),
   };
 }

@@ -15,6 +15,8 @@ import { DEFAULT_QUEUE, type Finished, type Submission, VERSION, WORKFLOW } from
 import { CALL_MS, unusable } from '../sdk.ts';
 import { pack, publicKeyOf, userKey } from '../sealed.ts';
 import { isController, queueOf } from '../zones.ts';
+import type { Execution } from './history.ts';
+import { UNREAD } from './open.ts';
 import type { Reached } from './reach.ts';
 
 /** A request that has passed the checks of this process, as an executor gets it. */
@@ -38,12 +40,12 @@ export function refuseLocal({
     });
 }
 
-/** Starts the workflow of a run. @returns its id @throws PlayError `input` */
+/** Starts the workflow of a run. @throws PlayError `input` */
 export async function submit(
   { client, server }: Reached,
   [playbook, options, request]: Checked,
   { queue, slice, workerTimeout }: FleetOptions,
-): Promise<string> {
+): Promise<Execution> {
   refuseLocal(request);
   if (request.redacted)
     throw inputError('a variable of the command line is secret, and secrets are not sent through Temporal', {
@@ -55,10 +57,14 @@ export async function submit(
     ...(limit !== undefined && { limit: expanded(limit) }),
     ...(options.diff && { diff: true }),
   });
-  const { plays } = await prepareRun(playbook, { ...options, write: false, designOnly: true }, true);
+  const isChecked = options.inventory !== UNREAD;
+  const { plays } = isChecked
+    ? await prepareRun(playbook, { ...options, write: false, designOnly: true }, true)
+    : { plays: [] };
   const submission: Submission = {
     version: VERSION,
     request: sent,
+    isChecked,
     fingerprint: await fingerprintOf(sent),
     key: publicKeyOf(userKey()),
     finished: options.finished && pack(finishedIn(plays, options.finished)),
@@ -68,12 +74,12 @@ export async function submit(
   const name = basename(request.playbook, extname(request.playbook)).replaceAll(/\W+/g, '-');
   const workflowId = `${name.replace(/^-/, '')}-${randomBytes(5).toString('hex')}`;
   const how = { workflowId, taskQueue: queue ?? firstQueue(plays), args: [submission] };
-  await client
-    .withDeadline(Date.now() + 2 * CALL_MS, () => client.workflow.start(WORKFLOW, how))
+  const { firstExecutionRunId: runId } = await client
+    .withDeadline(Date.now() + CALL_MS, () => client.workflow.start(WORKFLOW, how))
     .catch((thrown: unknown) => {
       throw unusable(server, thrown);
     });
-  return workflowId;
+  return { workflowId, runId };
 }
 
 /** If all hosts are in zones, the default queue needs no worker. */

@@ -9,7 +9,7 @@ import type { Reached } from './reach.ts';
 const TASK_SECONDS = 12;
 /** After so many seconds without an event, the server is asked whether the run waits for a worker. */
 const SILENT_SECONDS = 15;
-const CANCEL_TRIES = 10;
+const CANCEL_TRIES = 8;
 /** The state of an activity that no worker has. */
 const SCHEDULED = 1;
 

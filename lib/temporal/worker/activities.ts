@@ -78,7 +78,9 @@ export async function attempted<T>(
 function failureOf(thrown: unknown, key: string): Error {
   const { ApplicationFailure } = sdk('activity');
   if (thrown instanceof ApplicationFailure) return thrown;
-  const error = asPlayError(thrown, 'failed');
+  const cause = asPlayError(thrown, 'failed');
+  const name = cause.what.includes('worker') ? '' : ` (on the worker ${workerName()})`;
+  const error = new PlayError({ ...cause.toTrouble(), what: cause.what + name });
   if (error.kind === 'aborted') return ApplicationFailure.retryable(handedOver().what, 'HandedOver');
   const events = lastEvents(error).slice(0, -1);
   const [first] = events;
@@ -93,16 +95,16 @@ function failureOf(thrown: unknown, key: string): Error {
 }
 
 async function plan(
-  { request, fingerprint: given, key, finished }: Submission & { readonly key: string },
+  { request, fingerprint: given, key, finished, isChecked = false }: Submission & { readonly key: string },
   queue: string,
   vault: VaultOptions | undefined,
 ): ReturnType<Activities['tsPlayPlan']> {
   if (given) await refuseOther(given, workerName());
   const job = await openOwn(request, vault);
-  // A client has made all checks. The keys of other zones may be missing here.
-  const prepared = await prepareRun(job.playbook, { ...job.options, designOnly: true }, given !== undefined);
+  // The keys of other zones may be missing here.
+  const prepared = await prepareRun(job.playbook, { ...job.options, designOnly: true }, isChecked);
   const outline = await outlineOf(prepared, queue);
-  const fingerprint = given ?? (await fingerprintOf(job.request));
+  const fingerprint = (isChecked && given) || (await fingerprintOf(job.request));
   // The other workers must not use an inventory of their own settings.
   const { inventory = [], forks } = job.request;
   const settled = { ...request, inventory, ...(forks && { forks }) };
@@ -112,7 +114,7 @@ async function plan(
   for (const event of [
     runEvent(prepared),
     ...prepared.warnings.events,
-    ...(given ? routeWarnings(prepared) : []),
+    ...(isChecked ? routeWarnings(prepared) : []),
   ])
     emit(event);
   const result = {

@@ -24,13 +24,14 @@ export function atMostOnce(
   late: (attempt: number) => Promise<Outcomes | undefined>,
 ): NonNullable<Running['around']> {
   const { outcomes } = attempt.checkpoint;
-  const seen = new Map<string, number>();
-  return ({ play, role, host }): AroundTask =>
-    async (task, work) => {
-      const name = `${play}\n${role}\n${task.title}`;
-      const count = (seen.get(`${host}\n${name}`) ?? 0) + 1;
-      seen.set(`${host}\n${name}`, count);
-      const key = () => digest(`${name}\n${count}`).slice(0, 10);
+  const steps = new Map<string, number>();
+  return ({ play, role, host }): AroundTask => {
+    // A step may return other tasks to the next attempt. That must not shift those of later steps.
+    const step = counted(steps, `${play}\n${role}\n${host}`);
+    const titles = new Map<string, number>();
+    return async (task, work) => {
+      const count = counted(titles, task.title);
+      const key = () => digest([play, role, step, task.title, count].join('\n')).slice(0, 10);
       const own = () => (Object.hasOwn(outcomes, host) ? outcomes[host] : undefined);
       const note = (outcome: string) => {
         outcomes[host] = { ...own(), [key()]: outcome };
@@ -52,15 +53,23 @@ export function atMostOnce(
         }
       }
       const outcome = await work().catch((thrown: unknown) => {
-        // With `retry`, an earlier try may have reached the host.
-        const isUnsent =
-          thrown instanceof PlayError && thrown.what === handedOver().what && !task.options.retry;
+        // These can have a second change, after the one that has reached the host.
+        const isSingle = !task.options.retry && !(task.judge && task.options.notify);
+        const isUnsent = isSingle && thrown instanceof PlayError && thrown.what === handedOver().what;
         if (isAction && isUnsent) void note(UNSENT);
         throw thrown;
       });
       if (isAction || outcome.status === 'failed') void note(outcome.status);
       return outcome;
     };
+  };
+}
+
+/** Counts one more of this name. */
+function counted(counts: Map<string, number>, name: string): number {
+  const count = (counts.get(name) ?? 0) + 1;
+  counts.set(name, count);
+  return count;
 }
 
 function repeated(outcome: string, task: string): Awaited<ReturnType<AroundTask>> {

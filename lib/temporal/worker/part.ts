@@ -137,16 +137,19 @@ async function predictAgain(
 
 /** A tie that appears only after a change can't hold in a slice. */
 function withoutTies(around: Running['around']): NonNullable<Running['around']> {
-  return (of) => (task, work) => {
-    const tie = tieOf(task);
-    if (tie === undefined) return around?.(of)(task, work) ?? work();
-    const what = `the play runs in slices, but now ${tie}`;
-    const error = new PlayError({
-      kind: 'failed',
-      what,
-      next: 'run the playbook again, or move the task to a play of its own',
-    });
-    return Promise.resolve({ status: 'failed', changes: [], error });
+  return (of) => {
+    const inner = around?.(of);
+    return (task, work) => {
+      const tie = tieOf(task);
+      if (tie === undefined) return inner?.(task, work) ?? work();
+      const what = `the play runs in slices, but now ${tie}`;
+      const error = new PlayError({
+        kind: 'failed',
+        what,
+        next: 'run the playbook again, or move the task to a play of its own',
+      });
+      return Promise.resolve({ status: 'failed', changes: [], error });
+    };
   };
 }
 

@@ -1,7 +1,5 @@
-import { join } from 'node:path';
 import type { WorkerOptions as SdkOptions } from '@temporalio/worker';
 import { callback, checkKinds, count, having, object } from '../../util/kinds.ts';
-import { packageRoot } from '../../util/package.ts';
 import { reach } from '../client/reach.ts';
 import { programPrint } from '../fingerprint.ts';
 import { TEMPORAL_OPTIONS, type TemporalOptions } from '../options.ts';
@@ -10,6 +8,7 @@ import { sdk, unusable } from '../sdk.ts';
 import { fleetActivities } from './activities.ts';
 import { workerName } from './project.ts';
 import { type ActivityOptions, createActivities } from './run-playbook.ts';
+import { workflowBundle } from './workflow-bundle.ts';
 
 /** With two slices, the last hosts of one don't leave the forks idle. */
 const SLOTS = 2;
@@ -49,7 +48,7 @@ export async function runWorker(options: WorkerOptions = {}): Promise<void> {
     await Worker.create({
       ...common,
       taskQueue: queue,
-      workflowsPath: join(packageRoot, 'dist/bundle/temporal-workflow.js'),
+      workflowBundle: await workflowBundle(),
       activities: { tsPlayPart, ...createActivities({ vault, signal }) },
       maxConcurrentActivityTaskExecutions: slots,
       // With more, a worker would take two slices while another one has none.

@@ -4,7 +4,9 @@ import { factBook } from '../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { notified } from '../../model/handler.ts';
+import type { Play } from '../../model/play.ts';
 import type { Task } from '../../model/task.ts';
+import { isTemplatedTask } from '../../model/vars/templated-task.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { offlineStep } from '../../run/prepare/steps/offline-layout.ts';
@@ -91,7 +93,8 @@ export async function tiesOf(planned: PlannedPlay, { options, extra }: PreparedR
   for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
     const layout = await Promise.race([offlineStep(stage, planned, options).catch(() => undefined), turn()]);
     if (layout === undefined) ties.needsFacts = true;
-    for (const [at, host] of layout ? hosts.entries() : []) {
+    const isList = stage === stages.at(-1) && stage.role === 'tasks' && isSameForAll(play.tasks);
+    for (const [at, host] of layout ? hosts.slice(0, isList ? 1 : undefined).entries() : []) {
       if (layout) inspect(ties, stage, host, () => stage.layOut(host, layout, host.name));
       if (at % HOSTS_AT_ONCE === HOSTS_AT_ONCE - 1) await turn();
     }
@@ -119,6 +122,10 @@ function inspect(ties: Ties, stage: Stage, host: InventoryHost, layOut: () => re
     ties.isShared = true;
     ties.readsHere = true;
   }
+}
+
+function isSameForAll(tasks: Play['tasks']): boolean {
+  return typeof tasks === 'object' && !tasks.some(isTemplatedTask);
 }
 
 function hasSource(task: Task): boolean {

@@ -20,18 +20,19 @@ const { values } = parseArgs({
     keep: { type: 'boolean', default: false },
   },
 });
-const TIMEOUT = 5;
+const TIMEOUT = 6;
 const MOST_RUNS = 40;
+const TASKS = 120;
 
 /** Commands whose guard holds only after their end, and every fifth task an action. Neither can run twice without a trace. */
 const PLAYBOOK = `import { action, command, definePlaybook, sh } from 'ts-play';
 export default definePlaybook({ plays: ['a', 'b'].map((name) => ({ name, hosts: 'all', tasks: ({ vars }) =>
-  Array.from({ length: 30 }, (_, i) => {
+  Array.from({ length: ${TASKS / 2} }, (_, i) => {
     const [title, log] = [name + i, '/var/tmp/' + vars['log']];
     const run = sh\`echo \${title} >> \${log}\`;
     return i % 5 === 4
       ? action({ title, run })
-      : command({ run: sh\`\${run}; sleep 0.4; : > \${log + title}\`, creates: log + title }, { title });
+      : command({ run: sh\`\${run}; sleep 0.8; : > \${log + title}\`, creates: log + title }, { title });
   }) })) });
 `;
 const INVENTORY = JSON.stringify({
@@ -91,7 +92,7 @@ async function count(fleet) {
       if (worker === undefined) continue;
       if (fault.kind === 'kills') {
         worker.child.kill('SIGKILL');
-        workers[at] = await fleet.worker('');
+        workers[at] = fleet.submit(['worker']);
       } else if (fault.kind === 'freezes') {
         worker.child.kill('SIGSTOP');
         await sleep((TIMEOUT + 2 + Math.random() * 6) * 1000);
@@ -130,7 +131,7 @@ async function compare({ events, code, output }, log) {
     counts.changes += lines.length;
     counts.double += lines.length - new Set(lines).size;
     counts.lost += done.filter(({ task }) => !lines.includes(task)).length;
-    if (!failed.some((task) => task.host === host)) counts.lost += Math.abs(60 - done.length);
+    if (!failed.some((task) => task.host === host)) counts.lost += Math.abs(TASKS - done.length);
   }
 }
 

@@ -58,7 +58,7 @@ export function refuseUnknownExtraVars(
   const hosts = [...inventory.hosts.values()];
   const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {
-    if (declared.has(name) || /^(ansible|lab)_/.test(name)) continue;
+    if (declared.has(name) || /^(ansible|lab|ts_play)_/.test(name)) continue;
     if (hosts.some((host) => Object.hasOwn(host.vars, name))) continue;
     mistakes.add(
       inputError(`unknown variable ${name}`, {

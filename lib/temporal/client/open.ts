@@ -1,0 +1,33 @@
+import type { Inventory } from '../../inventory/inventory.ts';
+import { parseExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { openPlaybook } from '../../load/load-playbook.ts';
+import type { RunRequest } from '../../model/results/run-request.ts';
+import { hider, storedRequest } from '../../request/hidden.ts';
+import { type Job, type Opening, openJob } from '../../request/job.ts';
+import { checkedRequest } from '../../request/perform.ts';
+import { settle, withVars } from '../../request/sources.ts';
+import { errorsIn, PlayError } from '../../util/errors.ts';
+
+/** Stands for an inventory that only the workers read. */
+export const UNREAD: Inventory = { sources: [], hosts: new Map(), groups: new Map() };
+
+/**
+ * Loads and checks a request for workers. Without a vault password that it needs, the checks are left to a worker.
+ * @throws PlayError `input`
+ */
+export async function openForWorkers(asked: RunRequest, opening: Opening): Promise<Job> {
+  try {
+    const job = await openJob(asked, opening);
+    return { ...job, checked: await checkedRequest(job, job.options) };
+  } catch (thrown) {
+    const lacksPassword = ({ what }: PlayError) => what.endsWith('there is no vault password');
+    if (!(thrown instanceof PlayError && errorsIn(thrown).every(lacksPassword)) || asked.resume) throw thrown;
+  }
+  const { request } = await settle(asked);
+  const playbook = opening.playbook ?? (await openPlaybook(asked.playbook)).playbook;
+  const texts = (request.extraVars ?? []).filter((text) => !text.trim().startsWith('@'));
+  const extraVars = withVars(await parseExtraVars(texts), request.vars ?? {}, playbook);
+  const check = Boolean(request.check || request.drift);
+  const options = { inventory: UNREAD, extraVars, check, diff: request.diff || request.report !== undefined };
+  return { asked, request, playbook, options, checked: storedRequest(request, hider(playbook, extraVars)) };
+}
