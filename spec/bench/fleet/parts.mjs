@@ -98,6 +98,10 @@ export function simulatedFleet({ rounds, say }) {
       });
     const [one, four] = [all.map((each) => each.one.ms), all.map((each) => each.four.ms)];
     const [large, small] = [all.map((each) => each.one.megabytes), all.map((each) => each.small.megabytes)];
+    /** @type {{ historySizeBytes: string, historyLength: string }[]} */
+    const histories = JSON.parse(fleet.server.command('workflow', 'list', '--output', 'json'));
+    const size = Math.max(...histories.map(({ historySizeBytes }) => Number(historySizeBytes))) / 1e6;
+    const length = Math.max(...histories.map(({ historyLength }) => Number(historyLength)));
     return [
       row({
         what: `20 converged tasks on 10,000 simulated hosts, four workers with ${forks} forks each`,
@@ -116,6 +120,15 @@ export function simulatedFleet({ rounds, say }) {
         bound: 'most',
         target: 1.25,
         unit: '×',
+      }),
+      row({
+        what: 'The same, the largest history',
+        measured: `${size.toFixed(1)} MB, ${length} events`,
+        against: "Temporal's limits: 50 MB, 51,200 events",
+        figure: size,
+        bound: 'most',
+        target: 25,
+        unit: ' MB',
       }),
     ];
   });

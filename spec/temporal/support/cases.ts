@@ -16,7 +16,7 @@ export const INVENTORY = `all:
 
 /** Each task that runs appends a line to `log`. */
 export const PLAYBOOK = `import { readFileSync } from 'node:fs';
-import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, line, parallel, PlayError, sh, type Play, type Task } from 'ts-play';
+import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, type Play, type Task } from 'ts-play';
 
 interface Item { kind: string; on: string[] }
 const count = defineHandoff<number>({ name: 'count', from: 'the role', scope: 'run' });
@@ -42,7 +42,7 @@ export default defineParametricPlaybook({
           case 'rescued': return block({ tasks: [failing()], rescue: [action({ title: 'rescue', run: log })] });
           case 'folder': return [directory({ path: home })];
           case 'line': return [line({ path: home + '/lines', line: 'of ' + on[0], create: true })];
-          case 'notify': return [file({ path: home + '-' + step + at, content: title }, { notify: { name: 'handler of ' + home + step, script: log } })];
+          case 'notify': return [file({ path: home + '-' + step + at, content: title }, { notify: { name: 'handler of ' + home + title, script: log } }), flushHandlers()];
           case 'tagged': return [action({ title, run: log }, { tags: ['some'] })];
           case 'once': return [action({ title, run: log }, { once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
