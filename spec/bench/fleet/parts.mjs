@@ -90,12 +90,11 @@ export function simulatedFleet({ rounds, say }) {
       return { ms, megabytes };
     };
     const all = [];
-    for (let round = 0; round < rounds; round += 1)
-      all.push({
-        small: await measure(1, fewer),
-        four: await measure(4, hosts),
-        one: await measure(1, hosts),
-      });
+    for (let round = 0; round < rounds; round += 1) {
+      // The runs mostly wait. Side by side, other load on the machine affects all of them.
+      const [small, four, one] = await Promise.all([measure(1, fewer), measure(4, hosts), measure(1, hosts)]);
+      all.push({ small, four, one });
+    }
     const [one, four] = [all.map((each) => each.one.ms), all.map((each) => each.four.ms)];
     const [large, small] = [all.map((each) => each.one.megabytes), all.map((each) => each.small.megabytes)];
     /** @type {{ historySizeBytes: string, historyLength: string }[]} */

@@ -23,6 +23,8 @@ const { values } = parseArgs({
 const TIMEOUT = 6;
 const MOST_RUNS = 40;
 const TASKS = 120;
+/** The state of an activity that a worker has. */
+const STARTED = 2;
 
 /** Commands whose guard holds only after their end, and every fifth task an action. Neither can run twice without a trace. */
 const PLAYBOOK = `import { action, command, definePlaybook, sh } from 'ts-play';
@@ -75,18 +77,12 @@ async function count(fleet) {
       'json',
     ];
     const client = fleet.submit(['work.ts', '-i', 'inventory.json', ...options]);
-    /** @returns {{ state: string, attempt: number, lastWorkerIdentity?: string }[]} */
-    const pending = () =>
-      JSON.parse(fleet.server.command('workflow', 'describe', '-w', client.id, '--output', 'json'))
-        .pendingActivities ?? [];
     const limit = setTimeout(() => client.child.kill('SIGKILL'), 900_000);
     while (client.code === undefined) {
       await sleep(1000 + Math.random() * 3000);
       const [fault] = faults;
       if (fault === undefined || !client.stdout.includes('"applying"')) continue;
-      const busy = pending().flatMap(({ state, lastWorkerIdentity: name }) =>
-        /STARTED/.test(state) ? (name ?? []) : [],
-      );
+      const busy = await busyWorkers(fleet.server.address, client.id).catch(() => []);
       const at = workers.findIndex(({ child }) => busy.some((name) => name.startsWith(`${child.pid}@`)));
       const worker = workers[at];
       if (worker === undefined) continue;
@@ -104,11 +100,23 @@ async function count(fleet) {
       }
       faults.shift();
       counts[fault.kind] += 1;
+      console.error(`${fault.kind}: ${counts[fault.kind]}`);
     }
     clearTimeout(limit);
     await compare(client, log);
     console.log(JSON.stringify(counts));
   }
+}
+
+/** The names of the workers that have a slice of the run. @param {string} address @param {string} id */
+async function busyWorkers(address, id) {
+  const { Client, Connection } = await import('@temporalio/client');
+  const connection = Connection.lazy({ address });
+  const described = new Client({ connection }).workflow.getHandle(id).describe();
+  const { raw } = await described.finally(() => connection.close());
+  return (raw.pendingActivities ?? []).flatMap(({ state, lastWorkerIdentity }) =>
+    state === STARTED ? (lastWorkerIdentity ?? []) : [],
+  );
 }
 
 /** @param {import('../../temporal/support/fleet.ts').Program} client @param {string} log */

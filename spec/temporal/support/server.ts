@@ -4,8 +4,9 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { reach } from '../../../lib/temporal/client/reach.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
+
+const MOST_STARTS = 10;
 
 export const NO_SERVER =
   'they need the program temporal: install it from https://temporal.io/cli, or micromamba, which gets temporalio-cli from conda-forge';
@@ -63,20 +64,27 @@ export class Server {
       this.#file,
       ...settings,
     ];
-    const start = () =>
-      spawn(this.#program, ['server', 'start-dev', ...args], { env: this.#env, stdio: 'ignore' });
-    this.#child = start();
-    await until('the server answers', async () => {
-      // It chooses further ports, which another program may take first.
-      if (this.#child?.exitCode !== null) this.#child = start();
-      const reached = await reach({ address: this.address }).catch(() => undefined);
-      await reached?.close();
-      return reached;
-    });
+    let isReady = false;
+    const start = (tries: number) => {
+      const child = spawn(this.#program, ['server', 'start-dev', ...args], {
+        env: this.#env,
+        stdio: ['ignore', 'pipe', 'ignore'],
+      });
+      this.#child = child;
+      // It answers before its start is complete, and prints its addresses afterwards.
+      child.stdout.on('data', (text) => {
+        isReady ||= String(text).includes(`:${port}`);
+      });
+      // It gives up if another program takes one of its further ports, or if its start is slow.
+      child.once('exit', () => this.#child === child && tries > 1 && start(tries - 1));
+    };
+    start(MOST_STARTS);
+    await until('the server is ready', () => isReady, 300);
   }
 
   async kill(): Promise<void> {
     const child = this.#child;
+    this.#child = undefined;
     if (child?.kill('SIGKILL')) await once(child, 'exit');
   }
 
