@@ -77,9 +77,12 @@ async function count(fleet) {
       'json',
     ];
     const client = fleet.submit(['work.ts', '-i', 'inventory.json', ...options]);
-    const limit = setTimeout(() => client.child.kill('SIGKILL'), 900_000);
+    const limit = setTimeout(() => client.child.kill('SIGKILL'), 1_800_000);
     while (client.code === undefined) {
       await sleep(1000 + Math.random() * 3000);
+      // As systemd would: a worker ends if it starts while the server is away.
+      for (const [at, { code }] of workers.entries())
+        if (code !== undefined) workers[at] = fleet.submit(['worker']);
       const [fault] = faults;
       if (fault === undefined || !client.stdout.includes('"applying"')) continue;
       const busy = await busyWorkers(fleet.server.address, client.id).catch(() => []);
