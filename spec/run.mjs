@@ -94,8 +94,11 @@ async function specs(name, files, jobs) {
 
 /** The specs on real hosts that take longest. They begin first, so that both labs end at about the same time. */
 const LONGEST = [
+  'in-place',
+  'blue-green',
   'scale',
   'site',
+  'task-types',
   'lifecycle',
   'trixie',
   'first-boot',
