@@ -29,6 +29,8 @@ Listed = maps:values(maps:from_list([{amqqueue:get_name(X), X} || V <- Vhosts, X
 Counts = Each(rabbit_amqqueue, info, [{amqqueue:get_name(X), [X, [state, messages, message_bytes, messages_persistent, message_bytes_persistent]]} || ${isFull}, X <- Listed, amqqueue:get_type(X) =:= rabbit_classic_queue]),
 Stats = Each(rabbit_amqqueue, info, [{amqqueue:get_name(X), [X, [state, messages]]} || ${isFull}, X <- Listed, amqqueue:get_type(X) =/= rabbit_classic_queue]),
 Metrics = maps:from_list([{element(1, R), element(2, R)} || R <- Rows(queue_metrics)]),
+% The statistics of a quorum queue are seconds old, and would show messages that have left.
+Exact = fun(X, Count) when Count > 0 -> try rabbit_quorum_queue = amqqueue:get_type(X), {ok, Total, _} = ra:consistent_query(amqqueue:get_pid(X), fun rabbit_fifo:query_messages_total/1, 2000), Total catch _:_ -> Count end; (_, Count) -> Count end,
 Queue = fun(X) ->
   {resource, V, queue, Name} = R = amqqueue:get_name(X),
   I = maps:get(R, Counts, maps:get(R, Stats, [{state, down}]) ++ maps:get(R, Metrics, [])),
@@ -36,7 +38,7 @@ Queue = fun(X) ->
     arguments => Args(amqqueue:get_arguments(X)), effective => Table(rabbit_policy:effective_definition(X)),
     matches => [P || {P, C} <- maps:get(V, Patterns, []), re:run(Name, C, [{capture, none}]) =:= match],
     running => not lists:member(G(state, I), [down, crashed, stopped, minority, noproc, timeout]),
-    messages => Int(messages, I), bytes => Int(message_bytes, I), persistentMessages => Int(messages_persistent, I), persistentBytes => Int(message_bytes_persistent, I)}
+    messages => Exact(X, Int(messages, I)), bytes => Int(message_bytes, I), persistentMessages => Int(messages_persistent, I), persistentBytes => Int(message_bytes_persistent, I)}
 end,
 Indexes = [{Node, rpc:call(Node, ets, info, [Tab, owner], 5000), Tab} || Node <- Up, Tabs <- [rpc:call(Node, ets, all, [], 5000)], is_list(Tabs), Tab <- Tabs, is_reference(Tab), rpc:call(Node, ets, info, [Tab, name], 5000) =:= rabbit_msg_store_ets_index],
 Largest = fun(V) -> lists:max([0 | [Size || {Node, Owner, Tab} <- Indexes, Store <- [msg_store_persistent, msg_store_transient], rpc:call(Node, rabbit_vhost_msg_store, vhost_store_pid, [V, Store], 5000) =:= Owner,
@@ -61,7 +63,7 @@ bindings => [#{vhost => V, source => B(S), destination => B(D), destination_type
 policies => Policies,
 operatorPolicies => Operator,
 links => [#{vhost => V, component => C, name => Name} || V <- Vhosts, X <- rabbit_runtime_parameters:list(V), C <- [G(component, X)], C =:= <<"shovel">> orelse C =:= <<"federation-upstream">>, Name <- [G(name, X)], binary:match(Name, <<"ts-play">>) =/= {0, 7}],
-clients => [Client(Pid, I) || {Pid, I} <- Rows(connection_created), G(type, I) =/= direct, lists:member(G(vhost, I), Vhosts)]
+clients => [Client(Pid, I) || {Pid, I} <- Rows(connection_created), G(type, I) =/= direct, G(user, I) =/= <<"ts-play-mover">>, lists:member(G(vhost, I), Vhosts)]
 }
 end,
 J = case T(fun() -> rabbit:is_running() andalso not rabbit:is_booting() end, false) of true -> Survey(); _ -> null end,`;

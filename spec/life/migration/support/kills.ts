@@ -31,7 +31,9 @@ export async function killedRun({ playbook, inventory, args = [], hosts, at, wit
   clearTimeout(timer);
   if (code === 0) return undefined;
   if (code !== null)
-    throw new Error(`${playbook} failed before it was killed:\n${stdout.slice(-4000)}${stderr}`);
+    throw new Error(
+      `${playbook} failed before it was killed:\n${stdout.match(/^.*"(error|reasons)":[{[][^\]].*/gm)?.join('\n')}${stderr}`,
+    );
   await scriptsEnded(hosts);
   return stdout.trim().split('\n').at(-1) ?? '';
 }
