@@ -66,8 +66,13 @@ export function recapTable(hosts: RecapEvent['hosts'], check: boolean, paint: Pa
   if (entries.length === 0) return '';
   const columns = recapColumns(hosts, check);
   const nameWidth = Math.max('host'.length, ...entries.map(([host]) => host.length));
-  const width = ({ key, title }: Column) =>
-    Math.max(title.length, ...entries.map(([, recap]) => String(recap[key]).length));
+  const widths = new Map(
+    columns.map(({ key, title }) => [
+      key,
+      Math.max(title.length, ...entries.map(([, recap]) => String(recap[key]).length)),
+    ]),
+  );
+  const width = ({ key }: Column) => widths.get(key) ?? 0;
   const head = columns.map((column) => column.title.padStart(width(column)));
   const rows = entries.map(([host, recap]) => {
     const cells = columns.map((column) => {
