@@ -54,7 +54,7 @@ const LOOK = `
 {ok, RE} = re:compile(P),
 Right = fun
   (rabbit_classic_queue, Exclusive, _, Ours) -> not Quorum andalso not Exclusive andalso Ours;
-  (rabbit_quorum_queue, _, Members, Ours) -> not Quorum orelse (Members >= Wanted andalso Ours);
+  (rabbit_quorum_queue, _, Members, _) -> not Quorum orelse Members >= Wanted;
   (_, _, _, _) -> true
 end,
 Applied = fun(Q) -> case amqqueue:get_policy(Q) of L when is_list(L) -> proplists:get_value(name, L, null); _ -> null end end,

@@ -186,5 +186,11 @@ describe('migrate-queues.ts on real brokers', function () {
     });
     assertNothingLost(ledger, scale);
     assert.equal(await queuesOfType('classic'), '0');
+    const converged = await succeeds('site');
+    assert.deepEqual(
+      tasksWith('changed', converged).filter((task) => !task.includes('| ha-policy |')),
+      [],
+    );
+    assert.doesNotMatch(reports(converged), /applies to it instead/);
   });
 });
