@@ -182,7 +182,9 @@ function checkPackage() {
 
 /** Excludes specs that start the whole program many times, or compile. */
 function isQuick(file) {
-  return !/\/spec\/(cli\/main|report\/html\/browser|launch|dev|docs|lab|temporal|roles\/domain\/build)\b/.test(file);
+  return !/\/spec\/(cli\/main|report\/html\/browser|launch|dev|docs|lab|temporal|roles\/domain\/build)\b/.test(
+    file,
+  );
 }
 
 /** Why this machine can't run real hosts; `undefined` when it can. */

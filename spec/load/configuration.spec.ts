@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { projectSettings } from '../../lib/load/configuration.ts';
 import { Workplace } from '../cli/command.ts';
 
 const PLAYBOOK = `import { definePlaybook } from 'ts-play';
@@ -110,5 +112,28 @@ describe('the configuration of a project', function () {
       assert.match(await run(...host, option, 'other'), /no vault password decrypts the file/, option);
     rmSync(place.path('ts-play.config.json'));
     place.write({ 'ts-play.config.ts': CONFIG });
+  });
+});
+
+describe('projectSettings', () => {
+  const place = new Workplace();
+  after(() => place.dispose());
+
+  it('reads paths from the folder of the file, but no list of hosts and no prompt', async () => {
+    const config = {
+      inventory: 'a,b',
+      privateKey: 'key',
+      journal: 'runs',
+      vaultId: ['dev@pass', 'prod@prompt'],
+    };
+    mkdirSync(place.path('sub'));
+    place.write({ 'ts-play.config.mjs': `export default ${JSON.stringify(config)};` });
+    const { inventory, privateKey = '', vaultId = [] } = await projectSettings(place.path('sub'));
+    assert.deepEqual(inventory, ['a,b']);
+    assert.equal(resolve(privateKey), place.path('key'));
+    assert.deepEqual(
+      [resolve(vaultId[0]?.slice('dev@'.length) ?? ''), vaultId[1]],
+      [place.path('pass'), 'prod@prompt'],
+    );
   });
 });

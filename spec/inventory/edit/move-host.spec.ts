@@ -44,6 +44,18 @@ all:
           d:
 `;
 
+  it('suggests the host that a misspelt name means, and takes a removed one as done', async () => {
+    const text = 'brokers:\n  hosts:\n    broker1:\nothers:\n  hosts:\n    web1:\n';
+    await assert.rejects(move(text, 'brokr1', { from: 'brokers' }), {
+      what: 'brokr1 is in neither group brokers',
+      next: /to the group brokers in the inventory; or did you mean "broker1"/,
+    });
+    await assert.rejects(move(text, 'web1', { from: 'spares', to: 'brokers' }), {
+      next: 'add it to the group brokers in the inventory',
+    });
+    assert.equal((await move(text, 'web1', { from: 'brokers' })).text, text);
+  });
+
   it("moves the host's own lines and leaves all others unchanged", async () => {
     const { text, inventory } = await move(site, 'c', { from: 'spares', to: 'brokers' });
     assert.equal(

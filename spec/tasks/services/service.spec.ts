@@ -67,6 +67,28 @@ describe('service', () => {
     assert.throws(() => changes({ enabled: false }, { UnitFileState: 'generated' }), /is generated/);
   });
 
+  it('predicts from what an earlier task would have made of the unit', () => {
+    const done = (want: Omit<ServiceWant, 'name'>): readonly Pending[] => {
+      const { title, claims, resources } = service({ name: 'web', ...want });
+      return [{ task: title, claims, resources }];
+    };
+    const stopped = { ActiveState: 'inactive', SubState: 'dead', UnitFileState: 'disabled' };
+    const masked = { ...stopped, LoadState: 'masked', UnitFileState: 'masked' };
+    assert.deepEqual(changes({ state: 'stopped' }, stopped, done(up)), [
+      'running: active (running) → stopped',
+    ]);
+    assert.deepEqual(changes(up, masked, done({ masked: false, enabled: true })), [
+      'running: inactive (dead) → started',
+    ]);
+    assert.throws(() => changes(up, {}, done({ masked: true })), /is masked/);
+  });
+
+  it('makes a mask last that ends with the next boot', () => {
+    assert.deepEqual(changes({ masked: true }, { LoadState: 'masked', UnitFileState: 'masked-runtime' }), [
+      'masked: until the next boot → true',
+    ]);
+  });
+
   it('reloads systemd for a changed or new unit file', () => {
     assert.deepEqual(changes(up, { NeedDaemonReload: 'yes' }), ['unit file: not read → read']);
     assert.deepEqual(changes(up, { ...MISSING, Install: 'yes' }), [

@@ -47,6 +47,30 @@ function commands(host: string, want: FirewallWant): readonly string[] {
 }
 
 describe('firewall', () => {
+  it('finds a service of ufw among its applications, and then in /etc/services', () => {
+    const names =
+      '== applications\n[Samba]\nports=137,138/udp|445/tcp\n== services\nhttp 80/tcp www\nbootps 67/udp\n';
+    const open = (service: string, ...rules: readonly string[]) =>
+      firewall({ service }).assess(reply(ufw(rules) + names), []).changes.length === 0;
+    assert.ok(open('www', tuple('allow', '80')));
+    assert.ok(!open('Samba', tuple('allow', '445')));
+    const samba = ['udp 137,138', 'tcp 445'].map(
+      (ports) => `allow ${ports} 0.0.0.0/0 any 0.0.0.0/0 Samba - in`,
+    );
+    assert.ok(open('Samba', ...samba));
+    assert.throws(() => open('gopher'), /gopher/);
+  });
+
+  it('does not take a rule of ufw for IPv4 as one for IPv6', () => {
+    const changes = (settings: string) =>
+      firewall({ port: 80 }).assess(
+        reply(ufw([tuple('allow', '80')], `ENABLED=yes\n${settings}\nrunning`)),
+        [],
+      ).changes;
+    assert.deepEqual(changes('IPV6=no'), []);
+    assert.equal(changes('IPV6=yes').length, 1);
+  });
+
   it('refuses invalid arguments', () => {
     const wrong: readonly (readonly [FirewallWant, RegExp])[] = [
       [{}, /needs a port/],

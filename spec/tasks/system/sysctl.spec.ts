@@ -38,6 +38,37 @@ describe('sysctl', () => {
     assert.deepEqual(task.claims, { 'sysctl vm.swappiness': '10' });
   });
 
+  it('finds the line that would win at boot', () => {
+    const boot = (line: string) =>
+      sysctl({ name: 'a.b', value: 1 })
+        .assess(reply(`running: 1\npersisted: \n/etc/sysctl.d/60-ts-play-a.b.conf:a.b=1\n${line}`), [])
+        .changes.map(({ what, from }) => `${what}: ${from}`);
+    assert.deepEqual(boot('/etc/sysctl.d/10-early.conf:a.b=2'), []);
+    assert.deepEqual(boot('/etc/sysctl.d/90-late.conf:a.b=1'), []);
+    assert.deepEqual(boot('/etc/sysctl.d/90-late.conf:a.b=2'), [
+      'value at boot: 2 (/etc/sysctl.d/90-late.conf)',
+    ]);
+    assert.deepEqual(boot('/etc/sysctl.conf:a.b=3'), ['value at boot: 3 (/etc/sysctl.conf)']);
+    assert.throws(() => boot('/etc/sysctl.d/zzz.conf:a.b=2'), /zzz\.conf sets a\.b to 2 at boot: remove/);
+  });
+
+  it('reads the file that it is given, also through a link to the main file', () => {
+    const changes = (file: string, persisted: string) =>
+      whats(
+        sysctl({ name: 'a.b', value: 1, file }).assess(reply(`running: 1\npersisted:\n${persisted}`), [])
+          .changes,
+      );
+    const linked = '/etc/sysctl.d/99-sysctl.conf';
+    assert.deepEqual(changes('/etc/sysctl.conf', '/etc/sysctl.conf:a.b=1'), []);
+    assert.deepEqual(changes(linked, 'main\n/etc/sysctl.conf:a.b=1'), []);
+    assert.deepEqual(changes(linked, '/etc/sysctl.conf:a.b=1'), ['persisted value']);
+    assert.throws(() => sysctl({ name: 'a.b', value: 1, file: linked, persist: false }), /needs no file/);
+  });
+
+  it('explains a setting that can not be read', () => {
+    assert.throws(() => range.assess(reply('running: unreadable\npersisted:'), []), /run as root/);
+  });
+
   it('claims the setting and its file', () => {
     assert.deepEqual(Object.keys(sysctl({ name: 'vm.swappiness', value: 10 }).claims), [
       'sysctl vm.swappiness',

@@ -36,6 +36,28 @@ inEveryShell('download', (box) => {
     await assert.rejects(look(box(), task), /is a directory: add the name of the file/);
   });
 
+  it('refuses a device as its target', async () => {
+    const source = { url: 'https://example.com/f' };
+    await assert.rejects(look(box(), download({ source, to: '/dev/null' })), /not a regular file/);
+  });
+
+  it('takes new content of a URL only with update, and fails if it can not ask', async () => {
+    const want = { source: { url: 'https://example.com/f' }, to: box().path('file') };
+    const serve = (text: string) =>
+      box().standIn('curl', `while [ "$1" != -o ]; do shift; done; printf ${text} >"$2"`);
+    serve('one');
+    await converge(box(), download(want));
+    serve('two');
+    await converge(box(), download({ ...want, mode: '0600' }));
+    assert.deepEqual([readFileSync(want.to, 'utf8'), statSync(want.to).mode & 0o777], ['one', 0o600]);
+    await converge(box(), download({ ...want, update: true }));
+    assert.equal(readFileSync(want.to, 'utf8'), 'two');
+    await converge(box(), download({ ...want, sha256: sha256Of('three'), update: false }));
+    assert.equal(readFileSync(want.to, 'utf8'), 'two');
+    box().standIn('curl', 'exit 6');
+    await assert.rejects(look(box(), download({ ...want, update: true })), /can't download/);
+  });
+
   it('keeps the old file if the downloaded one has another checksum', async () => {
     const to = box().path('file');
     writeFileSync(to, 'old');

@@ -19,6 +19,8 @@ describe('methods in templates', () => {
     ['words.count("a")', 2],
     ['name.find("z")', -1],
     ['name.count("0")', 1],
+    ['"{!s:3}|{:4}|".format(1, "ab")', '1  |ab  |'],
+    ['"{:f} {:%}".format(1, 0.5)', '1.000000 50.000000%'],
   ]);
 
   refuses([
@@ -29,6 +31,8 @@ describe('methods in templates', () => {
       'port.bit_length()',
       /the method "bit_length" of a number is not supported\nin \{\{ port\.bit_length\(\) \}\}$/,
     ],
+    ['"{:.2d}".format(1)', /the format ".2d" is not supported/],
+    ['"{:x}".format(1.5)', /the format "x" is not supported/],
     ['"a b".split("")', /the separator of "split" is empty/],
   ]);
 });

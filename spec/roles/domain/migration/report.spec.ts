@@ -114,6 +114,20 @@ describe('the report of a migration', () => {
       'moves with a difference exchange limit',
       { shortestPause: true },
     ],
+    ['a queue that the broker has named', { name: 'amq.gen-1' }, 'stays classic classic'],
+    ['its backlog', { name: 'amq.gen-1', ...filled(1, 1) }, 'blocks classic unmovable'],
+    ['the queue of an MQTT client', { name: 'mqtt-subscription-a' }, 'stays classic classic'],
+    [
+      'a master locator that stays on 4.3',
+      { autoDelete: true, arguments: { 'x-queue-master-locator': 'random' } },
+      'blocks classic queue_master_locator',
+      { version: '4.3.0' },
+    ],
+    [
+      'a large quorum queue, whose sizes are unknown',
+      { type: 'quorum', vhost: '/', ...filled(100_000, 100 * MIB) },
+      'moves with a difference message-size exchange',
+    ],
     ['a queue that is down', { running: false }, 'blocks down'],
     ['a stream with messages', { type: 'stream', messages: 1 }, 'blocks unmovable'],
     ['a message that is too large', filled(1, 17 * MIB), 'blocks message-size exchange'],
@@ -133,7 +147,14 @@ describe('the report of a migration', () => {
   ];
   for (const [what, given, verdict, target] of cases)
     it(`judges ${what}`, () =>
-      assert.equal(judged({ queues: [queue('q', given)] }, target).of('q'), verdict));
+      assert.equal(judged({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
+
+  it('says what a queue loses', () => {
+    const text = (given: Partial<SurveyedQueue>, version: string) =>
+      judged({ queues: [queue('q', given)] }, { version }).text;
+    assert.match(text({ arguments: { 'x-max-priority': 9 } }, '4.3.0'), /32 strict priorities/);
+    assert.match(text({ autoDelete: true, effective: { 'ha-mode': 'all' } }, '4.1.3'), /loses its mirrors/);
+  });
 
   it('suspects only the queues that can hold the large message of a virtual host', () => {
     const queues = [queue('a', filled(1000, 21 * MIB)), queue('b', filled(1000, 17 * MIB))];
@@ -237,6 +258,58 @@ describe('policies for quorum queues', () => {
   it('block where the policy of the inventory lacks what the old one had', () => {
     const own = policy('p', { 'delivery-limit': 20 }, { applyTo: 'quorum_queues' });
     assert.match(judged(survey, { policies: [own] }).blockers.join(), /message-ttl from 5 to none/);
+  });
+
+  it('leave the old policy to the queues that stay classic', () => {
+    const own = policy('p', limits, { applyTo: 'quorum_queues' });
+    assert.deepEqual(judged(survey, { policies: [own] }).policies.final, [
+      policy('p-classic', limits, { applyTo: 'classic_queues' }),
+    ]);
+    assert.deepEqual(judged({ version: '3.13.7', policies: [own] }, { policies: [own] }).policies.final, []);
+  });
+
+  it('get no second twin in a further run', () => {
+    const twin = policy('p-quorum', limits, { applyTo: 'quorum_queues' });
+    const given = { version: '3.13.7', policies: [policy('p', definition, { applyTo: 'all' }), twin] };
+    assert.deepEqual(judged(given, { way: 'in-place', version: '3.13.7' }).policies, {
+      twins: [],
+      final: [policy('p', { ...limits, 'queue-mode': 'lazy' }, { applyTo: 'all' }), twin],
+    });
+  });
+
+  it('translate the locator and the overflow', () => {
+    const old = { 'queue-master-locator': 'client-local', overflow: 'reject-publish-dlx' };
+    const { twins } = judged({ policies: [policy('p', old)] }).policies;
+    assert.deepEqual(
+      twins.map((each) => each.definition),
+      [{ 'queue-leader-locator': 'client-local', overflow: 'reject-publish' }],
+    );
+  });
+
+  it('match a new pattern of the inventory themselves', () => {
+    const verdict = (pattern: string) => {
+      const policies = [policy('own', { 'message-ttl': 1 }, { pattern })];
+      return judged({ queues: [queue('q')] }, { policies }).of('q');
+    };
+    assert.equal(verdict('^Q$'), 'moves as it is');
+    assert.equal(verdict('(?i)^Q$'), 'blocks policy');
+    assert.equal(verdict('^(?>x)'), 'blocks policy', 'only the broker could tell');
+  });
+
+  it('name a tie of priorities, and a policy that is gone', () => {
+    const tied = [policy('a', { 'message-ttl': 1 }), policy('b', { 'message-ttl': 2 })];
+    const queues = [queue('q', { matches: ['.*'], effective: { 'message-ttl': 1 } })];
+    assert.match(judged({ policies: tied, queues }).blockers.join(), /policy b would apply, or another one/);
+    assert.match(judged({ queues }).blockers.join(), /no policy would apply.*from 1 to none/);
+  });
+
+  it('apply to a stream only with keys that streams know', () => {
+    const verdict = (keys: Policy['definition']) =>
+      judged({ policies: [policy('p', keys)], queues: [queue('s', { type: 'stream', matches: ['.*'] })] }).of(
+        's',
+      );
+    assert.equal(verdict({ 'ha-mode': 'all', 'max-age': '1h', 'message-ttl': 1 }), 'moves as it is');
+    assert.equal(verdict({ 'ha-mode': 'all', 'max-age': '1h' }), 'blocks policy');
   });
 
   it('keep the limits of operator policies', () => {
