@@ -6,7 +6,20 @@ const DEFAULT = ['lint', 'types', 'core', 'site'];
 /** The tests of these parts that it leaves to `npm test -- all`. */
 export const NOT_DEFAULT = /^site\.ts on real hosts in operation /;
 const ALL = ['lint', 'types', 'package', 'api', 'coverage', 'e2e', 'life'];
-const OTHERS = ['all', 'specs', 'core', 'quick', 'node'];
+/** Specs on real hosts for other platforms and rare faults. Each boots a lab of its own, and they don't fit into the hour of CI. */
+export const RARE = [
+  'first-boot',
+  'broker-sources',
+  'rpm',
+  'inter-node-tls',
+  'proxy-health',
+  'khepri',
+  'prove',
+  'tarball',
+];
+/** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
+const GROUPS = { all: ALL, ci: ['ci', ...ALL], rare: RARE };
+const OTHERS = [...Object.keys(GROUPS), 'specs', 'core', 'quick', 'node'];
 
 /**
  * @param {readonly string[]} words
@@ -22,7 +35,7 @@ export function partsOf(words, onHosts) {
     throw new Error(
       `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}`,
     );
-  return words.length === 0 ? DEFAULT : words.flatMap((word) => (word === 'all' ? ALL : [word]));
+  return words.length === 0 ? DEFAULT : words.flatMap((word) => GROUPS[word] ?? [word]);
 }
 
 /**

@@ -1,5 +1,5 @@
 // `npm test`: sets up, lints, checks types, runs the core specs, then builds the cluster on real hosts. The last line has the
-// totals. `npm test -- all` runs everything, which takes almost an hour. Specs without hosts run in parallel, and each file
+// totals. `npm test -- all` runs everything, and `npm test -- ci` what fits into an hour. Specs without hosts run in parallel, and each file
 // shows its results when it has ended. CONTRIBUTING.md lists the parts.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +14,7 @@ import { getShells } from './get-shells.mjs';
 import { getSshd } from './get-sshd.mjs';
 import { getSudo } from './get-sudo.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
-import { isCore, NOT_DEFAULT, partsOf } from './parts.mjs';
+import { isCore, NOT_DEFAULT, partsOf, RARE } from './parts.mjs';
 import './source-maps.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
@@ -199,8 +199,10 @@ function noHosts() {
 const isOnRequest = (file) => /\/(releases|proxy-sources|selinux-policy)\.spec\.js$/.test(file);
 
 const wants = (part) => only.includes(part);
+const leftOut = wants('ci') ? RARE.filter((name) => !wants(name)) : [];
+const isUsual = (file) => !isOnRequest(file) && !leftOut.includes(nameOf(file));
 const [e2e, life] = ['e2e', 'life'].map((part) =>
-  specFiles(`spec/${part}`).filter((file) => (wants(part) && !isOnRequest(file)) || wants(nameOf(file))),
+  specFiles(`spec/${part}`).filter((file) => (wants(part) && isUsual(file)) || wants(nameOf(file))),
 );
 const node = process.execPath;
 /** A check with a program of an installed package. */
@@ -275,6 +277,7 @@ if (e2e.length + life.length > 0) {
   }
 }
 
+if (leftOut.length > 0) console.log(`\nLeft to npm test -- rare: ${leftOut.join(', ')}`);
 if (failures.length > 0) console.log(`\n${failures.map((failure) => FAILED + failure).join('\n')}`);
 const skipped = totals.skipped > 0 ? `, ${totals.skipped} skipped` : '';
 console.log(`\n${totals.passed} passed, ${totals.failed} failed${skipped}`);

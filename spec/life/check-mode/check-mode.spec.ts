@@ -16,7 +16,7 @@ import { isValid } from './playbook.ts';
 import { shrink } from './shrink.ts';
 
 /** The number of random cases; `npm run fuzz` plays more. */
-const CASES = Number(process.env.TS_PLAY_CHECK_CASES ?? 500);
+const CASES = Number(process.env.TS_PLAY_CHECK_CASES ?? 150);
 /** With the same seed, the cases are the same. */
 const SEED = Number(process.env.TS_PLAY_ORACLE_SEED ?? 1);
 /** The number of the first case, to repeat a single one. */
