@@ -25,14 +25,25 @@ export async function start(args) {
   const cachedData = readCompiled(source);
   const wrapper = `(function (exports, require, module, __filename, __dirname) { ${source.toString('latin1')}\n})`;
   const script = new Script(wrapper, { filename: path, ...(cachedData ? { cachedData } : {}) });
+  const isMissing = cachedData === undefined || script.cachedDataRejected;
+  // During a long run, V8 would drop the code of the start, which the next run needs most.
+  if (isMissing) setV8Flag('--no-flush-bytecode');
   const module = { exports: {} };
   script.runInThisContext()(module.exports, createRequire(path), module, path, dirname(path));
   const { main, hasRun } = module.exports;
   const exitCode = await main(args);
   // After a run, V8 has compiled everything that a run needs.
-  if (hasRun() && (cachedData === undefined || script.cachedDataRejected))
+  if (hasRun() && isMissing) {
+    // V8 accepts compiled code only with the flags that it was saved with.
+    setV8Flag('--flush-bytecode');
     keepCompiled(source, script.createCachedData());
+  }
   return exitCode;
+}
+
+/** @param {string} flag */
+function setV8Flag(flag) {
+  process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 }
 
 /**
