@@ -34,7 +34,9 @@ describe('npm run new', function () {
   after(() => rmSync(clone, { recursive: true, force: true }));
 
   function node(...args: readonly string[]) {
-    const env = { PATH: process.env['PATH'], HOME: process.env['HOME'] };
+    // The lease of another run on this machine must not refuse the new role's spec.
+    const lease = { TS_PLAY_APPLY_NAME: `tsn${process.pid}` };
+    const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], ...lease };
     const { status, stdout, stderr } = spawnSync(process.execPath, args, {
       cwd: clone,
       encoding: 'utf8',
