@@ -31,12 +31,20 @@ export function factVar(host: string, name: string): unknown {
   );
 }
 
-/** Getters for the facts that these variables don't override. They are not enumerable, so a copy of all reads no fact. */
-export function factGetters(host: string, vars: object): PropertyDescriptorMap {
-  const getter = (name: string) => () => {
-    const { ansible } = requireFacts(host, name);
+const HOST = Symbol('host');
+
+/** All hosts share them: getters of its own would cost each host more memory than its variables. */
+const GETTERS = FACT_VARS.map((name) => {
+  function get(this: { readonly [HOST]: string }): unknown {
+    const { ansible } = requireFacts(this[HOST], name);
     return name === 'ansible_facts' ? ansible : simplified(ansible[name.slice(PREFIX.length)]);
-  };
-  const names = FACT_VARS.filter((name) => !Object.hasOwn(vars, name));
-  return Object.fromEntries(names.map((name) => [name, { get: getter(name), configurable: true }]));
+  }
+  return [name, { get, configurable: true }] as const;
+});
+
+/** Adds getters for the facts that these variables don't override. They are not enumerable, so a copy of all reads no fact. */
+export function addFacts<T extends object>(host: string, vars: T): T {
+  for (const [name, getter] of GETTERS)
+    if (!Object.hasOwn(vars, name)) Object.defineProperty(vars, name, getter);
+  return Object.defineProperty(vars, HOST, { value: host, configurable: true });
 }

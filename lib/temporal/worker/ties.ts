@@ -4,20 +4,15 @@ import { factBook } from '../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { notified } from '../../model/handler.ts';
-import type { Play } from '../../model/play.ts';
 import type { Task } from '../../model/task.ts';
-import { isTemplatedTask } from '../../model/vars/templated-task.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
-import { offlineStep } from '../../run/prepare/steps/offline-layout.ts';
+import { offlineStep, portionsOf } from '../../run/prepare/steps/offline-layout.ts';
 import { joined, type Stage, stagesOf } from '../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../run/prepare/steps/tag-book.ts';
 import { undoPlay } from '../../run/schedule/roll-work.ts';
 import { isSecretRefusal } from '../../util/secrets/deferred-secret.ts';
 import { isController } from '../zones.ts';
-
-/** After so many hosts, heartbeats get their turn. */
-const HOSTS_AT_ONCE = 50;
 
 /** What is known about a play before any host is contacted. */
 export interface Ties {
@@ -93,11 +88,9 @@ export async function tiesOf(planned: PlannedPlay, { options, extra }: PreparedR
   for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
     const layout = await Promise.race([offlineStep(stage, planned, options).catch(() => undefined), turn()]);
     if (layout === undefined) ties.needsFacts = true;
-    const isList = stage === stages.at(-1) && stage.role === 'tasks' && isSameForAll(play.tasks);
-    for (const [at, host] of layout ? hosts.slice(0, isList ? 1 : undefined).entries() : []) {
-      if (layout) inspect(ties, stage, host, () => stage.layOut(host, layout, host.name));
-      if (at % HOSTS_AT_ONCE === HOSTS_AT_ONCE - 1) await turn();
-    }
+    else
+      for await (const some of portionsOf(stage, hosts))
+        for (const host of some) inspect(ties, stage, host, () => stage.layOut(host, layout, host.name));
   }
   return ties;
 }
@@ -122,10 +115,6 @@ function inspect(ties: Ties, stage: Stage, host: InventoryHost, layOut: () => re
     ties.isShared = true;
     ties.readsHere = true;
   }
-}
-
-function isSameForAll(tasks: Play['tasks']): boolean {
-  return typeof tasks === 'object' && !tasks.some(isTemplatedTask);
 }
 
 function hasSource(task: Task): boolean {

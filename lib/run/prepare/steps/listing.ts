@@ -48,9 +48,11 @@ async function titlesOf(
   options: RunOptions,
 ): Promise<readonly (string | null)[]> {
   try {
-    const { tasks, needsFacts } = await layOutOffline(stage, play, options);
-    const listed = tasks.flat().filter((task) => stage.selected(task) && task.type !== 'handler');
-    return [...new Set(listed.map(({ title }) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
+    const titles = new Set<string>();
+    const { needsFacts } = await layOutOffline(stage, play, options, (task) => {
+      if (stage.selected(task) && task.type !== 'handler') titles.add(task.title);
+    });
+    return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
   } catch (thrown) {
     if (stage.role !== 'tasks') return [null];
     throw new PlayError({ ...asPlayError(thrown, 'input').toTrouble(), kind: 'input' });

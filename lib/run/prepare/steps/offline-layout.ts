@@ -1,4 +1,6 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { Task } from '../../../model/task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { Running } from '../../schedule/running.ts';
@@ -7,32 +9,53 @@ import { nothingReceived } from './handoffs.ts';
 import { type Stage, stagesOf } from './stage.ts';
 import { type StepMode, stepContext } from './step-context.ts';
 
-/** The tasks that a step returns for each host if no host is contacted. */
+/** The most hosts whose tasks a check before the run holds in memory. */
+const PORTION = 50;
+
+/** The hosts whose tasks show all that a step has, some at a time. Timers and signals get their turn in between. */
+export async function* portionsOf(
+  stage: Stage,
+  all: readonly InventoryHost[],
+): AsyncIterable<readonly InventoryHost[]> {
+  const hosts = stage.isSameForAll ? all.slice(0, 1) : all;
+  for (let at = 0; at < hosts.length; at += PORTION) {
+    if (at > 0) await turn();
+    yield hosts.slice(at, at + PORTION);
+  }
+}
+
+/** How well the tasks of a step are known if no host is contacted. */
 export interface OfflineLayout {
-  readonly tasks: readonly (readonly Task[])[];
   /** True if a run has the same tasks: the step queries no facts and uses no handoffs. */
   readonly isComplete: boolean;
   /** Whether the tasks of a host are missing, because its function reads facts. */
   readonly needsFacts: boolean;
 }
 
-/** Gets the tasks of a step without contacting a host. @throws the error of the step if it needs facts */
+/**
+ * Gets the tasks of a step without contacting a host.
+ * @param onTask is called for the tasks of all hosts
+ * @throws the error of the step if it needs facts
+ */
 export async function layOutOffline(
   stage: Stage,
   play: PlannedPlay,
   options: Pick<RunOptions, 'cacheDir'>,
+  onTask: (task: Task) => void = () => {},
 ): Promise<OfflineLayout> {
-  let isComplete = true;
+  const found = { isComplete: true, needsFacts: false };
   const layout = await offlineStep(stage, play, options, () => {
-    isComplete = false;
+    found.isComplete = false;
   });
   const first = play.hosts.find((host) => stage.includes(host))?.name;
-  const attempts = play.hosts.map((host) => factBook().attempt(() => stage.layOut(host, layout, first)));
-  return {
-    tasks: attempts.map(({ value = [] }) => value),
-    isComplete: isComplete && attempts.every(({ missing }) => !missing),
-    needsFacts: attempts.some(({ value }) => value === undefined),
-  };
+  for await (const hosts of portionsOf(stage, play.hosts))
+    for (const host of hosts) {
+      const { value, missing } = factBook().attempt(() => stage.layOut(host, layout, first));
+      for (const task of value ?? []) onTask(task);
+      found.isComplete &&= !missing;
+      found.needsFacts ||= value === undefined;
+    }
+  return found;
 }
 
 /** Calls a step without contacting a host. @param onAsked is called if it asks for facts or handoffs */
@@ -43,7 +66,9 @@ export function offlineStep(
   onAsked = () => {},
 ): ReturnType<Stage['step']> {
   const included = hosts.filter((host) => stage.includes(host));
-  const own = included.map((host) => views.withVars(host, stage.vars(host)));
+  // The step of a play's own tasks asks only whether there is a host.
+  const seen = stage.role === 'tasks' && !stage.hasContext ? included.slice(0, 1) : included;
+  const own = seen.map((host) => views.withVars(host, stage.vars(host)));
   const view = {
     hosts: () => own,
     playHosts: allHosts,

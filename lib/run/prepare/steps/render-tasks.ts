@@ -68,13 +68,10 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
 }
 
 /** The variables by which Ansible describes a play and its run. */
-export function runVars(
-  { name, hosts, batches }: PlannedPlay,
-  host: InventoryHost,
-  { check = false }: RunOptions,
-): Vars {
-  const all = hosts.map((each) => each.name);
-  const batch = batches.find((each) => each.includes(host))?.map((each) => each.name) ?? all;
+export function runVars(planned: PlannedPlay, host: InventoryHost, { check = false }: RunOptions): Vars {
+  const { name } = planned;
+  const { all, batches } = namesOf(planned);
+  const batch = batches.get(host) ?? all;
   return {
     ansible_play_name: name,
     ansible_play_hosts_all: all,
@@ -83,4 +80,27 @@ export function runVars(
     play_hosts: batch,
     ansible_check_mode: check,
   };
+}
+
+interface PlayNames {
+  readonly all: readonly string[];
+  /** For each host, its batch. */
+  readonly batches: ReadonlyMap<InventoryHost, readonly string[]>;
+}
+
+const playNames = new WeakMap<PlannedPlay, PlayNames>();
+
+/** Once for a play: for each host, the time would grow with the square of the hosts. */
+function namesOf(planned: PlannedPlay): PlayNames {
+  const names = playNames.get(planned) ?? {
+    all: planned.hosts.map(({ name }) => name),
+    batches: new Map(
+      planned.batches.flatMap((batch) => {
+        const own = batch.map(({ name }) => name);
+        return batch.map((host) => [host, own] as const);
+      }),
+    ),
+  };
+  playNames.set(planned, names);
+  return names;
 }

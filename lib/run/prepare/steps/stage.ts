@@ -7,6 +7,7 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
+import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
@@ -25,6 +26,8 @@ export interface Stage {
   readonly last: boolean;
   /** Whether the step looks at the hosts before it returns their tasks. */
   readonly hasContext: boolean;
+  /** Whether the tasks of its first host include those of all others. */
+  readonly isSameForAll?: boolean;
   /** Whether its role applies to the host. The other hosts have no tasks. */
   includes(host: InventoryHost): boolean;
   vars(host: InventoryHost): CheckedVars;
@@ -84,6 +87,7 @@ export function stagesOf(
     vars: (host) => taskVars(play, host, extra),
     step: () => layout,
     hasContext: false,
+    isSameForAll: typeof tasks !== 'function' && !tasks.some(isTemplatedTask),
     selected: tags.selectedBy(play.tags ?? []),
   });
   return [...stages, own];

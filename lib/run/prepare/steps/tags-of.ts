@@ -15,10 +15,8 @@ export async function tagsOf(playbook: Playbook, inventory: Inventory): Promise<
   const tags = new TagBook();
   addDeclaredTags(playbook, tags);
   for (const planned of planOf(playbook, inventory)) {
-    for (const stage of stagesOf(planned, { options: { inventory }, extra: noExtraVars, tags })) {
-      const layout = await layOutOffline(stage, planned, {}).catch(() => undefined);
-      for (const task of layout?.tasks.flat() ?? []) stage.selected(task);
-    }
+    for (const stage of stagesOf(planned, { options: { inventory }, extra: noExtraVars, tags }))
+      await layOutOffline(stage, planned, {}, stage.selected).catch(() => {});
   }
   return tags.known;
 }

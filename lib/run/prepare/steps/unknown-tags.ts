@@ -27,9 +27,8 @@ export async function refuseUnknownTags(
   if (playbook.plays.some((play) => !left.has(play) && canAddTags(play))) return;
   for (const each of planned) {
     for (const stage of stagesOf(each, { options, extra, tags })) {
-      const layout = await layOutOffline(stage, each, options).catch(() => undefined);
+      const layout = await layOutOffline(stage, each, options, stage.selected).catch(() => undefined);
       if (!layout?.isComplete) return;
-      for (const task of layout.tasks.flat()) stage.selected(task);
     }
   }
   const mistakes = new Mistakes();

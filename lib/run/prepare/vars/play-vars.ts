@@ -1,5 +1,5 @@
 import { requireFacts } from '../../../inventory/facts/book.ts';
-import { factGetters } from '../../../inventory/facts/variables.ts';
+import { addFacts } from '../../../inventory/facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
@@ -20,10 +20,7 @@ export function taskVars(
   host: InventoryHost,
   extra: ExtraVars,
 ): Vars | CheckedVars {
-  if (schema === undefined) {
-    const vars = overlay(allVars(host, extra), {});
-    return Object.defineProperties(vars, factGetters(host.name, vars));
-  }
+  if (schema === undefined) return addFacts(host.name, overlay(allVars(host, extra), {}));
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
   return roleVars({ ...use, validate: () => {} }, host, extra);
 }

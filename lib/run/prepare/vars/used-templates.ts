@@ -12,7 +12,7 @@ import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { layOutEarly, taskSlips } from '../slips/task-slips.ts';
-import { offlineStep } from '../steps/offline-layout.ts';
+import { offlineStep, portionsOf } from '../steps/offline-layout.ts';
 import { type Stage, stagesOf } from '../steps/stage.ts';
 import { TagBook } from '../steps/tag-book.ts';
 import { taskVars } from './play-vars.ts';
@@ -35,7 +35,9 @@ export async function refuseUsedTemplates(
   const mistakes = new Mistakes();
   for (const planned of plays) {
     const { play } = planned;
-    const hosts = planned.hosts.filter((host) => mistakes.attempt(() => taskVars(play, host, extra)));
+    const hosts = planned.hosts.filter(
+      (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, extra)),
+    );
     const expected = new Set(
       planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),
     );
@@ -50,15 +52,17 @@ export async function refuseUsedTemplates(
       ]);
       if (layout === undefined) continue;
       const first = hosts.find((host) => stage.includes(host))?.name;
-      const tasks = new Map<string, readonly Task[]>();
-      for (const host of hosts) {
-        const missing = mistakes.attempt(() =>
-          missingFacts(stage, () => tasks.set(host.name, layOutEarly({ stage, layout, first }, host))),
-        );
-        if (missing?.has(host.name) && !undoing.includes(stage)) expected.add(host.name);
+      for await (const some of portionsOf(stage, hosts)) {
+        const tasks = new Map<string, readonly Task[]>();
+        for (const host of some) {
+          const missing = mistakes.attempt(() =>
+            missingFacts(stage, () => tasks.set(host.name, layOutEarly({ stage, layout, first }, host))),
+          );
+          if (missing?.has(host.name) && !undoing.includes(stage)) expected.add(host.name);
+        }
+        for (const error of (await taskSlips({ stage, layout, hosts: some, first, tasks }, warn)).values())
+          mistakes.add(error);
       }
-      for (const error of (await taskSlips({ stage, layout, hosts, first, tasks }, warn)).values())
-        mistakes.add(error);
     }
   }
   mistakes.refuse();
