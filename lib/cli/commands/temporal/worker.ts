@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { Command } from 'commander';
 import { EXIT } from '../../../model/results/exit-code.ts';
 import { runWorker } from '../../../temporal/worker/serve.ts';
@@ -31,6 +32,8 @@ export function workerCommand(_: CommandContext): Command {
           next: 'give it a file: --vault-password-file FILE',
         });
       await openVault(vault);
+      // By default, V8 lets garbage grow to three times the inventory and all else that a worker keeps.
+      setFlagsFromString('--heap-growing-percent=50');
       const stop = new AbortController();
       for (const name of ['SIGINT', 'SIGTERM'])
         process.on(name, () => {
