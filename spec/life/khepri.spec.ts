@@ -3,6 +3,14 @@ import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { ADMIN_CURL, BROKERS, type ClusterStatus, rabbit } from '../e2e/support/cluster.ts';
 import { lab, on, play, site, troubles } from '../e2e/support/lab.ts';
+import { SMALL } from './migration/support/model.ts';
+import {
+  assertNothingLost,
+  createVhosts,
+  queuesOfType,
+  summary,
+  underWorkload,
+} from './migration/support/workload.ts';
 
 const run = (name: string, args: readonly string[] = []) =>
   play(join(packageRoot, 'playbooks', `${name}.ts`), args);
@@ -28,6 +36,21 @@ describe('a cluster on Khepri, on real hosts', function () {
       await on('hadoop001', 'rabbitmqctl -q enable_feature_flag --experimental khepri_db');
   });
   after(() => lab('down'));
+
+  it('replaces classic queues in place, and loses no message', async () => {
+    const scale = { ...SMALL, vhosts: ['shop'] };
+    await createVhosts('hadoop001', scale);
+    const ledger = await underWorkload({ ...scale, hostname: '192.0.2.13', port: 5672 }, async () => {
+      assert.notEqual(await queuesOfType('hadoop001', 'classic'), '0');
+      const migrated = await run('migrate-queues', ['--vhost', 'shop']);
+      assert.equal(migrated.code, 0, troubles(migrated));
+    });
+    console.log(`      ${summary(ledger)}`);
+    assertNothingLost(ledger, scale);
+    assert.deepEqual(ledger.reordered, []);
+    assert.equal(await queuesOfType('hadoop001', 'classic'), '0');
+    await on('hadoop001', 'rabbitmqctl -q delete_vhost shop');
+  });
 
   it('reports a node that comes back after it was forgotten, and joins it again when told to', async () => {
     await api(`queues/%2F/kept -X PUT -d '{"durable":true,"arguments":{"x-queue-type":"quorum"}}'`);

@@ -8,10 +8,12 @@ import { backends, FRONT_PORT, PROXIES, VIP } from '../../e2e/support/cluster.ts
 import { INVENTORY, lab, on, type Played, play, tasksWith, troubles } from '../../e2e/support/lab.ts';
 import { killedRun } from './support/kills.ts';
 import type { Ledger, Scale } from './support/model.ts';
+import { playbooksOn, reports } from './support/playbooks.ts';
 import {
   assertNothingLost,
   createVhosts,
   inBroker,
+  queuesOfType,
   RUNS,
   SCALE,
   summary,
@@ -19,6 +21,8 @@ import {
 } from './support/workload.ts';
 
 const IS_LARGE = process.env.TS_PLAY_MIGRATION_RUNS !== undefined;
+/** The release of Debian on the new hosts: trixie has RabbitMQ 4.0, and forky 4.3. */
+const IMAGE = process.env.TS_PLAY_MIGRATION_IMAGE ?? 'trixie';
 const hostsFrom = (first: number, count: number) =>
   Array.from({ length: count }, (_, index) => `hadoop00${first + index}`);
 const BLUE = hostsFrom(1, IS_LARGE ? 3 : 2);
@@ -26,13 +30,6 @@ const GREEN = hostsFrom(BLUE.length + 1, IS_LARGE ? 3 : 1);
 const [OLD = '', NEW = ''] = [BLUE[0], GREEN[0]];
 const FRONT = { hostname: VIP, port: FRONT_PORT };
 
-const reports = ({ events }: Played) =>
-  events.flatMap((each) => (each.type === 'report' ? each.text : [])).join('\n');
-const classicQueues = (host: string) =>
-  inBroker(
-    host,
-    'length([Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_classic_queue]).',
-  );
 const declare = (name: string, args = '') =>
   inBroker(
     OLD,
@@ -59,21 +56,14 @@ function described(): string {
   return stringify({ all: { ...all, children } });
 }
 
-describe('blue-green.ts from RabbitMQ 3.10 to 4.0', function () {
+describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
   this.timeout('30m');
   this.bail(true);
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-blue-green-'));
   const inventory = join(folder, 'inventory.yml');
   const kill = { playbook: 'blue-green', inventory, hosts: [...BLUE, ...GREEN] };
-  const run = (playbook: string, ...args: readonly string[]) =>
-    play(join(packageRoot, 'playbooks', `${playbook}.ts`), args, { inventory });
-
-  async function succeeds(playbook: string, ...args: readonly string[]): Promise<Played> {
-    const played = await run(playbook, ...args);
-    assert.equal(played.code, 0, troubles(played));
-    return played;
-  }
+  const { run, succeeds } = playbooksOn(inventory);
 
   /** The old cluster has the clients again, and the new one is empty. */
   async function beginAgain(scale: Scale): Promise<void> {
@@ -100,7 +90,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.0', function () {
   before(async () => {
     await lab('down');
     await lab('up', '--hosts', String(BLUE.length));
-    await lab('up', '--hosts', String(BLUE.length + GREEN.length), '--image', 'trixie');
+    await lab('up', '--hosts', String(BLUE.length + GREEN.length), '--image', IMAGE);
     writeFileSync(inventory, described());
     await succeeds('site');
     await createVhosts(OLD, SCALE);
@@ -108,6 +98,12 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.0', function () {
   after(async () => {
     rmSync(folder, { recursive: true, force: true });
     await lab('down');
+  });
+
+  it('is what migrate-queues.ts points to on this version', async () => {
+    const refused = await run('migrate-queues');
+    assert.match(troubles(refused), /RabbitMQ 3\.10\.\d+ can't migrate in place.*blue-green\.ts/);
+    assert.deepEqual(tasksWith('changed', refused), []);
   });
 
   it('changes nothing while a blocker is not accepted, and nothing with --check', async () => {
@@ -146,8 +142,8 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.0', function () {
   });
 
   it('leaves quorum queues with their policies, and nothing to do for itself and for site.ts', async () => {
-    assert.equal(await classicQueues(NEW), '0');
-    assert.notEqual(await classicQueues(OLD), '0');
+    assert.equal(await queuesOfType(NEW, 'classic'), '0');
+    assert.notEqual(await queuesOfType(OLD, 'classic'), '0');
     const queues = await on(NEW, 'rabbitmqctl -q list_queues name effective_policy_definition');
     assert.match(queues, /^declared\t.*message-ttl.*60000/m);
     assert.match(queues, /^work\.0\t.*max-length.*1000000/m);

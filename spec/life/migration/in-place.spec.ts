@@ -3,16 +3,17 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { packageRoot } from '../../../lib/util/package.ts';
 import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts';
-import { INVENTORY, lab, on, type Played, play, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
+import { INVENTORY, lab, on, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
 import { killedRun } from './support/kills.ts';
 import { LARGE, type Ledger } from './support/model.ts';
+import { playbooksOn, reports } from './support/playbooks.ts';
 import {
   assertNothingLost,
   createVhosts,
   inBroker,
+  queuesOfType,
   RUNS,
   SCALE,
   summary,
@@ -22,14 +23,6 @@ import {
 const [FIRST] = BROKERS;
 const [OLD, NEW] = ['3.13.7', '4.1.3'];
 const WORKLOAD = { ...SCALE, hostname: '192.0.2.13', port: 5672 };
-
-const reports = ({ events }: Played) =>
-  events.flatMap((each) => (each.type === 'report' ? each.text : [])).join('\n');
-const queuesOfType = (type: string) =>
-  inBroker(
-    FIRST,
-    `length([Q || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_${type}_queue]).`,
-  );
 
 /** While one virtual host was closed, the others confirmed messages. */
 function assertOthersWorked({ traffic }: Ledger): void {
@@ -48,14 +41,7 @@ describe('migrate-queues.ts on real brokers', function () {
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-in-place-'));
   const inventory = join(folder, 'inventory.yml');
-  const run = (playbook: string, ...args: readonly string[]) =>
-    play(join(packageRoot, 'playbooks', `${playbook}.ts`), args, { inventory });
-
-  async function succeeds(playbook: string, ...args: readonly string[]): Promise<Played> {
-    const played = await run(playbook, ...args);
-    assert.equal(played.code, 0, troubles(played));
-    return played;
-  }
+  const { run, succeeds } = playbooksOn(inventory);
 
   /** The lab's brokers without proxies, with a queue and a policy that a migration outdates. */
   async function describeCluster(version: string): Promise<void> {
@@ -98,7 +84,7 @@ describe('migrate-queues.ts on real brokers', function () {
       reports(await succeeds('migrate-queues', '--check', '--accept', 'urgent')),
       /estimated pause/,
     );
-    assert.equal(await queuesOfType('quorum'), '0');
+    assert.equal(await queuesOfType(FIRST, 'quorum'), '0');
   });
 
   const args = ['--accept', 'urgent'];
@@ -130,7 +116,7 @@ describe('migrate-queues.ts on real brokers', function () {
       assertNothingLost(ledger, SCALE);
       assert.deepEqual(ledger.reordered, []);
       assertOthersWorked(ledger);
-      assert.equal(await queuesOfType('classic'), '0');
+      assert.equal(await queuesOfType(FIRST, 'classic'), '0');
       assert.equal(await inBroker(FIRST, 'length(rabbit_vhost:list_names()).'), String(SCALE.vhosts.length));
     });
   }
@@ -170,22 +156,27 @@ describe('migrate-queues.ts on real brokers', function () {
         await succeeds('migrate-queues');
       });
       assertNothingLost(ledger, scale);
-      assert.equal(await queuesOfType('classic'), '0');
+      assert.equal(await queuesOfType(FIRST, 'classic'), '0');
     });
   }
 
   it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
     await describeCluster(NEW);
-    await succeeds('upgrade-rolling');
+    if (SCALE === LARGE) {
+      const full = { ...WORKLOAD, withoutTtl: true };
+      const ledger = await underWorkload(full, async () => void (await succeeds('upgrade-rolling')));
+      console.log(`      ${summary(ledger)}`);
+      assertNothingLost(ledger, full);
+    } else await succeeds('upgrade-rolling');
     assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
     const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
     await createVhosts(FIRST, scale);
     const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
-      assert.notEqual(await queuesOfType('classic'), '0');
+      assert.notEqual(await queuesOfType(FIRST, 'classic'), '0');
       await succeeds('migrate-queues');
     });
     assertNothingLost(ledger, scale);
-    assert.equal(await queuesOfType('classic'), '0');
+    assert.equal(await queuesOfType(FIRST, 'classic'), '0');
     const converged = await succeeds('site');
     assert.deepEqual(
       tasksWith('changed', converged).filter((task) => !task.includes('| ha-policy |')),

@@ -19,6 +19,12 @@ export async function inBroker(host: string, erlang: string): Promise<string> {
   return value;
 }
 
+/** How many queues of a type the cluster of a host has. */
+export function queuesOfType(host: string, type: 'classic' | 'quorum'): Promise<string> {
+  const isOfType = `amqqueue:get_type(Q) =:= rabbit_${type}_queue`;
+  return inBroker(host, `length([Q || Q <- rabbit_amqqueue:list(), ${isOfType}]).`);
+}
+
 /**
  * Creates the virtual hosts, for the user admin. Before 4.0 all their queues have mirrors, and one policy also has a dead-letter
  * exchange and a limit. `/` keeps the policy of site.ts.
