@@ -159,6 +159,7 @@ export class HostChanges {
    */
   async outlast(found: readonly Underway[], { signal }: BatchOptions = {}): Promise<boolean> {
     const { patience, onWait } = this.#options;
+    if (found.length === 0) return sleep(Math.random() * JITTER_MS, true);
     const waits = patience !== 'refuse';
     if (!waits && found.some(({ task }) => task !== undefined)) return false;
     const isLost = found.every(({ isAbandoned }) => isAbandoned);

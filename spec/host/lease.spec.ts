@@ -97,6 +97,11 @@ describe('the lease of a run on a host', () => {
     assert.ok(existsSync(file('second')));
   });
 
+  it('does not say that it waits if the other run has ended meanwhile', async () => {
+    assert.equal(await start('two.ts', { patience: 'wait' }).outlast([]), true);
+    assert.deepEqual(waits, []);
+  });
+
   async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
     for (let tries = 0; !(await holds()); tries += 1) {
       assert.ok(tries < 1000, `timed out: ${holds}`);

@@ -125,6 +125,7 @@ export const defineAlive = sh`alive() {
  * Defines the shell function `underway`: it sets `$all` to one line for each apply and each lease on the host, except the
  * shell's own, and `$locks` to the processes that hold locks. It starts only one program. An apply or a lease is abandoned if
  * its run has lost the host. The lease of an earlier release, which names its log, is then over. Containers are other hosts.
+ * A process that has just been reaped has the group -1.
  */
 export function defineUnderway(): Script {
   const name = applyName();
@@ -147,6 +148,7 @@ underway() {
     read -r stat <"$at/stat" || continue
     stat=\${stat##*) }; set -- $stat
     group=$3 was=
+    case $group in -*) continue ;; esac
     log=\${line#*'"log":"'}; log=\${log%%'"'*}
     if own "$log" && [ -f "$log/shell" ] && read -r was <"$log/shell"; then
       chain "\${was%% *}"; [ "\${chain% }" = "\${was% }" ] || abandoned=1
