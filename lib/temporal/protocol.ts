@@ -117,6 +117,8 @@ export interface SliceWork {
   readonly hosts: readonly string[];
   readonly steps?: readonly [number, number] | undefined;
   readonly mayFail?: number | undefined;
+  /** Whether another slice has the first host of the play. */
+  readonly isRest?: boolean;
 }
 
 /** The plays of a {@link Span}, on all their hosts. */

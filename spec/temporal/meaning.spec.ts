@@ -115,6 +115,16 @@ describe('a run through workers', function () {
     assert.match(fleet().server.command('workflow', 'list', '--output', 'json'), /CONTINUED_AS_NEW/);
   });
 
+  it('shows a task with once that the tags exclude for only one host', async () => {
+    const play = { hosts: 'up', serial: 4, tasks: [item('once'), item('tagged')] };
+    const { same, unsliced } = await compare(fixed([play], { tags: ['some'] }));
+    assert.deepEqual(
+      same.tasks.filter((task) => task.includes('skipped')).map(([host]) => host),
+      ['h1'],
+    );
+    assert.deepEqual(unsliced, []);
+  });
+
   it('changes no host if more than maxFailed are unreachable, and starts no slice after too many failures', async () => {
     const absent = await compare(fixed([{ hosts: 'all', maxFailed: 0, tasks: [item('log')] }]));
     assert.deepEqual(absent.same.log, []);

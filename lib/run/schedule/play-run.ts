@@ -38,6 +38,8 @@ const AHEAD_SECONDS = 2;
 export interface BatchOptions {
   /** True for all batches but the first: tasks with `once` have already run. */
   readonly later?: boolean;
+  /** Whether the first host of the play runs elsewhere. It shows the tasks with `once` that the tags exclude. */
+  readonly isRest?: boolean | undefined;
   /** How many hosts may fail. If there are more, no further step starts. */
   readonly mayFail?: number | undefined;
   /** Only the steps from the first index to before the second. The earlier ones have run elsewhere. */
@@ -61,6 +63,7 @@ export class PlayRun {
   readonly #made: MadeChanges;
   readonly #facts: PlayFacts;
   readonly #later: boolean;
+  readonly #isRest: boolean;
   readonly #mayFail: number;
   readonly #steps: BatchOptions['steps'];
   readonly #omits: ReturnType<Omissions['forBatch']>;
@@ -71,12 +74,13 @@ export class PlayRun {
     play: PlannedPlay,
     hosts: readonly InventoryHost[],
     running: Running,
-    { later = false, mayFail = Number.POSITIVE_INFINITY, steps }: BatchOptions = {},
+    { later = false, isRest = false, mayFail = Number.POSITIVE_INFINITY, steps }: BatchOptions = {},
   ) {
     this.#play = play;
     this.#running = running;
     this.#omits = running.omissions.forBatch(play);
     this.#later = later;
+    this.#isRest = isRest;
     this.#mayFail = mayFail;
     this.#steps = steps;
     const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
@@ -217,10 +221,11 @@ export class PlayRun {
       const layout = await orAborted(this.#facts.step(stage, this.#context(stage, shells)), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.#first(stage);
-      await this.#hosts.onAll(
-        async (host) =>
-          void tasks.set(host.name, await this.#facts.settle(() => stage.layOut(host, layout, first))),
-      );
+      const isOwn = (task: Task) => !task.options.once || stage.selected(task);
+      await this.#hosts.onAll(async (host) => {
+        const all = await this.#facts.settle(() => stage.layOut(host, layout, first));
+        tasks.set(host.name, this.#isRest ? all.filter(isOwn) : all);
+      });
       const call = {
         stage,
         layout,

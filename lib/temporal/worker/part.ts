@@ -95,11 +95,11 @@ export async function runPart(
 }
 
 async function runSlice(plays: readonly PlannedPlay[], work: SliceWork, running: Running): Promise<Found> {
-  const { kind, steps, mayFail } = work;
+  const { kind, steps, mayFail, isRest } = work;
   const planned = plays[work.play];
   if (planned === undefined) throw new RangeError(`no play ${work.play}`);
   const hosts = among(planned, new Set(work.hosts));
-  const playRun = new PlayRun(planned, hosts, running, { steps, mayFail });
+  const playRun = new PlayRun(planned, hosts, running, { steps, mayFail, isRest });
   if (kind === 'steps') return { failed: await playRun.run(), unfinished: playRun.unfinished };
   const undo = undoRun(planned, hosts, running);
   if (kind === 'undo') return { failed: await undo.run() };

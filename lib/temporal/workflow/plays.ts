@@ -93,7 +93,7 @@ function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host
     gates: async () => true,
     // Asked directly after the batch in which the host has failed.
     wasReached: () => hasReached,
-    async batch(hosts, { mayFail }) {
+    async batch(hosts, { mayFail, later }) {
       const failed = new Set<string>();
       const ordered = (names: ReadonlySet<string>) =>
         hosts.flatMap(({ name }) => (names.has(name) ? name : []));
@@ -102,7 +102,7 @@ function rollWork(waves: Waves, index: number, play: PlayOutline): RollWork<Host
       const ranges = isOne ? [undefined] : stepRanges(play, mayFail !== undefined);
       hasReached = false;
       for (const [at, steps] of ranges.entries()) {
-        const jobs = slices(waves, left(), { kind: 'steps', play: index, steps });
+        const jobs = slices(waves, left(), { kind: 'steps', play: index, steps, isRest: later });
         // As in a local run, all hosts are connected, however many are unreachable.
         const isLimited = mayFail !== undefined && steps?.[1] !== 0;
         const result = await waves.run(play.name, jobs, isLimited ? mayFail - failed.size : undefined);
@@ -147,7 +147,8 @@ function slices(
     if (names === undefined || names.length >= size) {
       names = [];
       open.set(queue, names);
-      jobs.push({ queue, hosts: names, work: { ...work, hosts: names } });
+      const isRest = work.isRest === true || jobs.length > 0;
+      jobs.push({ queue, hosts: names, work: { ...work, hosts: names, isRest } });
     }
     names.push(name);
   }
