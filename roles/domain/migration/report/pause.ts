@@ -1,7 +1,7 @@
 import { type Pause, type PlannedQueue, sum, type Target } from './model.ts';
 
-/** Seconds, as on the lab of docs/measurements.md. */
-const COST = { switch: 3, queue: 0.2, filledQueue: 0.15, message: 1 / 3000, byte: 1 / 20e6 };
+/** Seconds, as on the idle lab of docs/measurements.md. */
+const COST = { switch: 1, queue: 0.03, filledQueue: 0.04, message: 1 / 5000, byte: 1 / 20e6 };
 
 /** Estimates the pause: one for all clients, or in place one for each virtual host, whose messages move twice. */
 export function pausesOf(queues: readonly PlannedQueue[], { way, shortestPause }: Target): readonly Pause[] {

@@ -71,8 +71,8 @@ export function queueRemarks(
 /** Nothing uses a queue during the pause, so one with an expiry may be deleted with its messages. */
 export function expiryRemarks({ queue }: PlannedQueue, seconds: number): readonly Remark[] {
   const expires = settingOf(queue, 'expires');
-  // Twice the estimate, which is rough.
-  if (typeof expires !== 'number' || expires > seconds * 2000 || queue.exclusive || queue.autoDelete)
+  // Busy hosts can take six times the estimate.
+  if (typeof expires !== 'number' || expires > seconds * 6000 || queue.exclusive || queue.autoDelete)
     return [];
   const reason = `it expires after ${expires / 1000} s without use, which may happen during the pause, with its messages`;
   return [blocker('expires', reason, 'raise its expiry, or let consumers reduce the backlog')];

@@ -8,21 +8,9 @@ import type {
   SurveyedQueue,
 } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { queue } from './surveyed.ts';
 
 const MIB = 1024 * 1024;
-const queue = (name: string, more: Partial<SurveyedQueue> = {}): SurveyedQueue => ({
-  ...{ vhost: '/', name, type: 'classic', durable: true, autoDelete: false, exclusive: false, running: true },
-  ...{
-    arguments: {},
-    effective: {},
-    matches: [],
-    messages: 0,
-    bytes: 0,
-    persistentMessages: 0,
-    persistentBytes: 0,
-  },
-  ...more,
-});
 const filled = (messages: number, bytes: number) => ({
   messages,
   bytes,
@@ -215,6 +203,16 @@ describe('the report of a migration', () => {
     assert.ok(seconds(100_000) > seconds(0));
     assert.equal(seconds(100_000, true), seconds(0));
   });
+
+  for (const [way, count, measured] of [
+    ['blue-green', 200, 28],
+    ['in-place', 67, 19],
+  ] as const)
+    it(`estimates a little more than the measured ${measured} s of ${way}`, () => {
+      const queues = Array.from({ length: count }, (_, at) => queue(`q${at}`, filled(500, 100_000)));
+      const seconds = judged({ queues }, { way }).pauses[0]?.seconds ?? 0;
+      assert.ok(seconds >= measured && seconds < measured * 1.3, String(seconds));
+    });
 });
 
 describe('policies for quorum queues', () => {

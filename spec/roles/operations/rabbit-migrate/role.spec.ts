@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import type { GateContext, NoVars, Reply, Report, RoleHost, Task } from '../../../../lib/index.ts';
-import type { Survey, SurveyedQueue } from '../../../../roles/domain/migration/report/survey.ts';
+import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { canMigrate } from '../../../../roles/operations/rabbit-migrate/gates.ts';
 import { migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
 import { jobOf } from '../../domain/migration/job-data.ts';
+import { queue } from '../../domain/migration/surveyed.ts';
 import { answer, context, down, known, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
 
@@ -16,19 +17,6 @@ const brokers = (a: string, b = a) => ({
 });
 const hosts: readonly RoleHost<NoVars>[] = ['a', 'b'].map((name) => ({ ...known(name, name), vars: {} }));
 
-const queue = (vhost: string, name: string, more: Partial<SurveyedQueue> = {}): SurveyedQueue => ({
-  ...{ vhost, name, type: 'classic', durable: true, autoDelete: false, exclusive: false, running: true },
-  ...{
-    arguments: {},
-    effective: {},
-    matches: [],
-    messages: 0,
-    bytes: 0,
-    persistentMessages: 0,
-    persistentBytes: 0,
-  },
-  ...more,
-});
 const mirrors = {
   name: 'ha',
   pattern: '^x',
@@ -41,10 +29,10 @@ const survey: Survey = {
   ...{ exchanges: [], bindings: [], links: [], clients: [] },
   vhosts: ['shop', '/', 'idle', 'done'].map((name) => ({ name, largest: 0 })),
   queues: [
-    queue('/', 'orders', { arguments: { 'x-queue-mode': 'lazy' } }),
-    queue('/', 'replies', { exclusive: true }),
-    queue('shop', 'carts'),
-    queue('done', 'ready', { type: 'quorum' }),
+    queue('orders', { arguments: { 'x-queue-mode': 'lazy' } }),
+    queue('replies', { exclusive: true }),
+    queue('carts', { vhost: 'shop' }),
+    queue('ready', { vhost: 'done', type: 'quorum' }),
   ],
   policies: [{ ...mirrors, vhost: 'idle' }],
   operatorPolicies: [{ ...mirrors, vhost: 'shop' }],
