@@ -62,6 +62,18 @@ describe('migrate-queues.ts on real brokers', function () {
     writeFileSync(inventory, stringify({ all: { ...all, children: { brokers, proxies: {} } } }));
   }
 
+  /** Without this policy, a broker that restarts can lose the messages that pika rejects. */
+  async function upgradeWithClients(): Promise<void> {
+    const policy = `'{"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}'`;
+    for (const vhost of SCALE.vhosts)
+      await on(FIRST, `rabbitmqctl -q set_policy -p '${vhost}' --priority 20 safe '^jobs$' ${policy}`);
+    const workload = { ...WORKLOAD, withoutTtl: true };
+    const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
+    console.log(`      ${summary(ledger)}`);
+    assertNothingLost(ledger, workload);
+    for (const vhost of SCALE.vhosts) await on(FIRST, `rabbitmqctl -q clear_policy -p '${vhost}' safe`);
+  }
+
   before(async () => {
     await freshLab();
     await Promise.all([onlyErlang('26.2.5', BROKERS, folder), describeCluster(OLD)]);
@@ -162,12 +174,7 @@ describe('migrate-queues.ts on real brokers', function () {
 
   it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
     await describeCluster(NEW);
-    if (SCALE === LARGE) {
-      const full = { ...WORKLOAD, withoutTtl: true };
-      const ledger = await underWorkload(full, async () => void (await succeeds('upgrade-rolling')));
-      console.log(`      ${summary(ledger)}`);
-      assertNothingLost(ledger, full);
-    } else await succeeds('upgrade-rolling');
+    await (SCALE === LARGE ? upgradeWithClients() : succeeds('upgrade-rolling'));
     assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
     const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
     await createVhosts(FIRST, scale);
