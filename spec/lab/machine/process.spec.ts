@@ -9,6 +9,7 @@ import {
   killNow,
   parseRecord,
   parseStat,
+  until,
 } from '../../../lib/lab/machine/process.ts';
 
 describe('lab processes', () => {
@@ -18,6 +19,9 @@ describe('lab processes', () => {
     child = spawn('sleep', ['61.25']);
     await once(child, 'spawn');
     pid = child.pid ?? 0;
+    // The event can come before the kernel has set the arguments.
+    const hasArguments = async () => (await readFile(`/proc/${pid}/cmdline`, 'utf8')).includes('61.25');
+    await until(hasArguments, 30, 'the start of sleep');
   });
   afterEach(() => child.kill('SIGKILL'));
 
