@@ -96,7 +96,7 @@ export function batchLine(
   batch: Script,
   { limitSeconds, record, log, isFirst, needs, users = [], password }: LineOptions,
 ): Script {
-  const shell = record ? recordedShell(record, mark, log) : sh`/bin/sh -c 'eval "$(cat)"'`;
+  const shell = record ? recordedShell(record, mark, log, isFirst) : sh`/bin/sh -c 'eval "$(cat)"'`;
   const end =
     log === undefined
       ? sh``

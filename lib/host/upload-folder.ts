@@ -1,4 +1,4 @@
-// The name of a folder has the process id and the start time of its shell. So a later run can tell that it is unused, and remove
+// The name of a folder has the process id and the start time of its run's lease. So a later run can tell that it is unused, and remove
 // it.
 import { randomBytes } from 'node:crypto';
 import { type Upload, uploadedPath } from '../model/task.ts';

@@ -8,14 +8,14 @@ export function pathIn(folder: string, { sha256 }: Upload): string {
   return `${folder}/ts-play-${sha256}`;
 }
 
-/** Defines the shell function `since`: it prints the start time of a process, in clock ticks since boot. */
+/** Defines the shell function `since`: it prints the start time of a process, in clock ticks since boot. A zombie has none. */
 function defineSince(): Script {
-  return sh`since() { { read -r stat <"/proc/$1/stat" && stat=\${stat##*) } && set -- $stat && printf %s "\${20}"; } 2>/dev/null; }`;
+  return sh`since() { { read -r stat <"/proc/$1/stat" && stat=\${stat##*) } && set -- $stat && [ "$1" != Z ] && printf %s "\${20}"; } 2>/dev/null; }`;
 }
 
 /**
  * Creates a folder for the uploads of one apply, and prints its path. The name has the process id and the start time of the
- * run's shell, `$owner`, and the id of the run. Other runs remove a folder whose shell has ended. The run itself keeps it: it
+ * run's lease, `$owner`, and the id of the run. Other runs remove a folder whose lease has ended. The run itself keeps it: it
  * may have connected again.
  * @param isForOther also prints the path of a folder in it, for {@link offerScript}
  */

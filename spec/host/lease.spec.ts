@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -13,7 +13,7 @@ import { HostSession } from '../../lib/host/session.ts';
 import { action, parseInventory, run, secret } from '../../lib/index.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { quote, type Script, sh } from '../../lib/util/sh.ts';
-import { APPLIES, cuttable } from './hosts.ts';
+import { APPLIES, cuttable, rebasedLocal } from './hosts.ts';
 
 describe('the lease of a run on a host', () => {
   let folder: string;
@@ -228,6 +228,40 @@ describe('the lease of a run on a host', () => {
     await session.end();
     await leasesAre('');
   });
+
+  for (const [which, earlier] of [
+    ['first', 0],
+    ['second', 1],
+  ] as const) {
+    it(`takes the uploads of its ${which} change with it, also if its shell is still there`, async () => {
+      const uploading = () => rebasedLocal('/var/tmp/ts-play-', file('upload-'));
+      const uploads = () => readdirSync(folder).filter((name) => name.startsWith('upload-'));
+      const [local, stalled] = [uploading(), new PassThrough()];
+      const stalling: Connection = {
+        ...local,
+        run: (command, options) =>
+          local.run(command, command.includes(APPLIES) ? options : { ...options, stdin: [stalled] }),
+      };
+      const first = start('one.ts', { connection: stalling });
+      if (earlier) await change(first);
+      const upload = { from: 'big', sha256: '0'.repeat(64), made: { size: 0, chunks: () => [] } };
+      first
+        .apply({ title: 'send', apply: { script: sh`true`, uploads: [upload] }, onLine: () => {} }, [])
+        .catch(() => {});
+      await until(() => uploads().some((name) => readdirSync(file(name)).length > 0));
+      await leasesAre('held');
+      const [answer] = await start('watch.ts').ask([{ script: askUnderway() }]);
+      assert.ok(typeof answer === 'object');
+      for (const { pid } of readUnderway(answer.stdout)) process.kill(pid, 'SIGKILL');
+      await leasesAre('');
+      try {
+        await change(start('two.ts', { connection: uploading() }));
+        assert.deepEqual(uploads(), []);
+      } finally {
+        stalled.end();
+      }
+    });
+  }
 
   it('lets runs of the library on the local connection take turns', async () => {
     const inventory = parseInventory('all: { hosts: { here: { ansible_connection: local } } }', 'hosts.yml');

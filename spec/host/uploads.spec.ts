@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import {
   existsSync,
   mkdirSync,
@@ -88,6 +89,20 @@ for (const shell of shells()) {
       assert.equal(existsSync(to), true, 'it was removed while its run was active');
       owner.kill('SIGKILL');
       await ended(owner);
+      sweep();
+      assert.deepEqual(left(), []);
+    });
+
+    it('are removed when their run has ended, and its parent has not noticed', async () => {
+      owner.kill('SIGKILL');
+      owner = spawn('/bin/sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
+      const pid = Number(await once(owner.stdout ?? owner, 'data'));
+      const to = run(claimScript('ab12ab12ab12'), `owner=${pid}`).stdout.trim();
+      const has = (path: string, text: string) => readFileSync(path, 'utf8').includes(text);
+      for (let i = 0; i < 500 && !has(`/proc/${owner.pid}/comm`, 'sleep'); i += 1) await sleep(10);
+      assert.ok(existsSync(to));
+      process.kill(pid, 'SIGKILL');
+      for (let i = 0; i < 500 && !has(`/proc/${pid}/stat`, ') Z '); i += 1) await sleep(10);
       sweep();
       assert.deepEqual(left(), []);
     });

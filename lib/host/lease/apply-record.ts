@@ -76,9 +76,13 @@ function recordWord(
   return `${applyName()} ${run} ${JSON.stringify({ version: VERSION, who, process, playbook, lock, since, ...apply })}`;
 }
 
-/** The command for a shell that evaluates its stdin. Its arguments are the process id of the parent shell and the record. */
-export function recordedShell(record: ApplyRecord, mark: string, log?: string): Script {
-  return sh`/bin/sh -c 'eval "$(cat)"' /bin/sh "$$" ${recordWord(record, { task: record.task, log, mark })}`;
+/**
+ * The command for a shell that evaluates its stdin. Its arguments are the process id of the run's lease and the record.
+ * @param isFirst the lease itself runs the first change, and its child runs the later ones
+ */
+export function recordedShell(record: ApplyRecord, mark: string, log?: string, isFirst = false): Script {
+  const lease = isFirst ? sh`"$lease"` : sh`"$PPID"`;
+  return sh`/bin/sh -c 'eval "$(cat)"' /bin/sh ${lease} ${recordWord(record, { task: record.task, log, mark })}`;
 }
 
 /**
