@@ -9,6 +9,7 @@ import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { rollingSteps } from '../../domain/rabbitmq/rolling/steps.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { warnOfDeadLetters } from './dead-letters.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
 
@@ -38,7 +39,7 @@ export const rabbitUpgrade = defineOperation({
     return [
       async (context) => {
         const targets = await due(context);
-        const saving = targets.size > 0 ? await savedOnce(context) : [];
+        const saving = targets.size > 0 ? await beforeFirst(context) : [];
         const [first] = targets.keys();
         return ({ name }) => [...(name === first ? saving : []), ...(targets.get(name)?.prepare ?? [])];
       },
@@ -52,9 +53,11 @@ export const rabbitUpgrade = defineOperation({
   },
 });
 
-/** Saves the definitions before the first broker of a run is upgraded. */
-async function savedOnce(context: StepContext<NoVars>): Promise<readonly Task[]> {
+/** Before the first broker of a run is upgraded: warns of what can be lost, and saves the definitions. */
+async function beforeFirst(context: StepContext<NoVars>): Promise<readonly Task[]> {
   if (await context.received(areSaved, () => false)) return [];
   context.handOff(areSaved, true);
-  return definitionsFirst(context, await runningHosts(context));
+  const running = await runningHosts(context);
+  await warnOfDeadLetters(context, running);
+  return definitionsFirst(context, running);
 }
