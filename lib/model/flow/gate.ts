@@ -5,7 +5,7 @@ import type { HandoffContext } from './handoff.ts';
 
 /**
  * When a gate is checked: `preflight` is before the run changes anything on any host. The others are in the gate's play: before
- * the first batch, between two batches, after the last one.
+ * the first batch, between two batches, after the last one. Check mode changes nothing, so it leaves out the last two.
  */
 export type GateMoment = 'preflight' | 'before' | 'between' | 'after';
 

@@ -9,6 +9,7 @@ import {
 import { few } from '../../domain/few.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { idOf, type Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
@@ -81,7 +82,12 @@ export function beginPlay({ classic }: Params): Play {
     const waits = (name: string) => (running.get(name) === undefined ? [] : earlierMoveEnded());
     return (host: Parameters<typeof stored>[0]) => [...stored(host), ...old(host), ...waits(host.name)];
   };
-  return { name: 'begin', ...everywhere, roles: [playSteps('migration-begin', [begin])] };
+  return {
+    name: 'begin',
+    ...everywhere,
+    gates: [noBlockers],
+    roles: [playSteps('migration-begin', [begin])],
+  };
 }
 
 /** Copies the definitions to the new cluster. For its play, after the role rabbit-join and before the policy of the inventory. */

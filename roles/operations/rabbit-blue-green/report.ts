@@ -10,7 +10,7 @@ import {
 import { few } from '../../domain/few.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
-import { noBlockers, showReport } from '../../domain/migration/report/gate.ts';
+import { showReport } from '../../domain/migration/report/gate.ts';
 import type { Target } from '../../domain/migration/report/model.ts';
 import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
@@ -56,7 +56,7 @@ export function reportPlay(params: Params): Play {
     hosts: OLD,
     become: true,
     anyErrorsFatal: true,
-    gates: [canBegin, noBlockers],
+    gates: [canBegin],
     roles: [playSteps('migration-report', [show])],
   };
 }

@@ -25,7 +25,7 @@ export function migrationPlays(
   const reporting: Play = {
     ...brokers,
     name: 'report',
-    gates: [{ ...healthy, at: ['before'], within: 20 }, noBlockers],
+    gates: [{ ...healthy, at: ['before'], within: 20 }],
     roles: [...beforeReport, playSteps('report', [report(given)])],
   };
   return [
@@ -36,6 +36,6 @@ export function migrationPlays(
       roles: [playSteps('continue', [finishEarlier(given)])],
     },
     ...(given.open ? [] : [reporting]),
-    { ...brokers, name: 'migrate', roles: [rabbitMigrate(given)] },
+    { ...brokers, name: 'migrate', gates: given.open ? [] : [noBlockers], roles: [rabbitMigrate(given)] },
   ];
 }

@@ -18,6 +18,7 @@ import {
   SCALE,
   summary,
   underWorkload,
+  withOldClient,
 } from './support/workload.ts';
 
 const IS_LARGE = process.env.TS_PLAY_MIGRATION_RUNS !== undefined;
@@ -116,6 +117,23 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     assert.equal(await inBroker(NEW, 'rabbit_amqqueue:list().'), '[]');
     assert.equal(readFileSync(inventory, 'utf8'), described());
     await on(OLD, 'rabbitmqctl -q delete_queue strict');
+  });
+
+  it('names a client and a message that the new cluster would refuse', async () => {
+    const sizes = [17 * 2 ** 20, 10, 10];
+    await withOldClient({ hostname: '192.0.2.11', port: 5672, frameMax: 4096, sizes }, async () => {
+      const refused = await run('blue-green', '--check');
+      assert.equal(refused.code, 2);
+      assert.match(troubles(refused), /--accept client:old/);
+      for (const text of [
+        /global QoS/,
+        /exclusive consumer of single;/,
+        /frame_max of 4096/,
+        /to a broker, not to a proxy/,
+        / large\n +blocker: .* a message of 17/,
+      ])
+        assert.match(reports(refused), text);
+    });
   });
 
   it('goes back after a failure before the switch, and then continues killed runs', async () => {

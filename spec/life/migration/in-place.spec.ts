@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts';
-import { INVENTORY, lab, on, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
+import { INVENTORY, lab, on, type Played, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
 import { killedRun } from './support/kills.ts';
 import { LARGE, type Ledger } from './support/model.ts';
@@ -18,6 +18,7 @@ import {
   SCALE,
   summary,
   underWorkload,
+  withOldClient,
 } from './support/workload.ts';
 
 const [FIRST] = BROKERS;
@@ -34,6 +35,11 @@ function assertOthersWorked({ traffic }: Ledger): void {
       );
   }
 }
+
+const deadLetterWarning = ({ events }: Played): string =>
+  events
+    .flatMap((each) => (each.type === 'warning' && /dead letters/.test(each.text) ? each.text : []))
+    .join();
 
 describe('migrate-queues.ts on real brokers', function () {
   this.timeout('30m');
@@ -68,7 +74,9 @@ describe('migrate-queues.ts on real brokers', function () {
     for (const vhost of SCALE.vhosts)
       await on(FIRST, `rabbitmqctl -q set_policy -p '${vhost}' --priority 20 safe '^jobs$' ${policy}`);
     const workload = { ...WORKLOAD, withoutTtl: true };
-    const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
+    const ledger = await underWorkload(workload, async () => {
+      assert.doesNotMatch(deadLetterWarning(await succeeds('upgrade-rolling')), /jobs on/);
+    });
     console.log(`      ${summary(ledger)}`);
     assertNothingLost(ledger, workload);
     for (const vhost of SCALE.vhosts) await on(FIRST, `rabbitmqctl -q clear_policy -p '${vhost}' safe`);
@@ -98,6 +106,17 @@ describe('migrate-queues.ts on real brokers', function () {
     );
     assert.equal(await queuesOfType(FIRST, 'quorum'), '0');
   });
+
+  const namesOldClient = (frameMax: number, ...more: readonly RegExp[]) =>
+    withOldClient({ ...WORKLOAD, frameMax }, async () => {
+      const refused = await run('migrate-queues', '--check');
+      assert.equal(refused.code, 2);
+      assert.match(troubles(refused), /--accept client:old/);
+      for (const text of [/from shared with global QoS/, /exclusive consumer of single;/, ...more])
+        assert.match(reports(refused), text);
+    });
+
+  it('names a client that needs what quorum queues lack', () => namesOldClient(4096, /frame_max of 4096/));
 
   const args = ['--accept', 'urgent'];
   const kill = { playbook: 'migrate-queues', inventory, args, hosts: BROKERS };
@@ -174,8 +193,10 @@ describe('migrate-queues.ts on real brokers', function () {
 
   it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
     await describeCluster(NEW);
-    await (SCALE === LARGE ? upgradeWithClients() : succeeds('upgrade-rolling'));
+    if (SCALE === LARGE) await upgradeWithClients();
+    else assert.match(deadLetterWarning(await succeeds('upgrade-rolling')), /jobs on .*at-least-once/);
     assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
+    await namesOldClient(8192);
     const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
     await createVhosts(FIRST, scale);
     const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {

@@ -23,10 +23,10 @@ export const reportParams = {
 const blockers = defineHandoff<readonly string[]>({
   name: 'blockers of the migration',
   from: 'the report of the migration',
-  scope: 'play',
+  scope: 'run',
 });
 
-/** Shows the report in a step. The play of that step needs the gate {@link noBlockers}, and no tasks. */
+/** Shows the report in a step. Its play has no tasks, and the next one needs the gate {@link noBlockers}. */
 export function showReport(
   { report, warn, handOff }: Pick<StepContext<unknown>, 'report' | 'warn' | 'handOff'>,
   survey: Survey,
@@ -39,9 +39,9 @@ export function showReport(
   return judgement;
 }
 
-/** Ends the run after the play with {@link showReport}. It holds if no report was shown, as when a migration continues. */
+/** Ends the run after {@link showReport}, also in check mode. It holds if no report was shown, as when a migration continues. */
 export const noBlockers: Gate = {
   name: 'nothing blocks the migration',
-  at: ['after'],
+  at: ['before'],
   check: ({ received }) => received(blockers, () => []),
 };

@@ -52,30 +52,25 @@ get || { apt-get update && get; }`;
   assert.equal(code, 0, `this spec needs Debian's python3-pika: ${stderr}`);
 }
 
+const SUPPORT = join(packageRoot, 'spec/life/migration/support');
+const LOGIN = { username: 'admin', password: 'lab-admin-password' };
+
 /**
- * Fills the virtual hosts of {@link createVhosts}, and lets clients work in them for as long as `work` takes. Then it waits until each
- * client works again, and consumes everything.
+ * Runs a program in the lab's network for as long as `work` takes. It gets `spec` on stdin, prints its process id when it is ready, and
+ * ends at `signal`. @returns its stdout
  */
-export async function underWorkload(
-  { hostname, port, ...scale }: Scale & Pick<WorkloadSpec, 'hostname' | 'port'>,
+async function beside(
+  argv: readonly string[],
+  spec: object,
+  signal: NodeJS.Signals,
   work: () => Promise<void>,
-): Promise<Ledger> {
+): Promise<string> {
   await getPika();
-  const pika = join(packageRoot, 'spec/life/migration/support/pika_client.py');
-  const spec: WorkloadSpec = {
-    ...scale,
-    hostname,
-    port,
-    username: 'admin',
-    password: 'lab-admin-password',
-    pika,
-  };
   let onLine: (line: string) => void = () => {};
   const ready = new Promise<string>((resolve) => {
     onLine = resolve;
   });
-  const script = new URL('./clients.js', import.meta.url).pathname;
-  const ended = tsPlay(['lab', 'enter', '--name', LAB, '--', process.execPath, script], {
+  const ended = tsPlay(['lab', 'enter', '--name', LAB, '--', ...argv], {
     stdin: JSON.stringify(spec),
     limit: 3_600_000,
     onLine,
@@ -88,10 +83,32 @@ export async function underWorkload(
     process.kill(Number(pid), 'SIGKILL');
     throw error;
   }
-  process.kill(Number(pid), 'SIGUSR2');
+  process.kill(Number(pid), signal);
   const { code, stdout, stderr } = await ended;
   assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+type Address = Pick<WorkloadSpec, 'hostname' | 'port'>;
+
+/**
+ * Fills the virtual hosts of {@link createVhosts}, and lets clients work in them for as long as `work` takes. Then it waits until each
+ * client works again, and consumes everything.
+ */
+export async function underWorkload(workload: Scale & Address, work: () => Promise<void>): Promise<Ledger> {
+  const spec: WorkloadSpec = { ...workload, ...LOGIN, pika: join(SUPPORT, 'pika_client.py') };
+  const script = new URL('./clients.js', import.meta.url).pathname;
+  const stdout = await beside([process.execPath, script], spec, 'SIGUSR2', work);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
+}
+
+/** Keeps old_client.py connected for as long as `work` takes. Its queue `large` has messages of these `sizes`. */
+export async function withOldClient(
+  client: Address & { readonly frameMax: number; readonly sizes?: readonly number[] },
+  work: () => Promise<void>,
+): Promise<void> {
+  const spec = { sizes: [], ...client, ...LOGIN };
+  await beside(['/usr/bin/python3', join(SUPPORT, 'old_client.py')], spec, 'SIGTERM', work);
 }
 
 /** No confirmed message is lost or altered, and no broker refused a declaration. */
