@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,6 +8,7 @@ import { batchLine, batchScript } from '../../lib/host/batch.ts';
 import { newLog } from '../../lib/host/lease/apply-log.ts';
 import {
   type ApplyRecord,
+  applyName,
   askUnderway,
   makeAuthor,
   makeRecord,
@@ -19,7 +20,7 @@ import { REFUSED } from '../../lib/host/lease/guard.ts';
 import { FrameReader } from '../../lib/host/shell/frame.ts';
 import { formatError } from '../../lib/util/errors.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
-import { shells } from '../support/sandbox.ts';
+import { inEveryShell, shells } from '../support/sandbox.ts';
 import './hosts.ts';
 import { ends, isAlive } from './processes.ts';
 
@@ -32,6 +33,24 @@ function logOf(): string {
 }
 after(() => {
   for (const log of logs) rmSync(log, { recursive: true, force: true });
+});
+
+inEveryShell('the list of what is under way', (box) => {
+  it('leaves out a shell that is being reaped', async () => {
+    box().rebase('/proc');
+    for (const [pid, group] of [
+      [7, 5],
+      [8, -1],
+    ]) {
+      const folder = box().path(`proc/${pid}`);
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, 'comm'), `ts-play-${pid}\n`);
+      writeFileSync(join(folder, 'cmdline'), `sh ${applyName()} ab12 {}`);
+      writeFileSync(join(folder, 'stat'), `${pid} (ts-play-${pid}) S 1 ${group} ${group}\n`);
+    }
+    const { stdout } = await box().run(askUnderway());
+    assert.equal(stdout.trim(), '5 7 0 ab12 {}');
+  });
 });
 
 describe('the record of an apply', () => {

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { packageRoot } from '../../lib/util/package.ts';
 import { ADMIN_CURL, BROKERS, type ClusterStatus, rabbit } from '../e2e/support/cluster.ts';
-import { lab, on, play, site, troubles } from '../e2e/support/lab.ts';
+import { INVENTORY, lab, on, site, troubles } from '../e2e/support/lab.ts';
 import { SMALL } from './migration/support/model.ts';
+import { playbooksOn } from './migration/support/playbooks.ts';
 import {
   assertNothingLost,
   createVhosts,
@@ -12,8 +11,7 @@ import {
   underWorkload,
 } from './migration/support/workload.ts';
 
-const run = (name: string, args: readonly string[] = []) =>
-  play(join(packageRoot, 'playbooks', `${name}.ts`), args);
+const { run } = playbooksOn(INVENTORY);
 /** site.ts without policies and proxies, which would take minutes. */
 const joined = (...args: readonly string[]) =>
   site(['--role', 'erlang-cookie', '--role', 'rabbit-join', ...args]);
@@ -42,7 +40,7 @@ describe('a cluster on Khepri, on real hosts', function () {
     await createVhosts('hadoop001', scale);
     const ledger = await underWorkload({ ...scale, hostname: '192.0.2.13', port: 5672 }, async () => {
       assert.notEqual(await queuesOfType('hadoop001', 'classic'), '0');
-      const migrated = await run('migrate-queues', ['--vhost', 'shop']);
+      const migrated = await run('migrate-queues', '--vhost', 'shop');
       assert.equal(migrated.code, 0, troubles(migrated));
     });
     console.log(`      ${summary(ledger)}`);
@@ -57,7 +55,7 @@ describe('a cluster on Khepri, on real hosts', function () {
     const message = { properties: {}, routing_key: 'kept', payload: 'x', payload_encoding: 'string' };
     await api(`exchanges/%2F/amq.default/publish -d '${JSON.stringify(message)}'`);
     await on('hadoop003', 'systemctl stop rabbitmq-server');
-    const forgotten = await run('forget-node', ['-e', 'node=hadoop003']);
+    const forgotten = await run('forget-node', '-e', 'node=hadoop003');
     assert.equal(forgotten.code, 0, troubles(forgotten));
     await on('hadoop003', 'systemctl start --no-block rabbitmq-server');
 
@@ -76,7 +74,7 @@ describe('a cluster on Khepri, on real hosts', function () {
     await Promise.all(['hadoop001', 'hadoop002'].map((host) => lab('kill', host)));
     const started = await run('start-cluster');
     assert.match(troubles(started), /can't start without rabbit@hadoop001, rabbit@hadoop002/);
-    const forgotten = await run('forget-node', ['-e', 'node=hadoop001']);
+    const forgotten = await run('forget-node', '-e', 'node=hadoop001');
     assert.match(troubles(forgotten), /rabbit@hadoop001 can't be forgotten now.*needs a majority/);
   });
 
@@ -87,7 +85,7 @@ describe('a cluster on Khepri, on real hosts', function () {
     const started = await run('start-cluster');
     assert.match(troubles(started), /can't start without rabbit@hadoop001, rabbit@hadoop002/);
     assert.equal(await on('hadoop003', 'systemctl is-active rabbitmq-server || :'), 'inactive');
-    const forgotten = await run('forget-node', ['-e', 'node=hadoop001', '-e', 'offline=true']);
+    const forgotten = await run('forget-node', '-e', 'node=hadoop001', '-e', 'offline=true');
     assert.match(troubles(forgotten), /Khepri/);
   });
 });
