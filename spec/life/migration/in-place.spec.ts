@@ -68,17 +68,20 @@ describe('migrate-queues.ts on real brokers', function () {
     writeFileSync(inventory, stringify({ all: { ...all, children: { brokers, proxies: {} } } }));
   }
 
-  /** Without this policy, a broker that restarts can lose the messages that pika rejects. */
-  async function upgradeWithClients(): Promise<void> {
+  /** Without the policy, a broker that restarts can lose the messages that pika rejects. Only the large runs have clients. */
+  async function upgrade(): Promise<void> {
+    assert.match(deadLetterWarning(await succeeds('upgrade-rolling', '--check')), /jobs on .*at-least-once/);
     const policy = `'{"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}'`;
     for (const vhost of SCALE.vhosts)
       await on(FIRST, `rabbitmqctl -q set_policy -p '${vhost}' --priority 20 safe '^jobs$' ${policy}`);
-    const workload = { ...WORKLOAD, withoutTtl: true };
-    const ledger = await underWorkload(workload, async () => {
+    const work = async () =>
       assert.doesNotMatch(deadLetterWarning(await succeeds('upgrade-rolling')), /jobs on/);
-    });
-    console.log(`      ${summary(ledger)}`);
-    assertNothingLost(ledger, workload);
+    if (SCALE === LARGE) {
+      const workload = { ...WORKLOAD, withoutTtl: true };
+      const ledger = await underWorkload(workload, work);
+      console.log(`      ${summary(ledger)}`);
+      assertNothingLost(ledger, workload);
+    } else await work();
     for (const vhost of SCALE.vhosts) await on(FIRST, `rabbitmqctl -q clear_policy -p '${vhost}' safe`);
   }
 
@@ -193,8 +196,7 @@ describe('migrate-queues.ts on real brokers', function () {
 
   it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
     await describeCluster(NEW);
-    if (SCALE === LARGE) await upgradeWithClients();
-    else assert.match(deadLetterWarning(await succeeds('upgrade-rolling')), /jobs on .*at-least-once/);
+    await upgrade();
     assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
     await namesOldClient(8192);
     const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
