@@ -170,18 +170,18 @@ describe('the lease of a run on a host', () => {
     return { session, cut };
   }
 
+  async function underway(watcher = start('watch.ts')) {
+    const [answer] = await watcher.ask([{ script: askUnderway() }], { fresh: true });
+    assert.ok(typeof answer === 'object');
+    return readUnderway(answer.stdout);
+  }
+
   /** Waits until the host has these leases. */
   function leasesAre(wanted: string): Promise<void> {
     const watcher = start('watch.ts');
     return until(async () => {
-      const [answer] = await watcher.ask([{ script: askUnderway() }], { fresh: true });
-      assert.ok(typeof answer === 'object');
-      return (
-        readUnderway(answer.stdout)
-          .map(({ isAbandoned }) => (isAbandoned ? 'lost' : 'held'))
-          .sort()
-          .join() === wanted
-      );
+      const states = (await underway(watcher)).map(({ isAbandoned }) => (isAbandoned ? 'lost' : 'held'));
+      return states.sort().join() === wanted;
     });
   }
 
@@ -250,9 +250,7 @@ describe('the lease of a run on a host', () => {
         .catch(() => {});
       await until(() => uploads().some((name) => readdirSync(file(name)).length > 0));
       await leasesAre('held');
-      const [answer] = await start('watch.ts').ask([{ script: askUnderway() }]);
-      assert.ok(typeof answer === 'object');
-      for (const { pid } of readUnderway(answer.stdout)) process.kill(pid, 'SIGKILL');
+      for (const { pid } of await underway()) process.kill(pid, 'SIGKILL');
       await leasesAre('');
       try {
         await change(start('two.ts', { connection: uploading() }));

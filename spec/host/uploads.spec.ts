@@ -17,6 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { claimScript, receiveScript, sweepScript } from '../../lib/host/uploads.ts';
 import type { Script } from '../../lib/util/sh.ts';
 import { shells } from '../support/sandbox.ts';
+import { ends } from './processes.ts';
 
 const sum = (text: string) => createHash('sha256').update(text).digest('hex');
 
@@ -98,11 +99,11 @@ for (const shell of shells()) {
       owner = spawn('/bin/sh', ['-c', 'sleep 60 & echo $!; exec sleep 60']);
       const pid = Number(await once(owner.stdout ?? owner, 'data'));
       const to = run(claimScript('ab12ab12ab12'), `owner=${pid}`).stdout.trim();
-      const has = (path: string, text: string) => readFileSync(path, 'utf8').includes(text);
-      for (let i = 0; i < 500 && !has(`/proc/${owner.pid}/comm`, 'sleep'); i += 1) await sleep(10);
+      const isSleeping = () => readFileSync(`/proc/${owner.pid}/comm`, 'utf8').includes('sleep');
+      for (let i = 0; i < 500 && !isSleeping(); i += 1) await sleep(10);
       assert.ok(existsSync(to));
       process.kill(pid, 'SIGKILL');
-      for (let i = 0; i < 500 && !has(`/proc/${pid}/stat`, ') Z '); i += 1) await sleep(10);
+      await ends(pid, 5000);
       sweep();
       assert.deepEqual(left(), []);
     });
