@@ -15,9 +15,11 @@ describe('the public API', function () {
     now = await surfaceOf(packageRoot);
   });
 
-  it('has all of the release 53eb2831', () => {
-    assert.deepEqual(removed(snapshot('53eb2831'), now), []);
-  });
+  for (const release of ['53eb2831', 'b3a84e82']) {
+    it(`has all of the release ${release}`, () => {
+      assert.deepEqual(removed(snapshot(release), now), []);
+    });
+  }
 
   it('has all of the release 4ea9c33, except where 53eb2831 contradicts it', () => {
     assert.deepEqual(removed(snapshot('4ea9c33'), now), [
