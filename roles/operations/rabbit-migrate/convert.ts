@@ -1,6 +1,5 @@
 import { defineFact, type Fact, type Task } from '../../../lib/index.ts';
 import { brokerJob } from '../../domain/migration/move/job.ts';
-import { INLET_PREFIX } from '../../domain/migration/move/names.ts';
 import { SHOVEL_PROGRAM } from '../../domain/migration/move/shovel-program.ts';
 import { MARK_MIGRATED } from '../../domain/migration/progress/migrated.ts';
 import { CONTINUE_IN_PLACE } from '../../domain/migration/progress/unfinished.ts';
@@ -34,11 +33,7 @@ Settle = fun(V, Policies) ->
   maps:get(default_queue_type, Known, none) =:= <<"stream">> orelse
     (ok = rabbit_vhost:update_metadata(V, Known#{default_queue_type => case Remaining(V) of [] -> <<"quorum">>; _ -> <<"classic">> end}, Me))
 end,
-Tidy = fun(V) ->
-  [rabbit_exchange:delete(X, false, Me) || {resource, _, _, Name} = X <- lists:map(fun(One) -> element(2, One) end, rabbit_exchange:list(V)), HasPrefix(Name, <<"${INLET_PREFIX}">>)],
-  Unstage(V),
-  Forget(V)
-end,
+Tidy = fun(V) -> Unstage(V), Forget(V) end,
 Convert = fun(Id, V, Queues, Policies) ->
   Names = [Name || [Name, _] <- Queues, IsClassic(V, Name)],
   case Names =/= [] orelse Saved(V) =/= [] orelse IsStaging(V) of

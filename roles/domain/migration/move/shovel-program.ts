@@ -16,7 +16,8 @@ const PREFETCH = { messages: 500, bytes: 32 * 1024 * 1024 };
  *
  * A shovel acknowledges a message only when the destination has confirmed it. It publishes to a fanout exchange of the queue, so that
  * the routing key stays, on which dead-lettering depends, and the header CC makes no copies. That exchange goes with its binding:
- * if the queue disappears, the shovel fails, where the default exchange would confirm and drop the messages.
+ * if the queue disappears, the shovel fails, where the default exchange would confirm and drop the messages. Otherwise it stays,
+ * because consumers such as Celery publish to the exchange of a delivery.
  *
  * One process adds and removes all shovels, because their supervisor crashes if two do it at once. The counts of quorum queues in
  * the broker's statistics are seconds old, so their leaders are asked.
@@ -74,7 +75,6 @@ Begin = fun(Bases, {{V, Name, ToV, To, More} = Item, N}) ->
 end,
 Finish = fun(Id, Bases, #{item := {V, Name, ToV, To, _}, taken := Taken, before := Before, left := Left}) ->
   rabbit_runtime_parameters:clear(V, <<"shovel">>, ShovelName(Name), Me),
-  Call(Bases, ToV, {'exchange.delete', 0, Inlet(To), false, false}),
   % A busy quorum queue says 0 instead of answering late.
   {After, Consumers} = case Held(Bases, ToV, To) of {0, 0} -> timer:sleep(200), Held(Bases, ToV, To); Answer -> Answer end,
   Moved = #{vhost => ToV, name => To, taken => Taken - Left, arrived => After - Before, consumed => Consumers > 0},
