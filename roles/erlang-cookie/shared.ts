@@ -17,7 +17,7 @@ export async function sharedCookie(
   const cookie = given ?? (await chosenCookie(context, seed));
   if (weak === 'keep' || !WEAK_COOKIE.test(cookie.reveal())) return { cookie, isNew: false };
   // Each batch or limited run would make another cookie.
-  const isFree = given === undefined && context.hosts.length === playHosts.length && !context.earlierPlan;
+  const isFree = given === undefined && context.hosts.length === playHosts.length;
   if (isFree && (weak === 'replace' || (seed === undefined && (await areEmpty(context)))))
     return { cookie: newCookie(), isNew: true };
   warn(WEAK_COOKIE_NOTE);

@@ -11,14 +11,14 @@ import { DELIVERY_LIMIT, isQuorum } from './definition.ts';
 export function withExistingLimit(
   own: Vars,
   live: Live | undefined,
-  { warn, earlierPlan }: Pick<StepContext<Vars>, 'warn' | 'earlierPlan'>,
+  { warn }: Pick<StepContext<Vars>, 'warn'>,
 ): Vars {
   if (own.ha_policy_delivery_limit !== undefined || !live?.version) return own;
   if (can(live.version, 'noDeliveryLimit') || !isQuorum(own, live.version)) return own;
   const current = live.policies?.find(
     ({ vhost, name }) => vhost === own.ha_policy_vhost && name === own.ha_policy_name,
   );
-  if (current?.definition['delivery-limit'] !== DELIVERY_LIMIT && !earlierPlan) return own;
+  if (current?.definition['delivery-limit'] !== DELIVERY_LIMIT) return own;
   warn(
     `the policy ${own.ha_policy_name} keeps delivery-limit ${DELIVERY_LIMIT}, so a queue without a dead-letter exchange drops messages that are returned more often: set ha_policy_delivery_limit to -1 for no limit, or to ${DELIVERY_LIMIT}`,
   );

@@ -25,7 +25,7 @@ export async function withOtherVhosts(
   live: Live | undefined,
   main: readonly Task[],
 ): Promise<readonly Task[]> {
-  if (!live?.running || !live.version || context.earlierPlan) return main;
+  if (!live?.running || !live.version) return main;
   const { ha_policy_vhost: own, ha_policy_other_vhosts: mode } = host.vars;
   const before = (await context.received(replication, () => undefined)) ?? {
     main: own,

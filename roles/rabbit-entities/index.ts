@@ -57,7 +57,7 @@ export const rabbitVhosts = defineRole({
 /** @param wanted the entities in the variables of a host */
 function entitiesStep(wanted: (own: Vars, run: Circumstances) => readonly Entity[]): Step<Vars> {
   return async (context) => {
-    const { hosts, query, check, warn, earlierPlan } = context;
+    const { hosts, query, check, warn } = context;
     const managed = hosts.filter(({ vars: own }) => hasEntities(own));
     if (managed.length === 0) return () => [];
     const nodes = await brokersOf(context);
@@ -71,15 +71,15 @@ function entitiesStep(wanted: (own: Vars, run: Circumstances) => readonly Entity
     if (host === undefined) return () => [];
     const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
     const byJoin = takenByJoin(host);
-    const isTaken = (thing: string) => !earlierPlan && (claimed.has(thing) || byJoin(thing));
-    const entities = wanted(host.vars, { earlierPlan, isTaken });
+    const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
+    const entities = wanted(host.vars, { isTaken });
     if (entities.length === 0) return () => [];
     const held = askEntities(entities);
     const running = nodes.get(host.name)?.live?.running === true;
     const state = running ? (await query([host], held)).get(host.name) : undefined;
     refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
-    const all = [...entities, ...administrators(host, state, check, earlierPlan)];
+    const all = [...entities, ...administrators(host, state, check)];
     const tasks = [
       ...(state && removesAny(entities, state) ? definitionsFirst(context, [host.name]) : []),
       ...all.map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),

@@ -1,4 +1,4 @@
-import type { RoleHost, StepContext } from '../../lib/index.ts';
+import type { RoleHost } from '../../lib/index.ts';
 import { batched, combined } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
@@ -34,7 +34,7 @@ import { featureFlags } from './feature-flags.ts';
 import { entitiesOfFile } from './files.ts';
 
 /** What a run adds to the variables. */
-export interface Circumstances extends Pick<StepContext<Vars>, 'earlierPlan'> {
+export interface Circumstances {
   /** What other roles manage. */
   readonly isTaken?: IsTaken;
 }
@@ -43,17 +43,17 @@ export interface Circumstances extends Pick<StepContext<Vars>, 'earlierPlan'> {
 type Kinds = Readonly<Record<string, readonly Entity[]>>;
 
 /** The virtual hosts in the variables of one host, with their limits, and those in its files. */
-export function wantedVhosts(own: Vars, { earlierPlan }: Circumstances = {}): readonly Entity[] {
+export function wantedVhosts(own: Vars): readonly Entity[] {
   const named = new Set([
     '/',
     ...own.rabbit_entities_vhosts.map(({ name }) => name),
     ...own.rabbit_entities_vhosts_absent,
   ]);
-  const ofFiles = (earlierPlan ? [] : own.rabbit_entities_definitions).flatMap((path) => {
+  const ofFiles = own.rabbit_entities_definitions.flatMap((path) => {
     const found = readDefinitions(path).filter(({ vhost: name }) => name !== undefined && !named.has(name));
     return found.length === 0 ? [] : [combined(`virtual hosts of ${path}`, found.map(onlyCreated))];
   });
-  return [...inBatches(vhostKinds(own), earlierPlan), ...ofFiles];
+  return [...inBatches(vhostKinds(own)), ...ofFiles];
 }
 
 /** A virtual host that is left as it is if it exists: ha-policy may manage its default queue type. */
@@ -68,10 +68,10 @@ function onlyCreated(entity: Entity): Entity {
 }
 
 /** All entities of one host, ordered so that each comes after those it needs. */
-export function wantedEntities(own: Vars, { earlierPlan, isTaken }: Circumstances = {}): readonly Entity[] {
-  const first = inBatches(kindsOf(own), earlierPlan);
+export function wantedEntities(own: Vars, { isTaken }: Circumstances = {}): readonly Entity[] {
+  const first = inBatches(kindsOf(own));
   // RabbitMQ 4.3 accepts them only for exchanges that exist.
-  const last = inBatches(topicKinds(own), earlierPlan);
+  const last = inBatches(topicKinds(own));
   const isManaged = (thing: string) =>
     isTaken?.(thing) || [...first, ...last].some(({ claims }) => thing in claims);
   const files = own.rabbit_entities_definitions.map((path) =>
@@ -94,8 +94,8 @@ export function hasEntities({
   return Object.values(lists).some((list) => list.length > 0);
 }
 
-function inBatches(kinds: Kinds, earlierPlan: Circumstances['earlierPlan']): readonly Entity[] {
-  return Object.entries(kinds).flatMap(([kind, entities]) => batched(kind, entities, earlierPlan));
+function inBatches(kinds: Kinds): readonly Entity[] {
+  return Object.entries(kinds).flatMap(([kind, entities]) => batched(kind, entities));
 }
 
 function vhostKinds({ rabbit_entities_vhosts: vhosts }: Vars): Kinds {
@@ -147,7 +147,6 @@ export function administrators(
   host: Pick<RoleHost<Vars>, 'vars' | 'setting'>,
   state: Pick<Entities, 'vhosts' | 'users'> | undefined,
   check: boolean,
-  earlierPlan?: Circumstances['earlierPlan'],
 ): readonly Entity[] {
   const own = host.vars;
   const named = host.setting(joinSettings, 'rabbit_admin_user');
@@ -156,7 +155,7 @@ export function administrators(
   // In check mode, that role may not have created the user yet.
   if (!check && !state.users.some(({ name }) => name === named)) return [];
   const permitted = own.rabbit_entities_permissions.filter(({ user: other }) => other === named);
-  const hasAll = !earlierPlan && host.setting(joinSettings, 'rabbit_admin_permissions') === 'all';
+  const hasAll = host.setting(joinSettings, 'rabbit_admin_permissions') === 'all';
   const ofFiles = (hasAll ? own.rabbit_entities_definitions : [])
     .flatMap(readDefinitions)
     .flatMap(({ vhost: name }) => name ?? []);
@@ -167,5 +166,5 @@ export function administrators(
     )
     .filter((name) => !permitted.some(({ vhost: on }) => on === name))
     .map((name) => permission({ user: named, vhost: name, configure: '.*', write: '.*', read: '.*' }));
-  return batched(`permissions of ${named}`, permissions, earlierPlan);
+  return batched(`permissions of ${named}`, permissions);
 }

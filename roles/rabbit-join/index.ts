@@ -72,7 +72,7 @@ export const rabbitJoin = defineRole({
         brokersOf(context),
         installation(context, ({ vars }) => vars.rabbit_packages),
         context.query(
-          hosts.filter(({ vars }) => vars.rabbit_hosts_entries && !context.earlierPlan),
+          hosts.filter(({ vars }) => vars.rabbit_hosts_entries),
           askHostsFile,
         ),
         protectionTasks(context, brokerNeeds),

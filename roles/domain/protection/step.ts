@@ -29,8 +29,7 @@ export async function protectionTasks<V>(
         `${host.name}: rabbit_firewall is manage, but neither firewalld nor ufw is on, so no port is protected`,
       );
     const opens = hasFirewall && managesFirewall(host);
-    const labels =
-      isEnforcing && !context.earlierPlan && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
+    const labels = isEnforcing && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
     if (!opens && !labels) return [];
     const needs = await needsOf(host, context);
     return [

@@ -37,9 +37,8 @@ describe('a weak Erlang cookie', () => {
     assert.equal(await outcome(`${WEAK}+4kQ`, 0, 'replace'), 'kept');
   });
 
-  it('stays in a limited run, and with the plan of an earlier version', async () => {
+  it('stays in a limited run', async () => {
     const playHosts = ['a', 'b', 'c'].map((name) => known(name, name));
     assert.equal(await outcome(WEAK, 0, 'warn', { playHosts }), 'warned');
-    assert.equal(await outcome(WEAK, 0, 'warn', { earlierPlan: new Map() }), 'warned');
   });
 });

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import type { StepContext } from '../../../lib/index.ts';
 import type { Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
 import { compile } from '../../../roles/ha-policy/definition.ts';
@@ -9,12 +8,7 @@ import { context, known, live } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { given } from './given.ts';
 
-async function run(
-  vars: Partial<Vars>,
-  state: Partial<Live> = {},
-  inventory = {},
-  rest: Partial<StepContext<Vars>> = {},
-) {
+async function run(vars: Partial<Vars>, state: Partial<Live> = {}, inventory = {}) {
   const vhosts = ['/', 'new', 'old'];
   const listed = { rabbit_entities_vhosts: vhosts.map((name) => ({ name })), ...inventory };
   const host = { ...known('a', 'a', listed), vars: given(vars) };
@@ -24,7 +18,6 @@ async function run(
     {
       query: async (_, { parse }) =>
         new Map([['a', parse(packed({ used: ['old'], unreplicated: ['old'] }))]]),
-      ...rest,
     },
   );
   const tasks = await withOtherVhosts(
@@ -55,10 +48,6 @@ describe('the other virtual hosts of the inventory', () => {
     assert.deepEqual((await run({}, modern)).titles, [NEW, 'default queue type quorum on new']);
     const queues = [{ name: 'q', vhost: 'new', arguments: { 'x-max-priority': 5 } }];
     assert.deepEqual((await run({}, modern, { rabbit_entities_queues: queues })).titles, [NEW]);
-  });
-
-  it('stay as they are while the plan of an earlier version is applied', async () => {
-    assert.deepEqual((await run({}, {}, {}, { earlierPlan: new Map() })).titles, []);
   });
 });
 

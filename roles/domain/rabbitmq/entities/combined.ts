@@ -1,4 +1,4 @@
-import type { Change, StepContext } from '../../../../lib/index.ts';
+import type { Change } from '../../../../lib/index.ts';
 import type { MetadataEdit } from '../erlang/metadata-edits.ts';
 import type { Entities } from '../facts/entities.ts';
 import { type Entity, lookupsOf } from './entity.ts';
@@ -29,16 +29,9 @@ const MAX_SINGLE = 10;
 /**
  * Entities of one kind: few as they are, many as one, because each task that changes something takes a round trip.
  * @param kind in the plural, as in `queues`
- * @param earlierPlan has a task for each entity
  */
-export function batched(
-  kind: string,
-  entities: readonly Entity[],
-  earlierPlan?: StepContext<unknown>['earlierPlan'],
-): readonly Entity[] {
-  return entities.length <= MAX_SINGLE || earlierPlan
-    ? entities
-    : [combined(`${entities.length} ${kind}`, entities)];
+export function batched(kind: string, entities: readonly Entity[]): readonly Entity[] {
+  return entities.length <= MAX_SINGLE ? entities : [combined(`${entities.length} ${kind}`, entities)];
 }
 
 /** Merges all imports into one. The broker imports the parts in the right order. */
