@@ -55,7 +55,7 @@ describe('code that was written for a release', function () {
     assert.equal(tool('typescript/bin/tsc'), '');
   });
 
-  for (const release of ['4ea9c33', '53eb2831']) {
+  for (const release of ['4ea9c33', '53eb2831', 'b3a84e82']) {
     it(`the program of ${release} runs`, () => {
       assert.equal(tool('jiti/lib/jiti-cli.mjs', `${release}/program.ts`), 'done\n');
     });

@@ -1,7 +1,7 @@
 // @ts-check
-// `node spec/compat/record.mjs COMMIT` writes the fixtures of a release: its API, and its plan, journal and facts cache.
+// `node spec/compat/record.mjs COMMIT` writes the fixtures of a release: its API, and what it stores.
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { buildRelease } from './release.mjs';
@@ -31,8 +31,58 @@ if ('command ts-play plan' in surface) {
   const planned = site.inside('plan site.ts -i hosts.yml -o plan.json', release);
   assert.equal(planned.code, 0, planned.stdout + planned.stderr);
   cpSync(site.path('plan.json'), join(folder, 'stored/plan.json'));
+  if (surface['exports ts-play']?.includes('cron')) {
+    site.resetMore();
+    const more = site.inside('plan more.ts -i more.yml -o more.json', release);
+    assert.equal(more.code, 0, more.stdout + more.stderr);
+    cpSync(site.path('more.json'), join(folder, 'stored/more.json'));
+  }
   site.dispose();
   await recordFacts();
+}
+if (existsSync(join(release, 'roles/domain/migration'))) await recordMigrations();
+
+/** The release makes the text of migration.json: for each stage of blue-green, and for a migration in place. */
+async function recordMigrations() {
+  const load = (/** @type {string} */ path) => import(join(release, 'dist/roles', path));
+  const { progressStored } = await load('domain/migration/progress/progress.js');
+  const { CONTINUE_IN_PLACE } = await load('domain/migration/progress/unfinished.js');
+  const { enter } = await load('operations/rabbit-blue-green/stage.js');
+  const { NEW } = await load('operations/rabbit-blue-green/inventory.js');
+  mkdirSync(join(folder, 'migrations'), { recursive: true });
+  /** @type {(name: string, task: import('../../lib/index.ts').Task) => void} */
+  const store = (name, task) => {
+    const text = task.assess({ code: 0, stdout: '', stderr: '' }, []).after?.()?.state;
+    writeFileSync(join(folder, 'migrations', `${name}.json`), `${text}\n`);
+  };
+  /** @type {unknown} */
+  let reached;
+  const context = {
+    group: (/** @type {string} */ name) =>
+      [2, 1].map((n) => ({ name: `${name === NEW ? 'green' : 'blue'}${n}` })),
+    received: async () => reached,
+    handOff: (/** @type {unknown} */ _, /** @type {unknown} */ progress) => {
+      reached = progress;
+    },
+  };
+  for (const details of [
+    { stage: 'preparing', classic: ['jobs'] },
+    { stage: 'holding', heldAt: new Date().toISOString() },
+    { stage: 'switching' },
+    { stage: 'moved' },
+  ]) {
+    const layout = await enter(context, details);
+    store(details.stage, layout({ name: 'green1' })[0]);
+  }
+  const progress = {
+    way: 'migrate-queues',
+    startedAt: new Date().toISOString(),
+    serial: 2,
+    phase: 'at the virtual host shop, 2 of 3',
+    next: CONTINUE_IN_PLACE,
+    details: null,
+  };
+  store('in-place', progressStored({ progress }));
 }
 
 /** The release writes the cache. The values are examples, so that they say nothing about this machine. */

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
@@ -18,7 +18,16 @@ export const HOST_FILES = {
   'host/conf': 'port=80\na=1\nb=1\nc=1\nd=1\ne=1\nf=1\ng=1\n',
 };
 
+/** The key of the plans' hashes of secrets. */
+const KEY = '0123456789abcdef0123456789abcdef';
+
+// With the host of more.ts, /etc/ufw is the project's. In their own list of processes, commands find no SSH session.
 const ENTER = `mount --bind . /srv; cd /srv; hostname web; umask 022
+if [ -d host/ufw ]; then
+  mount --rbind /etc /mnt; mount -t tmpfs none /etc; ln -s /mnt/* /etc; rm -f /etc/ufw /etc/default
+  ln -s /srv/host/ufw /etc; mkdir /etc/default; echo DEFAULT_INPUT_POLICY=DROP >/etc/default/ufw
+  mount --bind bin /usr/local/sbin; PATH=/usr/local/sbin:$PATH
+fi
 if mkdir -p /var/lib/ts-play 2>/dev/null; then mount --bind var /var/lib/ts-play; else mount --bind var /var/lib; fi
 export TS_PLAY_CACHE=/srv/cache TS_PLAY_STATE=/srv/state; exec "$@"`;
 
@@ -35,6 +44,13 @@ export class Site extends Workplace {
     for (const name of Object.keys(HOST_FILES)) chmodSync(this.path(name), 0o644);
   }
 
+  /** Also restores the project and the host of more.ts. */
+  resetMore(): void {
+    this.reset();
+    cpSync(join(FIXTURES, 'b3a84e82/project'), this.folder, { recursive: true });
+    execFileSync('sh', ['setup.sh'], { cwd: this.folder });
+  }
+
   read(name: string): string {
     return readFileSync(this.path(name), 'utf8');
   }
@@ -43,10 +59,11 @@ export class Site extends Workplace {
   inside(line: string, root = packageRoot): CommandOutput {
     const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
     const program = [process.execPath, join(root, 'lib/bin.mjs'), ...line.split(' ')];
+    const { cwd, env } = this.commandLine().options;
     const { status, stdout, stderr } = spawnSync(
       'unshare',
-      [...user, '--mount', '--uts', 'sh', '-euc', ENTER, 'sh', ...program],
-      { ...this.commandLine().options, encoding: 'utf8' },
+      [...user, '--mount', '--uts', '--pid', '--fork', '--mount-proc', 'sh', '-euc', ENTER, 'sh', ...program],
+      { cwd, env: { ...env, SSH_CONNECTION: undefined, TS_PLAY_HASH_KEY: KEY }, encoding: 'utf8' },
     );
     return { code: status, stdout, stderr };
   }
