@@ -10,6 +10,7 @@ import {
 import { few } from '../../domain/few.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
 import type { Target } from '../../domain/migration/report/model.ts';
 import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
@@ -181,6 +182,7 @@ export async function targetOf(context: Context, old: Survey, params: Params): P
     disks: [...new Map(surveys.flatMap(({ disks }) => disks).map((disk) => [disk.node, disk])).values()],
     plugins: live?.plugins,
     policies: host ? ownPolicies(varsOf<Vars>(host, policySettings), old) : [],
+    keptDefaultTypes: host && keptDefaultTypes(host, old),
     shortestPause: params.shortest_pause,
     proxies: hidesProxies
       ? undefined

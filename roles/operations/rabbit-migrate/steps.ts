@@ -13,6 +13,7 @@ import { relaxedChecks } from '../../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../../domain/migration/progress/owned-policies.ts';
 import { progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
 import { CONTINUE_IN_PLACE, underwayOn } from '../../domain/migration/progress/unfinished.ts';
+import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
 import { askSurvey } from '../../domain/migration/report/survey.ts';
 import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
@@ -74,7 +75,16 @@ export const report =
     const policies = (await context.received(ownedPolicies, () => [])).filter((each) =>
       vhosts.includes(each.vhost),
     );
-    const target = { ...survey, way: 'in-place', policies, vhosts, accept, classic } as const;
+    const kept = context.hosts.flatMap((host) => keptDefaultTypes(host, survey));
+    const target = {
+      ...survey,
+      way: 'in-place',
+      policies,
+      vhosts,
+      accept,
+      classic,
+      keptDefaultTypes: kept,
+    } as const;
     context.handOff(planned, conversionsOf(vhosts, survey, showReport(context, survey, target), policies));
     return () => [];
   };

@@ -1,65 +1,89 @@
 import { few } from '../../few.ts';
-import { blocker, difference, type PlannedQueue, type Remark, type Subject, type Target } from './model.ts';
-import { since } from './queues.ts';
-import type { SurveyedClient, SurveyedConsumer } from './survey.ts';
+import { KNOWN, remarksOf } from './known.ts';
+import {
+  blocker,
+  difference,
+  type Judged,
+  KEEP,
+  keyOf,
+  type PlannedQueue,
+  type Remark,
+  since,
+  type Target,
+} from './model.ts';
+import type { Survey, SurveyedClient, SurveyedConsumer } from './survey.ts';
 
 /** The smallest frame_max that RabbitMQ takes from 4.1 on. */
 const FRAME_MIN = 8192;
 
+const AMQP = 'AMQP 0-9-1';
+
 /** The connections with the same name, or else the same user, are one client: their ports change with each reconnect. */
 export function judgeClients(
-  connections: readonly SurveyedClient[],
+  { clients: connections, links }: Pick<Survey, 'clients' | 'links'>,
   queues: readonly PlannedQueue[],
   target: Target,
-): readonly (Subject & { readonly remarks: readonly Remark[] })[] {
-  const converted = new Set(
-    queues.flatMap(({ queue, converts }) => (converts ? key(queue.vhost, queue.name) : [])),
-  );
+): readonly Judged[] {
+  const planned = new Map(queues.map((each) => [keyOf(each.queue.vhost, each.queue.name), each]));
   const clients = new Map<string, { vhost: string; name: string; own: SurveyedClient[] }>();
   for (const each of connections) {
+    // On a new cluster, the link itself is the blocker.
+    if (target.way === 'blue-green' && isOfLink(each, links)) continue;
     const { vhost } = each;
     const name = each.label || each.user;
-    const client = clients.get(key(vhost, name)) ?? { vhost, name, own: [] };
+    const client = clients.get(keyOf(vhost, name)) ?? { vhost, name, own: [] };
     client.own.push(each);
-    clients.set(key(vhost, name), client);
+    clients.set(keyOf(vhost, name), client);
   }
   return [...clients.values()].map(({ vhost, name, own }) => {
     const consumers = own
       .flatMap((each) => each.consumers)
-      .filter(({ queue }) => converted.has(key(vhost, queue)));
-    return {
-      kind: 'client',
-      vhost,
-      name,
-      remarks: [...ofConsumers(consumers, target), ...ofConnections(own, target)],
-    };
+      .flatMap((consumer) => {
+        const converts = planned.get(keyOf(vhost, consumer.queue))?.converts ?? false;
+        return converts || target.way === 'blue-green' ? { ...consumer, converts } : [];
+      });
+    const isTouched =
+      target.way === 'blue-green' || queues.some(({ queue, converts }) => converts && queue.vhost === vhost);
+    const protocols = isTouched ? own.map(({ protocol = AMQP }) => protocol) : [];
+    const remarks = [
+      ...ofConsumers(consumers, target),
+      ...ofArguments(consumers, target),
+      ...ofConnections(own, target),
+      ...[...new Set(protocols)].flatMap((protocol) =>
+        remarksOf(KNOWN.protocol, 'the protocol', [protocol], { protocol, target }),
+      ),
+    ];
+    return { kind: 'client', vhost, name, remarks };
   });
 }
 
-const key = (vhost: string, name: string) => JSON.stringify([vhost, name]);
+type Consumer = SurveyedConsumer & { readonly converts: boolean };
+
 const distinct = (names: readonly string[]) => few([...new Set(names)].sort());
 
-function ofConsumers(consumers: readonly SurveyedConsumer[], target: Target): readonly Remark[] {
-  const queuesWith = (what: 'globalQos' | 'exclusive') =>
-    distinct(consumers.filter((each) => each[what]).map(({ queue }) => queue));
-  const [global, exclusive] = [queuesWith('globalQos'), queuesWith('exclusive')];
-  const keep = 'or keep the queue classic with --classic NAME';
-  const setting = since(target, '3.13')
-    ? ', or add deprecated_features.permit.global_qos: "false" to rabbit_config_settings, which does that for all clients'
-    : '';
+function isOfLink({ protocol, label }: SurveyedClient, links: Survey['links']): boolean {
+  const isNamed = (name: string) => label === `Shovel ${name}` || label?.includes(`(upstream: ${name},`);
+  return protocol === 'Direct' && links.some(({ name }) => isNamed(name));
+}
+
+function ofConsumers(consumers: readonly Consumer[], target: Target): readonly Remark[] {
+  const hasGlobalQos = target.permitted['global_qos'] ?? !since(target, '4.3');
+  const queuesOf = (chosen: (consumer: Consumer) => boolean) =>
+    distinct(consumers.filter(chosen).map(({ queue }) => queue));
+  const global = queuesOf(({ globalQos, converts }) => globalQos && (converts || !hasGlobalQos));
+  const exclusive = queuesOf((each) => each.exclusive && each.converts);
   const perConsumer = 'set the prefetch count for each consumer (global=false)';
-  const qos =
-    (target.permitted['global_qos'] ?? !since(target, '4.3'))
-      ? blocker(
-          'global-qos',
-          `it consumes from ${global} with global QoS; a quorum queue closes such a connection with error 540`,
-          `${perConsumer}${setting}, ${keep}`,
-        )
-      : difference(
-          'global-qos',
-          `its global QoS on ${global} becomes a prefetch count for each consumer`,
-          perConsumer,
-        );
+  const qos = hasGlobalQos
+    ? blocker(
+        'global-qos',
+        `it consumes from ${global} with global QoS; a quorum queue closes such a connection with error 540`,
+        `${perConsumer}, or ${KEEP}`,
+      )
+    : difference(
+        'global-qos',
+        `its global QoS on ${global} becomes a fixed prefetch count for each consumer; a client that raises it while it consumes stalls, as Celery does with tasks that have a countdown`,
+        `${perConsumer}; or add deprecated_features.permit.global_qos: "true" to rabbit_config_settings, and ${KEEP}`,
+      );
   return [
     ...(global === '' ? [] : [qos]),
     ...(exclusive === ''
@@ -68,15 +92,26 @@ function ofConsumers(consumers: readonly SurveyedConsumer[], target: Target): re
           blocker(
             'exclusive-consumer',
             `it is the exclusive consumer of ${exclusive}; a quorum queue admits further consumers`,
-            `declare the queue with x-single-active-consumer, ${keep}`,
+            `declare the queue with x-single-active-consumer, or ${KEEP}`,
           ),
         ]),
   ];
 }
 
+function ofArguments(consumers: readonly Consumer[], target: Target): readonly Remark[] {
+  const names = new Set(consumers.flatMap((each) => Object.keys(each.arguments ?? {})));
+  return [...names].flatMap((name) => {
+    const own = consumers.filter((each) => Object.hasOwn(each.arguments ?? {}, name));
+    const converted = distinct(own.flatMap(({ queue, converts }) => (converts ? queue : [])));
+    return remarksOf(KNOWN.consumerArgument, 'the consumer argument', [name], { converted, target });
+  });
+}
+
 function ofConnections(own: readonly SurveyedClient[], target: Target): readonly Remark[] {
   const small = own.find(({ frameMax }) => frameMax > 0 && frameMax < FRAME_MIN);
-  const direct = own.map(({ peer }) => peer).filter((peer) => !(target.proxies?.includes(peer) ?? true));
+  const direct = own
+    .flatMap(({ peer, protocol = AMQP }) => (protocol.startsWith('AMQP') ? peer : []))
+    .filter((peer) => !(target.proxies?.includes(peer) ?? true));
   const frames = since(target, '4.1') ? blocker : difference;
   return [
     ...(small === undefined
@@ -94,7 +129,7 @@ function ofConnections(own: readonly SurveyedClient[], target: Target): readonly
           blocker(
             'past-proxies',
             `it connects from ${distinct(direct)} to a broker, not to a proxy, so it would return to the old cluster`,
-            'give it the address of the proxies; if you accept this, stop it yourself before the switch',
+            'give it the address of the proxies; if you accept this, stop it before the switch: the run does not end while it is connected',
           ),
         ]),
   ];

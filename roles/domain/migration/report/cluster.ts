@@ -3,15 +3,17 @@ import {
   blocker,
   difference,
   idOf,
+  type Judged,
+  KEEP,
   type PlannedQueue,
   type Remark,
-  type Subject,
+  since,
   size,
   sum,
   type Target,
 } from './model.ts';
 import { effectiveAfter, type Policies } from './policies.ts';
-import { settingOf, since } from './queues.ts';
+import { settingOf } from './settings.ts';
 import type { Survey } from './survey.ts';
 
 /** Bytes that a quorum queue stores for each message besides its body. */
@@ -21,9 +23,12 @@ const MANY_QUEUES = 5000;
 /** The default of RabbitMQ 4. */
 const DELIVERY_LIMIT = 20;
 
-type Matter = Subject & { readonly remarks: readonly Remark[] };
+const SWITCHED_OR_NO_CLIENTS = /^(amqp(\/ssl)?|clustering(\/ssl)?|https?(\/prometheus)?)$/;
 
-const matter = (name: string, remark: Remark): Matter => ({ kind: 'cluster', name, remarks: [remark] });
+const idsOf = (queues: readonly PlannedQueue[]) =>
+  queues.map(({ queue }) => idOf({ kind: 'queue', ...queue }));
+
+const matter = (name: string, remark: Remark): Judged => ({ kind: 'cluster', name, remarks: [remark] });
 
 /** What concerns no single queue or client. */
 export function judgeCluster(
@@ -31,11 +36,12 @@ export function judgeCluster(
   queues: readonly PlannedQueue[],
   target: Target,
   after: Policies,
-): readonly Matter[] {
+): readonly Judged[] {
   const quorum = queues.filter((each) => each.arguments['x-queue-type'] === 'quorum').length;
   return [
     ...disk(queues, target),
     ...deliveryLimit(survey, queues, target, after),
+    ...ofMessages(survey, queues, target),
     ...(quorum > MANY_QUEUES
       ? [
           matter(
@@ -53,7 +59,7 @@ export function judgeCluster(
 }
 
 /** Each node may hold a replica of each queue, first in its write-ahead log and then in segments. In place, there is a third copy. */
-function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly Matter[] {
+function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly Judged[] {
   const moved = queues.filter(({ converts }) => converts || way === 'blue-green');
   const need =
     sum(moved, ({ queue }) => queue.bytes + queue.messages * OVERHEAD) * (way === 'in-place' ? 3 : 2);
@@ -71,38 +77,67 @@ function deliveryLimit(
   queues: readonly PlannedQueue[],
   target: Target,
   after: Policies,
-): readonly Matter[] {
+): readonly Judged[] {
   const limited = queues.filter(({ queue, converts }) => {
     const isNew = converts || (queue.type === 'quorum' && !since(survey, '4.0'));
-    if (!isNew || (!converts && settingOf(queue, 'delivery-limit') !== undefined)) return false;
+    if (!isNew || (!converts && settingOf(queue, 'delivery-limit', survey) !== undefined)) return false;
     return effectiveAfter(queue, 'quorum', after).some(
       ({ definition }) =>
         Number(definition['delivery-limit'] ?? (since(target, '4.0') ? DELIVERY_LIMIT : -1)) >= 0,
     );
   });
   if (limited.length === 0) return [];
-  const dropping = limited
-    .filter(({ queue }) => settingOf(queue, 'dead-letter-exchange') === undefined)
-    .map(({ queue }) => idOf({ kind: 'queue', ...queue }));
+  const dropping = idsOf(
+    limited.filter(({ queue }) => settingOf(queue, 'dead-letter-exchange', survey) === undefined),
+  );
   const drops =
     dropping.length > 0 ? `; these have no dead-letter exchange, and drop it: ${few(dropping)}` : '';
   return [
-    matter(
-      'delivery-limit',
-      difference(
+    matter('delivery-limit', {
+      queues: idsOf(limited),
+      ...difference(
         'delivery-limit',
         `quorum queues give up a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
         'give them a dead-letter exchange, or from 4.0 on a policy with delivery-limit -1 (ha_policy_delivery_limit)',
       ),
+    }),
+  ];
+}
+
+/** Differences that depend on what clients put into their messages, which no survey shows. */
+function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Target): readonly Judged[] {
+  const isNewOn4 = since(target, '4.0') && !since(survey, '4.0');
+  const about = (remark: Remark, concerns: (planned: PlannedQueue) => boolean) => {
+    const ids = idsOf(queues.filter(concerns));
+    const reason = `${remark.reason}: ${few(ids)}`;
+    return ids.length > 0 ? [matter(remark.rule, { ...remark, reason, queues: ids })] : [];
+  };
+  return [
+    ...about(
+      difference(
+        'priority',
+        'from 4.0 on, quorum queues deliver messages with a high priority first; these queues ignore that property now',
+        `if publishers set it and the order matters, ${KEEP}`,
+      ),
+      ({ queue, converts }) =>
+        (converts && !('x-max-priority' in queue.arguments)) || (isNewOn4 && queue.type === 'quorum'),
+    ),
+    ...about(
+      difference(
+        'x-death',
+        'RabbitMQ 4 does not count on in the header x-death of a message that a client has published again, so a limit of retries that reads it is never reached; these queues dead-letter',
+        'let such clients count in a header of their own (Spring AMQP does from 3.2 on)',
+      ),
+      ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-exchange', survey) !== undefined,
     ),
   ];
 }
 
-function ofNewCluster(survey: Survey, target: Target): readonly Matter[] {
+function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
   const missing = survey.plugins.enabled.filter(
     (name) => !(target.plugins?.available.includes(name) ?? true),
   );
-  const delayed = survey.exchanges.filter(({ type }) => type === 'x-delayed-message');
+  const unswitched = (survey.listeners ?? []).filter((name) => !SWITCHED_OR_NO_CLIENTS.test(name));
   return [
     ...(target.maxMessageSize < survey.maxMessageSize
       ? [
@@ -130,17 +165,18 @@ function ofNewCluster(survey: Survey, target: Target): readonly Matter[] {
         blocker('plugin', 'the new brokers do not have this plugin', 'install it there, or disable it'),
       ),
     ),
-    ...delayed.map(({ vhost, name }) => ({
-      ...matter(
-        name,
-        blocker(
-          'delayed',
-          'messages that wait in this exchange do not move',
-          'stop its publishers until it is empty',
-        ),
-      ),
-      vhost,
-    })),
+    ...(unswitched.length > 0
+      ? [
+          matter(
+            'listeners',
+            blocker(
+              'listeners',
+              `the old brokers listen for ${unswitched.join(', ')}, which the proxies do not switch: a client that connects later would publish to the old cluster; retained messages of MQTT do not move`,
+              'disable the plugins that nobody uses; if you accept this, stop their clients before the run, and give them the addresses of the new brokers',
+            ),
+          ),
+        ]
+      : []),
     ...survey.links.map(({ vhost, component, name }) => ({
       ...matter(
         name,

@@ -1,25 +1,23 @@
 import { judgeClients } from './clients.ts';
 import { judgeCluster } from './cluster.ts';
+import { decide, isDelayQueue } from './conversion.ts';
 import {
+  blocker,
   idOf,
+  type Judged,
   type Judgement,
   named,
   type Remark,
-  type Subject,
   type Target,
   type Verdict,
 } from './model.ts';
 import { pausesOf } from './pause.ts';
 import { type Policies, rewritePolicies } from './policies.ts';
-import {
-  expiryRemarks,
-  overflowBlocker,
-  planQueue,
-  queueRemarks,
-  rejectsToDlx,
-  whyClassic,
-} from './queues.ts';
+import { queueRemarks } from './queues.ts';
+import { judgeExchanges, judgePolicies } from './routing.ts';
+import { settingOf } from './settings.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
+import { outlookOf } from './vhosts.ts';
 
 /** Decides what a migration does with each queue, policy and virtual host, and what each queue and client will notice. */
 export function judge(survey: Survey, target: Target): Judgement {
@@ -32,67 +30,84 @@ export function judge(survey: Survey, target: Target): Judgement {
     operatorPolicies: operatorPolicies.final,
     surveyed: [...survey.policies, ...survey.operatorPolicies],
   };
-  const all = survey.queues.map((queue) => ({
-    kind: 'queue' as const,
-    vhost: queue.vhost,
-    name: queue.name,
-    queue,
-  }));
-  const kept = new Set(target.classic.flatMap((name) => named(all, name)).map(({ queue }) => queue));
-  const wouldConvert = (queue: SurveyedQueue) =>
-    queue.type === 'classic' && whyClassic(queue) === undefined && !kept.has(queue);
-  const queues = survey.queues
-    .filter(({ vhost }) => moves(vhost))
-    .sort((a, b) => a.vhost.localeCompare(b.vhost) || a.name.localeCompare(b.name))
-    .map((queue) => planQueue(queue, wouldConvert(queue) && !rejectsToDlx(queue), target));
+  const classic = keptClassic(survey, target);
+  const queues = decide(survey, target, (queue) => moves(queue.vhost) && !classic.hasQueue(queue))
+    .filter(({ queue }) => moves(queue.vhost))
+    .sort(({ queue: a }, { queue: b }) => a.vhost.localeCompare(b.vhost) || a.name.localeCompare(b.name));
+  const outlooks = survey.vhosts
+    .filter(({ name }) => moves(name))
+    .map((vhost) => {
+      const own = queues.filter(({ queue }) => queue.vhost === vhost.name);
+      return outlookOf(vhost, own, survey, target, classic.hasVhost(vhost.name));
+    });
   const pauses = pausesOf(queues, target);
   const pauseOf = (name: string) => pauses.find(({ vhost = name }) => vhost === name)?.seconds ?? 0;
   const subjects: readonly Judged[] = [
     ...judgeCluster(survey, queues, target, after),
+    ...outlooks.flatMap(({ vhost: name, remarks }) =>
+      remarks.length > 0 ? ({ kind: 'vhost', name, remarks } as const) : [],
+    ),
+    ...judgePolicies(survey, queues, target),
+    ...judgeExchanges(survey, queues, target),
     ...queues.map((planned) => {
-      const { queue, converts } = planned;
-      return {
-        kind: 'queue' as const,
-        vhost: queue.vhost,
-        name: queue.name,
-        remarks: [
-          ...(wouldConvert(queue) && !converts ? [overflowBlocker] : []),
-          ...queueRemarks(planned, survey, target, after),
-          ...expiryRemarks(planned, pauseOf(queue.vhost)),
-        ],
-      };
+      const { queue, obstacles } = planned;
+      const { vhost, name } = queue;
+      const remarks = [
+        ...obstacles,
+        ...queueRemarks(planned, survey, target, after),
+        ...(isDelayQueue(queue) && queue.durable
+          ? (outlooks.find((each) => each.vhost === vhost)?.ofDelayQueues ?? [])
+          : expiryRemarks(queue, survey, pauseOf(vhost))),
+      ];
+      return { kind: 'queue', vhost, name, remarks } as const;
     }),
     ...judgeClients(
-      survey.clients.filter(({ vhost }) => moves(vhost)),
+      { ...survey, clients: survey.clients.filter(({ vhost }) => moves(vhost)) },
       queues,
       target,
     ),
   ];
   const blocked = subjects.filter(({ remarks }) => remarks.some(({ blocks }) => blocks));
   const accepted = new Set(target.accept.flatMap((name) => named(blocked, name)));
-  const staying = queues.filter(({ queue, converts }) => !converts && isDeclaredByDefault(queue));
   return {
     verdicts: subjects.map((subject) => verdictOf(subject, accepted.has(subject))),
     queues,
     policies,
     operatorPolicies,
-    defaultTypes: survey.vhosts
-      .filter(({ name }) => moves(name))
-      .map(({ name }) => ({
-        vhost: name,
-        type: staying.some(({ queue }) => queue.vhost === name) ? 'classic' : 'quorum',
-      })),
+    defaultTypes: outlooks.map(({ vhost, type }) => ({ vhost, type })),
     pauses,
     unusedAccept: target.accept.filter((name) => named(blocked, name).length === 0),
-    unusedClassic: target.classic.filter((name) => named(all, name).length === 0),
+    unusedClassic: classic.unused,
   };
 }
 
-type Judged = Subject & { readonly remarks: readonly Remark[] };
+/** What the names of `--classic` mean. */
+function keptClassic(survey: Survey, { classic: names }: Target) {
+  const all = survey.queues.map((queue) => ({
+    kind: 'queue' as const,
+    vhost: queue.vhost,
+    name: queue.name,
+    queue,
+  }));
+  const queues = new Set(names.flatMap((name) => named(all, name)).map(({ queue }) => queue));
+  const idOfVhost = (name: string) => idOf({ kind: 'vhost', name });
+  const hasVhost = (name: string) => names.includes(idOfVhost(name));
+  const vhosts = survey.vhosts.map(({ name }) => idOfVhost(name));
+  return {
+    hasVhost,
+    hasQueue: (queue: SurveyedQueue) => queues.has(queue) || hasVhost(queue.vhost),
+    unused: names.filter((name) => !vhosts.includes(name) && named(all, name).length === 0),
+  };
+}
 
-/** Whether a declaration of this classic queue without a type gets the default type of its virtual host. */
-function isDeclaredByDefault({ type, durable, exclusive, autoDelete, name }: SurveyedQueue): boolean {
-  return type === 'classic' && durable && !exclusive && !autoDelete && !name.startsWith('amq.');
+/** Nothing uses a queue during the pause, so one with an expiry may be deleted with its messages. */
+function expiryRemarks(queue: SurveyedQueue, survey: Survey, seconds: number): readonly Remark[] {
+  const expires = settingOf(queue, 'expires', survey);
+  // Busy hosts can take six times the estimate.
+  if (typeof expires !== 'number' || expires > seconds * 6000 || queue.exclusive || queue.autoDelete)
+    return [];
+  const reason = `it expires after ${expires / 1000} s without use, which may happen during the pause, with its messages`;
+  return [blocker('expires', reason, 'raise its expiry, or let consumers reduce the backlog')];
 }
 
 function verdictOf(subject: Judged, accepted: boolean): Verdict {

@@ -1,4 +1,5 @@
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
+import { compareVersions } from '../../rabbitmq/rules/versions.ts';
 import type { Survey, SurveyedQueue, Table } from './survey.ts';
 
 /** Where the queues go, and what the operator has chosen. In place, the first five values are those of the survey. */
@@ -14,7 +15,9 @@ export interface Target extends Pick<Survey, 'version' | 'maxMessageSize' | 'per
   readonly shortestPause?: boolean | undefined;
   /** The addresses of the proxies. Clients from other addresses are not switched. */
   readonly proxies?: readonly string[] | undefined;
-  /** Names of the queues that stay classic. */
+  /** The virtual hosts whose default queue type the inventory does not make `quorum`. */
+  readonly keptDefaultTypes?: readonly string[] | undefined;
+  /** Names of the queues that stay classic, or of whole virtual hosts, as in `vhost:shop`. */
   readonly classic: readonly string[];
   /** Names of the blockers that don't stop the run. */
   readonly accept: readonly string[];
@@ -27,13 +30,19 @@ export interface Remark {
   readonly blocks: boolean;
   readonly reason: string;
   readonly remedy: string;
+  /** For a matter of the cluster: the queues that it concerns, by their names in the report. */
+  readonly queues?: readonly string[];
 }
 
-/** A queue, the connections of one client, or a matter of the whole cluster. */
+/** A definition, the connections of one client, or a matter of the whole cluster. */
 export interface Subject {
-  readonly kind: 'queue' | 'client' | 'cluster';
+  readonly kind: 'queue' | 'exchange' | 'policy' | 'vhost' | 'client' | 'cluster';
   readonly vhost?: string;
   readonly name: string;
+}
+
+export interface Judged extends Subject {
+  readonly remarks: readonly Remark[];
 }
 
 export interface Verdict extends Subject {
@@ -79,7 +88,7 @@ export interface Judgement {
   readonly policies: Rewritten;
   readonly operatorPolicies: Rewritten;
   /** `classic` where durable classic queues remain: with relaxed checks, it matches declarations of both types. */
-  readonly defaultTypes: readonly { readonly vhost: string; readonly type: 'classic' | 'quorum' }[];
+  readonly defaultTypes: readonly { readonly vhost: string; readonly type: string }[];
   readonly pauses: readonly Pause[];
   /** Names in `accept` that no blocker has. */
   readonly unusedAccept: readonly string[];
@@ -100,6 +109,15 @@ export const blocker = (rule: string, reason: string, remedy: string): Remark =>
   reason,
   remedy,
 });
+
+/** The end of many remedies. */
+export const KEEP = 'keep the queue classic, with one copy: --classic NAME';
+
+export const since = ({ version }: Pick<Target, 'version'>, first: string): boolean =>
+  compareVersions(version, first) >= 0;
+
+/** Tells apart things of the same name in different virtual hosts. */
+export const keyOf = (vhost: string, name: string): string => JSON.stringify([vhost, name]);
 
 /** `orders` in the virtual host `/`, `shop/orders` in `shop`; clients as in `client:shop/billing`. */
 export function idOf({ kind, vhost, name }: Subject): string {

@@ -3,7 +3,7 @@ import { erlangProbe, parseAnswer } from '../../rabbitmq/erlang/ask-erlang.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
 import { surveyExpression } from './survey-expression.ts';
 
-/** Arguments of a queue, an exchange or a binding, or the definition of a policy. */
+/** Arguments, or the definition of a policy. Only to judge by: JSON does not keep the types of AMQP. */
 export type Table = Readonly<Record<string, unknown>>;
 
 export interface SurveyedQueue {
@@ -21,6 +21,9 @@ export interface SurveyedQueue {
   readonly matches: readonly string[];
   /** False if it is down or does not answer. Its counts are 0 then. */
   readonly running: boolean;
+  readonly consumers?: number;
+  /** If it has messages: the users who read it and publish, but may not publish to the exchange of its moved messages. */
+  readonly barredReaders?: readonly string[];
   /** Ready and unacknowledged. */
   readonly messages: number;
   readonly bytes: number;
@@ -53,12 +56,15 @@ export interface SurveyedConsumer {
   readonly exclusive: boolean;
   /** Its channel has one prefetch count for all consumers. */
   readonly globalQos: boolean;
+  readonly arguments?: Table;
 }
 
-/** A connection over the network. */
+/** A connection of any protocol. */
 export interface SurveyedClient {
   readonly vhost: string;
   readonly user: string;
+  /** As in `STOMP`; `Direct` for a plugin inside the broker. Default: `AMQP 0-9-1`. */
+  readonly protocol?: string;
   /** The name that the client gave its connection. */
   readonly label: string | null;
   /** Its library with the version. */
@@ -87,7 +93,13 @@ export interface Survey {
   readonly plugins: { readonly enabled: readonly string[]; readonly available: readonly string[] };
   readonly disks: readonly Disk[];
   /** `largest` is the size of the largest message in its message stores, in bytes. */
-  readonly vhosts: readonly { readonly name: string; readonly largest: number }[];
+  readonly vhosts: readonly {
+    readonly name: string;
+    readonly largest: number;
+    readonly defaultType?: string | null;
+  }[];
+  /** The protocols that its nodes listen for, as in `stomp/ssl`. */
+  readonly listeners?: readonly string[];
   readonly queues: readonly SurveyedQueue[];
   readonly exchanges: readonly SurveyedExchange[];
   readonly bindings: readonly SurveyedBinding[];

@@ -1,75 +1,9 @@
 import assert from 'node:assert/strict';
-import { judge } from '../../../../roles/domain/migration/report/judge.ts';
 import type { Target } from '../../../../roles/domain/migration/report/model.ts';
-import { blockersOf, reportOf } from '../../../../roles/domain/migration/report/render.ts';
-import type {
-  Survey,
-  SurveyedClient,
-  SurveyedQueue,
-} from '../../../../roles/domain/migration/report/survey.ts';
+import type { SurveyedQueue } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Policy } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { client, filled, judged, MIB, policy } from './judged.ts';
 import { queue } from './surveyed.ts';
-
-const MIB = 1024 * 1024;
-const filled = (messages: number, bytes: number) => ({
-  messages,
-  bytes,
-  persistentMessages: messages,
-  persistentBytes: bytes,
-});
-const policy = (name: string, definition: Policy['definition'], more: Partial<Policy> = {}): Policy => ({
-  ...{ vhost: '/', name, pattern: '.*', applyTo: 'queues', priority: 0, definition },
-  ...more,
-});
-const client = (more: Partial<SurveyedClient>): SurveyedClient => ({
-  ...{
-    vhost: '/',
-    user: 'app',
-    label: null,
-    product: null,
-    peer: '192.0.2.1',
-    frameMax: 131072,
-    consumers: [],
-  },
-  ...more,
-});
-
-function judged(given: Partial<Survey>, wanted: Partial<Target> = {}) {
-  const survey: Survey = {
-    ...{
-      version: '3.10.8',
-      maxMessageSize: 128 * MIB,
-      permitted: {},
-      plugins: { enabled: [], available: [] },
-    },
-    ...{ disks: [], vhosts: [{ name: '/', largest: 0 }], queues: [], exchanges: [], bindings: [], links: [] },
-    ...{ policies: [], operatorPolicies: [], clients: [] },
-    ...given,
-  };
-  const target: Target = {
-    ...{
-      way: 'blue-green',
-      version: '4.1.3',
-      maxMessageSize: 16 * MIB,
-      permitted: {},
-      disks: [],
-      classic: [],
-      accept: [],
-    },
-    ...wanted,
-  };
-  const judgement = judge(survey, target);
-  const of = (id: string) => {
-    const found = judgement.verdicts.find((each) => each.id === id);
-    return [found?.outcome, ...(found?.remarks.map(({ rule }) => rule) ?? [])].join(' ');
-  };
-  return {
-    ...judgement,
-    of,
-    blockers: blockersOf(judgement),
-    text: reportOf(survey, target, judgement).text,
-  };
-}
 
 describe('the report of a migration', () => {
   const cases: readonly (readonly [string, Partial<SurveyedQueue>, string, Partial<Target>?])[] = [
@@ -120,7 +54,7 @@ describe('the report of a migration', () => {
     ['a stream with messages', { type: 'stream', messages: 1 }, 'blocks unmovable'],
     ['a message that is too large', filled(1, 17 * MIB), 'blocks message-size exchange'],
     ['many small messages', filled(100_000, 100 * MIB), 'moves with a difference exchange'],
-    ['an expiry within the pause', { arguments: { 'x-expires': 1000 } }, 'blocks expires'],
+    ['an expiry within the pause', { arguments: { 'x-expires': 1000 } }, 'blocks renewal expires'],
     [
       'more messages than the limit',
       { ...filled(3, 3), arguments: { 'x-max-length': 2 } },

@@ -1,0 +1,110 @@
+import { few } from '../../few.ts';
+import { blocker, difference, type Remark, size, type Target } from './model.ts';
+import { settingOf } from './settings.ts';
+import type { Survey, SurveyedQueue } from './survey.ts';
+
+/** What happens to the messages that wait in a queue. */
+export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target): readonly Remark[] {
+  const setting = (key: string) => settingOf(queue, key, survey);
+  if (queue.type === 'stream' || queue.name.startsWith('amq.')) {
+    const why = queue.type === 'stream' ? 'the offsets of a stream' : 'a name that the broker has chosen';
+    const remedy = 'let its consumers finish; if you accept this, its messages stay on the old cluster';
+    return [blocker('unmovable', `it has messages, and ${why} can not move to another cluster`, remedy)];
+  }
+  // The part of its limit that the backlog takes; 0 without a limit.
+  const share = Math.max(
+    queue.messages / Number(setting('max-length') ?? Infinity),
+    queue.bytes / Number(setting('max-length-bytes') ?? Infinity) || 0,
+  );
+  return [
+    ...tooLarge(queue, survey, target),
+    ...(share > 1
+      ? [
+          blocker(
+            'limit',
+            'with its unacknowledged messages it exceeds its length limit, so some would be dropped or refused',
+            'raise the limit, or let consumers catch up',
+          ),
+        ]
+      : []),
+    difference(
+      'exchange',
+      'its moved messages keep their routing key, but consumers see the exchange ts-play.moved.QUEUE, which leads only to this queue',
+      'if consumers read the exchange, let them empty the queue first',
+    ),
+    ...ofReplies(queue, survey),
+    ...(setting('message-ttl') === undefined
+      ? []
+      : [difference('ttl', 'the TTL of its moved messages starts again', 'let consumers empty it first')]),
+    ...(setting('dead-letter-exchange') === undefined
+      ? []
+      : [
+          difference(
+            'x-death',
+            'the counts in the header x-death of its moved messages start again, so that they may be retried more often',
+            'let consumers empty it first',
+          ),
+        ]),
+    ...(target.shortestPause && share > 0
+      ? [
+          (share >= 0.5 ? blocker : difference)(
+            'limit',
+            'its backlog and new messages together may exceed its length limit, and the broker would drop some',
+            'leave out --shortest-pause, or raise the limit',
+          ),
+        ]
+      : []),
+  ];
+}
+
+/** Celery publishes a retry to the exchange of the delivery. */
+function ofReplies({ vhost, barredReaders = [] }: SurveyedQueue, { exchanges }: Survey): readonly Remark[] {
+  if (barredReaders.length === 0) return [];
+  const hasCelery = exchanges.some((each) => each.vhost === vhost && each.name.includes('celery'));
+  return [
+    (hasCelery ? blocker : difference)(
+      'reply',
+      `${few(barredReaders)} may not publish to the exchange of its moved messages, as Celery does for a retry`,
+      'add |^ts-play[.]moved[.] to their write pattern, or let consumers empty the queue first',
+    ),
+  ];
+}
+
+/** What the message store adds to a body at most, for properties and framing. */
+const ENVELOPE = 131_072;
+
+function tooLarge(
+  queue: SurveyedQueue,
+  survey: Survey,
+  { maxMessageSize: limit }: Target,
+): readonly Remark[] {
+  if (queue.bytes <= limit || limit >= survey.maxMessageSize) return [];
+  const transient = queue.bytes - queue.persistentBytes;
+  const average = Math.max(
+    queue.bytes / queue.messages,
+    transient / Math.max(1, queue.messages - queue.persistentMessages),
+  );
+  const stored = survey.vhosts.find(({ name }) => name === queue.vhost)?.largest ?? 0;
+  const remedy = `let consumers take it, or add max_message_size: ${survey.maxMessageSize} to rabbit_config_settings of the new brokers`;
+  const over = `the new cluster takes at most ${size(limit)}`;
+  if (average > limit)
+    return [blocker('message-size', `it has a message of ${size(average)} or more; ${over}`, remedy)];
+  if (queue.type === 'classic' && stored > limit && queue.bytes + ENVELOPE >= stored)
+    return [
+      blocker(
+        'message-size',
+        `its virtual host has a message of ${size(stored)}, which may be in it; ${over}`,
+        remedy,
+      ),
+    ];
+  // Only the store of classic queues has an index with sizes.
+  return queue.type !== 'classic' || transient > limit
+    ? [
+        difference(
+          'message-size',
+          `the sizes of its messages are unknown; ${over}, and a larger one stops the move`,
+          remedy,
+        ),
+      ]
+    : [];
+}

@@ -1,0 +1,13 @@
+import type { HostView } from '../../../../lib/index.ts';
+import { entitiesSettings } from '../../rabbitmq/settings/entities.ts';
+import { policySettings } from '../../rabbitmq/settings/policy.ts';
+import type { Survey } from './survey.ts';
+
+/** The virtual hosts whose default queue type the inventory of this broker does not make `quorum`. */
+export function keptDefaultTypes(host: HostView, { vhosts }: Pick<Survey, 'vhosts'>): readonly string[] {
+  if (host.setting(policySettings, 'ha_policy_default_queue_type') === 'keep')
+    return vhosts.map(({ name }) => name);
+  return host
+    .setting(entitiesSettings, 'rabbit_entities_vhosts')
+    .flatMap(({ name, default_queue_type: type }) => (type === 'classic' ? name : []));
+}

@@ -1,0 +1,286 @@
+import assert from 'node:assert/strict';
+import type { HostView } from '../../../../lib/index.ts';
+import { keptDefaultTypes } from '../../../../roles/domain/migration/report/default-type.ts';
+import type { Target } from '../../../../roles/domain/migration/report/model.ts';
+import type {
+  SurveyedBinding,
+  SurveyedExchange,
+  SurveyedQueue,
+  Table,
+} from '../../../../roles/domain/migration/report/survey.ts';
+import { client, filled, judged, policy } from './judged.ts';
+import { queue } from './surveyed.ts';
+
+const IN_PLACE = { way: 'in-place', version: '4.0.5' } as const;
+const DELAY = { 'x-message-ttl': 1000, 'x-expires': 11_000, 'x-dead-letter-exchange': '' };
+const exchange = (name: string, type = 'direct', table: Table = {}): SurveyedExchange => ({
+  ...{ vhost: '/', name, type, durable: true, auto_delete: false, internal: false, arguments: table },
+});
+const binding = (source: string, table: Table = {}): SurveyedBinding => ({
+  ...{ vhost: '/', source, destination: 'q', destination_type: 'queue', routing_key: '', arguments: table },
+});
+/** A queue under one policy. */
+const ruled = (given: Partial<SurveyedQueue>, definition: Table) => ({
+  policies: [policy('p', definition)],
+  queues: [queue('q', { ...given, matches: ['.*'], effective: definition })],
+});
+
+describe('what a migration understands', () => {
+  const queues: readonly (readonly [string, Partial<SurveyedQueue>, string, Partial<Target>?])[] = [
+    ['an unknown argument', { arguments: { 'x-message-deduplication': true } }, 'blocks unknown'],
+    ['an argument with the name of a method', { arguments: { toString: 1 } }, 'blocks unknown'],
+    ['an accepted one', { arguments: { odd: 1 } }, 'moves with a difference unknown', { accept: ['q'] }],
+    ['one that stays in place', { arguments: { odd: 1 }, durable: false }, 'stays classic classic', IN_PLACE],
+    ['an unknown type', { type: 'rabbit_jms_queue' }, 'blocks unknown'],
+    ['an expiry without a consumer', { arguments: { 'x-expires': 1e6 } }, 'blocks renewal'],
+    [
+      'an expiry with one',
+      { arguments: { 'x-expires': 1e6 }, consumers: 1 },
+      'moves with a difference renewal',
+    ],
+    [
+      'an expiry that stays classic',
+      { arguments: { 'x-expires': 1e6 } },
+      'stays classic classic',
+      { classic: ['q'] },
+    ],
+    ['a TTL of 0', { arguments: { 'x-message-ttl': 0 } }, 'blocks zero'],
+    [
+      'a limit that rejects',
+      { arguments: { 'x-max-length': 5, 'x-max-length-bytes': 50, 'x-overflow': 'reject-publish' } },
+      'moves with a difference reject-publish',
+    ],
+    [
+      'a single active consumer',
+      { arguments: { 'x-single-active-consumer': true } },
+      'moves with a difference single-active',
+    ],
+    [
+      'a backlog that may have been dead-lettered',
+      { ...filled(1, 1), arguments: { 'x-dead-letter-exchange': 'x' } },
+      'moves with a difference exchange x-death',
+    ],
+    [
+      'a limit of bytes on 4.3',
+      { arguments: { 'x-max-length-bytes': 1000 } },
+      'moves with a difference header-bytes',
+      { version: '4.3.0' },
+    ],
+    [
+      'a backlog below that limit',
+      { ...filled(10, 500), arguments: { 'x-max-length-bytes': 1000 } },
+      'blocks exchange header-bytes',
+      { version: '4.3.0' },
+    ],
+    ['a name that is too long', { name: 'q'.repeat(252) }, 'blocks name classic'],
+    ['the longest name', { name: 'q'.repeat(251) }, 'moves as it is'],
+  ];
+  for (const [what, given, verdict, target] of queues)
+    it(`judges a queue with ${what}`, () =>
+      assert.equal(judged({ queues: [queue('q', given)] }, target).of(given.name ?? 'q'), verdict));
+
+  it('names the users who could not reply to the exchange of a moved message, and blocks for Celery', () => {
+    const queues = [queue('q', { ...filled(1, 1), barredReaders: ['worker'] })];
+    assert.equal(judged({ queues }).of('q'), 'moves with a difference exchange reply');
+    assert.match(
+      judged({ queues, exchanges: [exchange('celery')] }).blockers.join(),
+      /^q: worker may not publish/,
+    );
+  });
+
+  it('blocks an expiry that comes from a policy', () => {
+    assert.equal(judged(ruled({}, { expires: 1e6 })).of('q'), 'blocks renewal');
+  });
+
+  it('knows whether the argument or the policy wins', () => {
+    const rejects = { arguments: { 'x-overflow': 'reject-publish' } };
+    assert.match(
+      judged(ruled(rejects, { overflow: 'drop-head' })).blockers.join(),
+      /overflow from "reject-publish" to "drop-head" \(x-overflow and the policy disagree/,
+    );
+    assert.equal(judged(ruled(rejects, { overflow: 'reject-publish' })).of('q'), 'moves as it is');
+    const high = { ...filled(3, 3), arguments: { 'x-max-length': 100 } };
+    assert.equal(judged(ruled(high, { 'max-length': 2 })).of('q'), 'blocks limit exchange');
+    const expiring = ruled({ arguments: { 'x-expires': 1e6 }, consumers: 1 }, { expires: 2e6 });
+    const on = (version: string) => judged({ ...expiring, version }, { ...IN_PLACE, version }).of('q');
+    assert.deepEqual(
+      [on('3.13.7'), on('4.0.5')],
+      ['blocks policy renewal', 'moves with a difference renewal'],
+    );
+  });
+
+  it('blocks an unknown key once, at its policy', () => {
+    const survey = ruled({}, { 'shards-per-node': 2 });
+    assert.deepEqual(
+      [judged(survey).of('policy:p'), judged(survey).of('q')],
+      ['blocks unknown', 'moves as it is'],
+    );
+    assert.equal(judged({ operatorPolicies: survey.policies }).of('policy:p'), 'blocks unknown');
+    assert.equal(judged(survey, IN_PLACE).of('policy:p'), 'blocks unknown');
+    assert.deepEqual(judged(survey, { ...IN_PLACE, classic: ['q'] }).blockers, []);
+  });
+
+  it('blocks queues whose quorum queues would have one name', () => {
+    const pair = [queue('eu_orders', { vhost: 'shop' }), queue('orders', { vhost: 'shop_eu' })];
+    const converted = (target: Partial<Target>, given = pair) => {
+      const result = judged({ queues: given }, target);
+      return [result.blockers.length, ...result.queues.map(({ converts }) => converts)];
+    };
+    assert.deepEqual(converted({}), [2, false, false]);
+    assert.deepEqual(converted({ classic: ['shop/eu_orders'] }), [0, false, true]);
+    assert.deepEqual(converted({ accept: ['shop/eu_orders', 'shop_eu/orders'] }), [0, false, false]);
+    assert.deepEqual(converted({ ...IN_PLACE, vhosts: ['shop'] }), [0, true]);
+    const later = pair.map((each) => (each.vhost === 'shop' ? { ...each, type: 'quorum' } : each));
+    assert.deepEqual(converted({ ...IN_PLACE, vhosts: ['shop_eu'] }, later), [1, false]);
+  });
+
+  it('judges exchanges and bindings; in place only those of converted queues', () => {
+    const exchanges = [
+      ...[
+        exchange('hash', 'x-consistent-hash'),
+        exchange('random', 'x-random'),
+        exchange('late', 'x-delayed-message'),
+      ],
+      ...[
+        exchange('odd', 'topic', { odd: 1 }),
+        exchange('plain'),
+        exchange('headers', 'headers'),
+        exchange('filter'),
+      ],
+    ];
+    const bindings = [
+      ...[
+        binding('hash'),
+        { ...binding('hash'), destination: 'own' },
+        binding('late'),
+        binding('plain', { note: 1 }),
+      ],
+      ...[binding('headers', { 'x-match': 'any-with-x', 'x-own': 1 }), binding('filter', { 'x-filter': 1 })],
+    ];
+    const named = (target: Partial<Target>) =>
+      judged({ queues: [queue('q'), queue('own', { exclusive: true })], exchanges, bindings }, target)
+        .verdicts.filter(({ name }) => exchanges.some((each) => each.name === name))
+        .map(({ id, outcome }) => `${id} ${outcome}`);
+    const both = ['exchange:hash moves with a difference', 'cluster:late blocks', 'exchange:filter blocks'];
+    assert.deepEqual(named(IN_PLACE), both);
+    assert.deepEqual(named({}).sort(), [...both, 'exchange:odd blocks', 'exchange:random blocks'].sort());
+  });
+
+  for (const [protocol, blueGreen, inPlace] of [
+    ['STOMP', 'blocks protocol', 'moves with a difference protocol'],
+    ['MQTT', 'blocks protocol', 'moves with a difference protocol'],
+    ['Web MQTT', 'blocks protocol', 'blocks protocol'],
+    ['stream', 'blocks protocol', 'blocks protocol'],
+    ['AMQP 1.0', 'blocks protocol', 'blocks protocol'],
+    ['Direct', 'blocks protocol', 'moves with a difference protocol'],
+    ['XMPP', 'blocks unknown', 'blocks unknown'],
+  ] as const)
+    it(`judges a client of ${protocol}, also at the address of a proxy`, () => {
+      const survey = { queues: [queue('q')], clients: [client({ protocol })] };
+      assert.equal(judged(survey, { proxies: ['192.0.2.1'] }).of('client:app'), blueGreen);
+      assert.equal(judged(survey, IN_PLACE).of('client:app'), inPlace);
+    });
+
+  it('names a dynamic shovel once, and listeners that no proxy switches', () => {
+    const { verdicts, text } = judged({
+      links: [{ vhost: '/', component: 'shovel', name: 's' }],
+      clients: [client({ protocol: 'Direct', label: 'Shovel s' })],
+      listeners: ['amqp', 'clustering', 'http', 'http/web-stomp', 'mqtt'],
+    });
+    assert.deepEqual(
+      verdicts.filter(({ outcome }) => outcome === 'blocks').map(({ id }) => id),
+      ['cluster:listeners', 'cluster:s'],
+    );
+    assert.match(text, /listen for http\/web-stomp, mqtt, which/);
+  });
+
+  it('judges the arguments of consumers', () => {
+    const verdict = (name: string, target: Partial<Target>) => {
+      const consumers = [{ queue: 'q', exclusive: false, globalQos: false, arguments: { [name]: 1 } }];
+      return judged({ queues: [queue('q')], clients: [client({ consumers })] }, target).of('client:app');
+    };
+    assert.equal(
+      verdict('x-cancel-on-ha-failover', { ...IN_PLACE, version: '3.13.7' }),
+      'blocks cancel-on-failover',
+    );
+    assert.equal(verdict('x-cancel-on-ha-failover', {}), 'moves as it is');
+    assert.equal(verdict('x-priority', {}), 'moves with a difference consumer-priority');
+    assert.equal(verdict('x-priority', { classic: ['q'] }), 'moves as it is');
+    assert.equal(verdict('x-stream-offset', {}), 'moves with a difference stream-offset');
+    assert.equal(verdict('x-credit', {}), 'blocks unknown');
+  });
+
+  it('names global QoS that the new cluster ignores, also on a classic queue', () => {
+    const clients = [client({ consumers: [{ queue: 'q', exclusive: false, globalQos: true }] })];
+    const { text } = judged({ queues: [queue('q')], clients }, { version: '4.3.0', classic: ['q'] });
+    assert.match(text, /stalls, as Celery does/);
+    assert.doesNotMatch(judged({ queues: [queue('q')], clients }).text, /permit\.global_qos/);
+  });
+
+  it('lists the queues whose messages may be reordered or counted anew', () => {
+    const queues = [
+      queue('plain'),
+      queue('retry', { durable: false, arguments: { 'x-dead-letter-exchange': '' } }),
+    ];
+    const listed = (id: string, version: string) =>
+      judged({ queues, version }).verdicts.find((each) => each.id === id)?.remarks[0]?.queues;
+    assert.deepEqual(listed('cluster:priority', '3.10.8'), ['plain']);
+    assert.deepEqual(listed('cluster:x-death', '3.10.8'), ['retry']);
+    assert.equal(listed('cluster:x-death', '4.0.5'), undefined);
+  });
+});
+
+describe('the default queue type after a migration', () => {
+  const typeOf = ({ defaultTypes }: ReturnType<typeof judged>) => defaultTypes[0]?.type;
+
+  it('is quorum, with a warning about delay queues', () => {
+    const result = judged({ queues: [queue('q')] });
+    assert.deepEqual(
+      [typeOf(result), result.of('vhost:/')],
+      ['quorum', 'moves with a difference default-type'],
+    );
+  });
+
+  it('stays what it was if the inventory keeps it', () => {
+    const kept = (defaultType: string | null) =>
+      typeOf(judged({ vhosts: [{ name: '/', largest: 0, defaultType }] }, { keptDefaultTypes: ['/'] }));
+    assert.deepEqual([null, 'undefined', 'quorum', 'stream'].map(kept), [
+      'classic',
+      'classic',
+      'quorum',
+      'stream',
+    ]);
+  });
+
+  it('is read from the inventory', () => {
+    const vhosts = ['a', 'b'].map((name) => ({ name, largest: 0 }));
+    const kept = (type: string) => {
+      const declared = [{ name: 'a' }, { name: 'b', default_queue_type: 'classic' }];
+      const setting = (_of: unknown, name: string) => (name === 'rabbit_entities_vhosts' ? declared : type);
+      return keptDefaultTypes({ setting } as unknown as HostView, { vhosts });
+    };
+    assert.deepEqual([kept('keep'), kept('quorum')], [['a', 'b'], ['b']]);
+  });
+
+  it('blocks a delay queue, which stays classic, until new ones stay classic too', () => {
+    const survey = { queues: [queue('delay', { arguments: DELAY }), queue('due')] };
+    assert.equal(judged(survey).of('delay'), 'blocks classic default-type');
+    for (const remedy of [{ keptDefaultTypes: ['/'] }, { classic: ['vhost:/'] }, { classic: ['due'] }]) {
+      const result = judged(survey, remedy);
+      assert.deepEqual(
+        [result.blockers, typeOf(result), result.of('delay')],
+        [[], 'classic', 'stays classic classic'],
+      );
+    }
+  });
+
+  it('blocks for Symfony and Celery while their queues and workers are away', () => {
+    const survey = (name: string) => ({ exchanges: [exchange(name)], queues: [queue('q')] });
+    assert.equal(judged(survey('delays')).of('vhost:/'), 'blocks default-type');
+    assert.deepEqual(judged(survey('delays'), { keptDefaultTypes: ['/'] }).blockers, []);
+    assert.match(judged(survey('celery.pidbox')).blockers.join(), /that concerns q; .* --classic vhost:\//);
+    assert.deepEqual(judged(survey('celery.pidbox'), { classic: ['vhost:/'] }).blockers, []);
+    assert.match(judged({ exchanges: [exchange('celeryev')] }).blockers.join(), /concerns its new queues/);
+    assert.deepEqual(judged({}, { classic: ['vhost:typo'] }).unusedClassic, ['vhost:typo']);
+  });
+});
