@@ -7,8 +7,9 @@ const CLOSED_FORMAT = 1;
  * Erlang for a job, from RabbitMQ 3.10 on. It binds these functions of a virtual host:
  * - `Close`: removes its permissions and closes its connections. The broker's own shovels need no permissions.
  * - `Seal`, `Unseal`: a closed one also gets `max-connections: 0`. That keeps out all shovels too, and users whom LDAP or OAuth
- *   authorises.
+ *   authorises. `Seal` fails if a connection of any protocol stays.
  * - `Open`: puts back its limits and permissions.
+ * - `Admit`: puts back only its permissions, so that clients can't use up the connections that shovels need. `Open` follows.
  * - `Record`, `Remember`, `Forget`: the global parameter with what it had before. It is written before each change, and is on all nodes.
  */
 export const CLOSING_PROGRAM = `
@@ -52,20 +53,45 @@ Close = fun(V) ->
   Users = [maps:get(<<"user">>, One) || One <- Present],
   {Saved, Own} = case Record(V) of
     #{<<"closed">> := true, <<"permissions">> := Before, <<"limits">> := Set} -> {Before, Set};
+    #{<<"unlimited">> := true, <<"limits">> := Set} -> {[], Set};
     _ -> {[], Limits(V)}
   end,
   Remember(V, #{<<"closed">> => true, <<"limits">> => Own, <<"permissions">> => Present ++ [One || One <- Saved, not lists:member(maps:get(<<"user">>, One), Users)]}),
   [rabbit_auth_backend_internal:clear_permissions(User, V, Me) || User <- Users],
   Kick(V)
 end,
-Seal = fun(V) -> SetLimits(V, #{<<"max-connections">> => 0}), Kick(V) end,
+Connected = fun(V) ->
+  [element(5, One) || One <- rabbit_connection_tracking:list(V), Pid <- [element(6, One)],
+    rpc:call(node(Pid), erlang, is_process_alive, [Pid], 5000) =:= true]
+end,
+Seal = fun(V) ->
+  SetLimits(V, #{<<"max-connections">> => 0}),
+  Kick(V),
+  try Retry(20, fun() -> [] = Connected(V) end) catch error:{badmatch, Names} ->
+    Fail(["these connections to ", V, " do not close: ", lists:join(", ", lists:sublist(Names, 5))])
+  end
+end,
 Unseal = fun(V) -> SetLimits(V, #{}) end,
-Open = fun(V) -> case Record(V) of
-  #{<<"closed">> := true, <<"permissions">> := Saved, <<"limits">> := Own} ->
-    SetLimits(V, Own),
-    [ok = rabbit_auth_backend_internal:set_permissions(User, V, Configure, Write, Read, Me) ||
-      #{<<"user">> := User, <<"configure">> := Configure, <<"write">> := Write, <<"read">> := Read} <- Saved,
-      element(1, rabbit_auth_backend_internal:lookup_user(User)) =:= ok],
-    Remember(V, #{<<"closed">> => false});
-  _ -> ok
-end end`;
+Permit = fun(V, Saved) ->
+  [ok = rabbit_auth_backend_internal:set_permissions(User, V, Configure, Write, Read, Me) ||
+    #{<<"user">> := User, <<"configure">> := Configure, <<"write">> := Write, <<"read">> := Read} <- Saved,
+    element(1, rabbit_auth_backend_internal:lookup_user(User)) =:= ok]
+end,
+Admit = fun(V) ->
+  Known = case Record(V) of
+    #{<<"closed">> := true, <<"permissions">> := Saved} -> Permit(V, Saved), #{};
+    #{<<"unlimited">> := true} -> #{};
+    _ -> #{<<"limits">> => Limits(V)}
+  end,
+  Remember(V, Known#{<<"closed">> => false, <<"unlimited">> => true}),
+  Unseal(V)
+end,
+Open = fun(V) ->
+  Opened = #{<<"closed">> => false, <<"unlimited">> => false},
+  case Record(V) of
+    #{<<"closed">> := true, <<"permissions">> := Saved, <<"limits">> := Own} ->
+      SetLimits(V, Own), Permit(V, Saved), Remember(V, Opened);
+    #{<<"unlimited">> := true, <<"limits">> := Own} -> SetLimits(V, Own), Remember(V, Opened);
+    _ -> ok
+  end
+end`;

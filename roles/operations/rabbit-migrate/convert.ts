@@ -3,10 +3,12 @@ import { brokerJob } from '../../domain/migration/move/job.ts';
 import { SHOVEL_PROGRAM } from '../../domain/migration/move/shovel-program.ts';
 import { MARK_MIGRATED } from '../../domain/migration/progress/migrated.ts';
 import { CONTINUE_IN_PLACE } from '../../domain/migration/progress/unfinished.ts';
+import { READ_TERMS, WRITE_TERMS } from '../../domain/migration/terms/programs.ts';
 import { erlangData, erlangProbe, parseAnswer } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
 import { CLOSING_PROGRAM } from './closing-program.ts';
 import type { Conversion } from './plan.ts';
 import { REPLACE_PROGRAM } from './replace-program.ts';
+import { SAVED_PROGRAM } from './saved-program.ts';
 import { STAGING_PROGRAM } from './staging-program.ts';
 
 /** How often the queues are emptied before the job gives up. */
@@ -17,27 +19,35 @@ const TRIES = 20;
  *
  * Policies change when all queues are replaced: until then the classic ones keep their mirrors. With the default type `classic` and
  * relaxed checks, a declaration without a type matches both kinds of queues; with `quorum`, only quorum queues.
+ *
+ * `Reopen` must get through where `Convert` has failed: a refused queue becomes classic again, and a refused policy is a warning.
  */
-const PROGRAM = `${SHOVEL_PROGRAM},${CLOSING_PROGRAM},${STAGING_PROGRAM},${REPLACE_PROGRAM},${MARK_MIGRATED},
+export const PROGRAM = `${SHOVEL_PROGRAM},${READ_TERMS},${WRITE_TERMS},${CLOSING_PROGRAM},${STAGING_PROGRAM},${SAVED_PROGRAM},${REPLACE_PROGRAM},${MARK_MIGRATED},
 Remaining = fun(V) -> [Q || Q <- rabbit_amqqueue:list(V), amqqueue:get_type(Q) =:= rabbit_classic_queue, amqqueue:is_durable(Q),
   amqqueue:get_exclusive_owner(Q) =:= none, not amqqueue:is_auto_delete(Q), not HasPrefix(NameOf(Q), <<"amq.">>)] end,
-Settle = fun(V, Policies) ->
-  MarkMigrated(V),
-  [ok = case {maps:to_list(Definition), IsOperator} of
+SetPolicy = fun(V, #{<<"name">> := Name, <<"pattern">> := Pattern, <<"definition">> := Definition,
+    <<"priority">> := Priority, <<"applyTo">> := To, <<"isOperator">> := IsOperator}) ->
+  case {maps:to_list(Definition), IsOperator} of
     {[], false} -> catch rabbit_policy:delete(V, Name, Me), ok;
     {[], true} -> catch rabbit_policy:delete_op(V, Name, Me), ok;
-    {Keys, false} -> rabbit_policy:set(V, Name, Pattern, Keys, Priority, To, Me);
-    {Keys, true} -> rabbit_policy:set_op(V, Name, Pattern, Keys, Priority, To, Me)
-  end || #{<<"name">> := Name, <<"pattern">> := Pattern, <<"definition">> := Definition, <<"priority">> := Priority, <<"applyTo">> := To, <<"isOperator">> := IsOperator} <- Policies],
+    {Keys, false} -> catch rabbit_policy:set(V, Name, Pattern, Keys, Priority, To, Me);
+    {Keys, true} -> catch rabbit_policy:set_op(V, Name, Pattern, Keys, Priority, To, Me)
+  end
+end,
+Settle = fun(V, #{<<"policies">> := Policies} = Plan, Refused) ->
+  MarkMigrated(V),
+  [Refused(["the broker refuses the policy ", Name, " on ", V, ": ", Term(Answer)]) ||
+    #{<<"name">> := Name} = Policy <- Policies, Answer <- [SetPolicy(V, Policy)], Answer =/= ok],
   Known = vhost:get_metadata(rabbit_vhost:lookup(V)),
+  IsQuorum = Remaining(V) =:= [] andalso not maps:get(<<"classicByDefault">>, Plan, false),
   maps:get(default_queue_type, Known, none) =:= <<"stream">> orelse
-    (ok = rabbit_vhost:update_metadata(V, Known#{default_queue_type => case Remaining(V) of [] -> <<"quorum">>; _ -> <<"classic">> end}, Me))
+    (ok = rabbit_vhost:update_metadata(V, Known#{default_queue_type => case IsQuorum of true -> <<"quorum">>; false -> <<"classic">> end}, Me))
 end,
 Tidy = fun(V) -> Unstage(V), Forget(V) end,
-Convert = fun(Id, V, Queues, Policies) ->
+Convert = fun(Id, V, #{<<"queues">> := Queues} = Plan) ->
   Names = [Name || [Name, _] <- Queues, IsClassic(V, Name)],
   case Names =/= [] orelse Saved(V) =/= [] orelse IsStaging(V) of
-    false -> Settle(V, Policies), Open(V);
+    false -> Settle(V, Plan, Fail), Open(V);
     true ->
       Stage(V, Filled(V, Names)),
       TryArguments(V, Queues),
@@ -45,21 +55,22 @@ Convert = fun(Id, V, Queues, Policies) ->
       Close(V),
       Save(V, Queues),
       Replace(Id, V, ${TRIES}),
-      Settle(V, Policies),
+      Settle(V, Plan, Fail),
       Unseal(V),
       Refill(Id, V),
-      Store(V, []),
+      Retire(V),
       Open(V),
       Pause = #{ms => os:system_time(millisecond) - maps:get(<<"since">>, Record(V)), queues => length(Queues), classic => lists:map(NameOf, Remaining(V))},
       application:set_env(ts_play, {pauses, Id}, maps:put(V, Pause, application:get_env(ts_play, {pauses, Id}, #{})))
   end
 end,
-Reopen = fun(Id, V, Policies) ->
-  Restore(V),
-  lists:all(fun({Name, _, _, _}) -> IsClassic(V, Name) end, Saved(V)) orelse Settle(V, Policies),
-  Store(V, []),
-  Open(V),
-  MoveBack(Id, V, Staged(V))
+Reopen = fun(Id, V, Plan) ->
+  Restore(Id, V),
+  lists:all(fun({Name, _, _, _}) -> IsClassic(V, Name) end, Saved(V)) orelse
+    Settle(V, Plan, fun(Words) -> Note(Id, [Words, "; its queues may lack their limits until you set it"]) end),
+  Retire(V),
+  Admit(V),
+  try Return(Id, V) after Open(V) end
 end,
 Run = fun(#{<<"id">> := Id, <<"vhost">> := V, <<"onlyOpen">> := OnlyOpen} = Given) ->
   StopShovels(),
@@ -68,13 +79,12 @@ Run = fun(#{<<"id">> := Id, <<"vhost">> := V, <<"onlyOpen">> := OnlyOpen} = Give
   try case {rabbit_vhost:exists(V), Record(V)} of
     % An earlier plan that has not closed it yet is made again, with a new report.
     {true, #{<<"plan">> := Plan} = Known} when IsNew; is_map_key(<<"since">>, Known) ->
-      #{<<"queues">> := Queues, <<"policies">> := Policies} = rabbit_json:decode(Plan),
-      case OnlyOpen of true -> Reopen(Id, V, Policies); false -> Convert(Id, V, Queues, Policies) end;
+      (case OnlyOpen of true -> Reopen; false -> Convert end)(Id, V, rabbit_json:decode(Plan));
     _ -> ok
   end, Tidy(V)
-  catch Class:Why ->
+  catch _:Why ->
     State = case catch Record(V) of #{<<"closed">> := true} -> " is closed, and its messages are kept"; _ -> " is open" end,
-    Fail([case {Class, Why} of {throw, {said, Words}} -> Words; _ -> Term(Why) end, "\\nthe virtual host ", V, State])
+    Fail([Reason(Why), "\\nthe virtual host ", V, State])
   end
 end`;
 
@@ -82,8 +92,9 @@ end`;
  * Closes the virtual host, replaces its queues and opens it again. The broker finishes this even if the run is killed.
  * @param id names the migration, for its counts
  */
-export function convert(id: string, { vhost, queues, policies }: Conversion): readonly Task[] {
-  const data = { id, vhost, plan: JSON.stringify({ queues, policies }), onlyOpen: false };
+export function convert(id: string, conversion: Conversion): readonly Task[] {
+  const { vhost, queues, policies, classicByDefault } = conversion;
+  const data = { id, vhost, plan: JSON.stringify({ queues, policies, classicByDefault }), onlyOpen: false };
   return brokerJob({
     title: `migrate the virtual host ${vhost}`,
     program: PROGRAM,
@@ -123,5 +134,15 @@ export function askPauses(id: string): Fact<Readonly<Record<string, Closure>> | 
     fresh: true,
     ...erlangProbe(`J = application:get_env(ts_play, {pauses, ${erlangData(id)}}, #{}),`),
     parse: (reply) => parseAnswer<Readonly<Record<string, Closure>>>(reply),
+  });
+}
+
+/** What this node has had to do differently to open a virtual host, as sentences. */
+export function askNotes(id: string): Fact<readonly string[] | undefined> {
+  return defineFact({
+    name: 'the warnings of the migration',
+    fresh: true,
+    ...erlangProbe(`J = application:get_env(ts_play, {notes, ${erlangData(id)}}, []),`),
+    parse: (reply) => parseAnswer<readonly string[]>(reply),
   });
 }

@@ -14,6 +14,8 @@ export interface Conversion {
   /** The other queues that the report has seen. */
   readonly staying: readonly string[];
   readonly policies: readonly PolicyEdit[];
+  /** Its default queue type must not become `quorum`, even if no classic queue remains. */
+  readonly classicByDefault?: true;
 }
 
 /**
@@ -23,7 +25,7 @@ export interface Conversion {
 export function conversionsOf(
   vhosts: readonly string[],
   survey: Pick<Survey, 'policies' | 'operatorPolicies'>,
-  judgement: Pick<Judgement, 'queues' | 'policies' | 'operatorPolicies'>,
+  judgement: Pick<Judgement, 'queues' | 'policies' | 'operatorPolicies' | 'defaultTypes'>,
   owned: readonly Policy[],
 ): readonly Conversion[] {
   const edits = [
@@ -43,6 +45,9 @@ export function conversionsOf(
         !converts && queue.vhost === vhost ? queue.name : [],
       ),
       policies: edits.filter((edit) => edit.vhost === vhost),
+      ...(judgement.defaultTypes.some((each) => each.vhost === vhost && each.type !== 'quorum') && {
+        classicByDefault: true as const,
+      }),
     }))
     .filter(({ vhost, queues }) => queues.length > 0 || mirroring.some((each) => each.vhost === vhost));
 }

@@ -1,5 +1,5 @@
 /**
- * Erlang that replaces the classic queues of a closed virtual host. It binds `TryArguments`, `Save`, `Saved`, `Replace`, `Refill` and `Restore`.
+ * Erlang that replaces the classic queues of a closed virtual host. It binds `TryArguments`, `Replace`, `Refill` and `Restore`.
  *
  * Arguments and bindings are in the record of the virtual host before a queue is deleted. Only an empty queue without consumers is
  * deleted, which the queue checks itself. While queues are missing:
@@ -7,8 +7,6 @@
  * - auto-delete exchanges are bound to one of ours, because they would go with their last binding.
  */
 export const REPLACE_PROGRAM = `
-IsClassic = fun(V, Name) -> TypeOf(V, Name) =:= rabbit_classic_queue end,
-Without = fun(Args, Keys) -> [Arg || {Key, _, _} = Arg <- Args, not lists:member(Key, Keys)] end,
 TryArguments = fun(V, Queues) ->
   Kinds = maps:from_list([{lists:sort([Key || {Key, _, _} <- Args]), {Name, Args}} || [Name, Dropped] <- Queues, IsClassic(V, Name),
     Args <- [Without(amqqueue:get_arguments(Find(V, Name)), [<<"x-queue-type">> | Dropped])], Args =/= []]),
@@ -17,14 +15,6 @@ TryArguments = fun(V, Queues) ->
     try Declare(Staging(V), Trial, Args) catch throw:{said, Words} -> Fail([Called(V, Name), " can't be a quorum queue with its arguments: ", Words]) end,
     case Find(Staging(V), Trial) of none -> ok; Q -> rabbit_amqqueue:delete(Q, false, false, Me) end
   end, maps:values(Kinds))
-end,
-Saved = fun(V) -> case Record(V) of #{<<"queues">> := Packed} -> binary_to_term(base64:decode(Packed)); _ -> [] end end,
-Store = fun(V, Queues) -> Remember(V, #{<<"queues">> => base64:encode(term_to_binary(Queues, [compressed]))}) end,
-Save = fun(V, Queues) ->
-  Earlier = Saved(V),
-  Store(V, Earlier ++ [{Name, amqqueue:get_arguments(Find(V, Name)), Dropped,
-      [{Source, Key, Args} || {binding, {resource, _, _, From} = Source, Key, _, Args} <- rabbit_binding:list_for_destination(rabbit_misc:r(V, queue, Name)), From =/= <<>>]}
-    || [Name, Dropped] <- Queues, IsClassic(V, Name), not lists:keymember(Name, 1, Earlier)])
 end,
 Keeper = <<"ts-play.keeper">>,
 Keep = fun(V) ->
@@ -50,24 +40,23 @@ Suspend = fun(V, Except) ->
   end || Name <- Filled(V, Others), Q <- [Find(V, Name)], Q =/= none]
 end,
 Resume = fun(Guards) -> [begin Guard ! resume, receive {'DOWN', Ref, _, _, _} -> ok end end || {Guard, Ref} <- Guards] end,
-Recreate = fun(V, {Name, Args, Dropped, Bindings}) ->
-  Find(V, Name) =:= none andalso Declare(V, Name, Without(Args, Dropped)),
-  [Bind(Source, Key, rabbit_misc:r(V, queue, Name), With) || {Source, Key, With} <- Bindings]
-end,
-Restore = fun(V) ->
-  Each(fun(One) -> Recreate(V, One) end, Saved(V)),
-  rabbit_exchange:delete(rabbit_misc:r(V, exchange, Keeper), false, Me)
+Restore = fun(Id, V) ->
+  Surround(V, fun() ->
+    Each(fun(One) -> Recreate(V, One, AnyType(Id)) end, Saved(V)),
+    rabbit_exchange:delete(rabbit_misc:r(V, exchange, Keeper), false, Me)
+  end)
 end,
 % Queues that expire are filled last. Asking an empty one for a message counts as a use.
 Refill = fun(Id, V) ->
   {Expiring, Lasting} = ByExpiry(V, [Name || {Name, _, _, _} <- Saved(V)]),
+  Surround(V, fun() -> ok end),
   MoveBack(Id, V, Lasting),
-  [begin
-    Recreate(V, One),
+  Surround(V, fun() -> [begin
+    Recreate(V, One, AsQuorum),
     Count(V, Name) =:= 0 andalso (catch Call(Local, V, {'basic.get', 0, Name, false})),
     Disconnect()
-  end || {Name, _, _, _} = One <- Saved(V), lists:member(Name, Expiring)],
-  MoveBack(Id, V, Staged(V))
+  end || {Name, _, _, _} = One <- Saved(V), lists:member(Name, Expiring)] end),
+  Return(Id, V)
 end,
 Replace = fun Again(Id, V, Tries) ->
   Names = [Name || {Name, _, _, _} <- Saved(V), IsClassic(V, Name)],
@@ -78,7 +67,7 @@ Replace = fun Again(Id, V, Tries) ->
   % A queue that still has messages could dead-letter one to a missing queue.
   try Filled(V, Names) =:= [] andalso Each(fun({Name, _, _, _} = One) ->
     IsClassic(V, Name) andalso rabbit_amqqueue:delete(Find(V, Name), true, true, Me),
-    Recreate(V, One)
+    Recreate(V, One, AsQuorum)
   end, Saved(V))
   after Resume(Guards) end,
   case [Name || Name <- Names, IsClassic(V, Name)] of

@@ -2,7 +2,7 @@ import type { StepContext } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { askMoved, tally } from '../../domain/migration/move/messages.ts';
 import { STAGING_PREFIX } from '../../domain/migration/move/names.ts';
-import { askPauses } from './convert.ts';
+import { askNotes, askPauses } from './convert.ts';
 import type { Conversion } from './plan.ts';
 
 /**
@@ -16,10 +16,11 @@ export async function showResult(
   conversions: readonly Conversion[],
 ): Promise<void> {
   const on = [{ name: actor }];
-  const [out, back, closures] = await Promise.all([
+  const [out, back, closures, notes] = await Promise.all([
     query(on, askMoved(`${id} out`)),
     query(on, askMoved(`${id} back`)),
     query(on, askPauses(id)),
+    query(on, askNotes(id)),
   ]);
   const returned = back.get(actor) ?? [];
   const staged = (out.get(actor) ?? []).map((each) => ({
@@ -40,6 +41,7 @@ export async function showResult(
     ].join('\n'),
     data: { pauses, messages, duplicates },
   });
+  for (const note of notes.get(actor) ?? []) warn(note);
   if (shortfall !== undefined) warn(shortfall);
   const late = pauses.flatMap(({ vhost, classic }) => {
     const known = conversions.find((each) => each.vhost === vhost)?.staying;

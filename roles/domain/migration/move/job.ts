@@ -25,7 +25,7 @@ export interface Job {
 }
 
 /** Erlang that every job has. `Fail` ends it with a sentence. `Each` maps a list with some processes at a time. */
-const COMMON = `
+export const COMMON = `
 Me = <<"ts-play">>,
 Hex = fun(Text) -> iolist_to_binary([io_lib:format("~2.16.0b", [Byte]) || <<Byte>> <= erlang:md5(Text)]) end,
 Now = fun() -> erlang:monotonic_time(millisecond) end,

@@ -68,6 +68,21 @@ export function stopMoves(next: string, options?: TaskOptions): readonly Task[] 
   return brokerJob({ title: 'stop moving messages', program, data: null, next, interrupts: true }, options);
 }
 
+/** Gives each queue with messages the exchange that moved messages name. An earlier release deleted it after the move. */
+export function inletsAdded(next: string): readonly Task[] {
+  const program = `${SHOVEL_PROGRAM},
+Run = fun(_) ->
+  [AddInlet(Local, V, Name) || Q <- rabbit_amqqueue:list(), amqqueue:get_exclusive_owner(Q) =:= none,
+    amqqueue:get_type(Q) =/= rabbit_stream_queue, {resource, V, _, Name} <- [amqqueue:get_name(Q)],
+    Count(V, Name) > 0],
+  Disconnect()
+end`;
+  return brokerJob(
+    { title: 'declare the exchanges of moved messages', program, data: null, next },
+    { ignoreFailure: true },
+  );
+}
+
 /** What a shovel did for a queue of the destination. A queue can have several. */
 export interface Moved extends Named {
   /** How many messages the source had. */

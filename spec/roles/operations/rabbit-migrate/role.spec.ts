@@ -51,6 +51,7 @@ interface Cluster {
   readonly survey?: Survey | null;
   readonly progress?: object;
   readonly unfinished?: readonly object[];
+  readonly notes?: readonly string[];
   /** The hosts that have not failed. */
   readonly left?: number;
   readonly check?: boolean;
@@ -66,6 +67,7 @@ function contextOf({ nodes = brokers(version), left = 2, check = false, ...clust
       { vhost: '/', name: 'orders', taken: 9, arrived: 10 },
       { vhost: '/', name: 'short', taken: 1, arrived: 0 },
     ]),
+    'the warnings of the migration': packed(cluster.notes ?? []),
     'the pauses of the virtual hosts': packed({
       '/': { ms: 2500, queues: 1, classic: ['late'] },
       done: { ms: 1, queues: 1, classic: ['kept'] },
@@ -167,6 +169,18 @@ describe('the operation rabbit-migrate', () => {
     assert.deepEqual(jobs, [{ id: '', vhost: 'shop', onlyOpen: true }]);
     assert.deepEqual((await migrate({ open: true }, { progress, left: 1 })).titles, ['progress: finished']);
     assert.deepEqual((await migrate({ open: true })).warnings, ['no migration is unfinished']);
+  });
+
+  it('warns of what the broker has refused while opening', async () => {
+    const { warnings } = await migrate({ open: true }, { progress, notes: ['orders is classic again'] });
+    assert.ok(warnings.includes('orders is classic again'));
+  });
+
+  it('leaves the default type classic where the report does', async () => {
+    const plans = (
+      await migrate({ classic: ['orders'] }, { survey: { ...survey, queues: [queue('orders'), queue('b')] } })
+    ).jobs;
+    assert.equal(JSON.parse(String(plans[0]?.plan)).classicByDefault, true);
   });
 
   it('shows only the report in check mode', async () => {
