@@ -1,24 +1,55 @@
-import { defineHandoff, type Play, PlayError, playSteps, type RoleUse } from '../../../lib/index.ts';
+import {
+  defineHandoff,
+  type HostView,
+  type Play,
+  PlayError,
+  playSteps,
+  type RoleUse,
+} from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
-import { moveMessages, shovelReady, stopMoves } from '../../domain/migration/move/messages.ts';
-import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { inletsAdded, moveMessages, shovelReady, stopMoves } from '../../domain/migration/move/messages.ts';
+import { hasReached, lacksInlets } from '../../domain/migration/progress/switch.ts';
 import { askSurvey } from '../../domain/migration/report/survey.ts';
+import { termsDeclared } from '../../domain/migration/terms/declared.ts';
+import { askTerms } from '../../domain/migration/terms/terms.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import { destinationOf, movable, moverAdded, moverRemoved } from './mover.ts';
 import { everywhere } from './prepare.ts';
 import { sidesOf } from './proxies.ts';
-import { CONTINUE, CONTINUE_OR_BACK, type Context, enter, namesOf, nothing, only, stageOf } from './stage.ts';
+import {
+  CONTINUE,
+  CONTINUE_OR_BACK,
+  type Context,
+  enter,
+  namesOf,
+  nothing,
+  only,
+  type Switch,
+  stageOf,
+} from './stage.ts';
+import { vanished } from './topology.ts';
 
 const goesBack = defineHandoff<boolean>({
   name: 'whether the run goes back',
   from: 'blue-green.ts',
   scope: 'run',
 });
+const hasMovedBack = defineHandoff<boolean>({
+  name: 'whether the messages were to move back',
+  from: 'blue-green.ts',
+  scope: 'run',
+});
 const isEmptied = defineHandoff<boolean>({
   name: 'whether the new cluster is empty',
+  from: 'blue-green.ts',
+  scope: 'run',
+});
+/** What remains to do after the clients are back. */
+const leftOver = defineHandoff<PlayError | undefined>({
+  name: 'the rest of the way back',
   from: 'blue-green.ts',
   scope: 'run',
 });
@@ -32,6 +63,23 @@ async function runningIn(context: Context, group: string) {
   return { running, isHealthy: clusterProblems(views).length === 0 };
 }
 
+/** Declares on the old cluster what has gone there meanwhile. If that fails, the messages of the other queues still return. */
+async function queuesRestored(context: Context, source: HostView | undefined, old: HostView | undefined) {
+  if (source === undefined || old === undefined) return [];
+  const [surveys, terms] = await Promise.all([
+    context.query([source], askSurvey),
+    context.query([source, old], askTerms),
+  ]);
+  const [survey, fresh, present] = [surveys.get(source.name), terms.get(source.name), terms.get(old.name)];
+  if (survey === undefined || fresh === undefined || present === undefined) return [];
+  const title = 'the queues that the old cluster has lost';
+  return termsDeclared(vanished({ survey, terms: fresh }, present), { title, ignoreFailure: true });
+}
+
+/** Whether haproxy.cfg of a proxy may name the new cluster. */
+const mayNameNew = (progress: Switch | undefined) =>
+  hasReached(progress, 'switching') || progress?.details.wasSwitching === true;
+
 /** No proxy has begun to switch, so that the new cluster has confirmed nothing to a client. */
 async function decide(context: Context, isAsked: boolean): Promise<boolean> {
   const progress = await stageOf(context);
@@ -42,9 +90,13 @@ async function decide(context: Context, isAsked: boolean): Promise<boolean> {
   if (!isAsked && (context.check || !hasReached(progress, 'holding') || hasReached(progress, 'moved')))
     return false;
   const sides = await sidesOf(context);
-  const unsure = hasReached(progress, 'switching') ? 'new' : 'old';
   const proxies = namesOf(context.group(PROXIES));
-  const switched = proxies.filter((name) => (sides.get(name) ?? unsure) !== 'old');
+  const mayHaveSwitched = (name: string) => {
+    const side = sides.get(name);
+    if (side === 'new' || hasReached(progress, 'moved')) return true;
+    return side !== 'old' && mayNameNew(progress);
+  };
+  const switched = proxies.filter(mayHaveSwitched);
   if (switched.length === 0) return true;
   if (isAsked) {
     const what = `the switch has begun on ${few(switched)}, so the new cluster may have newer messages: there is no way back`;
@@ -72,8 +124,12 @@ export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): read
   const choose = async (context: Context) => {
     const isDue = await decide(context, isAsked);
     context.handOff(goesBack, isDue);
-    context.handOff(switchedTo, isDue && hasReached(await stageOf(context), 'switching') ? OLD : undefined);
+    context.handOff(switchedTo, isDue && mayNameNew(await stageOf(context)) ? OLD : undefined);
     return nothing;
+  };
+  const unfinished = (context: Context, what: string, next: string) => {
+    if (isAsked) context.handOff(leftOver, new PlayError({ kind: 'failed', what, next }));
+    else context.warn(`${what}: ${next}`);
   };
   const play = (name: string, steps: Parameters<typeof playSteps>[1]): Play => ({
     name,
@@ -95,15 +151,19 @@ export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): read
       }),
       // A run that continues from here must hold the clients again.
       ifHeld(async (context) =>
-        hasReached(await stageOf(context), 'switching') ? enter(context, { stage: 'holding' }) : nothing,
+        hasReached(await stageOf(context), 'switching')
+          ? enter(context, { stage: 'holding', wasSwitching: true })
+          : nothing,
       ),
       ifHeld(async (context) => {
         const [old, fresh] = await Promise.all([runningIn(context, OLD), runningIn(context, NEW)]);
         const surveys = await context.query(old.running.slice(0, 1), askSurvey);
         const vhosts = [...surveys.values()].flatMap((each) => each?.vhosts ?? []).map(({ name }) => name);
         const login = await moverAdded(context, vhosts);
+        const restored = await queuesRestored(context, fresh.running[0], old.running[0]);
+        const inlets = lacksInlets(await stageOf(context)) ? inletsAdded(CONTINUE_OR_BACK) : [];
         const layouts = [
-          only(old.running.slice(0, 1), () => login),
+          only(old.running.slice(0, 1), () => [...login, ...restored, ...inlets]),
           only(fresh.running, () => [shovelReady()]),
           // The messages of a broken cluster may take long, or not come at all.
           only(fresh.isHealthy ? [] : context.group(PROXIES), () => [clientsAdmitted({})]),
@@ -115,6 +175,7 @@ export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): read
         const actor = fresh.running.slice(0, 1);
         const [survey] = (await context.query(actor, askSurvey)).values();
         if (survey === undefined || old.running.length === 0) return nothing;
+        context.handOff(hasMovedBack, true);
         const to = await destinationOf(context, old.running);
         const move = {
           id: 'back',
@@ -128,7 +189,8 @@ export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): read
       ifHeld(async (context) => {
         // Its acting host has left the play if the move has failed.
         const { running } = await runningIn(context, NEW);
-        context.handOff(isEmptied, running.length === context.group(NEW).length);
+        const isDone = await context.received(hasMovedBack, () => false);
+        context.handOff(isEmptied, isDone && running.length === context.group(NEW).length);
         return nothing;
       }),
     ]),
@@ -143,24 +205,34 @@ export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): read
           (await stageOf(context))?.details.heldAt === undefined ||
           ((await context.received(isEmptied, () => false)) && old.running.length > 0);
         if (waiting.length > 0) {
-          context.warn(`clients may still wait at ${few(waiting)}: ${CONTINUE_OR_BACK}`);
+          unfinished(context, `clients may still wait at ${few(waiting)}`, CONTINUE_OR_BACK);
           return nothing;
         }
         const phase = 'clients use the old cluster again, but some of their messages may wait on the new one';
-        if (!isEmpty) context.warn(`${phase}: when it runs, ${CONTINUE_OR_BACK}`);
+        if (!isEmpty) unfinished(context, phase, `when it runs, ${CONTINUE_OR_BACK}`);
         else if (!context.check)
           context.report({
             title: 'the migration was given up',
             text: 'The old cluster has all clients and messages. In a queue that was partly moved, the moved messages are now the last.',
             data: {},
           });
-        const stored = await enter(context, isEmpty ? undefined : { stage: 'preparing' }, phase);
+        const stored = await enter(
+          context,
+          isEmpty ? undefined : { stage: 'preparing', wasSwitching: false },
+          phase,
+        );
         const tidy = only(
           [...old.running.slice(0, 1), ...(isEmpty ? fresh.running.slice(0, 1) : [])],
           moverRemoved,
         );
         return (host) => [...tidy(host), ...stored(host)];
       }),
+      // `--back` succeeds only if it has done everything.
+      async ({ received }) => {
+        const failure = await received(leftOver, () => undefined);
+        if (failure !== undefined) throw failure;
+        return nothing;
+      },
     ]),
   ];
 }

@@ -2,28 +2,26 @@ import type { HostView, Task } from '../../../lib/index.ts';
 import { MIGRATED_PARAMETER, migratedValue } from '../../domain/migration/progress/migrated.ts';
 import type { Judgement } from '../../domain/migration/report/model.ts';
 import type { Survey, SurveyedQueue } from '../../domain/migration/report/survey.ts';
+import type { Term } from '../../domain/migration/terms/terms.ts';
 import { combined } from '../../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
 import { definedPolicy, globalParameter, parameter } from '../../domain/rabbitmq/entities/parameter.ts';
 import { permission, topicPermission } from '../../domain/rabbitmq/entities/permission.ts';
 import { takenByJoin } from '../../domain/rabbitmq/entities/taken-by-join.ts';
-import { binding, exchange, queue } from '../../domain/rabbitmq/entities/topology.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
-import type { Binding, Entities, Parameter } from '../../domain/rabbitmq/facts/entities.ts';
+import type { Entities, Parameter } from '../../domain/rabbitmq/facts/entities.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
 
 /** The login of the shovels. It exists only during a migration. */
 export const MOVER = 'ts-play-mover';
-/** They describe one cluster, or a migration. */
-const OWN_PARAMETERS =
-  /^(internal_cluster_id|cluster_name|cluster_tags|imported_definition_hash_value|ts-play-.*)$/;
 
 /** The old cluster at one moment. */
 export interface Old {
   readonly survey: Survey;
   readonly entities: Entities;
+  readonly terms: readonly Term[];
   readonly judgement: Judgement;
 }
 
@@ -31,17 +29,15 @@ export interface Old {
 export interface Defined {
   readonly key: string;
   readonly entity: Entity;
-  /** It may have gone from the new cluster by itself, because nothing uses it yet. */
-  readonly expires?: boolean;
 }
 
-const defined = <T>(make: (wanted: T) => Entity, wanted: T, expires = false): Defined => {
+const defined = <T>(make: (wanted: T) => Entity, wanted: T): Defined => {
   const entity = make(wanted);
-  return { key: JSON.stringify([entity.title, wanted]), entity, expires };
+  return { key: JSON.stringify([entity.title, wanted]), entity };
 };
 
 /** Shovels and federation upstreams. They start as soon as they are imported. */
-export const isLink = ({ component, name }: Parameter): boolean =>
+export const isLink = ({ component, name }: Omit<Parameter, 'value'>): boolean =>
   ['shovel', 'federation-upstream'].includes(component) && !name.startsWith('ts-play-');
 
 /** Whether a queue outlives its clients, and can be declared by its name. */
@@ -51,7 +47,7 @@ export const canMove = ({ exclusive, name }: SurveyedQueue): boolean =>
 export const policyEntity = ({ applyTo, ...rest }: Policy): Entity =>
   definedPolicy({ ...rest, 'apply-to': applyTo });
 
-/** Users, virtual hosts, policies and parameters, without what the inventory decides on this new broker. */
+/** Users, virtual hosts and policies, without what the inventory decides on this new broker. */
 export function settingsOf({ entities, judgement }: Old, host: HostView): readonly Defined[] {
   const vhosts = judgement.defaultTypes.map((each) => each.vhost);
   const isCopied = (each: { readonly user: string; readonly vhost: string }) =>
@@ -69,17 +65,7 @@ export function settingsOf({ entities, judgement }: Old, host: HostView): readon
       ),
     ...entities.permissions.filter(isCopied).map((each) => defined(permission, each)),
     ...entities.topicPermissions.filter(isCopied).map((each) => defined(topicPermission, each)),
-    ...entities.globalParameters
-      .filter(({ name }) => !OWN_PARAMETERS.test(name))
-      .map((each) => defined(globalParameter, each)),
     defined(globalParameter, { name: MIGRATED_PARAMETER, value: migratedValue(vhosts) }),
-    ...entities.parameters
-      .filter(
-        (each) =>
-          vhosts.includes(each.vhost) &&
-          !['operator_policy', 'shovel', 'federation-upstream'].includes(each.component),
-      )
-      .map((each) => defined(parameter, each)),
     ...judgement.policies.final.map((each) => defined(policyEntity, each)),
     ...judgement.operatorPolicies.final.map(({ vhost: on, name, applyTo, ...rest }) =>
       defined(parameter, {
@@ -104,38 +90,6 @@ export const fullAccess = (name: string, on: string) => ({
   write: '.*',
   read: '.*',
 });
-
-/** Exchanges, and the chosen queues with their bindings. */
-export function topologyOf(
-  { survey, judgement }: Old,
-  chosen: (queue: SurveyedQueue) => boolean,
-): readonly Defined[] {
-  const queues = judgement.queues.filter((each) => canMove(each.queue) && chosen(each.queue));
-  const expires = (each: SurveyedQueue) => 'x-expires' in each.arguments || 'expires' in each.effective;
-  const byName = new Map(queues.map((each) => [`${each.queue.vhost}\0${each.queue.name}`, each.queue]));
-  const bound = (each: Binding): readonly Defined[] => {
-    if (each.destination_type === 'exchange') return [defined(binding, each)];
-    const destination = byName.get(`${each.vhost}\0${each.destination}`);
-    return destination === undefined ? [] : [defined(binding, each, expires(destination))];
-  };
-  return [
-    ...survey.exchanges.filter(({ name }) => !name.startsWith('amq.')).map((each) => defined(exchange, each)),
-    ...queues.map(({ queue: each, arguments: table }) =>
-      defined(
-        queue,
-        {
-          vhost: each.vhost,
-          name: each.name,
-          durable: each.durable,
-          auto_delete: each.autoDelete,
-          arguments: table,
-        },
-        expires(each),
-      ),
-    ),
-    ...survey.bindings.flatMap(bound),
-  ];
-}
 
 /** One task for these entities, or none. */
 export function imported(title: string, entities: readonly Entity[]): readonly Task[] {

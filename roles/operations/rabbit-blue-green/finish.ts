@@ -13,17 +13,20 @@ import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { idOf } from '../../domain/migration/report/model.ts';
 import type { SurveyedQueue } from '../../domain/migration/report/survey.ts';
+import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import { parameter, parameterAbsent } from '../../domain/rabbitmq/entities/parameter.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
-import { imported, isLink, topologyOf } from './definitions.ts';
+import { imported, isLink } from './definitions.ts';
 import { NEW, OLD } from './inventory.ts';
 import { movable, moverRemoved } from './mover.ts';
 import type { Params } from './params.ts';
-import { backlogMoved, disconnected } from './pause.ts';
+import { backlogMoved } from './pause.ts';
 import { everywhere, readOld } from './prepare.ts';
 import { surveyOf, targetOf } from './report.ts';
 import { actorOf, CONTINUE, type Context, enter, namesOf, nothing, only, stageOf } from './stage.ts';
+import { disconnected, reconnects, refuseClients, straysAmong } from './strays.ts';
+import { linksOf, topologyOf } from './topology.ts';
 
 /** When the last proxy has let the clients in. Missing if an earlier run did that. */
 export const admittedAt = defineHandoff<number>({
@@ -51,13 +54,17 @@ export function restPlay(params: Params): Play {
         (each) => each.messages > 0 && !present.has(idsOf([each]).join()),
       );
       const isMissing = (queue: SurveyedQueue) => missing.includes(queue);
-      const again = missing.length > 0 ? topologyOf(old, isMissing).map(({ entity }) => entity) : [];
-      const links = read.entities.parameters.filter(isLink);
+      const again = missing.length > 0 ? topologyOf(old, isMissing) : [];
       const copies = [
-        ...imported('queues that the new cluster lacks', again),
-        ...imported('shovels and federation upstreams', links.map(parameter)),
+        ...termsDeclared(again, { title: 'queues that the new cluster lacks' }),
+        ...termsDeclared(linksOf(read.terms), { title: 'shovels and federation upstreams' }),
       ];
+      // The proxies send nobody here any more.
+      const late = straysAmong(read.survey.clients, []);
+      const strays = [...new Set([...((await stageOf(context))?.details.strays ?? []), ...late])];
+      const stored = late.length > 0 ? await enter(context, { stage: 'switching', strays }) : nothing;
       return (host) => [
+        ...stored(host),
         ...only([source], () => [disconnected()])(host),
         ...only([actor], () => copies)(host),
       ];
@@ -94,10 +101,14 @@ export function restPlay(params: Params): Play {
 
 async function verify(context: Context, { shortest_pause }: Params): Promise<void> {
   const progress = await stageOf(context);
+  const strays = progress?.details.strays ?? [];
+  if (strays.length > 0)
+    await reconnects(async () => (await surveyOf(context, actorOf(context, OLD))).clients);
   const [survey, counts] = await Promise.all([
     surveyOf(context, actorOf(context, OLD)),
     context.query(context.group(OLD), askMoved(progress?.details.heldAt ?? '')),
   ]);
+  refuseClients(survey.clients);
   const filled = survey.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
   const left = filled.filter((each) => movable(survey).includes(each));
   if (left.length > 0) {
@@ -108,11 +119,19 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
       next: `stop the clients that connect past the proxies, and ${CONTINUE}`,
     });
   }
-  if (filled.length > 0)
-    context.warn(`the messages of these queues stay on the old cluster: ${few(idsOf(filled))}`);
-  const stray = [...new Set(survey.clients.map(({ user, peer }) => `${user} from ${peer}`))];
-  if (stray.length > 0)
-    context.warn(`clients still use the old cluster, and nothing moves their messages: ${few(stray)}`);
+  const reasons = [
+    ...(filled.length > 0
+      ? [`the messages of these queues stay on the old cluster: ${few(idsOf(filled))}`]
+      : []),
+    ...(strays.length > 0
+      ? [
+          `these clients have used the old cluster past the proxies; if they return to it, nothing moves their messages: ${few(strays)}`,
+        ]
+      : []),
+  ];
+  for (const reason of reasons) context.warn(reason);
+  const advice =
+    reasons.length > 0 ? `Keep it for now: ${reasons.join('; ')}.` : 'Stop it when you no longer need it.';
   const { shortfall, ...moved } = tally([...counts.values()].flatMap((each) => each ?? []));
   if (shortfall !== undefined) context.warn(shortfall);
   const end = await context.received(admittedAt, () => Number.NaN);
@@ -126,7 +145,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
     text: [
       `moved: ${moved.messages} messages of ${moved.queues} queues, with ${duplicates}`,
       `pause: ${Number.isNaN(pause) ? 'ended by an earlier run' : `${pause} s`}`,
-      `The old cluster still runs, on ${namesOf(context.group(OLD)).join(', ')}. Stop it when you no longer need it.`,
+      `The old cluster still runs, on ${namesOf(context.group(OLD)).join(', ')}. ${advice}`,
     ].join('\n'),
     data: { ...moved, pause: Number.isNaN(pause) ? null : pause },
   });

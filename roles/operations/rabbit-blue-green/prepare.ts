@@ -7,31 +7,26 @@ import {
   type RoleUse,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
-import { shovelReady } from '../../domain/migration/move/messages.ts';
-import { hasReached } from '../../domain/migration/progress/switch.ts';
+import { inletsAdded, shovelReady } from '../../domain/migration/move/messages.ts';
+import { hasReached, lacksInlets } from '../../domain/migration/progress/switch.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { idOf, type Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
 import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
+import { termsDeclared } from '../../domain/migration/terms/declared.ts';
+import { askTerms, type Term } from '../../domain/migration/terms/terms.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { plugins } from '../../domain/rabbitmq/tasks/plugins.ts';
-import {
-  type Defined,
-  imported,
-  MOVER,
-  type Old,
-  policyEntity,
-  settingsOf,
-  topologyOf,
-} from './definitions.ts';
+import { type Defined, imported, MOVER, type Old, policyEntity, settingsOf } from './definitions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import { destinationOf, earlierMoveEnded, linksTried, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { refuseUnreachable } from './proxies.ts';
 import { surveyOf, targetOf } from './report.ts';
 import { actorOf, CONTINUE_OR_BACK, type Context, enter, nothing, only, stageOf } from './stage.ts';
+import { alteredBindings, parametersOf, termsOf, topologyOf } from './topology.ts';
 
 /** A play on the hosts of both clusters and the proxies. No step begins after one has failed. */
 export const everywhere = { hosts: `${OLD},${NEW},${PROXIES}`, become: true, maxFailed: 0 } as const;
@@ -41,6 +36,7 @@ export const prepared = defineHandoff<{
   readonly old: Old;
   readonly target: Target;
   readonly defined: readonly Defined[];
+  readonly copied: readonly Term[];
 }>({
   name: 'imported definitions',
   from: 'blue-green.ts',
@@ -51,13 +47,14 @@ export async function readOld(
   context: Context,
   host: HostView,
   fact = askSurvey,
-): Promise<Pick<Old, 'survey' | 'entities'>> {
-  const [survey, answers] = await Promise.all([
+): Promise<Omit<Old, 'judgement'>> {
+  const [survey, terms, answers] = await Promise.all([
     surveyOf(context, host, fact),
+    termsOf(context, host),
     context.query([host], askEntities([])),
   ]);
   const entities = answers.get(host.name);
-  if (entities !== undefined) return { survey, entities };
+  if (entities !== undefined) return { survey, entities, terms };
   throw new PlayError({
     kind: 'failed',
     what: `the definitions on ${host.name} could not be read`,
@@ -79,7 +76,9 @@ export function beginPlay({ classic }: Params): Play {
       hasMoved ? [actorOf(context, OLD), actorOf(context, NEW)] : [],
       askSurvey,
     );
-    const waits = (name: string) => (running.get(name) === undefined ? [] : earlierMoveEnded());
+    const inlets = lacksInlets(progress) ? inletsAdded(CONTINUE_OR_BACK) : [];
+    const waits = (name: string) =>
+      running.get(name) === undefined ? [] : [...earlierMoveEnded(), ...inlets];
     return (host: Parameters<typeof stored>[0]) => [...stored(host), ...old(host), ...waits(host.name)];
   };
   return {
@@ -96,7 +95,7 @@ export function definitionsCopied(params: Params): RoleUse {
     async (context) => {
       const [first] = context.group(OLD);
       if (first === undefined || hasReached(await stageOf(context), 'switching')) return nothing;
-      const { survey } = await readOld(context, first);
+      const survey = await surveyOf(context, first);
       const { plugins: known } = await targetOf(context, survey, params);
       // With the shovel, for the way back.
       const names = [...new Set([...survey.plugins.enabled, 'rabbitmq_shovel'])];
@@ -113,9 +112,10 @@ export function definitionsCopied(params: Params): RoleUse {
       const old = { ...read, judgement: judge(read.survey, target) };
       const blockers = hasReached(progress, 'holding') || context.check ? [] : blockersOf(old.judgement);
       if (blockers.length > 0) throw blocked(blockers);
+      const defined = settingsOf(old, actor);
       // Auto-delete queues go with their consumers. The others follow in the pause.
-      const defined = [...settingsOf(old, actor), ...topologyOf(old, ({ autoDelete }) => !autoDelete)];
-      context.handOff(prepared, { old, target, defined });
+      const copied = [...parametersOf(old), ...topologyOf(old, ({ autoDelete }) => !autoDelete)];
+      context.handOff(prepared, { old, target, defined, copied });
       const now = (await context.query([actor], askSurvey)).get(actor.name);
       if (now === undefined && context.check) return nothing;
       const users = (await context.query([actor], askEntities([]))).get(actor.name)?.users ?? [];
@@ -129,12 +129,17 @@ export function definitionsCopied(params: Params): RoleUse {
           !now?.policies.some((each) => each.vhost === vhost && each.name === name),
       );
       const all = [...own.map(policyEntity), ...defined.map(({ entity }) => entity)];
-      return only([actor], () => imported('the definitions of the old cluster', all));
+      const present = (await context.query([actor], askTerms)).get(actor.name) ?? [];
+      const title = 'the exchanges, queues and parameters of the old cluster';
+      return only([actor], () => [
+        ...imported('the definitions of the old cluster', all),
+        ...termsDeclared(copied, { title }, alteredBindings(present, old.terms)),
+      ]);
     },
   ]);
 }
 
-function blocked(blockers: readonly string[]): PlayError {
+export function blocked(blockers: readonly string[]): PlayError {
   const what = 'something blocks the migration now that the new cluster runs; clients stay on the old one';
   return new PlayError({ kind: 'failed', what, why: blockers.join('\n'), next: CONTINUE_OR_BACK });
 }

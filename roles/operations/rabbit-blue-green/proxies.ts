@@ -13,12 +13,19 @@ const askRunning = defineFact<Admission | undefined>({
   parse: (reply) => (reply.code === 0 ? askAdmission.parse(reply) : undefined),
 });
 
+/** `unknown` if no server is ready, as when all are drained. */
+type Side = 'old' | 'new' | 'unknown';
+
 /** The cluster to which each running HAProxy sends clients. */
-export async function sidesOf({ query, group }: Reading): Promise<ReadonlyMap<string, 'old' | 'new'>> {
+export async function sidesOf({ query, group }: Reading): Promise<ReadonlyMap<string, Side>> {
   const green = group(NEW).map(({ name }) => serverName(name));
+  const sideOf = ({ servers }: Admission): Side => {
+    if (servers.length === 0) return 'unknown';
+    return servers.some((name) => green.includes(name)) ? 'new' : 'old';
+  };
   return new Map(
     [...(await query(group(PROXIES), askRunning))].flatMap(([proxy, running]) =>
-      running ? [[proxy, running.servers.some((name) => green.includes(name)) ? 'new' : 'old'] as const] : [],
+      running ? [[proxy, sideOf(running)] as const] : [],
     ),
   );
 }

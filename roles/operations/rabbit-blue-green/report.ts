@@ -120,7 +120,7 @@ const canBegin: Gate = {
         return `${name} has RabbitMQ ${version}, and the new cluster needs ${OLDEST.to} or later: remove it there, and set rabbit_source in the group green`;
       }),
       ...[...sides].flatMap(([name, side]) =>
-        side === 'old'
+        side !== 'new'
           ? []
           : `the proxy ${name} uses the hosts of green already: this inventory may be out of date`,
       ),

@@ -15,6 +15,10 @@ export interface SwitchDetails {
   readonly classic: readonly string[];
   /** Since when clients wait, in ISO 8601. */
   readonly heldAt?: string;
+  /** It is on its way back from `switching`, and no proxy has let the clients in yet. */
+  readonly wasSwitching?: boolean;
+  /** The clients that were seen at the old cluster past the proxies, from the pause on. */
+  readonly strays?: readonly string[];
 }
 
 export function isSwitch(progress: Progress | undefined): progress is Progress<SwitchDetails> {
@@ -23,6 +27,11 @@ export function isSwitch(progress: Progress | undefined): progress is Progress<S
 
 export function hasReached(progress: Progress<SwitchDetails> | undefined, stage: Stage): boolean {
   return progress !== undefined && STAGES.indexOf(progress.details.stage) >= STAGES.indexOf(stage);
+}
+
+/** Whether an earlier release has moved messages. It recorded no `strays`, and deleted the exchanges that moved messages name. */
+export function lacksInlets(progress: Progress<SwitchDetails> | undefined): boolean {
+  return progress?.details.heldAt !== undefined && progress.details.strays === undefined;
 }
 
 /** The operation that switches the proxies itself. */

@@ -1,0 +1,72 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { action, PlayError, type Task } from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
+import type { SurveyedClient } from '../../domain/migration/report/survey.ts';
+import { runActions } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { CONTINUE } from './stage.ts';
+
+/**
+ * Closes the connections of all protocols that the proxies have not ended: those of HAProxy's old workers, and those past the proxies.
+ * When it returns they are gone, so that their unacknowledged messages are ready again. The broker's own shovels stay.
+ */
+const DISCONNECT = `
+Do = fun(_) ->
+  Why = "the cluster is being replaced",
+  Network = rabbit_networking:connections(),
+  Closers = [{Pid, fun() -> rabbit_networking:close_connection(Pid, Why) end} || Pid <- Network] ++
+    [{Pid, fun() -> rabbit_connection_tracking:close_connections([One], Why, 0) end} ||
+      One <- rabbit_connection_tracking:list(), element(8, One) =/= network, Pid <- [element(6, One)],
+      not lists:member(Pid, Network), (catch element(1, element(7, One))) =/= 'Direct'],
+  Watched = [{Pid, monitor(process, Pid)} || {Pid, _} <- Closers],
+  Until = erlang:monotonic_time(millisecond) + 1000,
+  [spawn(fun() -> catch Close() end) || {_, Close} <- Closers],
+  % The statistics would list a killed connection for minutes.
+  Kill = fun(Pid) -> exit(Pid, kill), rpc:call(node(Pid), rabbit_core_metrics, connection_closed, [Pid], 5000) end,
+  [receive {'DOWN', Ref, _, _, _} -> ok after max(0, Until - erlang:monotonic_time(millisecond)) -> Kill(Pid) end ||
+    {Pid, Ref} <- Watched]
+end`;
+
+export const disconnected = (): Task =>
+  action({ title: 'close the connections to the old cluster', run: runActions(DISCONNECT, [null]) });
+
+/** As in `billing from 192.0.2.7 (STOMP)`, each once. */
+export const namesOfClients = (clients: readonly SurveyedClient[]): readonly string[] => [
+  ...new Set(
+    clients.map(({ user, peer, protocol }) => `${user} from ${peer}${protocol ? ` (${protocol})` : ''}`),
+  ),
+];
+
+/**
+ * The clients that the switch does not reach. The proxies switch only AMQP, and shovels and federation move with their definitions.
+ * @param proxies their addresses; undefined if brokers don't see them
+ */
+export function straysAmong(clients: readonly SurveyedClient[], proxies: readonly string[] | undefined) {
+  return namesOfClients(
+    clients.filter(
+      ({ peer, protocol = 'AMQP' }) =>
+        protocol !== 'Direct' && (!protocol.startsWith('AMQP') || proxies?.includes(peer) === false),
+    ),
+  );
+}
+
+/** How long clients get to reconnect to the old cluster, so that the run sees them. */
+const RECONNECT_SECONDS = 15;
+
+/** Waits until a client is back at the old cluster, or none is likely to come. */
+export async function reconnects(
+  clientsNow: () => Promise<readonly SurveyedClient[]>,
+  pause: (ms: number) => Promise<unknown> = sleep,
+): Promise<void> {
+  for (let waited = 0; waited < RECONNECT_SECONDS && (await clientsNow()).length === 0; waited += 3)
+    await pause(3000);
+}
+
+/** @throws PlayError if the old cluster has clients: it would confirm messages that nothing moves */
+export function refuseClients(clients: readonly SurveyedClient[]): void {
+  if (clients.length === 0) return;
+  throw new PlayError({
+    kind: 'failed',
+    what: `clients still use the old cluster, and nothing moves their messages: ${few(namesOfClients(clients))}`,
+    next: `keep the old cluster running; stop these clients or point them at the new one, and ${CONTINUE}`,
+  });
+}

@@ -1,0 +1,91 @@
+import type { NoVars, Play, RoleHost, StepContext, Task } from '../../../../lib/index.ts';
+import type { SwitchDetails } from '../../../../roles/domain/migration/progress/switch.ts';
+import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
+import type { Term } from '../../../../roles/domain/migration/terms/terms.ts';
+import { entities } from '../../domain/rabbitmq/entity-state.ts';
+import { context, known } from '../../domain/rabbitmq/nodes.ts';
+import { health } from '../../domain/rabbitmq/views.ts';
+
+export const surveyWith = (more: Partial<Survey> = {}): Survey => ({
+  ...{ version: '3.10.8', maxMessageSize: 1, permitted: {}, plugins: { enabled: [], available: [] } },
+  ...{ disks: [], exchanges: [], bindings: [], links: [], clients: [], queues: [] },
+  ...{ vhosts: [{ name: '/', largest: 0 }], policies: [], operatorPolicies: [] },
+  ...more,
+});
+
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  blue: ['old'],
+  brokers: ['new'],
+  proxies: ['p1', 'p2'],
+};
+
+/** The brokers `old` and `new`, and the proxies `p1` and `p2`. */
+export interface Clusters {
+  /** Of the stored progress. */
+  readonly details?: Partial<SwitchDetails>;
+  /** The ready servers of each HAProxy; null if it does not run. Default: `old`. */
+  readonly servers?: Readonly<Record<string, readonly string[] | null>>;
+  /** Null if the broker does not run. */
+  readonly surveys?: Readonly<Record<string, Partial<Survey> | null>>;
+  readonly terms?: Readonly<Record<string, readonly Term[]>>;
+  /** A host leaves its play when it gets a task with this title. */
+  readonly failing?: string;
+}
+
+function answerOf(fact: string, host: string, { details, servers = {}, surveys = {}, terms = {} }: Clusters) {
+  const ready = servers[host] === undefined ? ['old'] : servers[host];
+  const survey = surveys[host] === null ? undefined : surveyWith(surveys[host] ?? {});
+  const answers: Readonly<Record<string, unknown>> = {
+    'the progress of a migration': details && {
+      ...{ way: 'blue-green', startedAt: 'then', serial: 1, phase: 'midway', next: 'go on' },
+      details: { green: ['new'], classic: [], ...details },
+    },
+    'whether HAProxy admits clients': ready === null ? undefined : { held: true, servers: ready },
+    "the cluster's health": survey && health(),
+    'the queues and clients of the cluster': survey,
+    'the queues of the cluster': survey,
+    'the definitions of the cluster': survey && (terms[host] ?? []),
+    'entities of the cluster': entities(),
+    'the AMQP port': 5672,
+    'the addresses of the host': [],
+    'the moved messages': [],
+  };
+  if (!(fact in answers) && !/installed/.test(fact)) throw new Error(`no answer for ${fact}`);
+  return answers[fact];
+}
+
+/** Runs the steps of plays, which all get the same answers. */
+export function simulation(clusters: Clusters) {
+  const all: readonly RoleHost<NoVars>[] = Object.values(GROUPS)
+    .flat()
+    .map((name) => ({ ...known(name, name), vars: {} }));
+  const reports: string[] = [];
+  const tasks: { readonly host: string; readonly task: Task }[] = [];
+  const query = async (asked: readonly { readonly name: string }[], fact: { readonly name: string }) =>
+    new Map(asked.map(({ name }) => [name, answerOf(fact.name, name, clusters)]));
+  const made = context(
+    all,
+    {},
+    {
+      group: (name) => all.filter((host) => GROUPS[name]?.includes(host.name)),
+      report: ({ title, text }) => void reports.push(`${title}\n${text}`),
+      query: query as StepContext<NoVars>['query'],
+    },
+  );
+  /** @returns `HOST: TITLE` of all tasks so far */
+  async function run(plays: readonly Play[]): Promise<readonly string[]> {
+    for (const { roles = [] } of plays) {
+      let hosts = all;
+      for (const step of roles.flatMap(({ steps }) => steps)) {
+        const layout = await step({ ...made.context, hosts });
+        const given = hosts.flatMap((host) => layout(host).map((task) => ({ host: host.name, task })));
+        tasks.push(...given);
+        hosts = hosts.filter(
+          ({ name }) => !given.some(({ host, task }) => host === name && task.title === clusters.failing),
+        );
+      }
+    }
+    return tasks.map(({ host, task }) => `${host}: ${task.title}`);
+  }
+  return { ...made, reports, run };
+}
