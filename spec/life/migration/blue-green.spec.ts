@@ -5,10 +5,23 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { backends, FRONT_PORT, PROXIES, VIP } from '../../e2e/support/cluster.ts';
-import { INVENTORY, lab, on, type Played, play, tasksWith, troubles } from '../../e2e/support/lab.ts';
+import {
+  INVENTORY,
+  LAB,
+  lab,
+  on,
+  type Played,
+  play,
+  tasksWith,
+  troubles,
+  tsPlay,
+} from '../../e2e/support/lab.ts';
+import { buildEstate, ESTATE_PLUGIN, removeEstate, untouchedEstate, useEstate } from './support/estate.ts';
+import { FAULTS } from './support/faults.ts';
 import { killedRun } from './support/kills.ts';
 import type { Ledger, Scale } from './support/model.ts';
 import { playbooksOn, reports } from './support/playbooks.ts';
+import { backAfterFaults, backAfterLoss, RETURNING } from './support/way-back.ts';
 import {
   assertNothingLost,
   createVhosts,
@@ -50,6 +63,7 @@ function described(): string {
   const definition = { 'ha-mode': 'all', 'message-ttl': 60000 };
   const vars = {
     ...brokers.vars,
+    rabbit_entities_plugins: [ESTATE_PLUGIN],
     rabbit_entities_queues: [{ name: 'declared', type: 'classic', arguments: { 'x-queue-mode': 'lazy' } }],
     rabbit_entities_policies: [{ name: 'own', pattern: '^declared$', priority: 9, definition }],
   };
@@ -63,8 +77,11 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-blue-green-'));
   const inventory = join(folder, 'inventory.yml');
-  const kill = { playbook: 'blue-green', inventory, hosts: [...BLUE, ...GREEN] };
+  const args = ['estate', RETURNING].flatMap((vhost) => ['--accept', `${vhost}/expiring`]);
+  const kill = { playbook: 'blue-green', inventory, args, hosts: [...BLUE, ...GREEN] };
   const { run, succeeds } = playbooksOn(inventory);
+
+  const trial = async () => ({ kill, old: OLD, fresh: NEW, expected: await untouchedEstate(OLD) });
 
   /** The old cluster has the clients again, and the new one is empty. */
   async function beginAgain(scale: Scale): Promise<void> {
@@ -136,11 +153,17 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     });
   });
 
+  it('gives clients their queues and messages again with --back, also lost queues', async () => {
+    await backAfterLoss(await trial());
+    await assertProxiesUse(BLUE);
+  });
+
   it('goes back after a failure before the switch, and then continues killed runs', async () => {
+    await buildEstate(OLD, 'estate');
     await migrates(SCALE, async () => {
       // The messages have moved when one proxy refuses its new configuration.
       await on(PROXIES[1], 'mount -o bind,ro /etc/haproxy /etc/haproxy');
-      const failed = await run('blue-green');
+      const failed = await run('blue-green', ...args);
       await on(PROXIES[1], 'umount /etc/haproxy');
       assert.equal(failed.code, 2, troubles(failed));
       assert.match(reports(failed), /The old cluster has all clients and messages/, troubles(failed));
@@ -155,8 +178,20 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
       assert.match(reports(await run('status')), /blue-green\.ts that began .* is unfinished.*--back/);
       assert.match(troubles(await run('site')), /is unfinished/);
       await killedRun({ ...kill, at: /"the pause begins"|"switch"/, within: 3000 });
-      return succeeds('blue-green');
+      return succeeds('blue-green', ...args);
     }).then(({ reordered }) => assert.deepEqual(reordered, []));
+  });
+
+  it('routes as the old cluster did, also what is published to the exchange of a moved message', async () => {
+    assert.deepEqual(await useEstate(NEW, 'estate'), await untouchedEstate(OLD));
+    await removeEstate(NEW, 'estate');
+  });
+
+  it('refuses to go back afterwards', async () => {
+    const path = join(packageRoot, 'playbooks', 'blue-green.ts');
+    const refused = await tsPlay([path, '-i', inventory, '-e', `lab_name=${LAB}`, '--back']);
+    assert.notEqual(refused.code, 0);
+    assert.match(refused.stderr, /going back is another one/);
   });
 
   it('leaves quorum queues with their policies, and nothing to do for itself and for site.ts', async () => {
@@ -171,6 +206,15 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
     assert.deepEqual(tasksWith('changed', await succeeds('blue-green')), []);
   });
+
+  if (FAULTS > 0) {
+    it('goes back after a run that was killed at any change', async function () {
+      this.timeout('4h');
+      await removeEstate(OLD, 'estate');
+      await beginAgain(SCALE);
+      console.log(`      went back ${await backAfterFaults(await trial(), FAULTS)} times`);
+    });
+  }
 
   if (!IS_LARGE) return;
 
@@ -193,14 +237,14 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     });
   });
 
-  for (const [title, backlog, ...args] of [
+  for (const [title, backlog, ...more] of [
     ['without a backlog', 0],
     ['with a backlog', SCALE.backlog],
     ['with --shortest-pause', SCALE.backlog, '--shortest-pause'],
   ] as const) {
     it(`measures the pause ${title}`, async () => {
       await beginAgain(SCALE);
-      await migrates({ ...SCALE, backlog }, () => succeeds('blue-green', ...args));
+      await migrates({ ...SCALE, backlog }, () => succeeds('blue-green', ...more));
     });
   }
 

@@ -3,12 +3,17 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
+import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
 import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts';
 import { INVENTORY, lab, on, type Played, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
+import { ESTATE_PLUGIN } from './support/estate.ts';
+import { guardsOfMessages } from './support/guards.ts';
+import { perform } from './support/jobs.ts';
 import { killedRun } from './support/kills.ts';
 import { LARGE, type Ledger } from './support/model.ts';
 import { playbooksOn, reports } from './support/playbooks.ts';
+import { wayOutInPlace } from './support/way-out.ts';
 import {
   assertNothingLost,
   createVhosts,
@@ -55,6 +60,7 @@ describe('migrate-queues.ts on real brokers', function () {
     const { brokers } = all.children;
     Object.assign(brokers.vars, {
       rabbit_source: await brokerRelease(version, folder),
+      rabbit_entities_plugins: [ESTATE_PLUGIN],
       rabbit_entities_queues: [{ name: 'declared', type: 'classic', arguments: { 'x-queue-mode': 'lazy' } }],
       rabbit_entities_policies: [
         {
@@ -161,6 +167,22 @@ describe('migrate-queues.ts on real brokers', function () {
     // Further rounds have deleted what the inventory declares.
     if (RUNS === 1) assert.deepEqual(changed, []);
     assert.doesNotMatch(await on(FIRST, 'rabbitmqctl -q list_policies'), /ha-mode/);
+  });
+
+  guardsOfMessages(FIRST);
+
+  wayOutInPlace(FIRST, async () => {
+    const progress = {
+      way: 'migrate-queues',
+      startedAt: 'spec',
+      serial: 1,
+      phase: '',
+      next: '',
+      details: null,
+    } as const;
+    await perform(FIRST, progressStored({ progress }));
+    const { events } = await succeeds('migrate-queues', '--open');
+    return events.flatMap((each) => (each.type === 'warning' ? each.text : [])).join('\n');
   });
 
   // It takes minutes, so only the large runs have it.

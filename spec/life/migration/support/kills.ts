@@ -10,21 +10,25 @@ export interface Kill {
   readonly args?: readonly string[];
   /** All hosts on which the run may leave a script. */
   readonly hosts: readonly string[];
-  /** The run is killed when a line of its JSON output matches, */
+  /** The run is killed when a line of its JSON output matches */
   readonly at: RegExp;
+  /** for the nth time, by default the first, */
+  readonly nth?: number;
   /** and a random time of up to so many milliseconds has passed. Default 0. */
   readonly within?: number;
 }
 
 /** Kills a run with SIGKILL. @returns its last event, or undefined if it ended before */
-export async function killedRun({ playbook, inventory, args = [], hosts, at, within = 0 }: Kill) {
+export async function killedRun({ playbook, inventory, args = [], hosts, at, nth = 1, within = 0 }: Kill) {
   let timer: NodeJS.Timeout | undefined;
+  let matches = 0;
   const path = join(packageRoot, 'playbooks', `${playbook}.ts`);
   const { code, stdout, stderr } = await tsPlay(
     [path, '-i', inventory, '-e', `lab_name=${LAB}`, '--output', 'json', ...args],
     {
       onLine(line, kill) {
-        if (at.test(line)) timer ??= setTimeout(() => kill('SIGKILL'), Math.random() * within);
+        if (at.test(line)) matches += 1;
+        if (matches === nth) timer ??= setTimeout(() => kill('SIGKILL'), Math.random() * within);
       },
     },
   );
