@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
-import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import { type Change, defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { editType, type FileEdit } from '../edits/edited-file.ts';
@@ -14,7 +14,7 @@ import { validateChoice } from '../support/choice.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
-import { withJob, withVariable } from './crontab.ts';
+import { replacedJobs, withJob, withVariable } from './crontab.ts';
 import { checkedSchedule } from './schedule.ts';
 
 interface CronEntry {
@@ -39,7 +39,10 @@ interface CronLine {
   readonly value: string | Secret;
 }
 
-/** A job stands below the comment `#Ansible: NAME`, so Ansible and ts-play find the same one. */
+/**
+ * A job stands below the comment `#Ansible: NAME`, so Ansible and ts-play find the same one. If sorting has separated them, the comment
+ * moves to the job's line, or the task fails. A job that is replaced or removed is named, without its arguments.
+ */
 export type CronWant = CronEntry &
   (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &
   Partial<CronLine>;
@@ -76,11 +79,11 @@ const crontabType: TaskType<CronWant, string> = {
       parse: (reply) => parseTable(reply, want),
     }),
   diff(text, want) {
-    const { edit, change, hasSecret } = editOf(want);
+    const { edit, changeOf, hasSecret } = editOf(want);
     const next = edit(text);
     return next === text
       ? []
-      : [{ ...change, ...(!hasSecret && shownTexts(tableName(want), text, next, true)) }];
+      : [{ ...changeOf(text), ...(!hasSecret && shownTexts(tableName(want), text, next, true)) }];
   },
   after: (text, want) => editOf(want).edit(text),
   apply(want, _changes, text) {
@@ -112,6 +115,12 @@ const cronFileType: TaskType<CronWant, HostText> = {
   // A removal may take the file with it.
   expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),
   accounts,
+  diff(state, want, pending) {
+    const { change, changeOf } = editOf(want);
+    return editedFile
+      .diff(state, want, pending)
+      .map((each) => (each.what === change.what ? { ...each, ...changeOf(state.text) } : each));
+  },
   apply: (want, changes, state) =>
     lines(
       requireUser(want),
@@ -160,7 +169,7 @@ function lineOf({
   file,
   disabled,
   state,
-}: CronWant): string | undefined {
+}: CronEntry & Partial<CronLine>): string | undefined {
   if (state === 'absent') return undefined;
   if (value !== undefined) return `${name}="${plain(value)}"`;
   const command = plain(run)
@@ -169,19 +178,40 @@ function lineOf({
   return `${disabled ? '#' : ''}${checkedSchedule(schedule)} ${file === undefined ? '' : `${user} `}${command}`;
 }
 
-function editOf(want: CronWant): Omit<FileEdit, 'file' | 'ifMissing'> {
-  const { name, run, value } = want;
+/** The line that a removal describes, if any. Its schedule need not be valid. */
+function removedLine(want: CronWant): string | undefined {
+  try {
+    return want.run === undefined ? undefined : lineOf({ ...want, state: 'present' });
+  } catch {
+    return undefined;
+  }
+}
+
+interface TableEdit extends Omit<FileEdit, 'file' | 'ifMissing'> {
+  /** The change of this table, with the jobs that it loses. */
+  changeOf(text: string): Change;
+}
+
+function editOf(want: CronWant): TableEdit {
+  const { name, run, value, state } = want;
   const line = lineOf(want);
+  const isAbsent = state === 'absent';
+  const job = { name, isAbsent, line: isAbsent ? removedLine(want) : line };
   const hasSecret = (value ?? run) instanceof Secret || (run instanceof Script && run.secrets.length > 0);
   const what = value === undefined ? 'job' : 'variable';
+  const change =
+    line === undefined ? { what, from: 'present', to: 'absent' } : { what, to: hasSecret ? '***' : line };
   return {
     hasSecret,
     part: `${what} ${name}`,
     wish: hasSecret ? fingerprint(line) : (line ?? 'absent'),
-    change:
-      line === undefined ? { what, from: 'present', to: 'absent' } : { what, to: hasSecret ? '***' : line },
+    change,
+    changeOf(text) {
+      const replaced = value === undefined ? replacedJobs(text, job, want.file !== undefined) : [];
+      return replaced.length === 0 ? change : { ...change, from: replaced.join(', ') };
+    },
     edit(text) {
-      const next = (value === undefined ? withJob : withVariable)(text, name, line);
+      const next = value === undefined ? withJob(text, job) : withVariable(text, name, line);
       // Cron ignores a table without the final newline.
       return next === '' || next.endsWith('\n') || (line === undefined && next === text) ? next : `${next}\n`;
     },

@@ -2,20 +2,66 @@ import { linesOf, mapLines, spliced, withOnly } from '../edits/edit.ts';
 
 /** The comment above a job. It is Ansible's, so that both tools find the same job. */
 const MARKER = '#Ansible: ';
-/** A job, also a disabled one. */
-const JOB = /^\s*#?\s*(?:@\w+|-?[\d*~]\S*(?:\s+[\d*~]\S*){2}(?:\s+\S+){2})\s+\S/;
+/** A job, also a disabled one: its schedule and the rest. */
+const JOB = /^\s*#?\s*(@\w+|-?[\d*~]\S*(?:\s+[\d*~]\S*){2}(?:\s+\S+){2})\s+(\S.*?)\s*$/;
+
+/** What a task says about its job. */
+export interface Job {
+  readonly name: string;
+  /** Its line; for a removal only if the task has a schedule and a command. */
+  readonly line: string | undefined;
+  readonly isAbsent: boolean;
+}
 
 /** Returns the table with this line below the job's marker, or without both. An equal line that has no marker gets it. */
-export function withJob(text: string, name: string, line: string | undefined): string {
+export function withJob(text: string, job: Job): string {
   const all = linesOf(text);
-  const marker = MARKER + name;
-  // If somebody has deleted only the job, the next line is not ours.
-  const isOwn = (at: number) => all[at] === marker || (all[at - 1] === marker && JOB.test(all[at] ?? ''));
-  const rest = mapLines(text, (each, at) => (isOwn(at) ? undefined : each));
-  if (line === undefined) return rest;
-  if (all.includes(marker)) return spliced(rest, all.indexOf(marker), 0, [marker, line]);
-  const equal = all.findIndex((each, at) => each === line && !all[at - 1]?.startsWith(MARKER));
-  return spliced(text, equal < 0 ? all.length : equal, 1, [marker, line]);
+  const marker = MARKER + job.name;
+  const own = ownLines(all, job);
+  const gone = (at: number) => all[at] === marker || own.includes(at);
+  const rest = mapLines(text, (each, at) => (gone(at) ? undefined : each));
+  if (job.isAbsent || job.line === undefined) return rest;
+  const place = own[0] ?? (all.includes(marker) ? all.indexOf(marker) : all.length);
+  return spliced(rest, all.slice(0, place).filter((_, at) => !gone(at)).length, 0, [marker, job.line]);
+}
+
+/** The jobs that {@link withJob} replaces or removes, without their arguments, which may be passwords. */
+export function replacedJobs(text: string, job: Job, hasUsers: boolean): readonly string[] {
+  const all = linesOf(text);
+  const program = hasUsers ? /^\S+(?:\s+[^\s=]+)?/ : /^[^\s=]+/;
+  return ownLines(all, job)
+    .map((at) => all[at] ?? '')
+    .filter((line) => job.isAbsent || line !== job.line)
+    .map((line) => {
+      const command = commandOf(line) ?? '';
+      const shown = program.exec(command)?.[0] ?? '';
+      return `${line.slice(0, line.lastIndexOf(command))}${shown}${shown === command ? '' : ' …'}`;
+    });
+}
+
+function commandOf(line = ''): string | undefined {
+  return JOB.exec(line)?.[2];
+}
+
+/**
+ * The indexes of the job's lines. A program that sorts the table separates markers from their jobs, and somebody may have deleted only a
+ * job. So another command below the marker is the job's earlier one only if nothing in the table speaks against it.
+ * @throws Error if the table leaves it open
+ */
+function ownLines(all: readonly string[], { name, line, isAbsent }: Job): readonly number[] {
+  const jobs = [...all.keys()].filter((at) => JOB.test(all[at] ?? ''));
+  const below = jobs.filter((at) => all[at - 1] === MARKER + name);
+  const unmarked = jobs.filter((at) => !all[at - 1]?.startsWith(MARKER));
+  const isSameCommand = (at: number) => commandOf(all[at]) === commandOf(line);
+  if (below.some(isSameCommand)) return below;
+  const equal = unmarked.find((at) => all[at] === line);
+  if (equal !== undefined && (!isAbsent || all.includes(MARKER + name))) return [equal];
+  const isSorted = below.some((at) => all[at - 2]?.startsWith(MARKER)) && unmarked.length > 0;
+  if (below.length > 0 && (isSorted || unmarked.some(isSameCommand)))
+    throw new Error(
+      `the job in line ${(below[0] ?? 0) + 1} may not be ${name}, because the table seems to be sorted: put each comment '${MARKER}NAME' directly above its job, and remove those without a job`,
+    );
+  return below;
 }
 
 /** Returns the table with this line for a variable, or without any. A new one comes first, so that all jobs have it. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { cron, secret, sh } from '../../../lib/index.ts';
-import { emptyFolder, meetContract, textCases } from '../../support/local-contract.ts';
+import { emptyFolder, meetContract, runHere, textCases } from '../../support/local-contract.ts';
 
 describe('cron', () => {
   const root = emptyFolder();
@@ -8,6 +9,7 @@ describe('cron', () => {
   const job = { name: 'a', schedule: '*/5 1-3 * jan mon,7', run: 'work' };
   const line = '*/5 1-3 * jan mon,7 root work\n';
   const [made, other] = [`#Ansible: a\n${line}`, '#Ansible: b\n@daily root b\n'];
+  const foreign = '0 1 * * * root backup\n';
   const set = cron({ ...job, file });
 
   meetContract(root, [
@@ -42,6 +44,36 @@ describe('cron', () => {
         cron({ ...job, file, schedule: '@daily', run: sh`date +%F\%T` }),
         '#Ansible: a\n@daily root date +\\\\%%F\\\\%%T\n',
       ],
+      [
+        'moves a marker that sorting has separated from its job (salt#46406)',
+        `#Ansible: a\n${foreign}${line}`,
+        set,
+        foreign + made,
+      ],
+      [
+        'removes the described job, not the one below its marker',
+        `#Ansible: a\n${foreign}${line}`,
+        cron({ ...job, file, state: 'absent' }),
+        foreign,
+      ],
+      [
+        'refuses if its command stands elsewhere with another schedule',
+        `#Ansible: a\n${foreign}@daily root work\n`,
+        set,
+        /line 2 may not be a/,
+      ],
+      [
+        'refuses a removal among sorted markers',
+        `#Ansible: 0\n#Ansible: a\n${foreign}${line}`,
+        cron({ name: 'a', file, state: 'absent' }),
+        /line 3 may not be a/,
+      ],
+      [
+        'changes a schedule beside a twin without a marker',
+        `@daily root work\n#Ansible: a\n@reboot root work\n`,
+        set,
+        `@daily root work\n${made}`,
+      ],
       ['needs the user', undefined, cron({ ...job, file, user: 'zznobody' }), /no user zznobody/],
     ]),
     {
@@ -60,6 +92,21 @@ describe('cron', () => {
     assert.deepEqual(assessed('no crontab for app').changes, [{ what: 'job', to: '***' }]);
     assert.doesNotMatch(String(assessed('no crontab for app').apply().script), /pw-123456/);
     assert.throws(() => assessed('must be privileged to use -u'), /can't read the crontab of app/);
+  });
+
+  it('names the job that it replaces or removes, without its arguments', () => {
+    const table = Buffer.from('#Ansible: a\n0 1 * * * dump -p pw-123456\n').toString('base64');
+    for (const task of [cron(job), cron({ name: 'a', state: 'absent' })])
+      assert.equal(
+        task.assess({ code: 0, stdout: table, stderr: '' }, []).changes[0]?.from,
+        '0 1 * * * dump …',
+      );
+  });
+
+  it('names the job that it removes from a file', async () => {
+    writeFileSync(file, `#Ansible: a\n${foreign}`);
+    const { tasks } = await runHere([cron({ name: 'a', file, state: 'absent' })], { check: true });
+    assert.equal(tasks[0]?.changes[0]?.from, foreign.trim());
   });
 
   it('refuses what cron would ignore', () => {
