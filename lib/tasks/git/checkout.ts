@@ -41,6 +41,9 @@ export interface Checkout {
   readonly modified: readonly string[];
   /** The branches with commits that came from no remote; `HEAD` if no branch has them either. */
   readonly unpushed: readonly string[];
+  /** The submodules that have a commit checked out which came from no remote, and which the superproject does not name. */
+  readonly unpushedSubmodules: readonly string[];
+  readonly modifiedInSubmodules: readonly string[];
   readonly hasOldSubmodules: boolean;
   /** Undefined if the clone is left as it is. */
   readonly target: Target | undefined;
@@ -70,6 +73,13 @@ git() { command git -c credential.helper= -c ${`credential.${new URL(repo).origi
   );
 }
 
+/** Runs in each submodule. One that is behind after an interrupted update has the commit that the superproject named before. */
+const SUBMODULE_WORK = sh`git status --porcelain --untracked-files=no --ignore-submodules=all | cut -c4- |
+  while IFS= read -r name; do printf 'submodule-modified %s\n' "$displaypath/$name"; done
+named=$(git -C "$toplevel" rev-parse -q --verify "HEAD@{1}:$sm_path" 2>/dev/null) || named=
+[ -z "$(git rev-list -1 --ignore-missing HEAD --not "$sha1" $named FETCH_HEAD --remotes --tags --)" ] ||
+  printf 'submodule-unpushed %s\n' "$displaypath"`;
+
 export function checkoutFact(source: GitSource): Fact<Checkout> {
   const { repo, path, ref = 'HEAD', update = true } = source;
   const isCommit = /^[0-9a-f]{40}$/i.test(ref);
@@ -96,10 +106,13 @@ if [ -n "$head" ]; then
   echo "branch $(git symbolic-ref -q HEAD)"
   status=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
   printf '%s\n' "$status" | sed -n 's/^.../modified /p'
-  unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --tags --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
-  unpushed HEAD --branches
+  unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
+  unpushed HEAD '--branches --tags'
   for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done
-  [ ! -f .gitmodules ] || git submodule status --recursive | sed -n 's/^[-+U]/submodule /p'
+  if [ -f .gitmodules ]; then
+    git submodule status --recursive | sed -n 's/^[-+U]/submodule /p'
+    git submodule -q foreach --recursive ${SUBMODULE_WORK.quoted()} || exit
+  fi
 fi`,
       !isCommit && sh`git ls-remote --symref -- ${repo} ${ref} ${`${ref}^{}`}`,
     ),
@@ -118,6 +131,8 @@ function parse(reply: Reply, source: GitSource): Checkout {
     branch: all('branch')[0] ?? 'HEAD',
     modified: all('modified'),
     unpushed: all('unpushed'),
+    unpushedSubmodules: all('submodule-unpushed'),
+    modifiedInSubmodules: all('submodule-modified'),
     hasOldSubmodules: all('submodule').length > 0,
     target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
   };

@@ -16,7 +16,8 @@ import {
 
 /**
  * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
- * tracked files, and local commits that would be lost, are errors. Untracked files stay.
+ * tracked files, and local commits that would be lost, are errors. Untracked files stay, also ignored ones: one that is in the way
+ * stops the task.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way. */
@@ -101,7 +102,13 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
   const lost = now.unpushed.filter((name) =>
     name === 'HEAD' ? moves : name === target.name && (moves || switches),
   );
-  const discarded = Object.entries({ 'local changes': modified, 'local commits': lost })
+  const inSubmodules = submodules ? now.unpushedSubmodules : [];
+  // Without force, git itself keeps the changes in a submodule, or refuses.
+  const isReset = submodules && force && (moves || switches || now.hasOldSubmodules || modified.length > 0);
+  const discarded = Object.entries({
+    'local changes': [...modified, ...(isReset ? now.modifiedInSubmodules : [])],
+    'local commits': [...lost, ...inSubmodules],
+  })
     .filter(([, names]) => names.length > 0)
     .map(([what, names]) => ({ what, from: names.join(', '), to: 'discarded' }));
   const [first] = discarded;
@@ -142,7 +149,7 @@ ${fetchTarget(target, want)}
 commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`${repo} has no commit ${target.commit}`)}`,
     want.verify && verifySignature(target, want.verify),
     sh`trap - EXIT
-git checkout -q ${force} ${branch ? ['-B', branch] : '--detach'} "$commit" --
+git checkout -q ${want.force ? force : '--no-overwrite-ignore'} ${branch ? ['-B', branch] : '--detach'} "$commit" --
 git update-ref ${`${DEPLOYED}/${branch ? `heads/${encodeURIComponent(branch)}` : 'detached'}`} "$commit"`,
     branch !== undefined &&
       sh`git config branch.${branch}.remote origin
@@ -151,10 +158,18 @@ git config branch.${branch}.merge refs/heads/${branch}`,
     submodules &&
       sh`if [ -f .gitmodules ]; then
   git submodule -q sync --recursive
+  ${want.force ? sh`:` : sh`git submodule -q foreach --recursive ${MOVE_SUBMODULE.quoted()}`}
   git submodule -q update --init --checkout --recursive ${force}
 fi`,
   );
 }
+
+/** `git submodule update` would overwrite ignored files. `$sha1` is the commit that the superproject names. */
+const MOVE_SUBMODULE = sh`[ "$(git rev-parse HEAD)" != "$sha1" ] || exit 0
+has() { git cat-file -e "$sha1" 2>/dev/null; }
+has || git fetch -q --no-recurse-submodules || exit
+has || git fetch -q --no-recurse-submodules origin "$sha1" || exit
+git checkout -q --no-overwrite-ignore --detach "$sha1" --`;
 
 /** gpg's line `VALIDSIG` has the fingerprints of the signing key and of its primary key. */
 function verifySignature({ name, commit }: Target, keys: true | readonly string[]): Script {

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { type GitWant, git, lines, type Script, sh } from '../../../lib/index.ts';
 import { FIRST_COMMIT, makeRemote } from '../../support/git-remote.ts';
-import { emptyFolder, meetContract } from '../../support/local-contract.ts';
+import { emptyFolder, meetContract, runHere, statuses } from '../../support/local-contract.ts';
 
 describe('git', () => {
   const root = emptyFolder();
@@ -38,6 +40,12 @@ describe('git', () => {
     ['leaves a clone without update', sh`${clone}; rm -rf .git`, { ref: 'next', update: false }, '2 main 2'],
     ['keeps local changes', inClone(sh`echo 9 >f`), { ref: 'next' }, /local changes in f/],
     ['keeps local commits (ansible#83367)', inClone(sh`commit 9`), {}, /local commits in refs\/heads\/main/],
+    [
+      'keeps local commits that have a local tag',
+      inClone(sh`commit 9; git tag hotfix`),
+      {},
+      /local commits in refs\/heads\/main/,
+    ],
     [
       'discards both with force',
       inClone(sh`git checkout -q --detach; commit 8; echo 9 >f`),
@@ -79,6 +87,59 @@ describe('git', () => {
       fails: /has no commit abcdef0/,
     },
   ]);
+
+  describe('with local work that git status does not show', () => {
+    /** The remote has the submodule `sub`. Both get a commit that changes `f` and begins to track the ignored `.env`. */
+    function cloneThenAdvance(work: Script): void {
+      const advance = sh`echo example >.env; git add -f .env; commit 5`;
+      const script = lines(
+        makeRemote(`${root}/sub`),
+        sh`echo .env >.gitignore; git add .; commit 4`,
+        makeRemote(remote),
+        sh`echo .env >.gitignore; git -c protocol.file.allow=always submodule -q add ${root}/sub sub; git add .; commit 4
+git -c protocol.file.allow=always clone -q --recurse-submodules ${repo} ${path}
+cd ${root}/sub; ${advance}; cd ${remote}; git -C sub pull -q; git add sub; ${advance}
+git -C ${path}/sub config protocol.file.allow always; cd ${path}; ${work}`,
+      );
+      execFileSync('sh', ['-ec', script.reveal()], { stdio: 'pipe' });
+    }
+    const kinds: readonly (readonly [string, string, Script, RegExp])[] = [
+      ['an ignored file', '.env', sh`echo own >.env`, /\.env/],
+      ['an ignored folder', '.env/a', sh`mkdir .env; echo own >.env/a`, /\.env/],
+      ['a file with assume-unchanged', 'f', sh`git update-index --assume-unchanged f; echo own >f`, /\bf\b/],
+      ['a file with skip-worktree', 'f', sh`git update-index --skip-worktree f; echo own >f`, /\bf\b/],
+      ['an ignored file of a submodule', 'sub/.env', sh`echo own >sub/.env`, /\.env/],
+      ['a changed file of a submodule', 'sub/f', sh`echo own >sub/f`, /\bf\b/],
+      ['a commit in a submodule', 'sub/f', sh`cd sub; commit own`, /local commits in sub/],
+    ];
+    for (const [kind, name, work, reason] of kinds)
+      it(`keeps ${kind}, also in a second run`, async () => {
+        cloneThenAdvance(work);
+        for (const _ of [1, 2]) {
+          const [task] = (await runHere([git({ repo, path })])).tasks;
+          assert.equal(task?.status, 'failed');
+          assert.match(`${task.error?.what} ${task.error?.why}`, reason);
+          assert.equal(readFileSync(`${path}/${name}`, 'utf8'), 'own\n');
+        }
+      });
+
+    it('updates a submodule without local work', async () => {
+      cloneThenAdvance(sh`:`);
+      assert.deepEqual(await statuses([git({ repo, path })]), ['changed']);
+      assert.equal(readFileSync(`${path}/sub/f`, 'utf8'), '5\n');
+    });
+
+    it('names what force discards in a submodule', async () => {
+      cloneThenAdvance(sh`echo own >.env; cd sub; commit own; echo more >f`);
+      const [task] = (await runHere([git({ repo, path, force: true })])).tasks;
+      const discarded = task?.changes.filter(({ to }) => to === 'discarded').map(({ from }) => from);
+      assert.deepEqual(discarded, ['sub/f', 'sub']);
+      assert.equal(
+        readFileSync(`${path}/.env`, 'utf8') + readFileSync(`${path}/sub/f`, 'utf8'),
+        'example\n5\n',
+      );
+    });
+  });
 
   it('refuses invalid arguments', () => {
     assert.throws(() => git({ repo: 'https://u:pw@example.org/r', path }), /use user and password/);
