@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -102,6 +103,23 @@ inEveryShell('archive', (box) => {
     }
     await converge(box(), archive({ source: pack('2'), ...pack('2'), to, strip: 1, mode: '0700' }));
     assert.equal(statSync(to).mode & 0o7777, 0o700);
+  });
+
+  it('keeps set-id bits only for the owner and the group that the archive names', async () => {
+    const tree = mkdtempSync(join(folder, 'set-id-'));
+    writeFileSync(join(tree, 'run'), '');
+    chmodSync(join(tree, 'run'), 0o6755);
+    const modeOf = async (...ids: readonly string[]) => {
+      const [path, to] = [`${tree}${ids.join('')}.tar`, box().path(`app${ids.join('')}`)];
+      assert.equal(spawnSync('tar', ['-czf', path, ...ids, '-C', tree, 'run']).status, 0);
+      await converge(box(), archive({ source: { path }, to, args: box.canReplaceTools ? ['-p'] : [] }));
+      return statSync(join(to, 'run')).mode & 0o7777;
+    };
+    const [owner, group] = ['--owner=other:4711', '--group=other:4711'];
+    assert.deepEqual(
+      [await modeOf(), await modeOf(owner), await modeOf(group), await modeOf(owner, group)],
+      [0o6755, 0o2755, 0o4755, 0o755],
+    );
   });
 
   it('supports the usual compressions', async () => {

@@ -119,7 +119,7 @@ export const archiveKind: Kind = {
           ours.state[key] === (ours.state['owner d/f/top'] ?? '0:0'))),
     'the set-user-id and set-group-id bits in an archive stay only for the user who unpacks it': (each) =>
       each.key.startsWith('mode d/f/') &&
-      Boolean(each.args['owner'] ?? each.args['group']) &&
+      (Boolean(each.args['owner'] ?? each.args['group']) || each.before['owner top/bin/run'] !== '0:0') &&
       (each.ours.state[each.key]?.[0] === '0' ||
         each.ours.state[each.key.replace('mode', 'owner')] === '0:0') &&
       [0o2000, 0o4000].includes(differingBits(each)),
