@@ -25,12 +25,14 @@ ip addr add 198.51.100.1/24 dev zz; ip link set zz up; ip -n zz link set zz up
 for each in ${PEER} ${OTHER}; do ip -n zz addr add $each/24 dev zz; done
 systemd-run -q --unit zzweb python3 -m http.server -d /srv 80; curl -s --retry 9 --retry-connrefused 127.0.0.1`;
 
-/** Exactly these senders reach port 80. Dropped packets get no answer, so the others wait only briefly. */
-function reachedBy(...senders: readonly string[]): readonly [Script, string] {
+/** Exactly these senders reach the port. Dropped packets get no answer, so the others wait only briefly. */
+function reachedAt(port: number, ...senders: readonly string[]): readonly [Script, string] {
   const ask = (from: string) =>
-    sh`if ip netns exec zz curl -so /dev/null --connect-timeout ${senders.includes(from) ? 20 : 0.3} --interface ${from} 198.51.100.1; then echo ${from}; fi`;
+    sh`if ip netns exec zz curl -so /dev/null --connect-timeout ${senders.includes(from) ? 20 : 0.3} --interface ${from} 198.51.100.1:${port}; then echo ${from}; fi`;
   return [sh`${ask(PEER)}; ${ask(OTHER)}`, senders.join('\n')];
 }
+
+const reachedBy = (...senders: readonly string[]) => reachedAt(80, ...senders);
 
 const PROGRAMS = {
   ufw: {
@@ -106,6 +108,13 @@ function casesOf(backend: keyof typeof PROGRAMS): readonly TaskCase[] {
       title: 'opens it again by its name, except to one sender',
       tasks: [firewall({ service }), firewall({ service, from: OTHER, state: 'closed' })],
       shows: reachedBy(PEER),
+    },
+    {
+      title: 'keeps a sender out that it bans before it opens the port',
+      given: sh`systemd-run -q --collect --unit zzweb82 python3 -m http.server -d /srv 8082 || :
+curl -so /dev/null --retry 9 --retry-connrefused 127.0.0.1:8082`,
+      tasks: [firewall({ port: 8082, from: OTHER, state: 'closed' }), firewall({ port: 8082 })],
+      shows: reachedAt(8082, PEER),
     },
   ];
 }

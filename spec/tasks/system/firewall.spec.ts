@@ -186,6 +186,26 @@ describe('firewall', () => {
     ]);
   });
 
+  it('gives a banned sender a rule although the default denies it', () => {
+    const ban = { from: '192.0.2.9', state: 'closed' } as const;
+    assert.deepEqual(commands(ufw([]), { port: 80, ...ban }), [
+      'ufw prepend deny proto tcp from 192.0.2.9 to any port 80',
+    ]);
+    assert.deepEqual(commands(ufw([]), { protocol: 'all', ...ban }), [
+      'ufw prepend deny from 192.0.2.9 to any',
+    ]);
+    assert.match(commands(firewalld('', null), { port: 80, ...ban }).join(), /address="192.0.2.9".* reject/);
+    assert.deepEqual(commands(ufw([]), { port: 80, state: 'closed' }), []);
+  });
+
+  it('keeps a ban before the rule that lets its network past a denial', () => {
+    const host = ufw([tuple('deny', '70:90', '10.0.0.9'), tuple('deny', '80')]);
+    assert.deepEqual(commands(host, { port: 80, from: '10.0.0.0/8' }), [
+      'ufw prepend allow proto tcp from 10.0.0.0/8 to any port 80',
+      'ufw prepend deny proto tcp from 10.0.0.9 to any port 80',
+    ]);
+  });
+
   it('makes a running rule permanent', () => {
     assert.deepEqual(commands(firewalld('', 'ports: 80-90/tcp'), { port: [80, 81] }), [
       'firewall-cmd --permanent --zone=public --add-port=80/tcp --add-port=81/tcp',

@@ -3,8 +3,10 @@ import { parseRichRule } from './rich-rule.ts';
 import {
   byPriority,
   type Chain,
+  commonPart,
   decidingRule,
   type Edit,
+  hasOverlap,
   isClosed,
   isInNetwork,
   isOpen,
@@ -53,15 +55,22 @@ export class Draft {
         throw new Error(
           `${trafficText(traffic)} can't be opened, because a rule denies ${trafficText(first)}: remove that rule, or set ${this.chain.isOutgoing ? 'to' : 'from'}`,
         );
+      const bans = this.#bansWithin(traffic);
       this.#add('prepend', { ...traffic, allows: true });
+      for (const ban of bans) this.#add('prepend', { ...ban, allows: false });
     }
     if (!this.chain.rules.some(isOwn)) this.#add('append', { ...traffic, allows: true });
     this.#comment(traffic);
   }
 
+  /** A sender gets a rule of its own, so that it stays out when a later task opens the port to more senders. */
   close(traffic: Traffic): void {
     this.#remove((rule) => rule.allows && isWithin(rule, traffic));
-    if (!isClosed(this.chain, traffic)) this.#add('prepend', { ...traffic, allows: false });
+    const isBan = traffic.from !== undefined && prefixOf(traffic.from) > 0;
+    const isOwn = (rule: Rule) =>
+      !rule.allows && !rule.isConditional && isWithin(traffic, rule) && isInNetwork(rule.from, traffic.from);
+    if (!isClosed(this.chain, traffic) || (isBan && !this.chain.rules.some(isOwn)))
+      this.#add('prepend', { ...traffic, allows: false });
     this.#comment(traffic);
   }
 
@@ -106,6 +115,15 @@ export class Draft {
         ? byPriority([...chain.rules, ...rules])
         : chain.rules.filter(({ words }) => words?.[1] !== found),
     };
+  }
+
+  /** The parts of the traffic that rules for some of its senders deny now. */
+  #bansWithin(traffic: Traffic): readonly Traffic[] {
+    return this.chain.rules
+      .filter((rule) => !rule.allows && !rule.isConditional && hasOverlap(rule, traffic))
+      .filter(({ from }) => !isInNetwork(traffic.from, from))
+      .map((rule) => commonPart(rule, traffic))
+      .filter((part) => isClosed(this.chain, part));
   }
 
   /** The rules that match, with the other parts of their services. A service with several counts only if the task names it. */

@@ -146,6 +146,16 @@ export function hasOverlap(one: Traffic, other: Traffic): boolean {
   );
 }
 
+/** The packets of both, which must overlap. */
+export function commonPart(one: Traffic, other: Traffic): Traffic {
+  const [a, b] = [one.ports, other.ports];
+  return {
+    protocol: one.protocol ?? other.protocol,
+    ports: a && b ? [Math.max(a[0], b[0]), Math.min(a[1], b[1])] : (a ?? b),
+    from: isInNetwork(one.from, other.from) ? one.from : other.from,
+  };
+}
+
 /** VRRP has no ports, so no rule for a port matches it. */
 function portsOf({ protocol, ports }: Traffic): Range {
   return ports ?? (protocol === 'vrrp' ? [0, 0] : ALL);

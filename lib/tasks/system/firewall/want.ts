@@ -16,8 +16,8 @@ export interface FirewallWant {
   /** In place of `from`, for outgoing traffic. Default: all receivers. */
   readonly to?: string | readonly string[] | undefined;
   /**
-   * `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. `present` and
-   * `absent` are for `richRule` and `sources`. Default `open`, or `present`.
+   * `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. With `from` or `to`
+   * it always adds a rule, which a wider `open` does not undo. `present` and `absent` are for `richRule` and `sources`. Default `open`, or `present`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
   /** Close the ports to senders that are not in `from`. Wider rules for certain senders stay, such as for a trusted network. */
