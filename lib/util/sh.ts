@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
 import { currentScope } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
+import { asWord, isPlain, type Quoting, quotingBetween } from './shell/quoting.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
 
@@ -15,6 +16,11 @@ interface Hidden {
 }
 
 type ScriptPart = string | Hidden;
+
+interface Template {
+  readonly literals: readonly string[];
+  readonly values: readonly Interpolated[];
+}
 
 /** The parts of a script, for a script of another copy of the library that it is put into. */
 const parts: unique symbol = Symbol.for('ts-play.script.parts');
@@ -30,26 +36,65 @@ export class Script {
   /** The run whose secrets `#code` has. */
   #scope: object | undefined;
 
-  private constructor(parts: readonly ScriptPart[]) {
+  /** Only if a value needs quotes: inside the quotes of another script, it needs different ones. */
+  readonly #template: Template | undefined;
+
+  private constructor(parts: readonly ScriptPart[], template?: Template) {
     this.#parts = merged(parts);
+    this.#template = template;
   }
 
   /** @internal Use the {@link sh} tag. */
   static fromTemplate(literals: readonly string[], values: readonly Interpolated[]): Script {
     const all: ScriptPart[] = [];
-    literals.forEach((literal, i) => {
+    let hasQuotes = false;
+    for (const [i, literal] of literals.entries()) {
       all.push(literal);
+      if (i >= values.length) break;
       const value = values[i];
-      if (i >= values.length) return;
-      if (value instanceof Script) all.push(...value[parts]);
-      else all.push(...quoteValue(value));
-    });
-    return new Script(all);
+      if (value instanceof Script) {
+        const inner = Script.#templateOf(value);
+        if (inner && quotingOf(literals, i) !== asWord)
+          return Script.#inlined({ literals, values }, i, inner);
+        hasQuotes ||= inner !== undefined;
+        all.push(...value[parts]);
+        continue;
+      }
+      const quoting = (text: string) => {
+        if (isPlain(text)) return text;
+        hasQuotes = true;
+        return quotingOf(literals, i)(text);
+      };
+      all.push(...quoteValue(value, quoting));
+    }
+    // A secret may need quotes in another run.
+    hasQuotes ||= all.some((part) => typeof part !== 'string');
+    return new Script(all, hasQuotes ? { literals, values } : undefined);
   }
 
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
   static lines(scripts: readonly Script[]): Script {
-    return new Script(scripts.flatMap((script, i) => (i === 0 ? script[parts] : ['\n', ...script[parts]])));
+    const all = scripts.flatMap((script, i) => (i === 0 ? script[parts] : ['\n', ...script[parts]]));
+    if (!scripts.some(Script.#templateOf)) return new Script(all);
+    return new Script(all, {
+      literals: [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''],
+      values: scripts,
+    });
+  }
+
+  static #templateOf(script: Script): Template | undefined {
+    return #template in script ? script.#template : undefined;
+  }
+
+  /** The script of a template with the code and the values of another one in place of a hole. */
+  static #inlined({ literals, values }: Template, at: number, inner: Template): Script {
+    const joined = inner.literals.map(
+      (text, i) => (i === 0 ? literals[at] : '') + text + (i === inner.values.length ? literals[at + 1] : ''),
+    );
+    return Script.fromTemplate(
+      literals.toSpliced(at, 2, ...joined),
+      values.toSpliced(at, 1, ...inner.values),
+    );
   }
 
   /** @internal Its text and its secrets, in order. */
@@ -110,8 +155,18 @@ brandClass(Script, 'script');
 /** The code of each template, which is the same for all hosts. */
 const unescaped = new WeakMap<TemplateStringsArray, readonly string[]>();
 
+/** The quoting of each hole of a template, as far as a value has needed one. */
+const quotings = new WeakMap<readonly string[], Quoting[]>();
+
+function quotingOf(literals: readonly string[], hole: number): Quoting {
+  const known = quotings.get(literals) ?? [];
+  quotings.set(literals, known);
+  known[hole] ??= quotingBetween(literals.slice(0, hole + 1).join('_'), literals.slice(hole + 1).join('_'));
+  return known[hole];
+}
+
 /**
- * Shell code with every value quoted: ``sh`rm -f ${path}` ``.
+ * Shell code with every value quoted: ``sh`rm -f ${path}` ``. Inside of quotes, a value is a part of the quoted text.
  * An array becomes several words, a Script is inserted unchanged, a Secret is quoted and never shown.
  * Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
  */
@@ -128,8 +183,7 @@ export function lines(...scripts: (Script | undefined | false)[]): Script {
 
 /** A value as one word of POSIX sh. */
 export function quote(value: string | number): string {
-  const text = String(value);
-  return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${escapeQuotes(text)}'`;
+  return asWord(String(value));
 }
 
 /** Joins adjacent texts, so that a script without secrets has one part, however many scripts it was made of. */
@@ -159,12 +213,12 @@ function hidden(of: Secret, quoted: () => string): Hidden {
   };
 }
 
-function quoteValue(value: Exclude<Interpolated, Script> | undefined): ScriptPart[] {
+function quoteValue(value: Exclude<Interpolated, Script> | undefined, quoting: Quoting): ScriptPart[] {
   // Left out, it would turn `rm -r /srv/NAME` into `rm -r /srv/`.
   if (value === undefined) throw new UnsetValue('a value in a script');
-  if (typeof value === 'string' || typeof value === 'number') return [quote(value)];
-  if (value instanceof Secret) return [hidden(value, () => quote(value.reveal()))];
-  return value.flatMap((item, i) => (i === 0 ? quoteValue(item) : [' ', ...quoteValue(item)]));
+  if (typeof value === 'string' || typeof value === 'number') return [quoting(String(value))];
+  if (value instanceof Secret) return [hidden(value, () => quoting(value.reveal()))];
+  return value.flatMap((item, i) => [...(i === 0 ? [] : [' ']), ...quoteValue(item, quoting)]);
 }
 
 /** Unescapes only backticks and `${`, which a template literal forces us to escape; the shell gets all other escapes. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { inspect } from 'node:util';
 import { secret } from '../../lib/util/secrets/secret.ts';
-import { lines, quote, Script, sh } from '../../lib/util/sh.ts';
+import { type Interpolated, lines, quote, Script, sh } from '../../lib/util/sh.ts';
 import { HOSTILE } from '../support/sandbox.ts';
 
 const outputOf = (script: Script) =>
@@ -16,6 +16,87 @@ describe('sh', () => {
       assert.equal(outputOf(sh`printf '%s' ${secret(value)}`), value);
     }
     assert.equal(outputOf(sh`printf '[%s]' ${''} ${0} ${-1.5}`), '[][0][-1.5]');
+  });
+
+  /** Each prints its value between brackets. */
+  const PLACES: Readonly<Record<string, (value: Interpolated) => Script>> = {
+    'double quotes': (v) => sh`printf %s "[${v}]"`,
+    'single quotes': (v) => sh`printf %s '[${v}]'`,
+    'quotes behind a variable': (v) => sh`a=[; printf %s "$a${v}]"`,
+    'quotes of their own': (v) => sh`printf '[%s]' "${v}"`,
+    'a substitution in quotes': (v) => sh`printf %s "$(printf '[%s]' ${v})"`,
+    'quotes in a substitution': (v) => sh`printf %s "$( (printf %s "[${v}]") )"`,
+    'a case in a substitution': (v) => sh`printf %s "$(case a in a) printf '[%s]' ${v} ;; esac)"`,
+    'quotes behind a substitution': (v) => sh`printf %s "$(case a in (a) : $((1 << 2)) ;; esac)[${v}]"`,
+    'a default': (v) => sh`a=\${none:-${v}}; printf '[%s]' "$a"`,
+    'quotes in a default': (v) => sh`a=\${none:-"${v}"}; printf '[%s]' "$a"`,
+    'a pattern in quotes': (v) => sh`a=${v}[${v}]; printf %s "\${a#${v}}"`,
+    'the line after a comment': (v) => sh`# it's ${v}
+printf '[%s]' ${v}`,
+    'the line after here-documents': (v) => sh`: <<A <<-'B'
+it's
+A
+"$(
+	B
+printf '[%s]' ${v}`,
+    'the word after escaped quotes': (v) => sh`: \" \' "\"" a#'"' $# "\${#}"; printf '[%s]' ${v}`,
+    'double quotes for another shell': (v) => sh`sh -ec "printf [%s] ${v}"`,
+    'single quotes for another shell': (v) => sh`/bin/sh -c 'printf [%s] ${v}'`,
+    'quotes in quotes for another shell': (v) => sh`sh -c "printf %s \"[${v}]\""`,
+    'a trap': (v) => sh`trap 'printf %s "[${v}]"' EXIT`,
+    'a text that is piped to a shell': (v) => sh`printf %s "printf [%s] ${v}" | sh`,
+    'a script in quotes': (v) => sh`printf %s "${sh`[${sh`${v}`}]`}"`,
+    'a substitution of a script in quotes': (v) => sh`printf %s "${sh`$(printf [%s] ${v})`}"`,
+    'lines for another shell': (v) => sh`sh -c '${lines(sh`: ${v}`, sh`printf [%s] ${v}`)}'`,
+  };
+  for (const [place, script] of Object.entries(PLACES))
+    it(`keeps a value in ${place}`, () => {
+      for (const value of [...HOSTILE, '']) assert.equal(outputOf(script(value)), `[${value}]`);
+      const hidden = script(secret('a"b\'c $d'));
+      assert.equal(outputOf(hidden), '[a"b\'c $d]');
+      assert.doesNotMatch(String(hidden), /\$d/);
+    });
+
+  it('keeps a value of one line in a here-document for another shell', () => {
+    for (const value of HOSTILE.filter((each) => !each.includes('\n'))) {
+      const script = sh`sh <<A
+printf %s ${value}
+A
+sh -s <<'B'
+printf %s ${value}
+B`;
+      assert.equal(outputOf(script), value + value);
+    }
+  });
+
+  it('refuses a value that would be code, and takes a plain word there', () => {
+    const places: readonly (readonly [(value: string) => Script, string, string])[] = [
+      [(v) => sh`echo $((1 + ${v}))`, '$(id)', 'arithmetic'],
+      [(v) => sh`echo "\${a:-${v}}"`, '$(id)', 'a parameter expansion'],
+      [(v) => sh`echo \`echo ${v}\``, '`id`', 'backticks'],
+      [(v) => sh`echo $'${v}'`, 'a b', "$'…'"],
+      [
+        (v) => sh`cat <<E
+${v}
+E`,
+        '$(id)',
+        'a here-document',
+      ],
+      [
+        (v) => sh`sh <<'E'
+echo ${v}
+E`,
+        'a\nE\nid',
+        'a here-document',
+      ],
+    ];
+    for (const [script, value, place] of places) {
+      assert.throws(
+        () => script(value),
+        (error: Error) => error.message.includes(`can't be quoted in ${place}, after`),
+      );
+      assert.match(script('12').reveal(), /12/);
+    }
   });
 
   it('turns a list into several words, and an empty list into none', () => {

@@ -1,0 +1,142 @@
+// Finds out what surrounds the end of a piece of POSIX shell code. It follows quotes and expansions, not the grammar.
+
+/** Something that was opened and is not closed yet. `from` is the index of its content. */
+export interface Opened {
+  readonly kind:
+    | 'code'
+    | 'backticks'
+    | 'single quotes'
+    | 'double quotes'
+    | "$'…'"
+    | 'a parameter expansion'
+    | 'arithmetic'
+    | 'a comment'
+    | 'a here-document';
+  readonly from: number;
+  /** Of a here-document: its last line. */
+  readonly delimiter?: string;
+  /** Of a here-document: the shell expands nothing in it. */
+  readonly isLiteral?: boolean;
+  /** Open parentheses, and `case` without `esac`: their `)` does not end a substitution. */
+  nested?: string[];
+}
+
+const HERE = /<<-?[ \t]*((?:'[^']*'|"[^"]*"|\\.|[^\s;&|<>()'"\\])+)/y;
+const CASE = /(?:case(?=\s+\S.*\sin(?:\s|$))|esac\b)/y;
+const STARTS: readonly (readonly [string, Opened['kind']])[] = [
+  ['$((', 'arithmetic'],
+  ['$(', 'code'],
+  ['${', 'a parameter expansion'],
+  ['`', 'backticks'],
+];
+
+/** What is open at the end of the code, the innermost last. Empty outside of all quotes and substitutions. */
+export function openedAt(code: string): readonly Opened[] {
+  const reader = new Reader(code);
+  for (let at = 0; at < code.length; ) at = reader.read(at);
+  return reader.stack.slice(1);
+}
+
+class Reader {
+  readonly stack: Opened[] = [{ kind: 'code', from: 0 }];
+  /** Here-documents that begin with the next line. */
+  readonly #announced: Omit<Opened, 'from'>[] = [];
+  readonly #code: string;
+
+  constructor(code: string) {
+    this.#code = code;
+  }
+
+  /** Reads what begins at this index, and returns the index behind it. */
+  read(at: number): number {
+    const top = this.stack.at(-1) ?? { kind: 'code', from: 0 };
+    const char = this.#code[at];
+    switch (top.kind) {
+      case 'single quotes':
+        return char === "'" ? this.#close(at + 1) : at + 1;
+      case "$'…'":
+        return char === "'" ? this.#close(at + 1) : at + (char === '\\' ? 2 : 1);
+      case 'a comment':
+        return char === '\n' ? this.#close(at) : at + 1;
+      case 'double quotes':
+        return char === '"' ? this.#close(at + 1) : this.#expansion(at);
+      case 'a here-document':
+        return this.#endOfDocument(top, at) ?? (top.isLiteral ? at + 1 : this.#expansion(at));
+      case 'a parameter expansion':
+        if (char === '}') return this.#close(at + 1);
+        return char === "'" && this.stack.at(-2)?.kind === 'double quotes' ? at + 1 : this.#word(at);
+      case 'arithmetic':
+        return this.#parenthesis(top, at, 2) ?? this.#expansion(at);
+      default:
+        return char === '`' && top.kind === 'backticks' ? this.#close(at + 1) : this.#command(top, at);
+    }
+  }
+
+  #command(top: Opened, at: number): number {
+    const code = this.#code;
+    if (code[at] === '\n') return this.#nextDocument(at + 1);
+    if (code.startsWith('<<<', at)) return at + 3;
+    const [announcement, word] = this.#match(HERE, at) ?? [];
+    if (announcement !== undefined && word !== undefined) {
+      const delimiter = word.replace(/['"\\]/g, '');
+      this.#announced.push({ kind: 'a here-document', delimiter, isLiteral: delimiter !== word });
+      return at + announcement.length;
+    }
+    if (at === top.from || /[\s;&|()]/.test(code[at - 1] ?? '')) {
+      if (code[at] === '#') return this.#open('a comment', at + 1);
+      const keyword = this.#match(CASE, at)?.[0];
+      if (keyword === 'case') top.nested = [...(top.nested ?? []), keyword];
+      if (keyword === 'esac' && top.nested?.at(-1) === 'case') top.nested.pop();
+    }
+    return this.#parenthesis(top, at, 1) ?? this.#word(at);
+  }
+
+  /** @param closers how many of them end `top` */
+  #parenthesis(top: Opened, at: number, closers: number): number | undefined {
+    const char = this.#code[at];
+    if (char === '(') top.nested = [...(top.nested ?? []), char];
+    else if (char !== ')') return undefined;
+    else if (top.nested?.at(-1) === '(') top.nested.pop();
+    else if (!top.nested?.length && this.stack.length > 1) return this.#close(at + closers);
+    return at + 1;
+  }
+
+  #word(at: number): number {
+    if (this.#code.startsWith("$'", at)) return this.#open("$'…'", at + 2);
+    if (this.#code[at] === "'") return this.#open('single quotes', at + 1);
+    return this.#code[at] === '"' ? this.#open('double quotes', at + 1) : this.#expansion(at);
+  }
+
+  #expansion(at: number): number {
+    if (this.#code[at] === '\\' || this.#code.startsWith('$$', at)) return at + 2;
+    const start = STARTS.find(([text]) => this.#code.startsWith(text, at));
+    return start ? this.#open(start[1], at + start[0].length) : at + 1;
+  }
+
+  #endOfDocument({ delimiter }: Opened, at: number): number | undefined {
+    const end = this.#code[at - 1] === '\n' ? this.#code.indexOf('\n', at) : -1;
+    if (end < 0 || this.#code.slice(at, end).replace(/^\t+/, '') !== delimiter) return undefined;
+    return this.#nextDocument(this.#close(end + 1));
+  }
+
+  #nextDocument(from: number): number {
+    const next = this.#announced.shift();
+    if (next) this.stack.push({ ...next, from });
+    return from;
+  }
+
+  #match(pattern: RegExp, at: number): RegExpExecArray | null {
+    pattern.lastIndex = at;
+    return pattern.exec(this.#code);
+  }
+
+  #open(kind: Opened['kind'], from: number): number {
+    this.stack.push({ kind, from });
+    return from;
+  }
+
+  #close(next: number): number {
+    this.stack.pop();
+    return next;
+  }
+}
