@@ -1,6 +1,7 @@
 import { defineFact, type HostView, type StepContext, sh } from '../../lib/index.ts';
 import { askStatsPages, type ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import { askHealth, type Health, type QueueHealth } from '../domain/rabbitmq/facts/health.ts';
+import { splitOf } from '../domain/rabbitmq/rules/partition.ts';
 import { clusterProblems } from '../domain/rabbitmq/rules/safety.ts';
 import { evaluate } from '../domain/rabbitmq/scripts/commands.ts';
 import type { QueueSpec } from './client/spec.ts';
@@ -46,17 +47,31 @@ export function holdersOf({ fronts, vip }: ClusterState): readonly string[] {
 }
 
 /** The host whose broker leads a queue. */
-export function leaderOf({ health }: ClusterState, name: QueueName): string | undefined {
-  const views = [...health.values()];
+export function leaderOf(state: ClusterState, name: QueueName): string | undefined {
+  const views = currentViews(state);
   const queue = queueIn(
     views.flatMap((view) => view.queues ?? []),
     name,
   );
-  return [...health].find(([, view]) => view.node === queue?.leader)?.[0];
+  return [...state.health].find(([, view]) => view.node === queue?.leader)?.[0];
+}
+
+/** The hosts on the stale side of a partition. */
+export function staleHosts({ health }: ClusterState): readonly string[] {
+  const split = splitOf([...health.values()]);
+  return [...health].flatMap(([host, { node }]) => (split?.stale.includes(node) ? [host] : []));
+}
+
+/** The answers of all brokers that are not stale. */
+function currentViews(state: ClusterState): readonly Health[] {
+  const stale = staleHosts(state);
+  return [...state.health].flatMap(([host, view]) => (stale.includes(host) ? [] : [view]));
 }
 
 /** The hosts that lead a queue with copies that are not synchronised. */
 export function stuckLeaders(state: ClusterState, queues: readonly QueueSpec[]): readonly string[] {
+  // The copies on a stale side are missing, but no leader hangs for that.
+  if (staleHosts(state).length > 0) return [];
   const [view] = [...state.health.values()];
   const stuck = queues.filter((queue) => {
     const found = queueIn(view?.queues, queue);
@@ -71,7 +86,7 @@ export function stuckLeaders(state: ClusterState, queues: readonly QueueSpec[]):
 export function unsettled(state: ClusterState, queues: readonly QueueSpec[]): readonly string[] {
   const { brokers, proxies, health, fronts, vip } = state;
   const holders = holdersOf(state);
-  const [view] = [...health.values()];
+  const [view] = currentViews(state);
   return [
     ...brokers
       .filter(({ name }) => !health.get(name)?.running)

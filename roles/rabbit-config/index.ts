@@ -12,6 +12,7 @@ import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { isConfManaged } from './conf.ts';
 import { oneTickTime } from './failover/gate.ts';
+import { rejoinTasks } from './failover/rejoin.ts';
 import { failoverTasks } from './failover/tasks.ts';
 import { blank, discovered, type FormationWant } from './formation.ts';
 import { readEnv } from './inter-node.ts';
@@ -20,7 +21,7 @@ import { ownFiles } from './own-files.ts';
 import { askPartitionFiles } from './partition-files.ts';
 import { decide, namesOf } from './partition-step.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
-import { ADVANCED, CONF, INTER_NODE, REJOIN } from './paths.ts';
+import { ADVANCED, CONF, FAILOVER, INTER_NODE } from './paths.ts';
 import { pinnedTypes } from './pinned-types.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { readByBroker } from './read-by-broker.ts';
@@ -29,14 +30,14 @@ import { validate } from './validate.ts';
 
 /**
  * The role's own files that the broker reads only when it starts. rabbitmq-env.conf is not one of them: operators edit it,
- * and the role changes it only together with the options for TLS between nodes or with the script for fast failover.
+ * and what needs a restart in it changes only together with the options for TLS between nodes or the file for fast failover.
  */
 function startFiles(host: RoleHost<Vars>): readonly string[] {
   const { vars: own } = host;
   return [
     ...(isConfManaged(own) ? [CONF, INTER_NODE] : []),
     ...(isAdvancedManaged(own) ? [ADVANCED] : []),
-    ...(hasFastFailover(host) ? [REJOIN] : []),
+    ...(hasFastFailover(host) ? [FAILOVER] : []),
   ];
 }
 
@@ -76,6 +77,7 @@ export const rabbitConfig = defineRole({
         const { name, vars: own } = host;
         const first = startFiles(host).length > 0 ? [configFolder(host), ...advancedTasks(own)] : [];
         const plan = partitions.get(name) ?? {};
+        const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...(failover.get(name) ?? [])];
         const type = name === actor ? own.rabbit_config_default_queue_type : undefined;
         return isConfManaged(own)
           ? [
@@ -88,9 +90,9 @@ export const rabbitConfig = defineRole({
                 { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false },
                 plan,
               ),
-              ...(failover.get(name) ?? []),
+              ...rest,
             ]
-          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...(failover.get(name) ?? [])];
+          : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...rest];
       };
     },
     ...restartSteps<Vars>((host) =>
@@ -110,9 +112,10 @@ export const rabbitPartitions = defineRole({
       const { playHosts, query } = context;
       const [nodes, files] = await Promise.all([brokersOf(context), query(playHosts, askPartitionFiles)]);
       const partitions = decide(context, nodes, files);
-      return ({ name }) => {
-        const plan = partitions.get(name) ?? {};
-        return [...partitionFiles(plan), ...partitionsRunning(plan)];
+      return (host) => {
+        const plan = partitions.get(host.name) ?? {};
+        const rejoin = rejoinTasks(host, files.get(host.name), plan.pauses);
+        return [...partitionFiles(plan), ...partitionsRunning(plan), ...rejoin];
       };
     },
   ],

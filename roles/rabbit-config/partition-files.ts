@@ -1,6 +1,6 @@
 import { defineFact, type Reply, type Script, sh } from '../../lib/index.ts';
 import { setConfigFiles } from '../domain/rabbitmq/scripts/config-files.ts';
-import { ADVANCED, CONF, DROP_INS, FOLDER, PARTITIONS } from './paths.ts';
+import { ADVANCED, CONF, DROP_INS, ENV, FOLDER, PARTITIONS, REJOIN } from './paths.ts';
 
 /** The key in rabbitmq.conf for what a broker does in a network partition. */
 export const KEY = 'cluster_partition_handling';
@@ -27,6 +27,10 @@ export interface PartitionFiles {
   readonly tickTimes?: readonly TickTime[];
   /** Whether advanced.config sets the interval of the failure detector; undefined without that file. */
   readonly detector?: 'ours' | 'set' | 'unset';
+  /** The file that it reads instead of our rabbitmq-env.conf. */
+  readonly env?: string;
+  /** The script of the rejoin loop exists. */
+  readonly hasRejoin?: true;
   /** Where the broker reads drop-in files, if not from our folder. */
   readonly elsewhere: string | undefined;
   /** The main file that the broker reads, if not our rabbitmq.conf. */
@@ -50,6 +54,9 @@ look() {
   if [ -z "$v" ]; then return; fi
   case $1 in ${PARTITIONS}) echo "ours=$v" ;; *) echo "other=$v $1" ;; esac
 }
+e=$broker_prefix${ENV} e=\${RABBITMQ_CONF_ENV_FILE:-$e}
+case $e in ${ENV}) ;; *) echo "env=$e" ;; esac
+if [ -f ${REJOIN} ]; then echo rejoin=yes; fi
 if [ -f "$a" ]; then
   read -r first <"$a" || :
   case $first in ${DETECTOR_HEADER}) echo detector=ours; a= ;; *) echo detector=unset ;; esac
@@ -69,7 +76,7 @@ function parse({ stdout }: Reply): PartitionFiles {
   const lines = stdout.split('\n');
   const after = (word: string) =>
     lines.find((line) => line.startsWith(`${word}=`))?.slice(word.length + 1) || undefined;
-  const [main, advanced] = [after('main'), after('advanced')];
+  const [main, advanced, env] = [after('main'), after('advanced'), after('env')];
   const tickTimes = [...stdout.matchAll(/^tick=(\d+) (.+)$/gm)].map(([, seconds, path = '']) => ({
     path,
     seconds: Number(seconds),
@@ -84,6 +91,8 @@ function parse({ stdout }: Reply): PartitionFiles {
     elsewhere: after('elsewhere'),
     ...(tickTimes.length === 0 ? {} : { tickTimes }),
     ...(detector === undefined ? {} : { detector }),
+    ...(lines.includes('rejoin=yes') ? { hasRejoin: true as const } : {}),
+    ...(env === undefined ? {} : { env }),
     ...(main === undefined ? {} : { main }),
     ...(advanced === undefined ? {} : { advanced }),
   };

@@ -7,7 +7,7 @@ import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { partitionHandlingOf } from '../domain/rabbitmq/settings/partition-handling.ts';
 import { adviceOf } from './partition-advice.ts';
 import type { PartitionFiles } from './partition-files.ts';
-import { type PartitionPlan, type PartitionView, plans } from './partitions.ts';
+import { type PartitionPlan, type PartitionView, plans, withOutcome } from './partitions.ts';
 
 type Context = Pick<StepContext<Vars>, 'hosts' | 'playHosts' | 'warn' | 'report'>;
 
@@ -59,7 +59,15 @@ export function decide(
     const title = 'partition handling was not changed';
     report({ title, text: notes.join('\n'), data: notes });
   }
-  return decided;
+  const outcomes = new Map(views.map((view) => [view.name, withOutcome(view, decided.get(view.name) ?? {})]));
+  for (const [name, { pauses }] of outcomes) {
+    const env = files.get(name)?.env;
+    if (pauses && env !== undefined)
+      warn(
+        `${name} reads ${env}, which ts-play does not edit: its rejoin loop ends with each restart, so run this again after one`,
+      );
+  }
+  return outcomes;
 }
 
 /** RabbitMQ 4.3 and later keep their metadata only in Khepri, which ignores the setting: the majority continues. */

@@ -30,6 +30,8 @@ export interface PartitionPlan {
   readonly running?: Handling;
   /** A drop-in file is needed, but the broker would not read it. */
   readonly unread?: true;
+  /** Whether the broker has `pause_minority` afterwards; undefined if its handling is not managed. */
+  readonly pauses?: boolean;
 }
 
 /** A value that somebody set explicitly, and where. */
@@ -73,6 +75,13 @@ function plan(
   // RabbitMQ's default needs no file.
   if (wanted === 'ignore') return hasOurs ? { ...removal, running: wanted } : {};
   return configFiles?.elsewhere === undefined ? { dropIn: wanted, running: wanted } : { unread: true };
+}
+
+/** Adds `pauses` to the plan of a broker. */
+export function withOutcome(view: PartitionView, planned: PartitionPlan): PartitionPlan {
+  if (view.own === undefined || view.own.rabbit_config_partition_handling === 'keep') return planned;
+  const value = planned.running ?? explicitValue(view)?.value ?? view.configFiles?.ours;
+  return { ...planned, pauses: value === 'pause_minority' };
 }
 
 /** The explicit value for a broker: from the inventory, from a file that is not ours, or set in the running broker. */

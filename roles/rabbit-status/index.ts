@@ -19,6 +19,7 @@ import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/fo
 import { peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { askAdmission } from './admission.ts';
 import { askUnready } from './boot.ts';
+import { partitionOf } from './partitions.ts';
 import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
@@ -95,19 +96,20 @@ export const rabbitStatus = defineRole({
       });
       context.report({ title: 'STATUS', text: renderStatus(status), data: status });
       const [first] = context.hosts;
-      return ({ name }) => (name === first?.name ? [healthCheck(status)] : []);
+      return ({ name }) =>
+        name === first?.name ? [healthCheck(status, partitionOf(ordered(playHosts, health))?.next)] : [];
     },
   ],
 });
 
 /** Fails if the cluster has problems, so that the exit code shows it. */
-function healthCheck({ wrong }: Status): Task {
+function healthCheck({ wrong }: Status, next: string | undefined): Task {
   return check({
     that: 'the cluster is healthy',
     // All facts were read before.
     probe: sh`:`,
     holds: () => wrong.length === 0 || wrong.join('\n'),
-    next: 'run ts-play playbooks/site.ts, which repairs what it can and reports the rest',
+    next: next ?? 'run ts-play playbooks/site.ts, which repairs what it can and reports the rest',
   });
 }
 

@@ -13,6 +13,7 @@ import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { refusals } from './admission.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
+import { partitionOf, partitionRisks } from './partitions.ts';
 import type { Seen } from './seen.ts';
 
 /** The status of the cluster as plain data. */
@@ -56,11 +57,13 @@ const MAX_QUEUES = 10;
 
 /** Combines the facts of all hosts. */
 export function statusOf(seen: Seen): Status {
+  const partition = partitionOf(seen.health);
+  const current = new Map([...seen.health].filter(([, { node }]) => !partition?.stale.includes(node)));
   // A node whose application is stopped knows nothing about the others.
-  const views = [...seen.health.values()].sort((a, b) => Number(b.running) - Number(a.running));
+  const views = [...current.values()].sort((a, b) => Number(b.running) - Number(a.running));
   const [view] = views;
   const queues = view?.queues ?? [];
-  const losses = lossesOf(seen);
+  const losses = lossesOf({ ...seen, health: current });
   const vips = seen.vips.map((address) => ({
     address,
     holders: losses
@@ -90,10 +93,17 @@ export function statusOf(seen: Seen): Status {
     losses,
     wrong: [
       ...(seen.migration ? describeUnderway(seen.migration) : []),
-      ...clusterProblems(views),
+      ...(partition ? [`${partition.what}. ${partition.next}`] : []),
+      // The partition is reported above, and its stale side is not down.
+      ...clusterProblems(
+        views.map((each) => ({ ...each, partitions: [] })),
+        partition?.stale,
+      ),
       ...disconnected(views),
       ...seen.connections,
-      ...[...divergence(seen.live)].map(([node, what]) => `${node} differs from the other members: ${what}`),
+      ...[...divergence(seen.live.filter(({ node }) => !partition?.stale.includes(node)))].map(
+        ([node, what]) => `${node} differs from the other members: ${what}`,
+      ),
       ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
       ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
       ...refusals(seen.admissions),
@@ -117,6 +127,7 @@ export function statusOf(seen: Seen): Status {
       ...(seen.wantsLimits ? unlimited(queues) : []),
       ...overlaps(seen.policies, queues),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
+      ...partitionRisks(seen, queues),
       ...checklistNotes(seen.checklists, nodeCount),
       ...clocks(seen.hosts, seen.took),
       ...fileSystems(seen.hosts),

@@ -5,6 +5,7 @@ import { ordered } from '../../domain/rabbitmq/rules/founding-node.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { blockedError } from './advice.ts';
 import { params } from './params.ts';
+import { stopStaleSide } from './rejoin.ts';
 import { brokerStarting, runs } from './start.ts';
 
 /** Hosts whose nodes the cluster has forgotten. They can't start until they join it again. */
@@ -19,7 +20,8 @@ export const rabbitStart = defineOperation({
   name: 'rabbit-start',
   description: 'Starts all nodes of a stopped cluster at once, after a check of their disks.',
   params,
-  steps: ({ within }) => [
+  steps: ({ within, rejoin }) => [
+    (context) => stopStaleSide(context, rejoin),
     async ({ hosts, playHosts, query, warn, report, handOff }) => {
       const disks = ordered(playHosts, await query(playHosts, askEvidence));
       const stopped = [...disks.values()].filter(({ running }) => !running);

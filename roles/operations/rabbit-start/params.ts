@@ -4,12 +4,19 @@ import { replacing } from '../../domain/formerly.ts';
 export const params = {
   type: 'object',
   additionalProperties: false,
-  properties: replacing(['rabbit_start_', 'start_'], {
-    within: {
-      type: 'integer',
-      minimum: 1,
-      default: 330,
-      description: 'Seconds to wait until the nodes have found each other and started.',
+  properties: {
+    rejoin: {
+      type: 'string',
+      description:
+        'The hosts of the stale side of a partition, separated by commas. Their messages move to the other side, and they restart.',
     },
-  }),
+    ...replacing(['rabbit_start_', 'start_'], {
+      within: {
+        type: 'integer',
+        minimum: 1,
+        default: 330,
+        description: 'Seconds to wait until the nodes have found each other and started.',
+      },
+    }),
+  },
 } as const satisfies VarsSchema;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { action, file, type Layout, type NoVars, sh, type Task } from '../../../lib/index.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
-import { type ClusterState, stuckLeaders } from '../cluster-state.ts';
+import { type ClusterState, staleHosts, stuckLeaders } from '../cluster-state.ts';
 import type { Settled } from '../ledger/record.ts';
 import type { RunParams } from '../params.ts';
 import { CLIENT } from '../site.ts';
@@ -20,10 +20,11 @@ const REPAIRS: readonly ((
   run: Run,
   state: ClusterState,
 ) => { readonly done: string; readonly tasks: readonly Task[] })[] = [
-  (run) => ({
-    done: 'start-cluster.ts was run',
-    tasks: [playbook(run, ['start-cluster.ts'], 'help')],
-  }),
+  (run, state) => {
+    const stale = staleHosts(state);
+    const command = ['start-cluster.ts', ...(stale.length > 0 ? ['--rejoin', stale.join()] : [])];
+    return { done: `${command.join(' ')} was run`, tasks: [playbook(run, command, 'help')] };
+  },
   // A mirrored queue may hang, and its copies are then never synchronised. A restart of its leader repairs it.
   (run, state) => {
     const leaders = stuckLeaders(state, run.queues(state));

@@ -1,48 +1,67 @@
-import { file, line, type Task } from '../../../lib/index.ts';
-import { FAST } from '../../domain/failover.ts';
+import { defineTask, file, line, type RoleHost, type Task, type TaskType } from '../../../lib/index.ts';
+import { FAST, hasFastFailover } from '../../domain/failover.ts';
+import { runActions } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
+import type { Vars } from '../../domain/rabbitmq/settings/config.ts';
+import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
+import type { PartitionFiles } from '../partition-files.ts';
 import { ENV, REJOIN } from '../paths.ts';
+import { END_LOOP, LOOP_VERSION, REJOIN_SCRIPT, START_LOOP } from './rejoin-script.ts';
+import { foundInDropIn } from './wanted.ts';
 
-/**
- * A broker that was frozen reconnects before it notices that it was alone, so `pause_minority` does not pause it. It would then serve
- * outdated queues until somebody restarts it. This process does what that setting does for any other partition. It acts only if
- * a majority runs without this node, so that never all nodes restart. Khepri has no such partitions.
- */
-const SCRIPT = `%% Managed by ts-play for rabbit_failover: fast. rabbitmq-env.conf makes the broker run this after its boot.
-%% Restarts the broker's application if a majority has continued without this node, for example while it was frozen.
-IsLeftOutBy = fun(Node) ->
-  Running = rpc:call(Node, mnesia, system_info, [running_db_nodes], 2000),
-  is_list(Running) andalso not lists:member(node(), Running) andalso 2 * length(Running) > length(mnesia:system_info(db_nodes))
-end,
-Restart = fun() -> catch rabbit_maintenance:suspend_all_client_listeners(), rabbit:stop(), rabbit:start() end,
-Watch = fun Again() ->
-  timer:sleep(250),
-  try
-    {ok, pause_minority} = application:get_env(rabbit, cluster_partition_handling),
-    true = rabbit:is_running(),
-    true = lists:any(IsLeftOutBy, rabbit_node_monitor:partitions()),
-    logger:warning("ts-play: the majority has continued without this node, which restarts to join it again"),
-    rabbit_node_monitor:run_outside_applications(Restart, false),
-    timer:sleep(5000)
-  catch _:_ -> ok
-  end,
-  Again()
-end,
-register(ts_play_rejoin, spawn(Watch)).
-`;
+const SWITCH = `Do = fun(true) -> ${START_LOOP}; (false) -> ${END_LOOP} end`;
+
+/** The loop in a running broker. A stopped broker starts it from its files. */
+export const rejoinLoopType: TaskType<{ readonly runs: boolean }, Snapshot> = {
+  name: 'rabbit-rejoin-loop',
+  title: ({ runs }) => `broker runs ${runs ? 'with' : 'without'} the rejoin loop`,
+  claims: ({ runs }) => ({ 'rabbitmq rejoin loop': String(runs) }),
+  fact: () => askBroker,
+  diff({ live }, { runs }, pending) {
+    if (live === undefined || pending.some(({ claims }) => FIRST_START in claims)) return [];
+    const [from, to] = [live.rejoinLoop ?? 'none', runs ? LOOP_VERSION : 'none'];
+    // On a side that was left out, the loop would discard messages that can still be moved.
+    return from === to || (runs && live.partitions.length > 0) ? [] : [{ what: 'rejoin loop', from, to }];
+  },
+  apply: ({ runs }) => runActions(SWITCH, [runs]),
+};
+
+const rejoinLoop = defineTask(rejoinLoopType);
 
 const NAME = 'SERVER_ADDITIONAL_ERL_ARGS';
-const OPTIONS = `-kernel net_setuptime ${FAST.setupTime} -run file eval ${REJOIN}`;
 
-/** The script, and the line that adds our options to those that an operator has set. The broker also starts without the script. */
-export function rejoinTasks(isWanted: boolean): readonly Task[] {
+/**
+ * The script, the line that adds our options to those that an operator has set, and the running loop. The broker also starts
+ * without the script. It is removed last, so that the next run finishes an interrupted removal. A broker that does not read
+ * our rabbitmq-env.conf gets only the running loop.
+ * @param pauses whether the broker has `pause_minority` after this run; undefined if its partition handling is not managed
+ */
+export function rejoinTasks(
+  host: RoleHost<Vars>,
+  files: PartitionFiles | undefined,
+  pauses: boolean | undefined,
+): readonly Task[] {
+  const isFast = hasFastFailover(host);
+  const wasFast = foundInDropIn(files) !== undefined;
+  const exists = files?.hasRejoin === true;
+  if (pauses === undefined && (isFast ? wasFast && exists : !wasFast)) return [];
+  if (!isFast && !wasFast && files?.env !== undefined) return [rejoinLoop({ runs: pauses === true })];
   const ours = { path: ENV, match: `^RABBITMQ_${NAME}=.*${REJOIN}` };
-  if (!isWanted) return [line({ ...ours, state: 'absent' }), file({ path: REJOIN, state: 'absent' })];
+  if (!isFast && pauses !== true)
+    return exists || wasFast
+      ? [
+          line({ ...ours, state: 'absent' }),
+          rejoinLoop({ runs: false }),
+          file({ path: REJOIN, state: 'absent' }),
+        ]
+      : [];
+  const options = `${isFast ? `-kernel net_setuptime ${FAST.setupTime} ` : ''}-run file eval ${REJOIN}`;
   return [
-    line({
-      ...ours,
-      line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${OPTIONS}"`,
-      create: true,
-    }),
-    file({ path: REJOIN, content: SCRIPT, mode: '0644' }),
+    // Fast failover has made the folder for its other files.
+    ...(isFast ? [] : [configFolder(host)]),
+    file({ path: REJOIN, content: REJOIN_SCRIPT, mode: '0644' }),
+    line({ ...ours, line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${options}"`, create: true }),
+    rejoinLoop({ runs: true }),
   ];
 }

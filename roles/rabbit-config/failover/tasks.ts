@@ -4,7 +4,6 @@ import type { Vars } from '../../domain/rabbitmq/settings/config.ts';
 import { type PartitionFiles, TICK_KEY } from '../partition-files.ts';
 import { DROP_INS, FAILOVER } from '../paths.ts';
 import { detectorAdvice, detectorTasks } from './detector.ts';
-import { rejoinTasks } from './rejoin.ts';
 import { hasOtherTickTime, tickTime } from './tick-time.ts';
 import { foundInDropIn, wantedInDropIn, wantedTickTime } from './wanted.ts';
 
@@ -31,7 +30,6 @@ export function failoverTasks(
       differing.find((each) => each === host || nodes.get(each.name)?.live?.up?.includes(node)) ?? host;
     const rest = [
       ...detectorTasks(host, files.get(host.name)),
-      ...rejoinTasks(isFast),
       ...(acting === host ? [tickTime({ seconds })] : []),
     ];
     if (!isFast) return [...rest, file({ path: FAILOVER, state: 'absent' })];

@@ -13,6 +13,7 @@ import {
 } from './cluster.ts';
 import { describeContents } from './contents.ts';
 import { lab, on, site, tasksWith, troubles, until } from './lab.ts';
+import { describeLeftOut } from './left-out.ts';
 import { itNamesSabotages } from './sabotages.ts';
 
 /** Adds tests of drift, other logins and faults, for a lab on which site.ts has built the cluster. */
@@ -96,6 +97,7 @@ export function itWorksInOperation(): void {
 
   itNamesSabotages();
   describeContents();
+  describeLeftOut();
 
   it('runs a single role', async () => {
     const only = await site(['--role', 'haproxy-build']);

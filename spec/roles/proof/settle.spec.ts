@@ -19,7 +19,7 @@ const params: RunParams = {
 const brokers = ['a', 'b', 'c'].map((name) => known(name, '192.0.2.1'));
 
 /** Runs all steps of the recovery. @returns the titles of each step's tasks, and all warnings */
-async function recovery(view: Health) {
+async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
   const notes: string[] = [];
   const titlesByStep: string[][] = [];
   const warned: string[] = [];
@@ -32,7 +32,8 @@ async function recovery(view: Health) {
         async query(hosts, fact) {
           const stdout = fact.name.startsWith('whether the') ? 'yes' : notes.join('\n');
           const answers = hosts.map(({ name }) => {
-            if (fact.name === "the cluster's health") return [name, { ...view, node: `rabbit@${name}` }];
+            if (fact.name === "the cluster's health")
+              return [name, { ...view, node: `rabbit@${name}`, ...(name === 'a' ? ofFirst : {}) }];
             return [name, fact.parse({ code: 0, stdout, stderr: '' })];
           });
           return new Map(answers as never);
@@ -70,6 +71,16 @@ describe('the recovery after a fault of the proof', function () {
       /queue mirrored has 1 of 3 copies synchronised.*: the broker was restarted on b$/,
     );
     assert.match(warned[2] ?? '', /cut-link-1 did not settle: /);
+  });
+
+  it('rejoins the stale side of a partition, also if it answers first, and restarts no other broker', async () => {
+    const [stale, kept] = [['rabbit@a'], ['rabbit@b', 'rabbit@c']];
+    const { titlesByStep, warned } = await recovery(
+      health({ up: kept, partitions: stale, queues: [{ ...mirrored, online: kept }] }),
+      { up: stale, partitions: kept, queues: [{ ...mirrored, online: stale }] },
+    );
+    assert.match(warned[0] ?? '', /start-cluster.ts --rejoin a was run$/);
+    assert.doesNotMatch(titlesByStep.join(), /restart the broker/);
   });
 
   it('ends after the first repair when no queue hangs', async () => {

@@ -53,7 +53,7 @@ describe('rabbit_failover on brokers', () => {
 
   it('writes its files, and lets one member change the tick time of all', async () => {
     const { ticks, files } = await laidOut(fast, 60);
-    assert.deepEqual([ticks, files], [['3'], [FAILOVER, ADVANCED, REJOIN].map((path) => `file ${path}`)]);
+    assert.deepEqual([ticks, files], [['3'], [REJOIN, FAILOVER, ADVANCED].map((path) => `file ${path}`)]);
   });
 
   it('prefers a tick time in the variables', async () => {
@@ -65,7 +65,7 @@ describe('rabbit_failover on brokers', () => {
     const { ticks, files } = await laidOut({}, 3, OURS);
     assert.deepEqual(
       [ticks, files],
-      [['60'], [ADVANCED, REJOIN, FAILOVER].map((path) => `file ${path} absent`)],
+      [['60'], [REJOIN, ADVANCED, FAILOVER].map((path) => `file ${path} absent`)],
     );
     assert.deepEqual((await laidOut({}, 3, `tick=20 ${CONF}\n${OURS}`)).ticks, ['20']);
   });

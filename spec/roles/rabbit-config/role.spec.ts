@@ -58,12 +58,14 @@ describe('the role rabbit-config', () => {
 
   it('sets pause_minority for three brokers, without touching rabbitmq.conf', async () => {
     const names = ['a', 'b', 'c'];
-    const titles = [...dropIn, runs('pause_minority')];
-    assert.deepEqual(await step(1, {}, {}, names), [titles, titles, titles]);
+    const [titles = [], ...rest] = await step(1, {}, {}, names);
+    assert.deepEqual(titles.slice(0, 3), [...dropIn, runs('pause_minority')]);
+    assert.doesNotMatch(titles.join(), /rabbitmq\.conf/);
+    assert.deepEqual(rest, [titles, titles]);
     const limited = { playHosts: names.map((name) => known(name, '192.0.2.11')) };
     const cluster = nodesOf(names);
     assert.deepEqual(await step(1, {}, limited, ['a', 'b'], cluster), [titles, titles], 'also with a limit');
-    const others = ['directory /etc/rabbitmq', file, ...dropIn, runs('pause_minority')];
+    const others = ['directory /etc/rabbitmq', file, ...titles];
     assert.deepEqual((await step(1, { rabbit_config_listeners: ['5672'] }, {}, names))[2], others);
   });
 
@@ -71,7 +73,8 @@ describe('the role rabbit-config', () => {
     const listed = { playHosts: ['a', 'b', 'c'].map((name) => known(name, '192.0.2.11')) };
     const pair = nodesOf(['a', 'b']);
     assert.deepEqual(await step(1, {}, listed, ['a', 'b'], pair), [[], []], 'the third is not built');
-    assert.equal((await step(1, {}, listed, ['c'], { ...pair, c: running('c') }))[0]?.length, 3, 'it joins');
+    const [third] = await step(1, {}, listed, ['c'], { ...pair, c: running('c') });
+    assert.ok(third?.includes(runs('pause_minority')), 'it joins');
   });
 
   it('leaves out partition handling for a broker that ignores it', async () => {

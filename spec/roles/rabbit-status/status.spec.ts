@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PlayError, Reply, Report, RoleHost, VarsOf } from '../../../lib/index.ts';
+import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
 import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
@@ -9,7 +10,7 @@ import { statusOf } from '../../../roles/rabbit-status/status.ts';
 import type { vars } from '../../../roles/rabbit-status/vars.ts';
 import { answer, context, known, live, running, user } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
-import { a, queue as aQueue, health as aView, b } from '../domain/rabbitmq/views.ts';
+import { a, queue as aQueue, health as aView, b, c } from '../domain/rabbitmq/views.ts';
 
 const reply = (stdout: string): Reply => ({ code: 0, stdout, stderr: '' });
 
@@ -153,10 +154,9 @@ no problems found`,
       ['a', health('a', { alarms: [{ what: 'memory', node: 'rabbit@b' }] })],
       ['b', health('b', { partitions: ['rabbit@a'] })],
     ]);
-    assert.deepEqual(wrong({ health: views }), [
-      'rabbit@b is cut off from rabbit@a: a network partition',
-      'rabbit@b has an alarm: memory',
-    ]);
+    const [partition = '', ...others] = wrong({ health: views });
+    assert.match(partition, /^a network partition: rabbit@b and rabbit@a were cut off from each other/);
+    assert.deepEqual(others, ['rabbit@b has an alarm: memory']);
     const grown = health('a', {
       members: ['rabbit@a', 'rabbit@b', 'rabbit@x'],
       up: ['rabbit@a', 'rabbit@b', 'rabbit@x'],
@@ -397,5 +397,67 @@ no problems found`,
     );
     assert.equal(remarks.length, 1);
     assert.match(remarks[0] ?? '', /^a: .*disk_free_limit/);
+  });
+});
+
+describe('the status of three brokers', () => {
+  const members = [a, b, c];
+  const mirrored = (on: readonly string[]) => [
+    aQueue({ type: 'classic', leader: on[0] ?? null, members: on, online: on }),
+  ];
+  const three = (view: (name: string) => Partial<Health>, over: Partial<Seen> = {}) => {
+    const brokers = ['a', 'b', 'c'];
+    const views = brokers.map(
+      (name) => [name, health(name, { members, up: members, queues: [], ...view(name) })] as const,
+    );
+    return statusOf(seen({ brokers, health: new Map(views), accepted: ['address'], ...over }));
+  };
+
+  it('names the stale side of a partition and the way out, and believes only the other side', () => {
+    const { wrong: problems, losses } = three((name) =>
+      name === 'a'
+        ? { up: [a], partitions: [b, c], queues: mirrored([a]) }
+        : { up: [b, c], partitions: [a], queues: mirrored([b, c]) },
+    );
+    assert.match(
+      problems[0] ?? '',
+      /the side of rabbit@a is stale\. .*start-cluster.ts -i INVENTORY --rejoin a /,
+    );
+    assert.doesNotMatch(problems.join(), /is down|last broker|only copy/);
+    assert.deepEqual(
+      losses[0]?.costs.map(({ risk }) => risk),
+      ['address'],
+    );
+  });
+
+  const remarks = (
+    partitionHandling: string,
+    rejoinLoop: string | null,
+    queues: readonly QueueHealth[] = [],
+  ) => {
+    const unknown = {
+      diskLimit: null,
+      memoryLimit: null,
+      memory: null,
+      files: null,
+      guest: null,
+      anonymous: null,
+      oldTls: null,
+    };
+    const checklists = new Map([['b', { ...unknown, partitionHandling } as Checklist]]);
+    return three(() => ({ queues }), { checklists, live: [live('b', { rejoinLoop })] }).remarks.join('\n');
+  };
+
+  it('names the ways to lose confirmed messages in a partition, each with its setting', () => {
+    assert.equal(remarks('pause_minority', 'any'), '');
+    assert.match(
+      remarks('pause_minority', null),
+      /^b: a broker that was frozen .*rabbit_config_partition_handling: keep$/,
+    );
+    assert.match(
+      remarks('autoheal', null),
+      /^b: .* discards .*rabbit_config_partition_handling: pause_minority$/,
+    );
+    assert.match(remarks('pause_minority', 'any', mirrored(members)), /^mirrored queues can lose .*: q; /);
   });
 });

@@ -52,6 +52,8 @@ export interface Live {
   readonly partitionHandling: string | null;
   /** Its `net_ticktime` in effect, in seconds. */
   readonly tickTime?: number | null;
+  /** The version of the rejoin loop that runs in it; null without one. */
+  readonly rejoinLoop?: string | null;
   readonly vhosts: readonly string[] | null;
   readonly users: readonly BrokerUser[] | null;
   /** The names of the connections of the user guest, on all nodes. */

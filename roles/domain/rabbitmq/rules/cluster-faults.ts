@@ -2,7 +2,7 @@ import { isRunning, type Live, type Snapshot } from '../facts/snapshot.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
 import type { Cluster } from './clusters.ts';
 import { divergence } from './divergence.ts';
-import { sidesOf } from './partition.ts';
+import { describeSplit, splitOf, wayOut } from './partition.ts';
 import { matchUnreachable } from './unreachable-members.ts';
 
 export interface ObservedCluster {
@@ -27,7 +27,7 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
   const hosts = new Map([...nodes].map(([host, { node }]) => [node, host]));
   const unclaimed = cluster.members.filter((node) => !hosts.has(node));
   const { unlisted } = matchUnreachable(unclaimed, observed.silent);
-  const partitions = partitionReasons(views, hosts);
+  const split = splitOf(views);
   const members = views.length === 0 ? [] : cluster.members;
   const missing = members.flatMap((node) => {
     const host = hosts.get(node);
@@ -40,7 +40,7 @@ export function clusterFaults(observed: ObservedCluster): readonly string[] {
       `${node} has different metadata than the other members: ${what}. ${restart([node], hosts)}, so that it copies theirs`,
   );
   // A node that was cut off is also missing for the others and differs from them: report only the partition.
-  return partitions.length > 0 ? partitions : [...missing, ...different];
+  return split ? [`${describeSplit(split)}. ${wayOut(split, hosts)}`] : [...missing, ...different];
 }
 
 /** The answers of the running members. */
@@ -49,19 +49,6 @@ function viewsOf({ nodes, cluster }: ObservedCluster): readonly Live[] {
     const node = nodes.get(host);
     return node?.live && isRunning(node) ? [node.live] : [];
   });
-}
-
-function partitionReasons(views: readonly Live[], hosts: ReadonlyMap<string, string>): readonly string[] {
-  const [trusted = [], ...others] = sidesOf(views);
-  const cut = others.flat();
-  if (cut.length === 0) return [];
-  const equal = others[0]?.length === trusted.length;
-  const other = equal
-    ? ` (both sides have the same size: to keep the changes of ${cut.join(', ')}, restart the others instead)`
-    : '';
-  return [
-    `a network partition: ${cut.join(', ')} and ${trusted.join(', ')} were cut off from each other, and their data may differ. ${restart(cut, hosts)}: changes that were made on that side since then are lost${other}`,
-  ];
 }
 
 /** @param disconnected running members that are not connected to it */

@@ -52,6 +52,7 @@ describe('the faults of a cluster', () => {
       /^a network partition: rabbit@c and rabbit@a, rabbit@b were cut off from each other/,
     );
     assert.match(reason, /as root on c: systemctl restart rabbitmq-server/);
+    assert.match(reason, /start-cluster.ts -i INVENTORY --rejoin c moves/);
     // The report of one node is enough.
     assert.match(reasons({ ...whole, b: running('b', { ...three, partitions: [c] }) })[0] ?? '', /partition/);
   });
@@ -169,6 +170,20 @@ describe('the sides of a partition', () => {
     assert.deepEqual(sidesOf([view(c, a, b), view(a, c), view(b, c)]), [[a, b], [c]]);
     assert.deepEqual(sidesOf([view(a, b), view(b, a)]), [[a], [b]]);
     assert.deepEqual(sidesOf([view(a, b), view(b), view(c)]), [[a, c], [b]]);
+  });
+
+  it('are right while the stale node has met only one of the others again', () => {
+    const [kept, stale] = [{ up: [a, b] }, { up: [c] }];
+    const views = [
+      { ...view(c, a), ...stale },
+      { ...view(b), ...kept },
+      { ...view(a, c), ...kept },
+    ];
+    assert.deepEqual(sidesOf(views), [[a, b], [c]]);
+  });
+
+  it('leave out a broker that is no member', () => {
+    assert.deepEqual(sidesOf([view(x), { ...view(a, b), members: [a, b] }, view(b, a)]), [[a], [b]]);
   });
 });
 

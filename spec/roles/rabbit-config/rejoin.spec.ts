@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { parseInventory } from '../../../lib/inventory/load.ts';
+import { layOut } from '../../../lib/testing/index.ts';
+import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { rejoinLoopType } from '../../../roles/rabbit-config/failover/rejoin.ts';
+import { LOOP_VERSION } from '../../../roles/rabbit-config/failover/rejoin-script.ts';
+import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/index.ts';
+import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
+import { CONF, FAILOVER } from '../../../roles/rabbit-config/paths.ts';
+import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
+
+interface Cluster {
+  readonly names?: readonly string[];
+  readonly vars?: object;
+  readonly files?: string;
+  readonly version?: string;
+}
+
+/** What a role does about the loop: `with`, `without`, or nothing. */
+async function loopOf(
+  { names = ['a', 'b', 'c'], vars = {}, files = '', version = '3.10.8' }: Cluster,
+  role = rabbitConfig(),
+) {
+  const hosts = Object.fromEntries(names.map((name) => [name, {}]));
+  const members = names.map((name) => `rabbit@${name}`);
+  const { titles } = await layOut(role, {
+    inventory: parseInventory(JSON.stringify({ brokers: { vars, hosts } }), 'hosts.yml'),
+    hosts: 'brokers',
+    answer: (host, { name }) =>
+      name === askBroker.name
+        ? answer(running(host, { members, version }))
+        : { code: 0, stderr: '', stdout: name === askPartitionFiles.name ? files : '' },
+  });
+  return /broker runs (\w+) the rejoin loop/.exec(titles['b']?.join() ?? '')?.[1];
+}
+
+describe('the rejoin loop', () => {
+  const handling = (value: string) => ({ rabbit_config_partition_handling: value });
+  const operators = `other=pause_minority ${CONF}`;
+  const installed = 'ours=pause_minority\nrejoin=yes';
+
+  it('is installed wherever pause_minority is set', async () => {
+    assert.equal(await loopOf({}), 'with');
+    assert.equal(await loopOf({ files: operators }), 'with');
+    assert.equal(await loopOf({ vars: handling('pause_minority') }), 'with');
+    assert.equal(await loopOf({ files: `${operators}\nenv=/opt/env.conf` }), 'with');
+    assert.equal(await loopOf({ vars: handling('autoheal') }), undefined);
+    assert.equal(await loopOf({ names: ['a', 'b'] }), undefined);
+    assert.equal(await loopOf({ version: '4.3.0' }), undefined);
+  });
+
+  it('goes away with that setting, also after a scale-in', async () => {
+    assert.equal(await loopOf({ vars: handling('ignore'), files: installed }), 'without');
+    assert.equal(await loopOf({ names: ['a', 'b'], files: installed }, rabbitPartitions()), 'without');
+  });
+
+  it('stays as it is in an adopted cluster', async () => {
+    const keep = handling('keep');
+    const fast = { ...keep, rabbit_failover: 'fast' };
+    assert.equal(await loopOf({ vars: keep, files: operators }), undefined);
+    assert.equal(await loopOf({ vars: keep, files: installed }), undefined);
+    assert.equal(await loopOf({ vars: fast, files: `${installed}\ntick=3 ${FAILOVER}` }), undefined);
+    assert.equal(await loopOf({ vars: fast, files: operators }), 'with');
+  });
+
+  const changes = (live: Partial<Live>, runs: boolean) =>
+    rejoinLoopType.diff(running('a', live), { runs }, []).map(({ from, to }) => `${from} ${to}`);
+
+  it('replaces the loop of an earlier release in a running broker', () => {
+    assert.deepEqual(changes({ rejoinLoop: 'first' }, true), [`first ${LOOP_VERSION}`]);
+    assert.deepEqual(changes({ rejoinLoop: LOOP_VERSION }, true), []);
+    assert.deepEqual(changes({ rejoinLoop: 'first' }, false), ['first none']);
+    assert.deepEqual(changes({ rejoinLoop: null }, false), []);
+    assert.deepEqual(rejoinLoopType.diff(down('a'), { runs: true }, []), []);
+  });
+
+  it('is not started in a split cluster, whose messages it would discard', () => {
+    assert.deepEqual(changes({ rejoinLoop: null, partitions: ['rabbit@b'] }, true), []);
+  });
+});
