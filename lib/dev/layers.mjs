@@ -28,7 +28,7 @@ const ALLOWED = {
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
   testing: 'inventory connection model host run index',
   load: 'vault inventory model run index',
-  'saved-plan': 'model report journal run index load',
+  'saved-plan': 'model report journal run load',
   request: 'vault inventory connection model host report journal run load saved-plan',
   temporal: 'vault inventory connection model host journal run load request',
   cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc index',

@@ -10,10 +10,7 @@ export interface StepContext<V> extends HandoffContext {
   /** All hosts that the play's pattern matches, in the inventory's order, also those that a limit, a batch or a failure excludes. */
   readonly playHosts: readonly HostView[];
   readonly check: boolean;
-  /**
-   * Only while the plan of an earlier ts-play is applied: its changes, by the title of their task. A step can then postpone an
-   * optional change that the plan lacks, for which the plan would be refused.
-   */
+  /** @deprecated Set only by the option `earlierPlan` of a run. A step wants the same with every plan. */
   readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** The earlier tasks that check mode did not apply on a host. In a run there are none. */
   pending(host: string): readonly Pending[];

@@ -1,7 +1,5 @@
 import { openPlaybook } from '../load/load-playbook.ts';
-import { loader } from '../load/loader.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { execute } from '../run/run.ts';
 import { runOfPlan } from '../saved-plan/apply.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
 import { inputError } from '../util/errors.ts';
@@ -35,11 +33,8 @@ export async function openPlanning(request: RunRequest, file: string, opening: O
     { ...request, check: true, write: false },
     { ...opening, playbook: loaded.playbook },
   );
-  return {
-    ...job,
-    execute: (playbook, options) => execute(playbook, { ...options, basis: true, diff: true }),
-    documents: [planAt(file, loaded)],
-  };
+  const { execute, document } = planAt(file, loaded);
+  return { ...job, execute, documents: [document] };
 }
 
 /** The job that makes the changes of a plan, and no others. @throws PlayError `input` */
@@ -59,17 +54,13 @@ export async function openApplying(file: string, changes: PlanChanges, opening: 
   const request = requestOf({ ...plan.start, request: planned }, changes);
   const loaded = await openPlaybook(request.playbook);
   refuseOtherSources(plan, loaded);
-  const migration =
-    plan.start.basisVersion === undefined
-      ? await (await import('../saved-plan/first-basis/migration.ts')).firstBasis(loader())
-      : undefined;
   const job = await openJob(request, {
     ...opening,
     playbook: loaded.playbook,
     origin: 'the plan',
     usage: `ts-play apply ${file}`,
   });
-  return { ...job, execute: runOfPlan(plan, changes.limit !== undefined, migration), appliesPlan: true };
+  return { ...job, execute: runOfPlan(plan, changes.limit !== undefined), appliesPlan: true };
 }
 
 function refuseFields(

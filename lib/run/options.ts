@@ -36,9 +36,9 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly syntaxCheck?: boolean;
   /** With `check`: add to each predicted change what it rests on. */
   readonly basis?: boolean;
-  /** @internal Replaces the hashes of `basis`, for the plan of an earlier version. */
+  /** @internal Adds to the hashes of `basis`, or replaces them, for a plan. */
   readonly basisOf?: ((change: PredictedChange) => Basis) | undefined;
-  /** The changes of the plan that is applied, by the title of their task, if an earlier ts-play made it. */
+  /** @deprecated Steps get it as `earlierPlan`. It has no other effect, and ts-play never sets it. */
   readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** Why a host must not be changed. It then fails at the start of each play. */
   readonly refuse?: (host: string) => PlayError | undefined;

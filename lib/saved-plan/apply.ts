@@ -4,8 +4,9 @@ import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { Proposal, RunOptions } from '../run/options.ts';
 import { execute } from '../run/run.ts';
 import { inputError, PlayError } from '../util/errors.ts';
-import { differenceOf, type Migration, type Predicted, predictedBy, unplanned } from './compare.ts';
+import { differenceOf, type Predicted, predictedBy, unplanned } from './compare.ts';
 import { withComparableSecrets } from './secrets.ts';
+import { OtherVersion } from './versions/other-version.ts';
 
 const NEXT = 'make a new plan';
 
@@ -14,41 +15,39 @@ const NEXT = 'make a new plan';
  * check mode: a host whose prediction is not that of the plan fails before anything changes it.
  * @param isLimited whether hosts of the plan may be missing
  */
-export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Migration): typeof execute {
+export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute {
   const planned = plan.events.map(({ event }) => event);
-  const tasks = [...predictedBy(planned).values()].flat();
-  const earlierPlan = migration && new Map(tasks.map(({ task, changes }) => [task, changes]));
-  return async (playbook, given) => {
-    const options = { ...given, earlierPlan };
+  return async (playbook, options) => {
+    const other = OtherVersion.of(plan, options);
     const now: RunEvent[] = [];
-    const check = {
-      check: true,
-      write: false,
-      basis: true,
-      diff: true,
-      scripts: false,
-      basisOf: migration?.basisOf,
-    };
-    const checked = await execute(playbook, { ...options, ...check, onEvent: (event) => now.push(event) });
+    const check = { check: true, write: false, basis: true, diff: true, scripts: false };
+    const predict = (events: RunEvent[]) =>
+      execute(playbook, {
+        ...options,
+        ...check,
+        basisOf: other?.basisOf(),
+        onEvent: (event) => events.push(event),
+      });
+    const checked = await predict(now);
     const hosts = hostsOf(now);
     const missing = [...hostsOf(planned)].filter((host) => !hosts.has(host));
     if (missing.length > 0 && !isLimited)
       throw inputError(`hosts of the plan are missing: ${missing.join(', ')}`, {
         next: `${NEXT}, or choose hosts with --limit`,
       });
-    const before = predictedBy(migration?.events(planned, now) ?? planned);
+    const before = predictedBy(other?.events(now) ?? planned);
     const { predicted, warnings } = await withComparableSecrets(before, predictedBy(now), async () => {
       const again: RunEvent[] = [];
-      await execute(playbook, { ...options, ...check, onEvent: (event) => again.push(event) });
+      await predict(again);
       return predictedBy(again);
     });
     const onEvent = (event: RunEvent) => {
       options.onEvent?.(event);
       if (event.type === 'run')
-        for (const text of [migration?.warning ?? [], warnings].flat())
+        for (const text of [...(other?.warnings ?? []), ...warnings])
           options.onEvent?.({ type: 'warning', text });
     };
-    const refused = refusals(before, predicted, now);
+    const refused = refusals(before, predicted, now, other?.name);
     const isDone = refused.size === 0 && predicted.size === 0;
     if (!isDone && !options.signal?.aborted)
       return execute(playbook, { ...options, onEvent, ...guard(before, refused, playsOf(planned)) });
@@ -58,17 +57,19 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean, migration?: Mig
   };
 }
 
-/** The hosts that are not as the plan expects them, with the reason. */
+/** The hosts that are not as the plan expects them, with the reason. @param maker names another ts-play that made it */
 function refusals(
   planned: Predicted,
   predicted: Predicted,
   now: readonly RunEvent[],
+  maker: string | undefined,
 ): ReadonlyMap<string, PlayError> {
   const refused = new Map<string, PlayError>();
   for (const host of hostsOf(now)) {
     const why = differenceOf(planned.get(host) ?? [], predicted.get(host) ?? []);
     if (why === undefined) continue;
-    const what = 'the host is not as it was when the plan was made';
+    const also = maker === undefined ? '' : `, or ${maker}, which made it, wanted other changes`;
+    const what = `the host is not as it was when the plan was made${also}`;
     refused.set(host, new PlayError({ kind: 'failed', what, why, next: NEXT }));
   }
   for (const event of now) {

@@ -4,13 +4,15 @@ import type { Change } from '../model/task.ts';
 import type { TaskEvent } from '../report/state.ts';
 import { describeChanges } from '../report/text/describe.ts';
 import type { Proposal } from '../run/options.ts';
-import type { PredictedChange } from '../run/predict/basis.ts';
 import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { unifiedDiff } from '../util/text/diff.ts';
 
+/** `want` counts only where the script of another ts-play differs. */
+type Part = Exclude<keyof Basis, 'want'>;
+
 /** What a prediction rests on, for people. */
-const PARTS: Readonly<Record<keyof Basis, string>> = {
+const PARTS: Readonly<Record<Part, string>> = {
   address: "the host's address",
   state: "the host's state before the change",
   script: 'the script or the user of the change',
@@ -19,16 +21,6 @@ const PARTS: Readonly<Record<keyof Basis, string>> = {
 
 /** The tasks that a run in check mode did not find in their wanted state, by host. */
 export type Predicted = ReadonlyMap<string, readonly TaskEvent[]>;
-
-/** Makes the plan of an earlier version comparable. */
-export interface Migration {
-  /** Hashes a predicted change like that version. */
-  readonly basisOf: (change: PredictedChange) => Basis;
-  /** The events of the plan, in the form of today's prediction wherever they mean the same. */
-  events(planned: readonly RunEvent[], now: readonly RunEvent[]): readonly RunEvent[];
-  /** What can't be compared. */
-  readonly warning: string;
-}
 
 /** Reads the predictions from the events of a run in check mode. */
 export function predictedBy(events: readonly RunEvent[]): Predicted {
@@ -70,13 +62,12 @@ function changeOf(planned: TaskEvent | undefined, now: TaskEvent): string {
   const before = planned ? resultOf(planned) : 'no change';
   const after = resultOf(now);
   if (before !== after) return `"${now.task}": planned: ${before}; now: ${after}`;
-  const { basis } = now;
-  const other =
-    basis &&
-    (Object.keys(PARTS) as (keyof Basis)[]).find(
-      (part) => !isDeepStrictEqual(planned?.basis?.[part], basis[part]),
-    );
+  const other = otherPart(planned?.basis, now.basis);
   return `"${now.task}": ${other === undefined ? 'the diff' : PARTS[other]} is not the same`;
+}
+
+function otherPart(one: Basis | undefined, other: Basis | undefined): Part | undefined {
+  return (Object.keys(PARTS) as Part[]).find((part) => !isDeepStrictEqual(one?.[part], other?.[part]));
 }
 
 function resultOf({ status, changes }: TaskEvent): string {
@@ -94,7 +85,7 @@ export function isSameTask(one: Omit<TaskRef, 'id'>, other: Omit<TaskRef, 'id'>)
 function isSameResult(one: TaskEvent, other: TaskEvent): boolean {
   return (
     one.status === other.status &&
-    isDeepStrictEqual(one.basis, other.basis) &&
+    otherPart(one.basis, other.basis) === undefined &&
     one.changes.length === other.changes.length &&
     one.changes.every((change, index) => isSameChange(change, other.changes[index])) &&
     // Either run may have known more secrets when it emitted the event.

@@ -5,20 +5,38 @@ import { runAsJson } from '../journal/format.ts';
 import { readRun } from '../journal/read.ts';
 import type { LoadedPlaybook } from '../load/load-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import type { RecordedRun } from '../model/results/recorded-run.ts';
+import type { RecordedRun, RunStart } from '../model/results/recorded-run.ts';
 import type { RunDocument } from '../report/documents.ts';
+import type { RunOptions } from '../run/options.ts';
+import { execute } from '../run/run.ts';
 import { inputError } from '../util/errors.ts';
+import { buildHash, variablesHash } from './versions/origin.ts';
+import { wantOf } from './versions/want.ts';
 
-/** Increases when a release hashes predicted changes differently. Plans with a lower one need a migration. */
-const BASIS_VERSION = 2;
+/** Increases when a release hashes predicted changes differently. `versions/` compares plans with a lower one. */
+const BASIS_VERSION = 3;
 
-/** A plan: the journal of a run in check mode. Its first entry also has the hashes of the playbook's files. */
-export function planAt(path: string, playbook: LoadedPlaybook): RunDocument {
-  const sources = sourcesOf(playbook);
+/** A plan: the journal of a run in check mode. Its first entry also has hashes of what it was made from. */
+export function planAt(
+  path: string,
+  loaded: LoadedPlaybook,
+): { readonly execute: typeof execute; readonly document: RunDocument } {
+  const origin = { sources: sourcesOf(loaded), basisVersion: BASIS_VERSION, build: buildHash() };
+  let variables: RunStart['variables'];
   return {
-    path,
-    text: async ({ start, events }) =>
-      runAsJson({ start: { ...start, sources, basisVersion: BASIS_VERSION }, events }),
+    execute(playbook, options) {
+      variables = variablesHash(options);
+      const key = options.hashKey?.();
+      const basisOf: RunOptions['basisOf'] = (change) => ({
+        ...change.basis,
+        want: wantOf(change, key).hash,
+      });
+      return execute(playbook, { ...options, basis: true, diff: true, basisOf });
+    },
+    document: {
+      path,
+      text: async ({ start, events }) => runAsJson({ start: { ...start, ...origin, variables }, events }),
+    },
   };
 }
 

@@ -22,6 +22,12 @@ interface Template {
   readonly values: readonly Interpolated[];
 }
 
+/** What a script was made of: the values stand between the literals. A quoted script has no literals. */
+interface Source extends Template {
+  /** For a template: its stack names the file in which it stands. */
+  readonly place?: Error;
+}
+
 /** The parts of a script, for a script of another copy of the library that it is put into. */
 const parts: unique symbol = Symbol.for('ts-play.script.parts');
 
@@ -32,6 +38,7 @@ const parts: unique symbol = Symbol.for('ts-play.script.parts');
  */
 export class Script {
   readonly #parts: readonly ScriptPart[];
+  #source: Source | undefined;
   #code = '';
   /** The run whose secrets `#code` has. */
   #scope: object | undefined;
@@ -75,11 +82,8 @@ export class Script {
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
   static lines(scripts: readonly Script[]): Script {
     const all = scripts.flatMap((script, i) => (i === 0 ? script[parts] : ['\n', ...script[parts]]));
-    if (!scripts.some(Script.#templateOf)) return new Script(all);
-    return new Script(all, {
-      literals: [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''],
-      values: scripts,
-    });
+    const template = { literals: [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''], values: scripts };
+    return new Script(all, scripts.some(Script.#templateOf) ? template : undefined).madeOf(template);
   }
 
   static #templateOf(script: Script): Template | undefined {
@@ -97,6 +101,17 @@ export class Script {
     );
   }
 
+  /** @internal For plans, which tell the user's code from ours. */
+  get source(): Source | undefined {
+    return this.#source;
+  }
+
+  /** @internal Notes what a new script was made of. */
+  madeOf(source: Source): this {
+    this.#source = source;
+    return this;
+  }
+
   /** @internal Its text and its secrets, in order. */
   get [parts](): readonly ScriptPart[] {
     return this.#parts;
@@ -107,7 +122,7 @@ export class Script {
     const inner = this.#parts.map((part) =>
       typeof part === 'string' ? escapeQuotes(part) : hidden(part.of, () => escapeQuotes(part.code)),
     );
-    return new Script(["'", ...inner, "'"]);
+    return new Script(["'", ...inner, "'"]).madeOf({ literals: [], values: [this] });
   }
 
   /** @internal This script with another path in place of one. Neither may need quotes. */
@@ -153,7 +168,10 @@ export class Script {
 brandClass(Script, 'script');
 
 /** The code of each template, which is the same for all hosts. */
-const unescaped = new WeakMap<TemplateStringsArray, readonly string[]>();
+const unescaped = new WeakMap<
+  TemplateStringsArray,
+  { readonly code: readonly string[]; readonly place: Error }
+>();
 
 /** The quoting of each hole of a template, as far as a value has needed one. */
 const quotings = new WeakMap<readonly string[], Quoting[]>();
@@ -171,9 +189,19 @@ function quotingOf(literals: readonly string[], hole: number): Quoting {
  * Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
  */
 export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): Script {
-  const code = unescaped.get(literals) ?? literals.raw.map(unescapeTemplate);
-  unescaped.set(literals, code);
-  return Script.fromTemplate(code, values);
+  const known = unescaped.get(literals) ?? { code: literals.raw.map(unescapeTemplate), place: callerOf(sh) };
+  unescaped.set(literals, known);
+  return Script.fromTemplate(known.code, values).madeOf({ literals: known.code, values, place: known.place });
+}
+
+/** An error whose stack has only the caller. More would keep the objects of a run alive. */
+function callerOf(called: typeof sh): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 1;
+  const place = new Error();
+  Error.captureStackTrace(place, called);
+  Error.stackTraceLimit = stackTraceLimit;
+  return place;
 }
 
 /** Joins scripts line by line; `undefined` and `false` are left out. */

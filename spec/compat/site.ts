@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -53,6 +54,12 @@ export class Site extends Workplace {
 
   read(name: string): string {
     return readFileSync(this.path(name), 'utf8');
+  }
+
+  edit(name: string, from: string | RegExp, to: string): void {
+    const text = this.read(name).replace(from, to);
+    assert.notEqual(text, this.read(name));
+    this.write({ [name]: text });
   }
 
   /** Runs a command line of the package in `root`. */

@@ -3,94 +3,109 @@ import { cpSync, existsSync, readdirSync, readlinkSync, statSync } from 'node:fs
 import { join } from 'node:path';
 import { FIXTURES, HOST_FILES, Site } from './site.ts';
 
-describe('what the release 53eb2831 has stored', function () {
-  this.timeout(180_000);
-  const site = new Site();
-  const edit = (name: string, from: string, to: string) => {
-    assert.ok(site.read(name).includes(from));
-    site.write({ [name]: site.read(name).replace(from, to) });
-  };
-  const output = (line: string) => {
-    const { code, stdout, stderr } = site.inside(line);
-    assert.equal(code, 0, stdout + stderr);
-    return stdout + stderr;
-  };
-
-  beforeEach(() => {
-    site.reset();
-    cpSync(join(FIXTURES, '53eb2831/stored'), site.folder, { recursive: true });
-  });
-  after(() => site.dispose());
-
-  it('a plan is shown with its diffs', () => {
-    assert.match(output('show plan.json --diff'), /-welcome\n\s*\+hello.*\+port=81.*reload app/s);
-  });
-
-  it('a plan is applied, whatever the number of its version', () => {
-    edit('plan.json', '"program":"0.1.0"', '"program":"0.0.9"');
-    assert.match(output('apply plan.json'), /warning: the plan is from an earlier ts-play/);
-    const wanted = {
-      'app/new': 'new\n',
-      'app/image': '\0one',
-      motd: 'hello\n',
-      binary: 'text\n',
-      token: 'tok-123456',
-      conf: HOST_FILES['host/conf'].replace('80\na=1', '81\na=2'),
-      login: 'key=example\n',
-      made: 'one\n',
-      flag: 'red\n',
-      log: 'run\nHUP\n',
+for (const release of ['53eb2831', 'b3a84e82'])
+  describe(`what the release ${release} has stored`, function () {
+    this.timeout(180_000);
+    const site = new Site();
+    const output = (line: string) => {
+      const { code, stdout, stderr } = site.inside(line);
+      assert.equal(code, 0, stdout + stderr);
+      return stdout + stderr;
     };
-    for (const [name, text] of Object.entries(wanted)) assert.equal(site.read(`host/${name}`), text);
-    assert.equal(statSync(site.path('host/motd')).mode & 0o777, 0o640);
-    assert.equal(readlinkSync(site.path('host/current')), 'app');
-    assert.ok(!existsSync(site.path('host/old')));
-  });
 
-  const CHANGES = [
-    ['a binary file', 'host/binary', 'one', 'two', /binary": the host's state/],
-    ['a line outside of the diff', 'host/conf', 'g=1', 'g=2', /port=81": the host's state/],
-    ['a file that needed no change', 'host/same', 'same', 'other', /same": planned: no change/],
-    ["the state of a user's task type", 'host/flag', 'white', 'black', /"flag": the host's state/],
-    ['the address', 'hosts.yml', 'word:', 'ansible_host: 127.0.0.2, word:', /the host's address/],
-    ['the content of a file', 'hosts.yml', 'hello', 'bye', /motd": .* is not the same/],
-    ['a binary source', 'image', 'one', 'two', /image": .*the script/],
-    ['the mode of a new file', 'hosts.yml', '0604', '0666', /new": .*the script/],
-    ['the mode of a new directory', 'hosts.yml', '0701', '0777', /data\/": .*the script/],
-    ['a command', 'hosts.yml', 'word: one', 'word: two', /"command .*": .*the script/],
-    ['a handler', 'hosts.yml', 'HUP', 'KILL', /"reload app": .*the script/],
-    ["the script of a user's task type", 'hosts.yml', 'red', 'blue', /"flag": .*the script/],
-    ['the playbook', 'site.ts', '0750', '0755', /the playbook has changed/],
-    ['its format', 'plan.json', '"sources"', '"basisVersion":99,"sources"', /made with a newer ts-play/],
-  ] as const;
-  for (const [what, name, from, to, reason] of CHANGES) {
-    it(`a plan is refused after a change of ${what}`, () => {
-      edit(name, from, to);
-      const { code, stdout, stderr } = site.inside('apply plan.json');
-      assert.match(stdout + stderr, reason);
-      assert.notEqual(code, 0);
-      assert.ok(!existsSync(site.path('host/app')));
+    beforeEach(() => {
+      site.reset();
+      cpSync(join(FIXTURES, release, 'stored'), site.folder, { recursive: true });
     });
-  }
+    after(() => site.dispose());
 
-  it('a journal is listed, shown and reported', () => {
-    assert.match(output('runs'), /^ *1 .*steps\.ts/m);
-    assert.match(site.inside('show 1 -v').stdout, /first.*second.*ready: No such file/s);
-    output('report 1 -o run.html');
-    assert.match(site.read('run.html'), /ready: No such file/);
-  });
+    it('a plan is shown with its diffs', () => {
+      assert.match(output('show plan.json --diff'), /-welcome\n\s*\+hello.*\+port=81.*reload app/s);
+    });
 
-  it('a failed run is resumed without the role that it finished', () => {
-    site.write({ 'host/ready': 'second\n' });
-    output('resume 1');
-    assert.equal(site.read('host/log'), 'second\n');
-  });
+    it('a plan is applied, whatever the number of its version', () => {
+      site.edit('plan.json', '"program":"0.1.0"', '"program":"0.0.9"');
+      const [warning = ''] =
+        /warning: the plan is from an earlier ts-play.*/.exec(output('apply plan.json')) ?? [];
+      assert.match(warning, release === '53eb2831' ? /app\/new".*token"/ : /^$/);
+      assert.doesNotMatch(warning, /command|log the run|flag|reload app/);
+      const wanted = {
+        'app/new': 'new\n',
+        'app/image': '\0one',
+        motd: 'hello\n',
+        binary: 'text\n',
+        token: 'tok-123456',
+        conf: HOST_FILES['host/conf'].replace('80\na=1', '81\na=2'),
+        login: 'key=example\n',
+        made: 'one\n',
+        flag: 'red\n',
+        log: 'run\nHUP\n',
+      };
+      for (const [name, text] of Object.entries(wanted)) assert.equal(site.read(`host/${name}`), text);
+      assert.equal(statSync(site.path('host/motd')).mode & 0o777, 0o640);
+      assert.equal(readlinkSync(site.path('host/current')), 'app');
+      assert.ok(!existsSync(site.path('host/old')));
+    });
 
-  it('cached facts are used whole', () => {
-    const [file] = readdirSync(site.path('cache/facts'));
-    const { facts } = JSON.parse(site.read(`cache/facts/${file}`));
-    assert.ok(
-      output('facts all -i hosts.yml --max-age 99999d --output json').includes(JSON.stringify(facts)),
-    );
+    const CHANGES = [
+      ['a binary file', 'host/binary', 'one', 'two', /binary": the host's state/],
+      ['a line outside of the diff', 'host/conf', 'g=1', 'g=2', /port=81": the host's state/],
+      ['a file that needed no change', 'host/same', 'same', 'other', /same": planned: no change/],
+      ["the state of a user's task type", 'host/flag', 'white', 'black', /"flag": the host's state/],
+      ['the address', 'hosts.yml', 'word:', 'ansible_host: 127.0.0.2, word:', /the host's address/],
+      ['the content of a file', 'hosts.yml', 'hello', 'bye', /motd": .* is not the same/],
+      ['a binary source', 'image', 'one', 'two', /image": .*the script/],
+      ['the mode of a new file', 'hosts.yml', '0604', '0666', /new": .*the script/],
+      ['the mode of a new directory', 'hosts.yml', '0701', '0777', /data\/": .*the script/],
+      [
+        'the plan, which lacks a task',
+        'plan.json',
+        /^.*"task":"log the run".*\n/m,
+        '',
+        /an earlier ts-play, which made it.*planned: no change/s,
+      ],
+      ['a command', 'hosts.yml', 'word: one', 'word: two', /"command .*": .*the script/],
+      ['a handler', 'hosts.yml', 'HUP', 'KILL', /"reload app": .*the script/],
+      ["the script of a user's task type", 'hosts.yml', 'red', 'blue', /"flag": .*the script/],
+      ['the playbook', 'site.ts', '0750', '0755', /the playbook has changed/],
+      [
+        'its format',
+        'plan.json',
+        /"}(,"basisVersion":2)?}/,
+        '"},"basisVersion":99}',
+        /made with a newer ts-play/,
+      ],
+    ] as const;
+    for (const [what, name, from, to, reason] of CHANGES) {
+      // That release has hashed these only as a part of its own script for files.
+      if (release === '53eb2831' && /binary source|mode of/.test(what)) continue;
+      it(`a plan is refused after a change of ${what}`, () => {
+        site.edit(name, from, to);
+        const { code, stdout, stderr } = site.inside('apply plan.json');
+        assert.match(stdout + stderr, reason);
+        assert.notEqual(code, 0);
+        assert.ok(!existsSync(site.path('host/app')));
+      });
+    }
+
+    it('a journal is listed, shown and reported', () => {
+      assert.match(output('runs'), /^ *1 .*steps\.ts/m);
+      assert.match(site.inside('show 1 -v').stdout, /first.*second.*ready: No such file/s);
+      output('report 1 -o run.html');
+      assert.match(site.read('run.html'), /ready: No such file/);
+    });
+
+    it('a failed run is resumed without the role that it finished', () => {
+      site.write({ 'host/ready': 'second\n' });
+      output('resume 1');
+      assert.equal(site.read('host/log'), 'second\n');
+    });
+
+    it('cached facts are used whole', () => {
+      const [file] = readdirSync(site.path('cache/facts'));
+      const { facts } = JSON.parse(site.read(`cache/facts/${file}`));
+      assert.ok(
+        output('facts all -i hosts.yml --max-age 99999d --output json').includes(JSON.stringify(facts)),
+      );
+    });
   });
-});

@@ -3,7 +3,7 @@
 // With `playbooks`, this clone then runs the ten playbooks of 4ea9c33. It needs root, Debian and the git history.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -31,7 +31,7 @@ console.log(`After a failure, ${cwd} and the lab stay. To end it: ts-play lab do
 
 cli(root, `lab up --name ${lab} --profile`, join(root, 'inventory/lab.profile.yml'));
 cli(release, '-i lab.yml', join(release, 'playbooks/site.ts'));
-if (existsSync(join(release, 'lib/cli/plan'))) applyPlans();
+if (commit !== '4ea9c33') applyPlans();
 const site = () => cli(root, '-i lab.yml', join(root, 'playbooks/site.ts'));
 site();
 assert.doesNotMatch(site(), /^changed:/m);
@@ -42,13 +42,21 @@ rmSync(cwd, { recursive: true });
 console.log('passed');
 
 function applyPlans() {
-  on('hadoop003', 'apt-mark auto libc6');
+  // Later releases than 53eb2831 would change this mark, which the plan then lacks.
+  on('hadoop003', 'apt-mark manual libc6 tar');
   cli(release, 'plan 53eb2831/system.ts -i lab.yml -o plan.json');
   cli(root, 'apply plan.json');
   assert.equal(on('hadoop003', 'systemctl is-active shop; id -gn shop'), 'active\nshop\n');
   const changes = '-e haproxy_check_inter=4321 -e rabbit_cluster_name=planned';
-  cli(release, `plan 53eb2831/playbooks/site.ts -i lab.yml -o plan.json ${changes}`);
-  cli(root, 'apply plan.json');
+  const plan = `plan ${commit}/playbooks/site.ts -i lab.yml -o plan.json ${changes}`;
+  cli(release, plan);
+  // The roles may have new tasks. Then the hosts that need one are refused, and a new plan has all changes.
+  const { status, stdout } = attempt(root, 'apply plan.json');
+  if (status !== 0) {
+    assert.match(stdout, /an earlier ts-play, which made it, wanted other changes/);
+    cli(root, plan);
+    cli(root, 'apply plan.json');
+  }
   assert.match(on('hadoop002', 'cat /etc/haproxy/haproxy.cfg'), /4321/);
 }
 
@@ -105,10 +113,16 @@ function on(host, script) {
  * @param {string[]} more arguments that may contain spaces
  */
 function cli(folder, line, ...more) {
+  const { status, stdout } = attempt(folder, line, ...more);
+  assert.equal(status, 0);
+  return stdout;
+}
+
+/** @type {(folder: string, line: string, ...more: string[]) => { status: number | null, stdout: string }} */
+function attempt(folder, line, ...more) {
   console.log(`\n== ${folder === root ? 'this clone' : commit}: ts-play ${line} ${more.join(' ')}`);
   const args = [join(folder, 'lib/bin.mjs'), ...line.split(' '), ...more];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
   console.log((stdout + stderr).trimEnd());
-  assert.equal(status, 0);
-  return stdout;
+  return { status, stdout };
 }

@@ -6,6 +6,7 @@ import type { RunEvent } from '../../lib/model/results/events.ts';
 import type { Connect } from '../../lib/run/options.ts';
 import { run } from '../../lib/run/run.ts';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
+import { buildHash } from '../../lib/saved-plan/versions/origin.ts';
 import { type Override, Site } from '../run/site.ts';
 import { action, thing } from '../run/things.ts';
 
@@ -29,7 +30,10 @@ async function planned(
   await run(playbook, { ...options('h1: , h2: ', plan), check: true, basis: true, diff: true });
   between(site);
   const start = { program: '', started: '', folder: '', args: [], playbook: '', inventory: [], check: true };
-  const recorded = { start, events: plan.map((event) => ({ at: 0, event })) };
+  const recorded = {
+    start: { ...start, build: buildHash() },
+    events: plan.map((event) => ({ at: 0, event })),
+  };
   const events: RunEvent[] = [];
   const result = await runOfPlan(recorded, false)(playbook, options(applyTo, events));
   const failures = events.flatMap((event) =>

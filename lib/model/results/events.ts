@@ -68,6 +68,8 @@ export interface Basis {
   readonly state: string;
   /** The script that would make the change, its user and its uploads. */
   readonly script: string;
+  /** Only in a plan: what the task wants, without the code of ts-play. With secrets, it is hashed with the key. */
+  readonly want?: string | undefined;
   /** For a script with secrets, whose values the other hashes leave out. Empty if the run has no key. */
   readonly secrets?: {
     /** Tells one key from another. */

@@ -23,6 +23,10 @@ export interface RunStart {
   readonly sources?: Readonly<Record<string, string>> | undefined;
   /** Only in a plan: the version of the hashes in its `basis`. Default 1. */
   readonly basisVersion?: number | undefined;
+  /** Only in a plan: the hash of the code of the ts-play that made it. */
+  readonly build?: string | undefined;
+  /** Only in a plan: the hash of all variables, and that of the key with which it was made. */
+  readonly variables?: { readonly key: string; readonly hash: string } | undefined;
 }
 
 /** An event, and when it happened: milliseconds since the run was started. */

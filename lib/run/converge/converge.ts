@@ -5,7 +5,6 @@ import type { Apply, Assessment, Change, Task, Wait } from '../../model/task.ts'
 import { asPlayError } from '../../util/errors.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import { withConsequences } from '../predict/consequences.ts';
-import { forEarlierPlan } from '../predict/earlier-plan.ts';
 import { foresee } from '../predict/foresee.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import { Prediction } from '../predict/prediction.ts';
@@ -41,8 +40,6 @@ export interface ConvergeOptions extends TaskHosts {
   readonly isConfirmed?: (task: Task, changes: readonly Change[]) => boolean;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
-  /** Whether the run applies the plan of an earlier ts-play. */
-  readonly isEarlierPlan?: boolean;
   readonly around?: AroundTask | undefined;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
@@ -293,8 +290,7 @@ class Convergence {
     if (answer === undefined || typeof answer === 'string')
       throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
     const reply = this.#markers.visible(task, answer);
-    const found = task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
-    return this.#options.isEarlierPlan ? forEarlierPlan(task, found) : found;
+    return task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
   }
 
   #shellOf({ options }: Task): Shell {

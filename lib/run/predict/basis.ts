@@ -11,9 +11,14 @@ export type BasisOf = (assessment: Assessment, task: Task) => Basis;
 /** A change that check mode predicts. */
 export interface PredictedChange {
   readonly host: InventoryHost;
+  readonly play: string;
   readonly role: string;
   readonly task: Task;
   readonly assessment: Assessment;
+  /** Who would make it. */
+  readonly user: string | undefined;
+  /** From {@link basisOfChange}. */
+  readonly basis: Basis;
 }
 
 /** Where a task runs, and as whom. */
@@ -31,18 +36,23 @@ export function basisOfChange(
   { host, user }: Target,
   hashKey?: () => string | undefined,
 ): Basis {
-  const address = hash([host.vars['ansible_host'] ?? host.name, host.vars['ansible_port'] ?? ''].map(String));
+  const address = hashOf(
+    [host.vars['ansible_host'] ?? host.name, host.vars['ansible_port'] ?? ''].map(String),
+  );
   const apply = applyOf(assessment);
-  const script = apply ? identifyChange({ ...apply, user }) : hash(user);
-  const state = hash(assessment.state);
+  const script = apply ? identifyChange({ ...apply, user }) : hashOf(user);
+  const state = hashOf(assessment.state);
   if (!apply?.script.secrets.length) return { address, state, script };
-  const open = { address, state: hash(undefined), script };
+  const open = { address, state: hashOf(undefined), script };
   const key = hashKey?.();
   if (key === undefined) return { ...open, secrets: {} };
-  const keyed = (text: string) => createHmac('sha256', key).update(text).digest('hex').slice(0, 16);
   return {
     ...open,
-    secrets: { key: keyed(''), state: keyed(state), script: identifyChange({ ...apply, user }, key) },
+    secrets: {
+      key: keyedHash(key, ''),
+      state: keyedHash(key, state),
+      script: identifyChange({ ...apply, user }, key),
+    },
   };
 }
 
@@ -54,12 +64,16 @@ const COMPLETE = {
   breakLength: Number.POSITIVE_INFINITY,
 };
 
-function hash(value: unknown): string {
+export function hashOf(value: unknown): string {
   return createHash('sha256').update(inspect(value, COMPLETE)).digest('hex').slice(0, 16);
 }
 
+export function keyedHash(key: string, text: string): string {
+  return createHmac('sha256', key).update(text).digest('hex').slice(0, 16);
+}
+
 /** Undefined if the change needs something that check mode did not make, such as a build. */
-function applyOf({ apply }: Assessment): Apply | undefined {
+export function applyOf({ apply }: Assessment): Apply | undefined {
   try {
     return apply();
   } catch {

@@ -262,9 +262,11 @@ export class PlayRun {
     emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
     const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
     if (finished.length > 0) await this.#made.compare(of, finished);
-    const basis: BasisOf = (assessment, task) =>
-      basisOf?.({ host, role: stage.role, task, assessment }) ??
-      basisOfChange(assessment, shells.targetOf(host.name, task), options.hashKey);
+    const basis: BasisOf = (assessment, task) => {
+      const target = shells.targetOf(host.name, task);
+      const own = basisOfChange(assessment, target, options.hashKey);
+      return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
+    };
     const proposal = (task: Task, changes: readonly Change[]) => ({
       ...of,
       task: shownTitle(task),
@@ -278,7 +280,6 @@ export class PlayRun {
       turns: this.#running.turns,
       pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),
       selected: isSelected,
-      isEarlierPlan: options.earlierPlan !== undefined,
       whyOmitted: (task) => whyOmitted(host.name, task),
       basis: options.basis ? basis : undefined,
       onApply: (task, apply) => this.#made.add(of, task, apply),

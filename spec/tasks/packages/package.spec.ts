@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { forEarlierPlan } from '../../../lib/run/predict/earlier-plan.ts';
 import { type PackageWant, packages } from '../../../lib/tasks/packages/package.ts';
 import { askJointly, sameVerdicts } from '../../support/joint.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox } from '../../support/sandbox.ts';
@@ -184,12 +183,11 @@ curl.x86_64                            8.6-1                updates`,
     assert.throws(() => all('apt', '', 65), /apt refuses the change: E: no/);
   });
 
-  it('marks a dependency as manual, except in the plan of an earlier ts-play', () => {
+  it('marks a dependency as manual', () => {
     const rows =
       'manager|apt\ncurl|amd64|installed|ok|1|dpkg\nPackage: curl\nArchitecture: amd64\nAuto-Installed: 1';
     const want = { names: 'curl' };
     assert.deepEqual(changes(want, rows), ['mark of curl: automatic → manual']);
-    assert.deepEqual(forEarlierPlan(packages(want), assess(want, rows)).changes, []);
   });
 
   it('claims each package', () => {

@@ -1,0 +1,36 @@
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunOptions } from '../../run/options.ts';
+import { hashOf, keyedHash } from '../../run/predict/basis.ts';
+import { packageRoot } from '../../util/package.ts';
+
+/** Identifies the code of this ts-play. The number of its version does not: a clone keeps it over many commits. */
+export function buildHash(): string {
+  const folder = join(packageRoot, 'dist/bundle');
+  const hash = createHash('sha256');
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort())
+    if (/\.c?js$/.test(name)) hash.update(readFileSync(join(folder, name)));
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** Hashes all variables as they are written. They may have passwords in plain text, so this needs the key. */
+export function variablesHash({ inventory, extraVars, hashKey }: RunOptions):
+  | {
+      readonly key: string;
+      readonly hash: string;
+    }
+  | undefined {
+  const key = hashKey?.();
+  if (key === undefined) return undefined;
+  const hosts = [...inventory.hosts.values()].map((host) =>
+    hashOf([
+      host.name,
+      host.groups,
+      Object.keys(host.vars)
+        .sort()
+        .flatMap((name) => host.definitions(name).map(({ value }) => [name, value])),
+    ]),
+  );
+  return { key: keyedHash(key, ''), hash: keyedHash(key, hashOf([hosts, { ...extraVars?.vars }])) };
+}

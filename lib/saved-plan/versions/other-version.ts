@@ -1,0 +1,151 @@
+// The one rule for the plan of another ts-play: it applies if the playbook, the hosts and the changes are the same. Each hash that
+// means the same as today's is taken over into today's prediction. What is left is compared as for every plan.
+import type { Basis, RunEvent } from '../../model/results/events.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import type { TaskEvent } from '../../report/state.ts';
+import type { RunOptions } from '../../run/options.ts';
+import { hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { isMaskOf } from '../../util/secrets/masked-diff.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { predictedBy } from '../compare.ts';
+import { buildHash, variablesHash } from './origin.ts';
+import { isScriptComparable, scriptHashes } from './script-hashes.ts';
+import { stateHashes } from './state.ts';
+import { wantOf } from './want.ts';
+
+/** So many tasks are named in the warning. */
+const MOST_NAMED = 20;
+
+/** Makes the plan of another ts-play comparable, for one apply. */
+export class OtherVersion {
+  readonly #planned: readonly RunEvent[];
+  readonly #version: number;
+  readonly #key: string | undefined;
+  /** Only if that is known. */
+  readonly #hasOtherVariables: boolean;
+  /** The titles of the tasks that could not be compared in full. */
+  readonly #uncompared = new Set<string>();
+
+  /** Undefined for a plan of this ts-play. */
+  static of(plan: RecordedRun, options: RunOptions): OtherVersion | undefined {
+    return plan.start.build === buildHash() ? undefined : new OtherVersion(plan, options);
+  }
+
+  private constructor({ start, events }: RecordedRun, options: RunOptions) {
+    const { variables: was, basisVersion = 1 } = start;
+    const is = was && variablesHash(options);
+    this.#planned = events.map(({ event }) => event);
+    this.#version = basisVersion;
+    this.#key = options.hashKey?.();
+    this.#hasOtherVariables = was?.key === is?.key && was?.hash !== is?.hash;
+  }
+
+  /** For people. */
+  get name(): string {
+    return this.#version < 3 ? 'an earlier ts-play' : 'another version of ts-play';
+  }
+
+  /** Names what the predictions so far could not compare. */
+  get warnings(): readonly string[] {
+    const titles = [...this.#uncompared].map((title) => `"${title}"`);
+    if (titles.length === 0) return [];
+    const more = titles.length > MOST_NAMED ? ` and ${titles.length - MOST_NAMED} more` : '';
+    return [
+      `the plan is from ${this.name}, so what it does not show of these changes is not compared, such as the mode of a new file, or a secret: ${titles.slice(0, MOST_NAMED).join(', ')}${more}. If variables or source files have changed since, make a new plan`,
+    ];
+  }
+
+  /** The option `basisOf` for one run in check mode. */
+  basisOf(): (change: PredictedChange) => Basis {
+    const take = taker(this.#planned.filter((event) => event.type === 'task' && event.basis));
+    return (change) => {
+      const { play, role, host, task, basis } = change;
+      const was = take({ play, role, host: host.name, task: task.title })?.basis;
+      return was ? this.#comparable(change, was) : basis;
+    };
+  }
+
+  /** The events of the plan, in the words of today's prediction wherever they mean the same. */
+  events(now: readonly RunEvent[]): readonly RunEvent[] {
+    const take = taker(now);
+    return this.#planned.flatMap((event) => {
+      if (event.type !== 'task' || event.status === 'ok' || event.status === 'skipped') return event;
+      const today = take(event);
+      // The plan allows any change here, and this ts-play may predict more.
+      if (event.status === 'unknown' && today?.status !== 'failed') return today ?? [];
+      if (today === undefined) return event;
+      // Today's diffs may hide more secrets.
+      const diff = isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
+      return { ...event, task: today.task, diff };
+    });
+  }
+
+  #comparable(change: PredictedChange, was: Basis): Basis {
+    const { basis: is, task, assessment } = change;
+    const key = this.#key;
+    const choose = (isSame: boolean, part: 'state' | 'script') => (isSame ? was : is)[part];
+    const isState = (wanted: string | undefined, seal = (hash: string) => hash) => {
+      for (const hash of stateHashes(assessment.state)) if (seal(hash) === wanted) return true;
+      return false;
+    };
+    // A change with secrets has no state without the key. That of a handler says only that it is pending.
+    const hasNoState = was.state === hashOf(undefined) || task.type === 'handler';
+    const open = {
+      address: is.address,
+      state: choose(hasNoState || isState(was.state), 'state'),
+      script: choose(this.#isScript(change, was), 'script'),
+    };
+    if (!is.secrets) return open;
+    if (this.#version === 1) {
+      this.#uncompared.add(withoutSecrets(task.title));
+      return open;
+    }
+    const { secrets } = was;
+    if (key === undefined || !secrets || secrets.key !== is.secrets.key)
+      return { ...open, secrets: is.secrets };
+    const { state } = isState(secrets.state, (hash) => keyedHash(key, hash)) ? secrets : is.secrets;
+    const { script } = this.#isScript(change, was, key) ? secrets : is.secrets;
+    return { ...open, secrets: { ...secrets, ...(state && { state }), ...(script && { script }) } };
+  }
+
+  /** Whether the script may mean what that of the plan did. @param key to compare the values of secrets, too */
+  #isScript(change: PredictedChange, was: Basis, key?: string): boolean {
+    const { basis: is, task } = change;
+    const scriptOf = ({ script, secrets }: Basis) => (key === undefined ? script : (secrets?.script ?? ''));
+    if (scriptOf(is) === scriptOf(was)) return true;
+    if (this.#version < 3) {
+      if (scriptHashes(change, this.#version, key).includes(scriptOf(was))) return true;
+      if (isScriptComparable(change, this.#version)) return false;
+    } else if (is.secrets && key === undefined) {
+      // The call with the key decides.
+      if (is.secrets.key !== undefined && is.secrets.key === was.secrets?.key) return true;
+    } else {
+      const { hash, isComplete } = wantOf(change, key);
+      if (hash !== was.want) return false;
+      if (isComplete) return true;
+    }
+    if (this.#hasOtherVariables) return false;
+    this.#uncompared.add(withoutSecrets(task.title));
+    return true;
+  }
+}
+
+type Named = Pick<TaskEvent, 'play' | 'role' | 'host' | 'task'>;
+
+/** Returns a function that finds the predicted change of a task in these events, each one once. */
+function taker(events: readonly RunEvent[]): (wanted: Named) => TaskEvent | undefined {
+  const hosts = new Map([...predictedBy(events)].map(([host, tasks]) => [host, [...tasks]]));
+  return ({ play, role, host, task }) => {
+    const left = hosts.get(host) ?? [];
+    const at = left.findIndex(
+      (each) => each.play === play && each.role === role && isSameTitle(each.task, task),
+    );
+    return at < 0 ? undefined : left.splice(at, 1)[0];
+  };
+}
+
+/** Either may hide more secrets, and the title of a command has its quotes. */
+function isSameTitle(one: string, other: string): boolean {
+  const bare = (title: string) => withoutSecrets(title).replaceAll(/['"\\]/g, '');
+  return isMaskOf(bare(one), bare(other)) || isMaskOf(bare(other), bare(one));
+}

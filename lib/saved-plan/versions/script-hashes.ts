@@ -1,0 +1,60 @@
+// Plans before version 3 have only a hash of the whole script of a change. If today's script has the same hash, the change is the
+// same. If not, that says something only about code that ts-play has not changed since.
+import { createHash, createHmac } from 'node:crypto';
+import { Markers } from '../../model/handler-marker.ts';
+import { applyOf, hashOf, type PredictedChange } from '../../run/predict/basis.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { type Interpolated, quote, Script } from '../../util/sh.ts';
+import { authorsOf } from './authors.ts';
+import { wantOf } from './want.ts';
+
+const ONLY_FRAMED = 'action command handler';
+
+/** By the version of a plan, the task types that still write the same scripts. Remove a type when you change its script. */
+const UNCHANGED: Readonly<Record<number, string>> = {
+  1: ONLY_FRAMED,
+  2: `${ONLY_FRAMED}
+    alternative authorizedKey directory download file group hostname iniSetting line link mount package package-autoremove
+    package-files package-lists package-repository package-upgrade permissions pip reboot replace service sysctl textBlock
+    timezone touch tree user`,
+};
+
+/** The hashes that a plan of this version may have of today's script. @param key to hash the values of secrets, too */
+export function scriptHashes(change: PredictedChange, version: number, key?: string): readonly string[] {
+  const { role, task, assessment, user } = change;
+  const apply = applyOf(assessment);
+  if (apply === undefined) return [version === 1 ? hashOf(['undefined']) : hashOf(user)];
+  const { script, uploads = [] } = apply;
+  if (version === 1) {
+    // The script of a handler ends with its markers. That version named one before it existed.
+    const marked = inWords(script, false) + new Markers(role, task.title).unversioned;
+    const texts = [script, ...authorsOf(script).theirs].map((each) => inWords(each, false));
+    return [...texts, marked].map((text) => hashOf([text]));
+  }
+  const files = [...new Set(uploads.map(({ sha256 }) => sha256))].sort();
+  const secrets =
+    key === undefined ? null : createHmac('sha256', key).update(inWords(script, true)).digest('hex');
+  const all = JSON.stringify([inWords(script, false), user ?? null, files, secrets]);
+  return [createHash('sha256').update(all).digest('hex').slice(0, 32)];
+}
+
+/** Whether another hash in a plan of this version means that the user wants something else. */
+export function isScriptComparable(change: PredictedChange, version: number): boolean {
+  const apply = applyOf(change.assessment);
+  if (apply === undefined) return false;
+  const { theirs, hasOurs } = authorsOf(apply.script);
+  if (!hasOurs) return true;
+  const isUnchanged = UNCHANGED[version]?.split(/\s+/).includes(change.task.type) === true;
+  return isUnchanged && (theirs.length > 0 || wantOf(change, undefined).isComplete);
+}
+
+/** The text of a script with each value as a word of its own, also inside of quotes, as these versions had it. */
+function inWords(value: Interpolated, reveals: boolean): string {
+  if (typeof value === 'string' || typeof value === 'number') return quote(value);
+  if (value instanceof Secret) return reveals ? quote(value.reveal()) : '***';
+  if (!(value instanceof Script)) return value.map((item) => inWords(item, reveals)).join(' ');
+  const { source } = value;
+  if (source === undefined || source.literals.length === 0) return reveals ? value.reveal() : String(value);
+  const holes = source.values.map((each) => inWords(each, reveals));
+  return source.literals.map((literal, at) => literal + (holes[at] ?? '')).join('');
+}

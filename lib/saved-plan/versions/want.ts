@@ -1,0 +1,80 @@
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { isPlainObject } from '../../model/slips/unknown-keys.ts';
+import { localSources } from '../../model/task.ts';
+import { applyOf, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { Script } from '../../util/sh.ts';
+import { authorsOf } from './authors.ts';
+
+/** The content of a larger source is never part of a script. It counts as an upload. In bytes. */
+const MOST_READ = 4 * 1024 ** 2;
+
+/** What a task wants, without the code and the quotes that ts-play adds. */
+export interface Want {
+  /** Made with the key if the change has secrets; then it is undefined without one. */
+  readonly hash: string | undefined;
+  /** False if the hash may lack something: the arguments have functions, or scripts that a shipped role has written. */
+  readonly isComplete: boolean;
+}
+
+/** Hashes the arguments of a change, its user, the files that it sends, and all code in its script that is not ts-play's. */
+export function wantOf({ task, assessment, user }: PredictedChange, key: string | undefined): Want {
+  const apply = applyOf(assessment);
+  const secrets = apply?.script.secrets ?? [];
+  const files = new Set(apply?.uploads?.map(({ sha256 }) => sha256));
+  const seen = new Map<object, unknown>();
+  let isComplete = true;
+
+  function plain(value: unknown): unknown {
+    if (typeof value === 'string') return localSources().has(value) ? sourceOf(value) : value;
+    if (typeof value === 'function') isComplete = false;
+    if (typeof value !== 'object' || value === null) return typeof value === 'function' ? null : value;
+    if (value instanceof Secret) return { secret: secrets.length > 0 && value.reveal() };
+    if (!seen.has(value)) seen.set(value, 'circular').set(value, partsOf(value));
+    return seen.get(value);
+  }
+
+  function partsOf(value: object): unknown {
+    if (value instanceof Script) {
+      const { theirs, hasOurs } = authorsOf(value);
+      isComplete &&= !hasOurs;
+      return { code: theirs.map(asWritten) };
+    }
+    if (Array.isArray(value) || value instanceof Map || value instanceof Set) return [...value].map(plain);
+    if (value instanceof Uint8Array) return sha256Of(value);
+    if (value instanceof RegExp || value instanceof Date) return value;
+    // An instance of a class may have private fields.
+    isComplete &&= isPlainObject(value);
+    const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+    return fields.map(([name, field]) => [name, plain(field)]);
+  }
+
+  function asWritten(script: Script): unknown {
+    const { source } = script;
+    if (source === undefined) return secrets.length > 0 ? script.reveal() : String(script);
+    return [source.literals, source.values.map(plain)];
+  }
+
+  /** A project may be checked out in another folder. */
+  function sourceOf(path: string): string {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats?.isFile() && stats.size <= MOST_READ) files.add(sha256Of(readFileSync(path)));
+    return basename(path);
+  }
+
+  const args = plain(assessment.want);
+  const theirs = apply ? authorsOf(apply.script).theirs : [];
+  const code = [...new Set(theirs.map((script) => hashOf(asWritten(script))))].sort();
+  // A handler has only its script.
+  isComplete &&= assessment.want !== undefined || theirs.length > 0;
+  const hidden = isComplete ? [] : [...new Set(secrets.map((secret) => secret.reveal()))].sort();
+  const hash = hashOf([task.type, user, args, code, [...files].sort(), hidden]);
+  if (secrets.length === 0) return { hash, isComplete };
+  return { hash: key === undefined ? undefined : keyedHash(key, hash), isComplete };
+}
+
+function sha256Of(bytes: Uint8Array): string {
+  return createHash('sha256').update(bytes).digest('hex');
+}

@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { hashOf } from '../../lib/run/predict/basis.ts';
+import { stateHashes } from '../../lib/saved-plan/versions/state.ts';
+import { Workplace } from '../cli/command.ts';
+
+const PLAYBOOK = `import { action, defineFact, definePlaybook, defineTask, file, secret, sh, tree } from 'ts-play';
+import { readFileSync } from 'node:fs';
+const given = JSON.parse(readFileSync('given.json', 'utf8'));
+const at = (name) => process.cwd() + '/host/' + name;
+const flag = defineTask({
+  name: 'flag', title: () => 'flag', always: true, diff: () => [{ what: 'colour' }],
+  fact: () => defineFact({ name: 'flag', script: sh\`:\`, parse: () => null }),
+  apply: () => sh\`echo \${given.colour} >\${at('flag')}\`,
+});
+export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) => [
+  file({ path: at('new'), content: 'new', mode: given.mode }, { notify: { name: 'tell', script: sh\`echo \${given.signal}\` } }),
+  file({ path: at('image'), source: 'image' }),
+  file({ path: at('token'), content: secret(given.token) }),
+  file({ path: at('checked'), content: String(vars.word).slice(0, 1), validate: (path) => sh\`test -s \${path}\` }),
+  tree({ source: 'files', path: at('files') }),
+  action({ title: 'own', cwd: given.cwd, run: given.isHard ? sh\`echo hard "\${given.word}"\` : sh\`echo soft "\${given.word}"\` }),
+  flag({}),
+] }] });`;
+const GIVEN = {
+  mode: '0644',
+  signal: 'HUP',
+  token: 'tok-123456',
+  cwd: '/',
+  isHard: false,
+  word: 'a b',
+  colour: 'red',
+};
+const hosts = (word: string) => `all: { hosts: { here: { ansible_connection: local, word: ${word} } } }`;
+
+describe('the plan of a ts-play that spells every script in another way', function () {
+  this.timeout(180_000);
+  const place = new Workplace();
+  const reset = () => {
+    for (const name of ['host', 'files']) {
+      rmSync(place.path(name), { recursive: true, force: true });
+      mkdirSync(place.path(name));
+    }
+    place.write({
+      'given.json': JSON.stringify(GIVEN),
+      'hosts.yml': hosts('one'),
+      image: '\0new',
+      'files/data': '\0one',
+      'host/image': '\0old',
+      'host/token': 'old-123456',
+    });
+  };
+
+  before(async () => {
+    reset();
+    place.write({ 'site.mjs': PLAYBOOK });
+    const { code, stdout, stderr } = await place.run(
+      'plan',
+      'site.mjs',
+      '-i',
+      'hosts.yml',
+      '-o',
+      'plan.json',
+    );
+    assert.equal(code, 0, stdout + stderr);
+    const plan = readFileSync(place.path('plan.json'), 'utf8');
+    place.write({ 'plan.json': plan.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"') });
+  });
+  beforeEach(reset);
+  after(() => place.dispose());
+
+  it('is applied, with a warning about the arguments that are functions', async () => {
+    const { code, stdout, stderr } = await place.run('apply', 'plan.json');
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout + stderr, /another version of ts-play, .*: "file \S+checked"\. If/);
+    for (const [name, text] of Object.entries({ flag: 'red\n', token: GIVEN.token, 'files/data': '\0one' }))
+      assert.equal(readFileSync(place.path(`host/${name}`), 'utf8'), text);
+  });
+
+  const given = (changed: Partial<typeof GIVEN>) => ({
+    'given.json': JSON.stringify({ ...GIVEN, ...changed }),
+  });
+  const CHANGES = [
+    ['an argument', given({ mode: '0666' }), /new": the script/],
+    ['a secret', given({ token: 'tok-654321' }), /token": a text with a secret/],
+    ["the code of the user's script", given({ isHard: true }), /"own": the script/],
+    ['a value in it', given({ word: 'a c' }), /"own": the script/],
+    ['a handler', given({ signal: 'KILL' }), /"tell": the script/],
+    ["the script of a user's task type", given({ colour: 'blue' }), /"flag": the script/],
+    ['a source file', { image: '\0NEW' }, /image": the script/],
+    ['a file of a tree', { 'files/data': '\0two' }, /files": the script/],
+    ['a variable that a function may read', { 'hosts.yml': hosts('other') }, /checked": the script/],
+    ['a file on the host', { 'host/image': '\0OLD' }, /image": the host's state/],
+    ['a secret on the host', { 'host/token': 'old-654321' }, /token": a text with a secret/],
+  ] as const;
+  for (const [what, files, reason] of CHANGES) {
+    it(`is refused after a change of ${what}`, async () => {
+      place.write(files);
+      const { code, stdout, stderr } = await place.run('apply', 'plan.json');
+      assert.match(stdout + stderr, reason);
+      assert.equal(code, 2);
+      assert.ok(!existsSync(place.path('host/new')));
+    });
+  }
+});
+
+describe('the state in the plan of another ts-play', () => {
+  const state = { entry: { kind: 'file', label: 'x' }, rules: [{ port: 1, isNew: true }], mounts: [] };
+  const isFound = (planned: unknown) => [...stateHashes(state)].includes(hashOf(planned));
+
+  it('may lack fields, but not have other values', () => {
+    assert.ok(isFound({ entry: { kind: 'file' }, rules: [{ port: 1 }] }));
+    assert.ok(!isFound({ entry: { kind: 'file' }, rules: [{ port: 2 }] }));
+    assert.ok(!isFound({ entry: { kind: 'file' }, rules: [] }));
+  });
+});
