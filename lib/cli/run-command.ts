@@ -70,12 +70,19 @@ async function printPrepared(
   { playbook, options }: Job,
   { listHosts, listTasks }: RunFlags,
 ): Promise<number> {
-  const prepared = await prepareRun(playbook, { ...options, designOnly: true, syntaxCheck: true });
-  const plays = listHosts ? [] : await listPlays(prepared);
+  const isList = Boolean(listHosts || listTasks);
+  const prepared = await prepareRun(
+    playbook,
+    { ...options, designOnly: true, syntaxCheck: true },
+    false,
+    isList,
+  );
+  const warn = isList ? (text: string) => prepared.warnings.add(text) : undefined;
+  const plays = listHosts ? [] : await listPlays(prepared, warn);
   const warnings = prepared.warnings.events.map(({ host, text }) =>
     host === undefined ? text : `${host}: ${text}`,
   );
-  if (!listHosts && !listTasks) warnings.push(...unreadable(prepared.options.inventory));
+  if (!isList) warnings.push(...unreadable(prepared.options.inventory));
   for (const text of warnings) writeErr(`warning: ${withoutSecrets(text)}\n`);
   const lines = listHosts ? hostLines(prepared) : listTasks ? taskLines(plays) : syntaxLines(plays, options);
   writeOut(`${lines.join('\n')}\n`);

@@ -29,19 +29,19 @@ describe('the checks before a run on 5,000 hosts', () => {
   after(() => place.dispose());
 
   function inSmallHeap(...args: readonly string[]) {
-    const { argv, options } = place.commandLine(...args, '-i', 'hosts.yml', '--list-tasks');
+    const { argv, options } = place.commandLine(...args, '-i', 'hosts.yml');
     const given = ['--max-old-space-size=96', ...argv.slice(1)];
     return spawnSync(process.execPath, given, { ...options, encoding: 'utf8' });
   }
 
   it("don't keep the tasks of all hosts in memory", () => {
-    const { status, stdout, stderr } = inSmallHeap('web.mjs');
+    const { status, stdout, stderr } = inSmallHeap('web.mjs', '--list-tasks');
     assert.equal(status, 0, stderr);
     assert.match(stdout, /\/etc\/same.*\/etc\/5/s);
   });
 
   it('find a mistake of the last host', () => {
-    const { status, stderr } = inSmallHeap('all.mjs');
+    const { status, stderr } = inSmallHeap('all.mjs', '--syntax-check');
     assert.equal(status, 1, stderr);
     assert.match(stderr, /the variable port is not set/);
     assert.match(stderr, /odd1/);

@@ -3,7 +3,8 @@ import { Connections } from '../../connection/registry.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Playbook } from '../../model/play.ts';
-import type { Mistakes } from '../../util/mistakes.ts';
+import { errorsIn, filePlace } from '../../util/errors.ts';
+import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { becomeUser } from './become.ts';
 import { draftPlan, type PlanDraft } from './plan.ts';
@@ -22,6 +23,7 @@ export interface CheckedInput extends PlanDraft {
 /**
  * Checks the plays against the inventory.
  * @param isChecked another process has checked the tasks and the connections of all hosts
+ * @param isList mistakes in tasks and connections are warnings: the real run may get more variables
  * @throws PlayError `input` with all mistakes, also those that were found earlier
  */
 export async function checkInput(
@@ -30,12 +32,14 @@ export async function checkInput(
   mistakes: Mistakes,
   warnings: Warnings,
   isChecked = false,
+  isList = false,
 ): Promise<CheckedInput> {
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = (text: string) => warnings.add(text);
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
+  const ofRun = isList ? new Mistakes() : mistakes;
   if (!isChecked)
-    await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => mistakes.add(thrown));
+    await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => ofRun.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
     await refuseUnknownTags(playbook, plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));
@@ -48,14 +52,16 @@ export async function checkInput(
     return { plays, locked, connections, contacted };
   }
   for (const host of contacted) {
-    const route = mistakes.attempt(() => connections.route(host));
+    const route = ofRun.attempt(() => connections.route(host));
     for (const text of route?.warnings ?? []) warnings.add(text, host.name);
   }
   const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
-    mistakes.attempt(() => becomeUser(host, play, options.become, connections, options));
+    ofRun.attempt(() => becomeUser(host, play, options.become, connections, options));
   for (const { hosts, play } of plays) for (const host of hosts) checkBecome(host, play.become);
   for (const host of locked) checkBecome(host, true);
   mistakes.refuse();
+  for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
+    warn(`a run would be refused: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`);
   return { plays, locked, connections, contacted };
 }
 

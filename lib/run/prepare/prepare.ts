@@ -49,11 +49,13 @@ export interface PreparedRun extends CheckedInput {
 /**
  * The checks of {@link prepare}, within the current run. Runs, plans, lint, syntax check and lists all begin here.
  * @param isChecked another process has checked the tasks and the connections of all hosts
+ * @param isList only hosts or tasks are listed, so what a run needs beyond that gets a warning
  */
 export async function prepareRun(
   requested: Playbook | ParametricPlaybook,
   asked: RunOptions,
   isChecked = false,
+  isList = false,
 ): Promise<PreparedRun> {
   checkOptions(asked);
   if (typeof requested !== 'object' || requested === null)
@@ -72,7 +74,7 @@ export async function prepareRun(
   const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
   const warnings = new Warnings();
   await loadUsedSecrets(playbook, options.inventory, options);
-  const checked = await checkInput(playbook, options, mistakes, warnings, isChecked);
+  const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
   // Also those of plays that are left out: a host may print their secrets.

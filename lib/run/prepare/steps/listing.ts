@@ -1,8 +1,10 @@
+import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
-import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { asPlayError, messageOf, PlayError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
+import { watchHost } from '../slips/watch.ts';
 import { layOutOffline } from './offline-layout.ts';
 import { type Stage, stagesOf } from './stage.ts';
 import { TagBook } from './tag-book.ts';
@@ -26,14 +28,20 @@ interface Listing {
   readonly extra: ExtraVars;
 }
 
-/** Calls the functions that return tasks. @throws PlayError `input` if that of a play throws: it would stop a run half-way */
-export function listPlays({ plays, options, extra }: Listing): Promise<readonly ListedPlay[]> {
+type Warn = (text: string) => void;
+
+/**
+ * Calls the functions that return tasks.
+ * @param warn with it, a function that fails without a variable is called again, with `{{ NAME }}` as the value
+ * @throws PlayError `input` if that of a play throws: it would stop a run half-way
+ */
+export function listPlays({ plays, options, extra }: Listing, warn?: Warn): Promise<readonly ListedPlay[]> {
   return Promise.all(
     plays.map(async (play) => {
       const roles = [];
       const tasks: (string | null)[] = [];
       for (const stage of stagesOf(play, { options, extra, tags: new TagBook(options) })) {
-        tasks.push(...(await titlesOf(stage, play, options)));
+        tasks.push(...(await titlesOf(stage, play, options, warn)));
         if (stage.last) roles.push({ name: stage.role, tasks: tasks.splice(0) });
       }
       return { name: play.name, pattern: play.play.hosts, hosts: play.hosts.map(({ name }) => name), roles };
@@ -46,6 +54,7 @@ async function titlesOf(
   stage: Stage,
   play: PlannedPlay,
   options: RunOptions,
+  warn?: Warn,
 ): Promise<readonly (string | null)[]> {
   try {
     const titles = new Set<string>();
@@ -55,6 +64,35 @@ async function titlesOf(
     return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
   } catch (thrown) {
     if (stage.role !== 'tasks') return [null];
-    throw new PlayError({ ...asPlayError(thrown, 'input').toTrouble(), kind: 'input' });
+    const error = new PlayError({ ...asPlayError(thrown, 'input').toTrouble(), kind: 'input' });
+    if (warn === undefined) throw error;
+    const reasons = new Set<string>();
+    const titles = await titlesOf(withNames(stage, reasons), play, options).catch((again: unknown) => {
+      // No variable is the cause.
+      if (reasons.size === 0 || messageOf(again) === messageOf(error)) throw error;
+      return [];
+    });
+    warn(`the play "${play.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
+    return titles;
   }
+}
+
+/** The stage with `{{ NAME }}` for each variable that is not set, and without the hosts whose templates need one. */
+function withNames(stage: Stage, reasons: Set<string>): Stage {
+  const named = (path: string) => {
+    reasons.add(`${path} is not set`);
+    return `{{ ${path} }}`;
+  };
+  return {
+    ...stage,
+    layOut(host, layout, first) {
+      try {
+        return stage.layOut(host, (view) => layout(watchHost(view, named)), first);
+      } catch (thrown) {
+        if (!(thrown instanceof PlayError && isTemplateRefusal(thrown))) throw thrown;
+        reasons.add(thrown.what);
+        return [];
+      }
+    },
+  };
 }
