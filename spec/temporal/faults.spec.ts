@@ -19,6 +19,31 @@ export default definePlaybook({ plays: [{ name: 'work', hosts: 'all', tasks: ({ 
   ];
 } }] });
 `;
+/** Each task before the middle would undo the work of a later one. A step that reads the host then has a new task, too. */
+const UNDOING = `import { action, command, defineFact, file, playSteps, sh } from 'ts-play';
+const at = ({ name, inventoryVars }, end) => inventoryVars.out + '/' + name + end;
+const log = (host, word) => sh\`echo \${word} >> \${at(host, '')}\`;
+const tidy = async ({ hosts, query }) => {
+  const files = await query(hosts, defineFact({ name: 'files', script: sh\`ls \${hosts[0].inventoryVars.out}\`, parse: ({ stdout }) => stdout }));
+  return (host) => files.get(host.name)?.includes(host.name + '.dump') ? [file({ path: at(host, '.dump'), state: 'absent' })] : [];
+};
+const tasks = (host) => [
+  file({ path: at(host, '.dump'), state: 'absent' }, { title: 'remove' }),
+  command({ run: sh\`\${log(host, 'stop')}; : > \${at(host, '.stopped')}\`, creates: at(host, '.stopped') }, { title: 'stop' }),
+  action({ title: 'dump', run: sh\`echo new > \${at(host, '.dump')}\` }),
+  file({ path: at(host, '.stopped'), state: 'absent' }, { title: 'start', notify: { name: 'tell', script: log(host, 'tell') } }),
+];
+const rest = (host) => [
+  command({ creates: at(host, '.done'), run: sh\`: > \${at(host, '.begun')}
+i=0; until [ -e \${host.inventoryVars.out}/go ]; do [ $((i += 1)) -lt 1200 ]; sleep 0.1; done; : > \${at(host, '.done')}\` }, { title: 'middle' }),
+  action({ title: 'last', run: log(host, 'last') }),
+];
+export const sliced = { plays: [{ name: 'all', hosts: 'all', tasks: (host) => [...tasks(host), ...rest(host)] }] };
+export const locked = { lock: { name: 'spec', hosts: 'all' }, plays: [
+  { name: 'dump', hosts: 'all', roles: [playSteps('tidy', [tidy])], tasks },
+  { name: 'rest', hosts: 'all', tasks: rest },
+] };
+`;
 const TIMEOUT = 8;
 
 describe('a run through workers, with faults', function () {
@@ -32,6 +57,9 @@ describe('a run through workers, with faults', function () {
   };
   before(async () => {
     fleet().write({ 'work.ts': PLAYBOOK, 'inventory.yml': localHosts(2) });
+    fleet().write({ 'undoing.mjs': UNDOING });
+    for (const kind of ['sliced', 'locked'])
+      fleet().write({ [`${kind}.mjs`]: `export { ${kind} as default } from './undoing.mjs';` });
     await nextWorker();
   });
   beforeEach(() => fleet().clear());
@@ -44,7 +72,7 @@ describe('a run through workers, with faults', function () {
   const ALL_CHANGED = ['first changed', 'middle changed', 'last changed'];
 
   /** Starts a run, and waits until both hosts are in the middle task and the server knows it. */
-  async function begun(...more: readonly string[]): Promise<Program> {
+  async function begun(playbook = 'work.ts', ...more: readonly string[]): Promise<Program> {
     const args = [
       '-i',
       'inventory.yml',
@@ -55,7 +83,7 @@ describe('a run through workers, with faults', function () {
       '--output',
       'json',
     ];
-    const client = fleet().submit(['work.ts', ...args, ...more]);
+    const client = fleet().submit([playbook, ...args, ...more]);
     const isInMiddle = (host: string) =>
       existsSync(join(fleet().out, `${host}.begun`)) &&
       client.events.some(
@@ -70,7 +98,7 @@ describe('a run through workers, with faults', function () {
   }
 
   it('continues on another worker after one is killed, and fails the host whose action was running', async () => {
-    const [client, lost] = [await begun('-e', 'second=action'), name];
+    const [client, lost] = [await begun('work.ts', '-e', 'second=action'), name];
     worker.child.kill('SIGKILL');
     await nextWorker();
     await until('the next attempt has begun', () => client.stdout.includes('continues its hosts'));
@@ -101,7 +129,7 @@ describe('a run through workers, with faults', function () {
   });
 
   it('lets a worker that is stopped finish its action, and leave the rest', async () => {
-    const [client, leaving, left] = [await begun('-e', 'second=action'), worker, name];
+    const [client, leaving, left] = [await begun('work.ts', '-e', 'second=action'), worker, name];
     leaving.child.kill('SIGTERM');
     await until('the worker stops', () => leaving.stderr.includes('stopping'));
     go();
@@ -111,8 +139,29 @@ describe('a run through workers, with faults', function () {
     assert.deepEqual(results(client, 'h2'), ALL_CHANGED);
   });
 
+  for (const [kind, signal] of [
+    ['sliced', 'SIGTERM'],
+    ['locked', 'SIGKILL'],
+  ] as const) {
+    it(`changes nothing again that has finished: ${kind}, after ${signal}`, async () => {
+      const [client, lost] = [await begun(`${kind}.mjs`), worker];
+      lost.child.kill(signal);
+      await until('the worker stops', () => lost.code !== undefined || lost.stderr.includes('stopping'));
+      go();
+      await Promise.all([nextWorker(), client.ended]);
+      assert.equal(client.code, 0, client.output);
+      assert.match(client.stdout, /continues its hosts/);
+      for (const host of ['h1', 'h2']) {
+        assert.deepEqual(fleet().lines(`${host}.dump`), ['new']);
+        assert.deepEqual(fleet().lines(host), kind === 'locked' ? ['stop', 'tell', 'last'] : ['stop', 'last', 'tell']);
+        const changed = results(client, host).flatMap((each) => /(.*) changed$/.exec(each)?.[1] ?? []);
+        assert.deepEqual(changed.sort(), ['dump', 'last', 'middle', 'start', 'stop', 'tell']);
+      }
+    });
+  }
+
   it('survives its client and the server, also if an action ends meanwhile', async () => {
-    const client = await begun('-e', 'second=action');
+    const client = await begun('work.ts', '-e', 'second=action');
     const attached = fleet().start(['attach', client.id, '--output', 'json']);
     await until('the second client follows', () => attached.stdout.includes('applying'));
     client.child.kill('SIGHUP');

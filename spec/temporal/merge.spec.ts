@@ -51,6 +51,24 @@ describe('the events of a part on Temporal', () => {
     assert.deepEqual(shown([lost, next]), ['a changed', 'b applying', 'b changed', 'c ok']);
   });
 
+  it('have each change that the next attempt makes, but not one that it only reports', () => {
+    const lost = [1, 1, ended('a', 'ok'), ended('b', 'changed'), ended('c', 'changed')] as const;
+    const next = [
+      applying('a'),
+      ended('a', 'changed'),
+      applying('b'),
+      ended('b', 'changed'),
+      ended('c', 'changed'),
+    ];
+    assert.deepEqual(shown([lost, [2, 1, ...next]]), [
+      'a ok',
+      'b changed',
+      'c changed',
+      'a changed',
+      'b changed',
+    ]);
+  });
+
   it('have a failure of the next attempt', () => {
     assert.deepEqual(
       shown([

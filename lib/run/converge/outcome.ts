@@ -1,4 +1,4 @@
-import type { Basis, Status } from '../../model/results/events.ts';
+import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
 import type { Change, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 
@@ -17,6 +17,21 @@ export type AroundTask = (
   task: Task,
   work: () => Promise<Omit<TaskOutcome, 'durationMs'>>,
 ) => Promise<Omit<TaskOutcome, 'durationMs'>>;
+
+/** A step on one host. */
+export interface StepPlace extends Pick<TaskRef, 'play' | 'role' | 'host'> {
+  /** Differs between steps that run side by side. */
+  readonly branch: string;
+}
+
+/** What an executor does around a step on one host. */
+export interface AroundStep {
+  readonly task: AroundTask;
+  /** Called before the change of a task is sent. */
+  applying?(task: Task): void;
+  /** Called when the step has ended without a failure of the host. */
+  ended?(): void;
+}
 
 /** Whether the next task must not run. A `rescued` task has failed, too: the `rescue` of its block comes next. */
 export function hasFailed({ status }: Pick<TaskOutcome, 'status'>): boolean {

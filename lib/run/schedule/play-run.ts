@@ -273,6 +273,8 @@ export class PlayRun {
       changes,
       isRescue: isRescue(task),
     });
+    const branch = [this.#running.branch, ...(stage.branches ?? []).map((part) => part.branch)].join();
+    const around = this.#running.around?.({ ...of, branch });
     const how: Omit<ConvergeOptions, 'shell'> = {
       host: host.name,
       changes: (on) => this.#running.pool.changes(on ?? host.name),
@@ -282,16 +284,20 @@ export class PlayRun {
       selected: isSelected,
       whyOmitted: (task) => whyOmitted(host.name, task),
       basis: options.basis ? basis : undefined,
-      onApply: (task, apply) => this.#made.add(of, task, apply),
+      onApply: (task, apply) => {
+        this.#made.add(of, task, apply);
+        around?.applying?.(task);
+      },
       confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
       isConfirmed: (...given) => confirm === undefined || confirm.isCertain?.(proposal(...given)) === true,
-      around: this.#running.around?.(of),
+      around: around?.task,
       progress,
       signal: options.signal,
     };
     const ok = await (shell
       ? converge(tasks, { ...how, shell })
       : convergeInProcess(tasks.filter(isInProcessTask), how));
+    if (ok) around?.ended?.();
     if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });
     if (!ok) this.#hosts.leave(host.name);
   }

@@ -2,10 +2,10 @@ import type { Connections } from '../../connection/registry.ts';
 import type { Author } from '../../host/lease/apply-record.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Play } from '../../model/play.ts';
-import type { Listener, TaskRef } from '../../model/results/events.ts';
+import type { Listener } from '../../model/results/events.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
-import type { AroundTask } from '../converge/outcome.ts';
+import type { AroundStep, StepPlace } from '../converge/outcome.ts';
 import type { Turns } from '../converge/turns.ts';
 import type { RunOptions } from '../options.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
@@ -45,6 +45,6 @@ export interface Running {
   readonly lookedAhead: Map<Play, number>;
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
-  /** For executors: what surrounds the tasks of a role on a host. */
-  readonly around?: ((of: Pick<TaskRef, 'play' | 'role' | 'host'>) => AroundTask) | undefined;
+  /** For executors: what surrounds a step on a host. */
+  readonly around?: ((of: StepPlace) => AroundStep) | undefined;
 }

@@ -13,9 +13,11 @@ interface Open {
   readonly shown: Map<string, RunEvent>;
   /** The ids of the tasks, by what they are: a later attempt has other ones. */
   readonly ids: Map<string, string>;
+  /** The tasks whose result was shown, and that the current attempt has applied once more. */
+  readonly again: Set<string>;
 }
 
-/** Makes the events of one run from those of its parts. What a later attempt repeats is shown once. */
+/** Makes the events of one run from those of its parts. What a later attempt repeats is shown once, unless it is a change. */
 export class Merge {
   readonly #key: KeyObject;
   readonly #listener: Listener;
@@ -61,6 +63,7 @@ export class Merge {
       counts: new Map(),
       shown: new Map(),
       ids: new Map(),
+      again: new Set(),
     };
     // A signal can arrive twice, or come from a worker that was frozen.
     if (
@@ -69,7 +72,7 @@ export class Merge {
       (attempt === open.attempt && sequence <= open.sequence)
     )
       return;
-    if (attempt > open.attempt) open.counts.clear();
+    if (attempt > open.attempt) for (const each of [open.counts, open.again]) each.clear();
     this.#open.set(part, Object.assign(open, { attempt, sequence }));
     for (const event of this.read(chunk)) this.#show(event, part, open);
     if (!isLast) return;
@@ -116,10 +119,12 @@ export class Merge {
     open.ids.set(key, id);
     const earlier = open.shown.get(key);
     if (event.type === 'task' && earlier?.type === 'task') {
-      if (event.status === 'failed' && earlier.status !== 'failed')
-        this.#keep({ ...event, id: `${id}+` }, key, open);
-    } else if (earlier?.type === 'task') return;
-    else if (event.type !== 'task') {
+      const isNew = event.status !== earlier.status || (event.status === 'changed' && open.again.has(key));
+      if (isNew && (event.status === 'failed' || event.status === 'changed'))
+        this.#keep({ ...event, id: `${id}+${open.attempt}` }, key, open);
+    } else if (earlier?.type === 'task') {
+      if (event.type === 'applying') open.again.add(key);
+    } else if (event.type !== 'task') {
       if (event.type === 'applying') open.shown.set(key, { ...event, id: String(open.attempt) });
       this.emit({ ...event, id });
     } else {

@@ -23,6 +23,7 @@ import {
 import { CALL_MS, sdk } from '../sdk.ts';
 import { pack, publicKeyOf, seal, unpack, userKey } from '../sealed.ts';
 import { Attempt, handedOver } from './attempt.ts';
+import { Finished } from './finished.ts';
 import { atMostOnce } from './once.ts';
 import { Outbox } from './outbox.ts';
 import { outlineOf } from './outline.ts';
@@ -160,7 +161,7 @@ async function reported(loaded: Loaded, part: Part, attempt: Attempt): Promise<P
     });
     const chunk = await outbox.close();
     // The result may not arrive.
-    if (Object.keys(attempt.checkpoint.outcomes).length > 0) await attempt.save();
+    if (attempt.checkpoint.finished || Object.keys(attempt.checkpoint.outcomes).length > 0) await attempt.save();
     return { ...result, ...(chunk && { chunk }) };
   } catch (thrown) {
     const chunk = await outbox.close();
@@ -181,10 +182,13 @@ export function hooksOf(
 ): RunHooks {
   const identity = { run: runOf(attempt), part, attempt: attempt.context.info.attempt };
   const isCheck = prepared.options.check ?? false;
+  const once = atMostOnce(attempt, isCheck, late);
+  // Check mode changes nothing, and needs what it predicts of each task.
+  const finished = isCheck ? undefined : new Finished(attempt);
   return {
     author: authorOf(prepared, identity),
-    around: atMostOnce(attempt, isCheck, late),
-    beforeChange: () => attempt.fence(),
+    around: (of) => finished?.around(of, once(of)) ?? once(of),
+    beforeChange: () => finished?.beforeChange() ?? attempt.fence(),
     onSession: identity.attempt > 1 && !isCheck ? (session) => takeOver(session, identity) : undefined,
   };
 }

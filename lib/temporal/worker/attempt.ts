@@ -16,6 +16,8 @@ const SAFE = 0.8;
 export interface Checkpoint {
   readonly version: number;
   readonly outcomes: Outcomes;
+  /** By host: the steps and tasks that have finished. Workers of earlier releases left none. */
+  finished?: Outcomes;
   /** How many signals and bytes the attempts have added to the history. */
   signals: number;
   bytes: number;

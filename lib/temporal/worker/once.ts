@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AroundTask } from '../../run/converge/outcome.ts';
-import type { Running } from '../../run/schedule/running.ts';
+import type { AroundTask, StepPlace } from '../../run/converge/outcome.ts';
 import { PlayError } from '../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import type { Outcomes } from '../protocol.ts';
@@ -13,6 +12,14 @@ const UNSENT = 'unsent';
 /** How often, a second apart, the workflow is asked for the outcome of an action of an attempt that was only cut off. */
 const LATE_TRIES = 4;
 
+/** What surrounds the tasks of a step. */
+export interface Once {
+  /** @param isFinished `work` only repeats the result of an earlier attempt */
+  task(...given: [...Parameters<AroundTask>, isFinished?: boolean]): ReturnType<AroundTask>;
+  /** Whether an earlier attempt has stored the outcome of a task of the host that is still to come. */
+  isBehind(): boolean;
+}
+
 /**
  * Keeps the attempts of an activity from repeating a task without a state, such as an action. The server knows that it begins
  * before the host does. A task that has failed is not repeated either: its failure may have been shown.
@@ -22,14 +29,16 @@ export function atMostOnce(
   attempt: Attempt,
   isCheck: boolean,
   late: (attempt: number) => Promise<Outcomes | undefined>,
-): NonNullable<Running['around']> {
+): (of: StepPlace) => Once {
   const { outcomes } = attempt.checkpoint;
   const steps = new Map<string, number>();
-  return ({ play, role, host }): AroundTask => {
+  /** By host, the outcomes of earlier attempts whose tasks this one has not come to. */
+  const ahead = new Map(Object.entries(outcomes).map(([host, own]) => [host, new Set(Object.keys(own))]));
+  return ({ play, role, host }) => {
     // A step may return other tasks to the next attempt. That must not shift those of later steps.
     const step = counted(steps, `${play}\n${role}\n${host}`);
     const titles = new Map<string, number>();
-    return async (task, work) => {
+    const around: Once['task'] = async (task, work, isFinished) => {
       const count = counted(titles, task.title);
       const key = () => digest([play, role, step, task.title, count].join('\n')).slice(0, 10);
       const own = () => (Object.hasOwn(outcomes, host) ? outcomes[host] : undefined);
@@ -43,7 +52,9 @@ export function atMostOnce(
         earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[host]?.[key()] ?? earlier;
         if (!earlier.startsWith(BEGUN)) void note(earlier);
       }
+      ahead.get(host)?.delete(key());
       if (earlier !== undefined && earlier !== UNSENT) return repeated(earlier, task.title);
+      if (isFinished) return work();
       const isAction = task.always && !isCheck;
       if (isAction) {
         await attempt.fence();
@@ -62,11 +73,12 @@ export function atMostOnce(
       if (isAction || outcome.status === 'failed') void note(outcome.status);
       return outcome;
     };
+    return { task: around, isBehind: () => Boolean(ahead.get(host)?.size) };
   };
 }
 
 /** Counts one more of this name. */
-function counted(counts: Map<string, number>, name: string): number {
+export function counted(counts: Map<string, number>, name: string): number {
   const count = (counts.get(name) ?? 0) + 1;
   counts.set(name, count);
   return count;

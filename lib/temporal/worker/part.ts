@@ -1,5 +1,6 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Listener } from '../../model/results/events.ts';
+import type { AroundTask } from '../../run/converge/outcome.ts';
 import { openRunning, type RunHooks } from '../../run/open-running.ts';
 import type { Connect } from '../../run/options.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
@@ -139,9 +140,9 @@ async function predictAgain(
 function withoutTies(around: Running['around']): NonNullable<Running['around']> {
   return (of) => {
     const inner = around?.(of);
-    return (task, work) => {
+    const guarded: AroundTask = (task, work) => {
       const tie = tieOf(task);
-      if (tie === undefined) return inner?.(task, work) ?? work();
+      if (tie === undefined) return inner?.task(task, work) ?? work();
       const what = `the play runs in slices, but now ${tie}`;
       const error = new PlayError({
         kind: 'failed',
@@ -150,6 +151,7 @@ function withoutTies(around: Running['around']): NonNullable<Running['around']> 
       });
       return Promise.resolve({ status: 'failed', changes: [], error });
     };
+    return { ...inner, task: guarded };
   };
 }
 
