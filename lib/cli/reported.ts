@@ -72,11 +72,12 @@ export async function reported<T>(
   process.on('SIGTERM', onSignal);
   process.on('SIGHUP', onHangUp);
   let release: (() => void) | undefined;
-  let reportedError: EventError | undefined;
+  const errors: EventError[] = [];
+  let hasReturned = false;
   const onEvent: Listener = (event) => {
     // Before its first event a run has not contacted any host: there is nothing to abort.
     release ??= whileUnderWay((error) => interrupt.abort(error));
-    if (event.type === 'error') reportedError = event.error;
+    if (event.type === 'error') errors.push(event.error);
     // The work is done: who reads the rest does not matter.
     if (event.type === 'recap') ignoreReaders();
     // What stopping causes on the hosts, such as "Terminated".
@@ -90,14 +91,16 @@ export async function reported<T>(
     return ended;
   };
   try {
-    return await work({ onEvent, end }, interrupt.signal);
+    const result = await work({ onEvent, end }, interrupt.signal);
+    hasReturned = true;
+    return result;
   } finally {
     await end();
     await print(documents);
     release?.();
     ignoreReaders();
     if (isUnread) writeErr('interrupted, because the program that read the output has ended\n');
-    printStop(reportedError);
+    printStop(errors, hasReturned);
     process.off('SIGINT', onSignal);
     process.off('SIGTERM', onSignal);
     process.off('SIGHUP', onHangUp);
@@ -114,12 +117,13 @@ async function print(texts: readonly string[]): Promise<void> {
   await sink.end();
 }
 
-/** Prints the error that stopped a run, after all other output. The event of the error has its secrets removed. */
-function printStop(reportedError: EventError | undefined): void {
+/**
+ * Prints what has stopped a run, here or on a worker, after all other output. The events of the errors have their secrets removed.
+ * @param hasReturned otherwise the caller prints what was thrown
+ */
+function printStop(errors: readonly EventError[], hasReturned: boolean): void {
+  const texts = errors.map((error) => [error.what, ...describeError(error, painter(false))].join('\n'));
   const stopped = whatStopped();
-  if (stopped === undefined) return;
-  printError(
-    stopped,
-    reportedError && [reportedError.what, ...describeError(reportedError, painter(false))].join('\n'),
-  );
+  if (stopped) printError(stopped, texts.at(-1));
+  else if (hasReturned) for (const text of texts) writeErr(`${printable(text)}\n`);
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BUNDLED, localHosts, type Program, useFleet } from './support/fleet.ts';
+import { ownWorker } from './support/own-worker.ts';
 import { until } from './support/server.ts';
 
 /** The middle task of each host waits for the file `go`: on h1 a command with a guard, on h2 an action if `-e second=action`. */
@@ -9,7 +10,7 @@ const PLAYBOOK = `import { action, command, definePlaybook, sh } from 'ts-play';
 export default definePlaybook({ plays: [{ name: 'work', hosts: 'all', tasks: ({ name, vars }) => {
   const out = String(vars['out']);
   const log = (title: string) => sh\`echo \${title} $WORKER >> \${out}/\${name}\`;
-  const run = sh\`: > \${out}/\${name}.begun; i=0; until [ -e \${out}/go ]; do [ $((i += 1)) -lt 1200 ]; sleep 0.1; done
+  const run = sh\`read -r pid _ </proc/self/stat; echo $pid > \${out}/\${name}.pid; : > \${out}/\${name}.begun; i=0; until [ -e \${out}/go ]; do [ $((i += 1)) -lt 1200 ]; sleep 0.1; done
 \${log('middle')}; : > \${out}/\${name}.done\`;
   const isAction = name === 'h2' && vars['second'] === 'action';
   return [
@@ -153,7 +154,10 @@ describe('a run through workers, with faults', function () {
       assert.match(client.stdout, /continues its hosts/);
       for (const host of ['h1', 'h2']) {
         assert.deepEqual(fleet().lines(`${host}.dump`), ['new']);
-        assert.deepEqual(fleet().lines(host), kind === 'locked' ? ['stop', 'tell', 'last'] : ['stop', 'last', 'tell']);
+        assert.deepEqual(
+          fleet().lines(host),
+          kind === 'locked' ? ['stop', 'tell', 'last'] : ['stop', 'last', 'tell'],
+        );
         const changed = results(client, host).flatMap((each) => /(.*) changed$/.exec(each)?.[1] ?? []);
         assert.deepEqual(changed.sort(), ['dump', 'last', 'middle', 'start', 'stop', 'tell']);
       }
@@ -176,6 +180,64 @@ describe('a run through workers, with faults', function () {
     for (const host of ['h1', 'h2']) {
       assert.deepEqual(fleet().lines(host), [`first ${name}`, `middle ${name}`, `last ${name}`]);
       assert.deepEqual(results(attached, host), ALL_CHANGED);
+    }
+  });
+
+  it('lets a worker that is stopped leave a wait to the next one', async () => {
+    const probe = `touch ${fleet().out}/h1.begun; ls ${fleet().out}`;
+    fleet().write({
+      'wait.mjs': `import { sh, until } from 'ts-play';
+export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
+  until({ that: 'go', probe: sh\`${probe}\`, holds: ({ stdout }) => /^go$/m.test(stdout) || 'no', within: 1800, every: 1 }),
+] }] };`,
+    });
+    const client = fleet().submit(['wait.mjs', '-i', 'inventory.yml']);
+    await until('the host waits', () => existsSync(join(fleet().out, 'h1.begun')));
+    worker.child.kill('SIGTERM');
+    assert.equal((await worker.ended).code, 0);
+    go();
+    await Promise.all([nextWorker(), client.ended]);
+    assert.equal(client.code, 0, client.output);
+  });
+
+  /** Waits until no process runs the middle task. */
+  const stopped = () =>
+    until(
+      'the scripts are stopped',
+      () => {
+        const path = join(fleet().out, 'h1.pid');
+        const stat = `/proc/${readFileSync(path, 'utf8').trim()}/stat`;
+        return !existsSync(stat) || /\) Z /.test(readFileSync(stat, 'utf8'));
+      },
+      60,
+    );
+
+  it('stops its scripts if it is terminated, and says why', async () => {
+    const client = await begun();
+    fleet().server.command('workflow', 'terminate', '-w', client.id, '--reason', 'change freeze');
+    await Promise.all([client.ended, stopped()]);
+    assert.match(client.stderr, /^the workflow was terminated: change freeze$/m);
+  });
+
+  it("is cancelled with a user's workflow that calls runPlaybook", async () => {
+    const request = { playbook: 'work.ts', inventory: 'inventory.yml', vars: { out: fleet().out } };
+    const own = ownWorker(fleet());
+    for (const type of ['TRY_CANCEL', 'WAIT_CANCELLATION_COMPLETED']) {
+      fleet().clear();
+      const workflow = (...args: readonly string[]) =>
+        fleet().server.command('workflow', ...args, '-w', type);
+      const input = [request, type].flatMap((each) => ['--input', JSON.stringify(each)]);
+      workflow('start', '--type', 'release', '--task-queue', 'own', ...input);
+      await until(
+        'the script runs',
+        () => existsSync(join(fleet().out, 'h1.begun')) || own.code !== undefined,
+      );
+      assert.equal(own.code, undefined, own.output);
+      workflow('cancel');
+      await stopped();
+      const status = () => JSON.parse(workflow('describe', '--output', 'json')).workflowExecutionInfo.status;
+      await until('the workflow has ended', () => !/RUNNING/.test(status()));
+      assert.match(status(), /CANCELED/);
     }
   });
 

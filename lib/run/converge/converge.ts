@@ -41,6 +41,7 @@ export interface ConvergeOptions extends TaskHosts {
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
   readonly around?: AroundTask | undefined;
+  readonly endsWaits?: AbortSignal | undefined;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }
@@ -186,10 +187,14 @@ class Convergence {
 
   async #waitFor(index: number, task: Task, wait: Wait): Promise<void> {
     await this.#beforeWait.runRest(index);
-    const { progress, signal } = this.#options;
+    const { progress, signal, endsWaits } = this.#options;
     progress.applying(index);
     const look = async () => this.#read(await this.#answers.alone(index), task).changes;
-    await waitUntilNothingDiffers(wait, { look, shell: this.#options.shell(undefined), signal });
+    await waitUntilNothingDiffers(wait, {
+      look,
+      shell: this.#options.shell(undefined),
+      signals: [signal, endsWaits],
+    });
     // While it waited, others may have changed anything.
     this.#shellOf(task).outdate();
     this.#answers.drop();

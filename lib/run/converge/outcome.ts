@@ -27,6 +27,8 @@ export interface StepPlace extends Pick<TaskRef, 'play' | 'role' | 'host'> {
 /** What an executor does around a step on one host. */
 export interface AroundStep {
   readonly task: AroundTask;
+  /** Ends the tasks that wait, with its reason. Running changes continue. */
+  readonly endsWaits?: AbortSignal | undefined;
   /** Called before the change of a task is sent. */
   applying?(task: Task): void;
   /** Called when the step has ended without a failure of the host. */

@@ -14,17 +14,17 @@ interface Waiting {
   readonly look: () => Promise<readonly Change[]>;
   /** The shell of the task's own host. */
   readonly shell: Shell;
-  readonly signal: AbortSignal | undefined;
+  readonly signals: readonly (AbortSignal | undefined)[];
 }
 
 /** Repeats the look until nothing differs. @throws PlayError `failed` after the time limit */
 export async function waitUntilNothingDiffers(
   { within, every, next }: Wait,
-  { look, shell, signal }: Waiting,
+  { look, shell, signals }: Waiting,
 ): Promise<void> {
   const until = performance.now() + within * 1000;
   for (;;) {
-    await orAborted(sleep(every * 1000), signal);
+    await orAborted(sleep(every * 1000), ...signals);
     const changes = await look();
     if (changes.length === 0) return;
     if (performance.now() < until) continue;

@@ -291,6 +291,7 @@ export class PlayRun {
       confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
       isConfirmed: (...given) => confirm === undefined || confirm.isCertain?.(proposal(...given)) === true,
       around: around?.task,
+      endsWaits: around?.endsWaits,
       progress,
       signal: options.signal,
     };

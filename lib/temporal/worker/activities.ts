@@ -77,8 +77,8 @@ export async function attempted<T>(
 }
 
 function failureOf(thrown: unknown, key: string): Error {
-  const { ApplicationFailure } = sdk('activity');
-  if (thrown instanceof ApplicationFailure) return thrown;
+  const { ApplicationFailure, CancelledFailure } = sdk('activity');
+  if (thrown instanceof ApplicationFailure || thrown instanceof CancelledFailure) return thrown;
   const cause = asPlayError(thrown, 'failed');
   const name = cause.what.includes('worker') ? '' : ` (on the worker ${workerName()})`;
   const error = new PlayError({ ...cause.toTrouble(), what: cause.what + name });
@@ -161,7 +161,8 @@ async function reported(loaded: Loaded, part: Part, attempt: Attempt): Promise<P
     });
     const chunk = await outbox.close();
     // The result may not arrive.
-    if (attempt.checkpoint.finished || Object.keys(attempt.checkpoint.outcomes).length > 0) await attempt.save();
+    if (attempt.checkpoint.finished || Object.keys(attempt.checkpoint.outcomes).length > 0)
+      await attempt.save();
     return { ...result, ...(chunk && { chunk }) };
   } catch (thrown) {
     const chunk = await outbox.close();
@@ -187,7 +188,7 @@ export function hooksOf(
   const finished = isCheck ? undefined : new Finished(attempt);
   return {
     author: authorOf(prepared, identity),
-    around: (of) => finished?.around(of, once(of)) ?? once(of),
+    around: (of) => ({ ...(finished?.around(of, once(of)) ?? once(of)), endsWaits: attempt.handover }),
     beforeChange: () => finished?.beforeChange() ?? attempt.fence(),
     onSession: identity.attempt > 1 && !isCheck ? (session) => takeOver(session, identity) : undefined,
   };

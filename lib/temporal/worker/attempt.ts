@@ -1,6 +1,7 @@
 // The SDK sends heartbeats late, and does not tell whether they have arrived. An attempt must know that, so it sends its own.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '@temporalio/activity';
+import { onAbort } from '../../connection/abort.ts';
 import { PlayError } from '../../util/errors.ts';
 import { type Outcomes, VERSION } from '../protocol.ts';
 import { CALL_MS, sdk } from '../sdk.ts';
@@ -11,6 +12,8 @@ const BEAT_MS = 1000;
 const RETRY_MS = 250;
 /** For this share of the heartbeat timeout, no other attempt can have begun. The rest allows for clocks. */
 const SAFE = 0.8;
+/** The states of a workflow that was ended while its activity ran. */
+const STOPPED = ['CANCELLED', 'TERMINATED', 'TIMED_OUT', 'FAILED'];
 
 /** What an attempt leaves to the next one, in its heartbeats. */
 export interface Checkpoint {
@@ -28,6 +31,8 @@ export class Attempt {
   readonly context: Context;
   readonly checkpoint: Checkpoint;
   readonly #cancel = new AbortController();
+  readonly #handover = new AbortController();
+  readonly #release: () => void;
   readonly #leaving: AbortSignal | undefined;
   readonly #timer: NodeJS.Timeout;
   #packed: string | undefined;
@@ -45,6 +50,7 @@ export class Attempt {
     this.context = context;
     this.checkpoint = left ?? { version: VERSION, outcomes: {}, signals: 0, bytes: 0 };
     this.#leaving = leaving;
+    this.#release = onAbort([leaving], () => this.#handover.abort(handedOver()));
     const every = Math.min(BEAT_MS, (context.info.heartbeatTimeoutMs || Number.POSITIVE_INFINITY) / 4);
     this.#timer = setInterval(() => void this.#beat(), every);
   }
@@ -52,6 +58,11 @@ export class Attempt {
   /** Aborts when the run is cancelled. */
   get signal(): AbortSignal {
     return this.#cancel.signal;
+  }
+
+  /** Aborts when this attempt leaves the rest to another one. */
+  get handover(): AbortSignal {
+    return this.#handover.signal;
   }
 
   /** Whether the server has given the activity to another attempt, or has ended it. */
@@ -93,6 +104,15 @@ export class Attempt {
   end(): void {
     this.#isOver = true;
     clearInterval(this.#timer);
+    this.#release();
+  }
+
+  /** Throws the failure with which an activity counts as cancelled. The SDK knows of that only after a heartbeat of its own. */
+  async cancelled(): Promise<never> {
+    this.context.heartbeat(pack(this.checkpoint));
+    if (!this.#isReplaced)
+      await Promise.race([this.context.cancelled, sleep(CALL_MS, undefined, { ref: false })]);
+    throw new (sdk('activity').CancelledFailure)('interrupted');
   }
 
   /** All who call while a heartbeat is on its way share the next one. */
@@ -119,10 +139,23 @@ export class Attempt {
           (type) => thrown instanceof type,
         )
       )
-        this.#isReplaced = true;
+        await this.#lose();
       else throw thrown;
     }
     this.#confirmed = sent;
+  }
+
+  /** The server knows this attempt no more. If its workflow was stopped, nobody continues, so running changes are stopped too. */
+  async #lose(): Promise<void> {
+    this.#isReplaced = true;
+    const { client, info } = this.context;
+    const { workflowId = '', runId } = info.workflowExecution ?? {};
+    const found = await client.workflow
+      .getHandle(workflowId, runId)
+      .describe()
+      .catch(() => undefined);
+    if (STOPPED.includes(found?.status.name ?? '')) this.#cancel.abort(new Error('interrupted'));
+    else this.#handover.abort(handedOver());
   }
 }
 

@@ -1,5 +1,4 @@
 import PQueue from 'p-queue';
-import { EXIT } from '../../model/results/exit-code.ts';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import { asRun } from '../../run/as-run.ts';
 import { conclude } from '../../run/conclude.ts';
@@ -43,7 +42,7 @@ export function createActivities({ vault, signal }: ActivityOptions = {}): Playb
   return {
     runPlaybook: (request) =>
       attempted(publicKeyOf(userKey()), signal, (attempt) =>
-        asRun(async () => {
+        asRun(async (): Promise<PlaybookSummary | undefined> => {
           const { playbook, options } = await openOwn(request, vault);
           const prepared = await prepareRun(playbook, options);
           const lists = { changed: [] as string[], failed: [] as string[], unreachable: [] as string[] };
@@ -73,7 +72,7 @@ export function createActivities({ vault, signal }: ActivityOptions = {}): Playb
               },
             },
           ).finally(() => attempt.save());
-          if (attempt.signal.aborted) return { exitCode: EXIT.aborted, ...lists };
+          if (attempt.signal.aborted) return undefined;
           const tags = new TagBook(options);
           tags.merge(result.tags);
           const hasDrift = options.drift === true && result.drifted.length > 0;
@@ -81,7 +80,7 @@ export function createActivities({ vault, signal }: ActivityOptions = {}): Playb
             exitCode: conclude({ ...result, mistake: result.mistake, hasDrift, tags }, () => {}),
             ...lists,
           };
-        }),
+        }).then((summary) => summary ?? attempt.cancelled()),
       ),
   };
 }

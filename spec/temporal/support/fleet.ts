@@ -104,8 +104,13 @@ export class Fleet {
     mkdirSync(this.out);
   }
 
-  start(args: readonly string[], { cwd = this.project, env }: Place = {}): Program {
-    const program = new Program([...this.#start, ...args], cwd, { ...process.env, ...this.env, ...env });
+  start(args: readonly string[], place?: Place): Program {
+    return this.node([...this.#start, ...args], place);
+  }
+
+  /** Starts Node.js. It ends with the fleet. */
+  node(args: readonly string[], { cwd = this.project, env }: Place = {}): Program {
+    const program = new Program(args, cwd, { ...process.env, ...this.env, ...env });
     this.#programs.push(program);
     return program;
   }
