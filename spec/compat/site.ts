@@ -25,7 +25,7 @@ const KEY = '0123456789abcdef0123456789abcdef';
 // With the host of more.ts, /etc/ufw is the project's. In their own list of processes, commands find no SSH session.
 const ENTER = `mount --bind . /srv; cd /srv; hostname web; umask 022
 if [ -d host/ufw ]; then
-  mount --rbind /etc /mnt; mount -t tmpfs none /etc; ln -s /mnt/* /etc; rm -f /etc/ufw /etc/default
+  mount --rbind /etc /boot; mount -t tmpfs none /etc; ln -s /boot/* /etc; rm -f /etc/ufw /etc/default
   ln -s /srv/host/ufw /etc; mkdir /etc/default; echo DEFAULT_INPUT_POLICY=DROP >/etc/default/ufw
   mount --bind bin /usr/local/sbin; PATH=/usr/local/sbin:$PATH
 fi
