@@ -79,7 +79,9 @@ Run = fun(#{<<"id">> := Id, <<"vhost">> := V, <<"onlyOpen">> := OnlyOpen} = Give
   try case {rabbit_vhost:exists(V), Record(V)} of
     % An earlier plan that has not closed it yet is made again, with a new report.
     {true, #{<<"plan">> := Plan} = Known} when IsNew; is_map_key(<<"since">>, Known) ->
-      (case OnlyOpen of true -> Reopen; false -> Convert end)(Id, V, rabbit_json:decode(Plan));
+      #{<<"queues">> := Queues} = Decoded = rabbit_json:decode(Plan),
+      (case OnlyOpen of true -> Reopen; false -> Convert end)(Id, V, Decoded),
+      IsNew orelse MendInlets(V, Queues);
     _ -> ok
   end, Tidy(V)
   catch _:Why ->

@@ -7,6 +7,7 @@
  * - `Surround(Vhost, Work)`: puts back the exchanges before `Work`, and their bindings and rings after it.
  * - `Retire`: from now on clients may change the definitions, so that only a queue with waiting messages is declared again.
  * - `Return(Id, Vhost)`: moves all waiting messages back.
+ * - `MendInlets`: declares the exchanges of moved messages, which an earlier release deleted after each move.
  * - `Note(Id, Words)`: a warning for the end of the run.
  */
 export const SAVED_PROGRAM = `
@@ -76,9 +77,12 @@ Return = fun(Id, V) ->
   Known = Saved(V) ++ Stored(V, <<"retired">>),
   [Recreate(V, case lists:keyfind(Name, 1, Known) of false -> {Name, [], [], []}; One -> One end, AnyType(Id)) ||
     Name <- Staged(V), Find(V, Name) =:= none, Filled(Staging(V), [Name, Expired(Name)]) =/= []],
-  MoveBack(Id, V, Staged(V)),
-  % An earlier release deleted these exchanges after each move.
-  Bare = [Name || Name <- Staged(V), {error, _} <- [rabbit_exchange:lookup(rabbit_misc:r(V, exchange, Inlet(Name)))]],
-  [AddInlet(Local, V, Name) || Name <- Filled(V, Bare)],
+  MoveBack(Id, V, Staged(V))
+end,
+MendInlets = fun(V, Queues) ->
+  Moved = [Name || [Name, _] <- Queues, not IsClassic(V, Name)] ++ Staged(V),
+  Bare = [Name || Name <- lists:usort(Moved),
+    {error, _} <- [rabbit_exchange:lookup(rabbit_misc:r(V, exchange, Inlet(Name)))]],
+  [catch AddInlet(Local, V, Name) || Name <- Filled(V, Bare)],
   Disconnect()
 end`;
