@@ -216,24 +216,27 @@ describe('migrate-queues.ts on real brokers', function () {
     });
   }
 
-  it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
-    await describeCluster(NEW);
-    await upgrade();
-    assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
-    await namesOldClient(8192);
-    const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
-    await createVhosts(FIRST, scale);
-    const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
-      assert.notEqual(await queuesOfType(FIRST, 'classic'), '0');
-      await succeeds('migrate-queues');
+  // A suite, because those above run after all single tests.
+  describe('afterwards', () => {
+    it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
+      await describeCluster(NEW);
+      await upgrade();
+      assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
+      await namesOldClient(8192);
+      const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };
+      await createVhosts(FIRST, scale);
+      const ledger = await underWorkload({ ...WORKLOAD, ...scale }, async () => {
+        assert.notEqual(await queuesOfType(FIRST, 'classic'), '0');
+        await succeeds('migrate-queues');
+      });
+      assertNothingLost(ledger, scale);
+      assert.equal(await queuesOfType(FIRST, 'classic'), '0');
+      const converged = await succeeds('site');
+      assert.deepEqual(
+        tasksWith('changed', converged).filter((task) => !task.includes('| ha-policy |')),
+        [],
+      );
+      assert.doesNotMatch(reports(converged), /applies to it instead/);
     });
-    assertNothingLost(ledger, scale);
-    assert.equal(await queuesOfType(FIRST, 'classic'), '0');
-    const converged = await succeeds('site');
-    assert.deepEqual(
-      tasksWith('changed', converged).filter((task) => !task.includes('| ha-policy |')),
-      [],
-    );
-    assert.doesNotMatch(reports(converged), /applies to it instead/);
   });
 });
