@@ -45,6 +45,7 @@ export function adopt(seen: Seen): Adopted {
       groupOf('brokers', brokers, [
         ...clusterVars(live, source),
         ...failover,
+        ...keptFiles(seen, cluster),
         ...smallQueues(seen.health.get(source)),
         ...entities.lines,
       ]),
@@ -139,6 +140,13 @@ function clusterVars(live: Live, source: string): readonly Line[] {
 function failoverOf({ installations }: Seen, host: string): readonly Line[] {
   const from = installations.get(host)?.read.find((path) => path.endsWith(`/${FAILOVER_FILE}`));
   return from === undefined ? [] : [{ name: 'rabbit_failover', value: 'fast', from }];
+}
+
+/** Without this line, `site.ts` would empty the files that it wrote for another inventory. */
+function keptFiles({ installations }: Seen, { hosts }: Cluster): readonly Line[] {
+  const value = [...new Set(hosts.flatMap((host) => installations.get(host)?.written ?? []))];
+  const from = 'ts-play wrote them from variables that this inventory does not have';
+  return value.length === 0 ? [] : [{ name: 'rabbit_config_keep', value, from }];
 }
 
 /** Without this line, `site.ts` would add members to queues that have too few. */

@@ -1,7 +1,7 @@
 import { defineFact, type Reply, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
-import { setConfigFiles } from '../domain/rabbitmq/scripts/config-files.ts';
+import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
 import { cookieFile } from '../domain/rabbitmq/scripts/process.ts';
 
 /** How a host's software is installed and configured. No values of settings: some are passwords. */
@@ -20,6 +20,8 @@ export interface Installation {
   readonly terms: ReadonlyMap<string, readonly string[]>;
   /** The files that the broker reads, in this order. */
   readonly read: readonly string[];
+  /** The files that ts-play wrote from the variables of another inventory. */
+  readonly written?: readonly string[];
 }
 
 export const askInstallation = defineFact<Installation>({
@@ -44,7 +46,7 @@ $f
   *) sed 's/%.*//' "$f" | tr -d " \t\r\n'" | grep -o '{[a-z_]*,' | sort -u | sed 's/{\(.*\),/term \1/' ;; esac
 done
 for f in "$c" $d "$a"; do if [ -f "$f" ]; then echo "read $f"; fi; done
-:`,
+${printWritten(sh`/etc/rabbitmq/rabbitmq.conf /etc/rabbitmq/advanced.config`)}`,
   parse,
 });
 
@@ -63,6 +65,7 @@ function parse({ stdout }: Reply): Installation {
     if (kind === 'read') read.push(first);
     if (kind === 'setting') [...settings.values()].at(-1)?.push(first);
   }
+  const written = writtenIn(stdout);
   return {
     login: fields.get('login') || undefined,
     isEnabled: fields.get('enabled') === 'enabled',
@@ -71,5 +74,6 @@ function parse({ stdout }: Reply): Installation {
     settings,
     terms,
     read,
+    ...(written.length > 0 && { written }),
   };
 }

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { file, messageOf, type Script, Secret, sh, type Task } from '../../lib/index.ts';
+import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { ADVANCED, OWNED } from './paths.ts';
 
 /** The first line, so that the next run recognises the file. */
-const HEADER = '%% Written by ts-play: what is changed here by hand is undone by the next run.\n';
+const HEADER = `%% ${WRITTEN}\n`;
 
-/** Whether a variable has the content of advanced.config. If none does, the file is not touched. */
+/** Whether a variable has the content of advanced.config. If none does, a file of others is not touched. */
 export function isAdvancedManaged(own: Vars): boolean {
   return own.rabbit_config_advanced !== undefined || own.rabbit_config_advanced_file !== undefined;
 }
@@ -26,8 +27,10 @@ export function advancedConfig(own: Vars): Secret | undefined {
   }
 }
 
-export function advancedTasks(own: Vars): readonly Task[] {
-  const content = advancedConfig(own);
+/** @param isEmptied whether the file has to lose the settings of an earlier run */
+export function advancedTasks(own: Vars, isEmptied = false): readonly Task[] {
+  // A secret, because the diff would show the old content.
+  const content = isEmptied ? new Secret(`${HEADER}[].\n`) : advancedConfig(own);
   if (content === undefined) return [];
   return [file({ path: ADVANCED, content, ...OWNED, mode: '0640', validate: consulted, backup: true })];
 }

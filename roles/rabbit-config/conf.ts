@@ -1,5 +1,6 @@
 import { Secret } from '../../lib/index.ts';
 import { rabbitValue } from '../domain/formats.ts';
+import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { KEY } from './partition-files.ts';
 import { TLS } from './paths.ts';
@@ -44,7 +45,7 @@ function written(
   show: (value: string | Secret, key: string) => string,
 ): string {
   return [
-    '# Written by ts-play: what is changed here by hand is undone by the next run.',
+    `# ${WRITTEN}`,
     ...(hasSecrets(own) ? [HAS_SECRETS] : []),
     ...settings(own, nodes).map(([key, value]) => `${key} = ${show(value, key)}`),
     '',
@@ -55,7 +56,7 @@ function hasSecrets(own: Vars): boolean {
   return Object.keys(own.rabbit_config_secret_settings).length > 0;
 }
 
-/** Whether any variable needs rabbitmq.conf. If none does, the file is not touched. */
+/** Whether any variable needs rabbitmq.conf. If none does, a file of others is not touched. */
 export function isConfManaged(own: Vars): boolean {
   return settings(own, []).length > 0 || own.rabbit_config_peer_discovery !== undefined;
 }

@@ -10,7 +10,8 @@ import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { actingHost, chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
-import { isConfManaged } from './conf.ts';
+import { emptiedFiles, isConfWritten } from './emptied.ts';
+import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime } from './failover/gate.ts';
 import { rejoinTasks } from './failover/rejoin.ts';
 import { failoverTasks } from './failover/tasks.ts';
@@ -18,7 +19,7 @@ import { blank, discovered, type FormationWant } from './formation.ts';
 import { readEnv } from './inter-node.ts';
 import { lintConfig } from './lint.ts';
 import { ownFiles } from './own-files.ts';
-import { askPartitionFiles } from './partition-files.ts';
+import { askPartitionFiles, type PartitionFiles } from './partition-files.ts';
 import { decide, namesOf } from './partition-step.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import { ADVANCED, CONF, FAILOVER, INTER_NODE } from './paths.ts';
@@ -32,13 +33,44 @@ import { validate } from './validate.ts';
  * The role's own files that the broker reads only when it starts. rabbitmq-env.conf is not one of them: operators edit it,
  * and what needs a restart in it changes only together with the options for TLS between nodes or the file for fast failover.
  */
-function startFiles(host: RoleHost<Vars>): readonly string[] {
+function startFiles(host: RoleHost<Vars>, files: PartitionFiles | undefined): readonly string[] {
   const { vars: own } = host;
+  const hasDetector = files?.detector === 'ours' && hasFastFailover(host);
   return [
-    ...(isConfManaged(own) ? [CONF, INTER_NODE] : []),
-    ...(isAdvancedManaged(own) ? [ADVANCED] : []),
+    ...(isConfWritten(own, files) ? [CONF, INTER_NODE] : []),
+    ...(isAdvancedManaged(own) || emptiedFiles(own, files).includes(ADVANCED) || hasDetector
+      ? [ADVANCED]
+      : []),
     ...(hasFastFailover(host) ? [FAILOVER] : []),
   ];
+}
+
+/** The default queue type that rabbitmq.conf results in, if a variable sets it or the file loses it. */
+function newQueueType(
+  own: Vars,
+  files: PartitionFiles | undefined,
+): Vars['rabbit_config_default_queue_type'] {
+  const isRemoved = files?.hasQueueType && !('default_queue_type' in own.rabbit_config_settings);
+  return own.rabbit_config_default_queue_type ?? (isRemoved ? 'classic' : undefined);
+}
+
+/** The files as fast failover has to see them: an advanced.config that loses its settings is free for the failure detector. */
+function withFreed(
+  hosts: readonly RoleHost<Vars>[],
+  files: ReadonlyMap<string, PartitionFiles>,
+): ReadonlyMap<string, PartitionFiles> {
+  const all = new Map(files);
+  for (const host of hosts) {
+    const found = files.get(host.name);
+    if (found === undefined || !emptiedFiles(host.vars, found).includes(ADVANCED)) continue;
+    if (detectorTasks(host, undefined).length === 0) continue;
+    all.set(host.name, {
+      ...found,
+      detector: 'ours',
+      written: found.written?.filter((path) => path !== ADVANCED) ?? [],
+    });
+  }
+  return all;
 }
 
 /** Configures brokers: rabbitmq.conf, TLS, and cluster formation by peer discovery. */
@@ -54,16 +86,17 @@ export const rabbitConfig = defineRole({
     formationStep(blank),
     async (context) => {
       const { hosts, playHosts, query } = context;
-      const managed = hosts.filter(({ vars: own }) => isConfManaged(own));
       // In parallel, so that all facts arrive in one round trip.
-      const [nodes, files, tls, secrecy, protection] = await Promise.all([
+      const [nodes, found, tls, secrecy] = await Promise.all([
         brokersOf(context),
         query(playHosts, askPartitionFiles),
-        query(managed, readEnv),
-        query(managed, readSecrecy),
-        // New listeners and peer discovery need their ports before the role rabbit-join runs.
-        protectionTasks(context, brokerNeeds, managed),
+        query(hosts, readEnv),
+        query(hosts, readSecrecy),
       ]);
+      const files = withFreed(hosts, found);
+      const managed = hosts.filter(({ name, vars: own }) => isConfWritten(own, files.get(name)));
+      // New listeners and peer discovery need their ports before the role rabbit-join runs.
+      const protection = await protectionTasks(context, brokerNeeds, managed);
       refuseConfig(managed, nodes, tls);
       const names = namesOf(nodes);
       const partitions = decide(context, nodes, files);
@@ -75,11 +108,13 @@ export const rabbitConfig = defineRole({
       );
       return (host) => {
         const { name, vars: own } = host;
-        const first = startFiles(host).length > 0 ? [configFolder(host), ...advancedTasks(own)] : [];
+        const present = files.get(name);
+        const advanced = advancedTasks(own, emptiedFiles(own, present).includes(ADVANCED));
+        const first = startFiles(host, present).length > 0 ? [configFolder(host), ...advanced] : [];
         const plan = partitions.get(name) ?? {};
         const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...(failover.get(name) ?? [])];
-        const type = name === actor ? own.rabbit_config_default_queue_type : undefined;
-        return isConfManaged(own)
+        const type = name === actor ? newQueueType(own, present) : undefined;
+        return isConfWritten(own, present)
           ? [
               ...protection(host),
               ...first,
@@ -95,9 +130,10 @@ export const rabbitConfig = defineRole({
           : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...rest];
       };
     },
-    ...restartSteps<Vars>((host) =>
-      startFiles(host).length > 0 ? { what: 'configuration', files: startFiles(host) } : undefined,
-    ),
+    ...restartSteps<Vars>(async (host, context) => {
+      const files = startFiles(host, (await context.query([host], askPartitionFiles)).get(host.name));
+      return files.length > 0 ? { what: 'configuration', files } : undefined;
+    }),
     formationStep(discovered),
   ],
 });

@@ -50,7 +50,9 @@ function ofHost(view: PartitionView, plan: PartitionPlan): readonly string[] {
       `${name} reads ${configFiles?.elsewhere} instead of ${DROP_INS}, so its partition handling was not changed: set ${KEY} there, or set ${VARIABLE}`,
     ];
   }
-  const lost = isRewritten(own) ? configFiles?.files.find(({ path }) => path === CONF)?.value : undefined;
+  const lost = isRewritten(own, configFiles)
+    ? configFiles?.files.find(({ path }) => path === CONF)?.value
+    : undefined;
   const from = plan.running ?? 'ignore';
   if (lost === undefined || lost === from || explicitValue(view) !== undefined) return [];
   return [

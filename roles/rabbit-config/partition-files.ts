@@ -1,5 +1,5 @@
 import { defineFact, type Reply, type Script, sh } from '../../lib/index.ts';
-import { setConfigFiles } from '../domain/rabbitmq/scripts/config-files.ts';
+import { printWritten, setConfigFiles, writtenIn } from '../domain/rabbitmq/scripts/config-files.ts';
 import { ADVANCED, CONF, DROP_INS, ENV, FOLDER, PARTITIONS, REJOIN } from './paths.ts';
 
 /** The key in rabbitmq.conf for what a broker does in a network partition. */
@@ -37,6 +37,10 @@ export interface PartitionFiles {
   readonly main?: string;
   /** The file that it reads instead of our advanced.config. */
   readonly advanced?: string;
+  /** Those of the broker's rabbitmq.conf and advanced.config that ts-play wrote from variables. */
+  readonly written?: readonly string[];
+  /** Whether rabbitmq.conf sets `default_queue_type`. */
+  readonly hasQueueType?: true;
 }
 
 const script: Script = sh`${setConfigFiles}
@@ -57,6 +61,8 @@ look() {
 e=$broker_prefix${ENV} e=\${RABBITMQ_CONF_ENV_FILE:-$e}
 case $e in ${ENV}) ;; *) echo "env=$e" ;; esac
 if [ -f ${REJOIN} ]; then echo rejoin=yes; fi
+${printWritten(sh`"$c" "$a"`)}
+if grep -qs '^default_queue_type' "$c"; then echo queue-type; fi
 if [ -f "$a" ]; then
   read -r first <"$a" || :
   case $first in ${DETECTOR_HEADER}) echo detector=ours; a= ;; *) echo detector=unset ;; esac
@@ -77,10 +83,11 @@ function parse({ stdout }: Reply): PartitionFiles {
   const after = (word: string) =>
     lines.find((line) => line.startsWith(`${word}=`))?.slice(word.length + 1) || undefined;
   const [main, advanced, env] = [after('main'), after('advanced'), after('env')];
-  const tickTimes = [...stdout.matchAll(/^tick=(\d+) (.+)$/gm)].map(([, seconds, path = '']) => ({
-    path,
-    seconds: Number(seconds),
-  }));
+  const written = writtenIn(stdout);
+  // The tick time in a rabbitmq.conf of ts-play is that of the variables, or goes with them.
+  const tickTimes = [...stdout.matchAll(/^tick=(\d+) (.+)$/gm)]
+    .map(([, seconds, path = '']) => ({ path, seconds: Number(seconds) }))
+    .filter(({ path }) => path !== CONF || !written.includes(CONF));
   const detector = (['ours', 'set', 'unset'] as const).find((each) => lines.includes(`detector=${each}`));
   return {
     ours: after('ours'),
@@ -93,6 +100,8 @@ function parse({ stdout }: Reply): PartitionFiles {
     ...(detector === undefined ? {} : { detector }),
     ...(lines.includes('rejoin=yes') ? { hasRejoin: true as const } : {}),
     ...(env === undefined ? {} : { env }),
+    ...(written.length === 0 ? {} : { written }),
+    ...(lines.includes('queue-type') ? { hasQueueType: true } : {}),
     ...(main === undefined ? {} : { main }),
     ...(advanced === undefined ? {} : { advanced }),
   };

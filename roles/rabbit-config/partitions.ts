@@ -1,5 +1,5 @@
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
-import { isConfManaged } from './conf.ts';
+import { isConfWritten } from './emptied.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import { CONF } from './paths.ts';
 
@@ -94,7 +94,7 @@ export function explicitValue({
 }: PartitionView): ExplicitValue | undefined {
   if (configured !== undefined) return { host: name, value: configured, where: INVENTORY };
   const files = configFiles?.files ?? [];
-  const last = files.filter(({ path }) => path !== CONF || !isRewritten(own)).at(-1);
+  const last = files.filter(({ path }) => path !== CONF || !isRewritten(own, configFiles)).at(-1);
   if (last !== undefined) return { host: name, value: last.value, where: last.path };
   const explained = [configFiles?.ours, 'ignore', ...files.map(({ value }) => value)];
   if (runsWith === undefined || explained.includes(runsWith)) return undefined;
@@ -102,8 +102,8 @@ export function explicitValue({
 }
 
 /** Whether the role replaces rabbitmq.conf, and with it the values that were there before. */
-export function isRewritten(own: Vars | undefined): boolean {
-  return own !== undefined && isConfManaged(own);
+export function isRewritten(own: Vars | undefined, files: PartitionFiles | undefined): boolean {
+  return own !== undefined && isConfWritten(own, files);
 }
 
 function handling(value: string): Handling | undefined {

@@ -3,8 +3,9 @@ import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
-import { isConfManaged } from './conf.ts';
+import { isConfWritten } from './emptied.ts';
 import { readEnv, refuseMixture } from './inter-node.ts';
+import { askPartitionFiles } from './partition-files.ts';
 import { refuseOld } from './refuse-old.ts';
 
 /** The running brokers can get the configuration in the variables. */
@@ -12,9 +13,10 @@ export const possibleConfig: Gate = {
   name: 'the brokers support the configuration',
   at: ['preflight'],
   async check(context) {
+    const files = await context.query(context.next, askPartitionFiles);
     const managed = context.next
       .map((host) => ({ ...host, vars: varsOf<Vars>(host, configSettings) }))
-      .filter(({ vars }) => isConfManaged(vars));
+      .filter(({ name, vars }) => isConfWritten(vars, files.get(name)));
     if (managed.length === 0) return [];
     const [nodes, tls] = await Promise.all([brokersOf(context), context.query(managed, readEnv)]);
     refuseConfig(managed, nodes, tls);

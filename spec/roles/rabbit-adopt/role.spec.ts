@@ -426,6 +426,13 @@ ${second.address} STREAM ${second.name}`);
     assert.equal(inventory.hosts.get('a')?.vars['keepalived_vips'], undefined);
   });
 
+  it('keeps the files that ts-play wrote for another inventory', async () => {
+    const nodes = { a: member('a'), b: member('b'), c: member('c') };
+    const { inventory } = await adopted(nodes, { b: `${INSTALLED}\nwritten=/etc/rabbitmq/rabbitmq.conf` });
+    assert.deepEqual(inventory.hosts.get('b')?.vars['rabbit_config_keep'], ['/etc/rabbitmq/rabbitmq.conf']);
+    assert.doesNotMatch((await adopted(nodes)).text, /rabbit_config_keep/);
+  });
+
   it('lists what else is in the cluster, and shortens long lists', async () => {
     const policy = { vhost: '/', pattern: '^', applyTo: 'queues', priority: 1, definition: {} };
     const names = Array.from({ length: 120 }, (_, i) => `app${i}`);

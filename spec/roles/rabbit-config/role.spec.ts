@@ -43,8 +43,8 @@ async function step(
 describe('the role rabbit-config', () => {
   it('does nothing for two brokers without variables', async () => {
     const query = () => Promise.reject(new Error('asked'));
-    for (const index of [0, 2, 3, 4, 5]) assert.deepEqual(await step(index, {}, { query }), [[], []]);
-    assert.deepEqual(await step(1, {}), [[], []]);
+    for (const index of [0, 5]) assert.deepEqual(await step(index, {}, { query }), [[], []]);
+    for (const index of [1, 2, 3, 4]) assert.deepEqual(await step(index, {}), [[], []]);
   });
 
   it('creates the folder before advanced.config, also without rabbitmq.conf', async () => {

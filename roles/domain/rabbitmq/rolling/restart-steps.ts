@@ -53,14 +53,19 @@ const postponed = defineHandoff<Wants>({
  * @param wanted the files of a host; undefined if it has none
  */
 export function restartSteps<V>(
-  wanted: (host: RoleHost<V>) => RestartedWant | undefined,
+  wanted: (
+    host: RoleHost<V>,
+    context: StepContext<V>,
+  ) => Promise<RestartedWant | undefined> | RestartedWant | undefined,
 ): readonly Step<V>[] {
-  return stepsFor(({ hosts }) => {
-    const wants = hosts.flatMap((host) => {
-      const want = wanted(host);
-      return want === undefined ? [] : [[host.name, want] as const];
-    });
-    return Promise.resolve(new Map(wants));
+  return stepsFor(async (context) => {
+    const wants = await Promise.all(
+      context.hosts.map(async (host) => {
+        const want = await wanted(host, context);
+        return want === undefined ? [] : [[host.name, want] as const];
+      }),
+    );
+    return new Map(wants.flat());
   }, true);
 }
 

@@ -21,3 +21,20 @@ main=$c
 case $c in *.config) a=$c c= ;; esac
 case $d in '') d=$broker_prefix${DROP_INS}/*.conf ;; ${DROP_INS} | ${DROP_INS}/ | ${DROP_INS}/\* | ${DROP_INS}/\*.conf) d=${DROP_INS}/*.conf ;; esac
 if [ -d "$d" ]; then d=$d/*; fi`;
+
+/** The first line of a rabbitmq.conf or advanced.config that was written from variables, after the sign of a comment. */
+export const WRITTEN = 'Written by ts-play: what is changed here by hand is undone by the next run.';
+
+/** Prints `written=PATH` for each of these files that begins with {@link WRITTEN}. */
+export function printWritten(paths: Script): Script {
+  return sh`for f in ${paths}; do
+  first=
+  if [ -r "$f" ]; then read -r first <"$f" || :; fi
+  case $first in ${`# ${WRITTEN}`} | ${`%% ${WRITTEN}`}) echo "written=$f" ;; esac
+done`;
+}
+
+/** The paths that {@link printWritten} has printed. */
+export function writtenIn(stdout: string): readonly string[] {
+  return stdout.match(/(?<=^written=).+$/gm) ?? [];
+}

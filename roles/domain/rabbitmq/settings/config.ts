@@ -116,6 +116,13 @@ export const vars = {
       description:
         'Path on the controller: a file with this content, instead of `rabbit_config_advanced`. Never shown either.',
     },
+    rabbit_config_keep: {
+      type: 'array',
+      items: { type: 'string', enum: ['/etc/rabbitmq/rabbitmq.conf', '/etc/rabbitmq/advanced.config'] },
+      default: [],
+      description:
+        'Files of ts-play that keep their settings although no variable has them. `adopt.ts` sets it.',
+    },
     rabbit_config_adopt: {
       type: 'array',
       items: { type: 'string', pattern: '^/' },
