@@ -3,7 +3,7 @@ import { inventoryPlay, rabbitGrow, readyToGrow } from 'ts-play/operations/rabbi
 import { erlangCookie } from 'ts-play/roles/erlang-cookie';
 import { haPolicy } from 'ts-play/roles/ha-policy';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
-import { rabbitConfig, rabbitRestarts } from 'ts-play/roles/rabbit-config';
+import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitJoin } from 'ts-play/roles/rabbit-join';
 
 /**
@@ -33,6 +33,7 @@ export default defineParametricPlaybook({
         { name: 'queues', hosts: 'brokers', ...all, roles: [rabbitGrow(params)] },
         // Last, so that the node gets clients only after it has its queue members.
         { name: 'proxies', hosts: 'proxies', ...all, roles: [haproxyUpdate()] },
+        { name: 'last restarts', hosts: 'brokers', ...all, roles: [rabbitLastRestarts()] },
       ],
     };
   },

@@ -3,7 +3,7 @@ import { erlangCookie } from 'ts-play/roles/erlang-cookie';
 import { haPolicy } from 'ts-play/roles/ha-policy';
 import { haproxyBuild, haproxySource } from 'ts-play/roles/haproxy-build';
 import { keepalivedBuild, keepalivedSource } from 'ts-play/roles/keepalived-build';
-import { rabbitConfig, rabbitRestarts } from 'ts-play/roles/rabbit-config';
+import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitEntities, rabbitVhosts } from 'ts-play/roles/rabbit-entities';
 import { rabbitJoin } from 'ts-play/roles/rabbit-join';
 
@@ -58,6 +58,8 @@ export default defineParametricPlaybook({
         become: true,
         roles: [haproxyBuild(), keepalivedBuild()],
       },
+      // For a new AMQP port or the PROXY protocol, half of the brokers change before the proxies, and the others now.
+      { name: 'last restarts', hosts: 'brokers', become: true, roles: [rabbitLastRestarts()] },
     ],
   }),
 });

@@ -84,6 +84,7 @@ describe('the shipped playbooks that build a cluster', () => {
       ['haproxy source', [1]],
       ['keepalived source', [2]],
       ['proxies', undefined],
+      ['last restarts', undefined],
     ]);
   });
 

@@ -5,7 +5,7 @@ import { protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
-import { postponedRestarts, restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
+import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { actingHost, chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
@@ -25,6 +25,7 @@ import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import { ADVANCED, CONF, FAILOVER, INTER_NODE } from './paths.ts';
 import { pinnedTypes } from './pinned-types.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
+import { reachedByProxies } from './reached.ts';
 import { readByBroker } from './read-by-broker.ts';
 import { configTasks, readSecrecy } from './tasks.ts';
 import { validate } from './validate.ts';
@@ -80,7 +81,7 @@ export const rabbitConfig = defineRole({
     'Configures brokers: rabbitmq.conf, TLS for clients and between nodes, cluster formation by peer discovery.',
   validate,
   lint: lintConfig,
-  gates: [...oneCluster, ownFiles, readByBroker, possibleConfig, oneTickTime],
+  gates: [...oneCluster, ownFiles, readByBroker, possibleConfig, reachedByProxies, oneTickTime],
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
     formationStep(blank),
@@ -166,6 +167,17 @@ export const rabbitRestarts = defineRole({
   name: 'rabbit-restarts',
   description: 'Restarts brokers for changed settings, if that had to wait until the cluster was complete.',
   steps: postponedRestarts<Vars>(),
+});
+
+/**
+ * Restarts the members that served the clients until the proxies had a new port or a new setting for the PROXY protocol. Belongs
+ * in a play on the brokers after the one that configures the proxies.
+ */
+export const rabbitLastRestarts = defineRole({
+  ...configSettings,
+  name: 'rabbit-last-restarts',
+  description: 'Restarts brokers for changed settings, if that had to wait until the proxies had changed.',
+  steps: lastRestarts<Vars>(),
 });
 
 function formationStep(task: (want: FormationWant) => Task): Step<Vars> {

@@ -3,9 +3,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { secret } from '../../lib/index.ts';
+import { packageRoot } from '../../lib/util/package.ts';
 import type { HaproxyVars } from '../../roles/domain/haproxy/settings.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
-import { backends, FRONT_PORT, freshLab, mainPids, PROXIES, vipHolders } from '../e2e/support/cluster.ts';
+import {
+  BROKERS,
+  backends,
+  FRONT_PORT,
+  freshLab,
+  mainPids,
+  PROXIES,
+  underLoad,
+  vipHolders,
+} from '../e2e/support/cluster.ts';
 import {
   LAB,
   lab,
@@ -255,6 +265,50 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     const back = await site();
     assert.equal(back.code, 0, troubles(back));
     assert.equal(await on(PROXY, 'ls /etc/haproxy'), 'haproxy.cfg\nusers.cfg');
+  });
+
+  it('restarts no broker that is the last one for a proxy', async () => {
+    const set = (state: string) =>
+      on(
+        PROXY,
+        `for n in 2 3; do echo "set server rabbitmq_cluster/hadoop00$n state ${state}" | socat - UNIX:${SOCKET}; done`,
+      );
+    const before = await mainPids('rabbitmq-server', BROKERS);
+    await set('drain');
+    const refused = await play(join(packageRoot, 'playbooks', 'restart-rolling.ts'));
+    await set('ready');
+    assert.match(troubles(refused), /hadoop001 is the last broker that gets clients.*status\.ts/);
+    assert.deepEqual([refused.code, tasksWith('changed', refused)], [2, []]);
+    assert.deepEqual(await mainPids('rabbitmq-server', BROKERS), before);
+  });
+
+  it('changes the AMQP port and the PROXY protocol under load, and back when their variables go', async () => {
+    const changed = {
+      haproxy_proxy_protocol: true,
+      haproxy_backend_port: 5680,
+      rabbit_config_proxy_protocol: true,
+      rabbit_config_listeners: ['5680'],
+      rabbit_config_advanced: '[{rabbit, [{heartbeat, 33}]}].',
+    };
+    const settings = `rabbitmqctl -q eval '[application:get_env(rabbit, K, none) || K <- [proxy_protocol, heartbeat]].'`;
+    const switched = async (args: readonly string[], expected: string) => {
+      const done = await site(args);
+      assert.equal(done.code, 0, troubles(done));
+      assert.equal(await on('hadoop003', settings), expected);
+      for (const proxy of PROXIES) assert.deepEqual(Object.values(await backends(proxy)), ['UP', 'UP', 'UP']);
+    };
+    const report = await underLoad(async () => {
+      // Runs that never reach the proxies leave them two brokers, however often they are repeated.
+      for (const restarts of [1, 0]) {
+        const half = await site(['--role', 'rabbit-config', '-e', JSON.stringify(changed)]);
+        const restarted = tasksWith('changed', half).filter((task) => task.includes('runs with its'));
+        assert.deepEqual([half.code, restarted.length], [0, restarts], troubles(half));
+      }
+      await switched(['-e', JSON.stringify(changed)], '[true,33]');
+      await switched([], '[false,60]');
+    });
+    assert.ok(report.confirmed > 100 && report.lost === 0, JSON.stringify(report));
+    assert.deepEqual(tasksWith('changed', await site()), []);
   });
 
   it('returns to an installed build without building it again', async () => {

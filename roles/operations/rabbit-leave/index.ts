@@ -14,6 +14,7 @@ import { serverDrained } from '../../domain/haproxy/tasks/server-drained.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { notTheLastServer } from '../../domain/rabbitmq/rolling/last-server.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { hasMaintenance } from '../../domain/rabbitmq/scripts/maintenance.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
@@ -60,7 +61,10 @@ export const rabbitLeave = defineOperation({
   name: 'rabbit-leave',
   description: 'Removes a running or lost node from its cluster, through the remaining nodes.',
   params,
-  gates: ({ node }) => [restartable(node)],
+  gates: ({ node, proxy_group }) => [
+    restartable(node),
+    notTheLastServer(node, proxy_group),
+  ],
   validate: ({ node }, _hosts, { playHosts }) => refuseInPlay(playHosts, node),
   steps: ({ node, lose, proxy_group }) => [
     async (context) => {

@@ -11,6 +11,7 @@ import {
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { putBackAll } from '../../domain/rabbitmq/rolling/components.ts';
 import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
+import { noHalfSwitch } from '../../domain/rabbitmq/rolling/switching.ts';
 import { rollGates } from './gates.ts';
 import { params } from './params.ts';
 
@@ -53,7 +54,7 @@ export function rollOver(
         name: 'brokers, one at a time',
         ...all,
         serial: 1,
-        gates: [...gates, restartable(), ...rollGates],
+        gates: [...gates, restartable(), noHalfSwitch(proxyGroup), ...rollGates],
         roles,
         undo: (host: PlayHost): readonly Task[] => putBackAll(host, proxies),
       },

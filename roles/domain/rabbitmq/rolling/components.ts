@@ -151,6 +151,6 @@ export function putBackAll(host: Host, proxies: readonly string[]): readonly Tas
   ];
 }
 
-function serverOn(broker: Broker, on: string): Component {
+export function serverOn(broker: Broker, on: string): Component {
   return { ...serverBehind(broker), title: `${broker.name} behind the HAProxy of ${on}` };
 }

@@ -1,6 +1,7 @@
 import {
   defineFact,
   defineHandoff,
+  type Handoff,
   type HostView,
   type Layout,
   type RoleHost,
@@ -8,26 +9,16 @@ import {
   type StepContext,
   sh,
   type Task,
-  until,
 } from '../../../../lib/index.ts';
-import { virtualAddresses } from '../../keepalived/instances.ts';
-import { askHealth } from '../facts/health.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
-import { risksOfRestart } from '../rules/safety.ts';
-import { BROKER_SERVICE } from '../scripts/commands.ts';
 import { configSettings } from '../settings/config.ts';
 import { needsRestart, type RestartedWant, restarted, timesOf } from '../tasks/restarted.ts';
-import {
-  keepalivedWith,
-  maintenance,
-  putBackAll,
-  putBackHost,
-  restarting,
-  takeOutOfProxies,
-} from './components.ts';
-import { OUT_FOLDER, putBack, takeOut } from './out-of-service.ts';
-import { controlled, hasSubstitute, type ProxyState, proxyStates } from './proxies.ts';
+import { putBackAll, restarting } from './components.ts';
+import { OUT_FOLDER } from './out-of-service.ts';
+import { controlled, proxyStates } from './proxies.ts';
 import { warnAboutPausedQueues } from './steps.ts';
+import { admitReady, switchingOf } from './switching.ts';
+import { runOn, turnOf } from './turn.ts';
 
 /** Whether an interrupted run, or a failed step, has left the host's broker out of service. */
 const askRestarting = defineFact<boolean>({
@@ -43,6 +34,13 @@ const postponed = defineHandoff<Wants>({
   name: 'restarts that wait for the other members',
   from: 'the role rabbit-config',
   scope: 'play',
+});
+
+/** The same for members that serve the clients until the proxies have changed. */
+const afterProxies = defineHandoff<Wants>({
+  name: 'restarts that wait for the proxies',
+  from: 'the role rabbit-config',
+  scope: 'run',
 });
 
 /**
@@ -71,10 +69,24 @@ export function restartSteps<V>(
 
 /** Steps for the restarts that {@link restartSteps} left out, after all members are back. */
 export function postponedRestarts<V>(): readonly Step<V>[] {
-  return stepsFor(async ({ hosts, received }) => {
-    const wants = await received(postponed, () => new Map());
+  return stepsFor(waitingIn(postponed), false);
+}
+
+/** Steps for the restarts that had to wait for the proxies. */
+export function lastRestarts<V>(): readonly Step<V>[] {
+  const wantsOf = waitingIn<V>(afterProxies);
+  const admit: Step<V> = async (context) => {
+    if ((await wantsOf(context)).size === 0) return () => [];
+    return tasksOfFirst(context, await admitReady(context, proxyGroupOf(context)));
+  };
+  return [admit, ...stepsFor(wantsOf, false)];
+}
+
+function waitingIn<V>(handoff: Handoff<Wants>) {
+  return async ({ hosts, received }: StepContext<V>): Promise<Wants> => {
+    const wants = await received(handoff, () => new Map());
     return new Map([...wants].filter(([name]) => hosts.some((host) => host.name === name)));
-  }, false);
+  };
 }
 
 /** @param mayPostpone whether a later step can restart what can't restart now */
@@ -100,18 +112,30 @@ function stepsFor<V>(
     ]);
     const due = context.hosts.filter(({ name }) => outdated.has(name));
     const members = due.filter(({ name }) => !isStandalone(nodes.get(name)));
+    const singles = due.filter((host) => !members.includes(host));
     const alone: Layout<V> = ({ name }) =>
-      outdated.has(name) && !members.some((host) => host.name === name) ? restartOf(name) : [];
+      singles.some((host) => host.name === name) ? restartOf(name) : [];
     if (members.length === 0) return alone;
     const missing = mayPostpone ? missingMembers(nodes) : [];
     if (missing.length > 0) {
-      await postpone(context, members, wants, missing);
+      await postpone(context, postponed, members, wants, `${missing.join(', ')} is back in the cluster`);
       return alone;
     }
-    await warnAboutPausedQueues(context, members);
-    const proxies = await proxyStates(context, proxyGroupOf(context));
-    const turns = members.flatMap((host, index) =>
-      turnOf(host, proxies, { restart: restartOf(host.name), mayMove: context.check && index > 0 }),
+    const [proxies, { now, later, lagging, until }] = await Promise.all([
+      proxyStates(context, proxyGroupOf(context)),
+      switchingOf(context, proxyGroupOf(context), members),
+    ]);
+    if (later.length > 0)
+      await postpone(
+        context,
+        afterProxies,
+        later,
+        wants,
+        `${until}; site.ts does both, unless --role or --limit leave them out`,
+      );
+    await warnAboutPausedQueues(context, now);
+    const turns = now.flatMap((host, index) =>
+      turnOf(host, proxies, { restart: restartOf(host.name), mayMove: context.check && index > 0, lagging }),
     );
     const first = tasksOfFirst(context, turns);
     return (host) => [...alone(host), ...first(host)];
@@ -134,20 +158,21 @@ function missingMembers(nodes: ReadonlyMap<string, Snapshot>): readonly string[]
 
 async function postpone<V>(
   { handOff, received, warn }: StepContext<V>,
+  handoff: Handoff<Wants>,
   members: readonly HostView[],
   wants: Wants,
-  missing: readonly string[],
+  until: string,
 ): Promise<void> {
-  const all = new Map(await received(postponed, () => new Map()));
+  const all = new Map(await received(handoff, () => new Map()));
   for (const { name } of members) {
     const [before, want] = [all.get(name), wants.get(name)];
     if (want !== undefined)
       all.set(name, before ? { ...want, files: [...before.files, ...want.files] } : want);
   }
-  handOff(postponed, all);
+  handOff(handoff, all);
   const [what] = [...wants.values()].map((want) => want.what);
   warn(
-    `${members.map(({ name }) => name).join(', ')}: the restart for the changed ${what} waits until ${missing.join(', ')} is back in the cluster`,
+    `${members.map(({ name }) => name).join(', ')}: the restart for the changed ${what} waits until ${until}`,
   );
 }
 
@@ -162,47 +187,6 @@ export function isStandalone(node: Snapshot | undefined): boolean {
   if (node === undefined) return false;
   const members = knownMembers(node);
   return members.every((member) => member === node.node) && (isRunning(node) || members.length > 0);
-}
-
-interface Turn {
-  readonly restart: readonly Task[];
-  /** Whether an earlier turn may move a virtual address to this host, in check mode. */
-  readonly mayMove: boolean;
-}
-
-/** The tasks that restart one member of a cluster, for any host. */
-function turnOf<V>(
-  host: RoleHost<V>,
-  proxies: ReadonlyMap<string, ProxyState>,
-  { restart, mayMove }: Turn,
-): readonly Task[] {
-  const { name } = host;
-  const vips = virtualAddresses([host]);
-  return runOn(name, [
-    safeToRestart(name, host.setting(configSettings, 'rabbit_config_restart_within')),
-    takeOut(restarting, { title: 'record that the broker restarts' }),
-    ...(vips.length > 0 && hasSubstitute(name, proxies) ? [takeOut(keepalivedWith(vips, mayMove))] : []),
-    ...takeOutOfProxies(host, controlled(proxies)),
-    takeOut(maintenance, { timeLimit: 300 }),
-    ...restart,
-    ...putBackHost(host, controlled(proxies), false),
-    putBack(restarting, { title: 'remove the record of the restart' }),
-  ]);
-}
-
-/** Waits until the cluster can do without this broker, as the broker itself sees it directly before its restart. */
-function safeToRestart(host: string, within: number): Task {
-  return until({
-    that: 'the cluster can do without this broker',
-    probe: askHealth.script,
-    holds(reply) {
-      const risks = risksOfRestart(askHealth.parse(reply));
-      return risks.length === 0 || risks.join('; ');
-    },
-    within,
-    every: 2,
-    next: `repair this and run it again: the restart is still pending. To restart the broker in spite of this, run on ${host}: systemctl restart ${BROKER_SERVICE}`,
-  });
 }
 
 /** Puts back into service what an earlier run or step left out of it. */
@@ -230,12 +214,4 @@ function proxyGroupOf<V>({ hosts }: StepContext<V>): string {
     hosts[0]?.setting(configSettings, 'rabbit_config_proxy_group') ??
     configSettings.vars.properties.rabbit_config_proxy_group.default
   );
-}
-
-/** The same tasks for another host than the one that runs them. Those with a host of their own keep it. */
-function runOn(host: string, tasks: readonly Task[]): readonly Task[] {
-  return tasks.map((task) => ({
-    ...task,
-    options: { ...task.options, on: task.options.on ?? host },
-  }));
 }

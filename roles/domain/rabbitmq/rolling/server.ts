@@ -43,12 +43,13 @@ export function seenUp(broker: Broker, proxy: string): Task {
         return !waiting || `it is ${waiting.up ? 'up' : 'down'}, and its state is ${waiting.state}`;
       },
       within: 120,
+      next: `see why with ts-play playbooks/status.ts, and on ${proxy}: journalctl -u haproxy. If a changed setting is the cause, correct it before you run this again`,
     },
     { on: proxy },
   );
 }
 
 /** Empty if HAProxy doesn't run or doesn't have the broker. */
-function serversIn(text: string): readonly Server[] {
+export function serversIn(text: string): readonly Server[] {
   return text.trim() === '' ? [] : parseServers({ code: 0, stdout: text, stderr: '' });
 }

@@ -1,9 +1,11 @@
 import type { HostView, NoVars, Step, StepContext, Task } from '../../../../lib/index.ts';
+import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { awaitVips } from '../../keepalived/vip.ts';
 import { askHealth, queueTitle } from '../facts/health.ts';
 import { pausedBy } from '../rules/safety.ts';
 import { keepalived, maintenance, putBackHost, takeOutOfProxies } from './components.ts';
+import { othersServe } from './last-server.ts';
 import { takeOut } from './out-of-service.ts';
 import { controlled, handover, proxyStates } from './proxies.ts';
 
@@ -43,7 +45,11 @@ export function rollingSteps<T>({ proxyGroup, due, action, after }: Rolling<T>):
       for (const [name, move] of moves)
         if (move === 'no other proxy')
           context.warn(`no other proxy can take the virtual IP: it stays on ${name}`);
-      return ({ name }) => (moves.get(name) === 'hand over' ? [takeOut(keepalived)] : []);
+      const isAlone = context.playHosts.length === 1;
+      return (host) => [
+        ...(at.has(host.name) && !isAlone ? othersServe(brokerOf(host), [...seen.keys()]) : []),
+        ...(moves.get(host.name) === 'hand over' ? [takeOut(keepalived)] : []),
+      ];
     },
     async (context) => {
       const [at, seen] = await Promise.all([due(context), proxyStates(context, proxyGroup)]);

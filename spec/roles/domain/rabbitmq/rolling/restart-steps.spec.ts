@@ -93,6 +93,8 @@ describe('the restart for changed files', () => {
     assert.deepEqual(others, [[], []]);
     const turn = (host: string) => [
       `wait until the cluster can do without this broker | ${host}`,
+      `wait until the HAProxy of a can do without ${host} | a`,
+      `wait until the HAProxy of b can do without ${host} | b`,
       `record that the broker restarts | ${host}`,
       `take out keepalived | ${host}`,
       `take out ${host} behind the HAProxy of a | a`,
