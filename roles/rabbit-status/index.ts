@@ -2,6 +2,7 @@ import { check, defineRole, sh, type Task } from '../../lib/index.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
+import { askDeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
 import { askChecklist } from '../domain/rabbitmq/facts/checklist.ts';
 import { askPeers } from '../domain/rabbitmq/facts/peers.ts';
 import {
@@ -67,7 +68,10 @@ export const rabbitStatus = defineRole({
         context.playHosts.filter(({ name }) => snapshots.has(name)),
         askPeers(peers),
       );
+      const running = ready.filter(({ name }) => health.get(name)?.running);
+      const [deadLetters] = (await query(running.slice(0, 1), askDeadLetters)).values();
       const status = statusOf({
+        deadLetters,
         brokers: context.playHosts.map(({ name }) => name),
         proxies: proxies.map(({ name }) => name),
         health: ordered(context.playHosts, health),

@@ -1,5 +1,6 @@
 import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import type { Underway } from '../domain/migration/progress/unfinished.ts';
+import type { DeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
 import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -39,6 +40,7 @@ export interface Seen {
   readonly unready: ReadonlyMap<string, Unready | undefined>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
   readonly paths: Paths;
+  readonly deadLetters?: DeadLetters | undefined;
   readonly migration?: Underway;
   /** Risks that are no problem. */
   readonly accepted: readonly Risk[];

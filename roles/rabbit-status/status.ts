@@ -1,5 +1,6 @@
 import { few } from '../domain/few.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
+import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
 import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -128,6 +129,7 @@ export function statusOf(seen: Seen): Status {
       ...overlaps(seen.policies, queues),
       ...(disabledFlags.length > 0 ? [`feature flags not enabled: ${few(disabledFlags)}`] : []),
       ...partitionRisks(seen, queues),
+      ...deadLetterNotes(seen.deadLetters),
       ...checklistNotes(seen.checklists, nodeCount),
       ...clocks(seen.hosts, seen.took),
       ...fileSystems(seen.hosts),

@@ -14,6 +14,14 @@ import {
   vipHolders,
 } from '../e2e/support/cluster.ts';
 import {
+  api,
+  CLASSIC,
+  declarePair,
+  deletePairs,
+  QUORUM,
+  withDeadLetters,
+} from '../e2e/support/dead-letters.ts';
+import {
   lab,
   type Options,
   on,
@@ -102,7 +110,41 @@ describe("a cluster's life cycle on real hosts", function () {
     assert.match(await on('hadoop003', found), /ha-all[\s\S]*^lost$/m);
   });
 
-  it('restarts node by node while a client loses no message', async () => {
+  it('shows that maintenance mode alone drops the dead letters for a quorum queue', async () => {
+    await declarePair('plain', QUORUM, QUORUM, 'hadoop003');
+    const drained = () => on('hadoop003', 'rabbitmq-upgrade -q drain && rabbitmq-upgrade -q revive');
+    const { lost } = await withDeadLetters(['plain'], drained, ['192.0.2.11', 5672]);
+    await deletePairs(['plain']);
+    assert.ok((lost['plain'] ?? 0) > 0, 'RabbitMQ no longer needs the handover');
+  });
+
+  it('restarts no broker while that would drop the dead letters for a queue with one copy', async () => {
+    // It has no mirrors, because this policy replaces the lab's.
+    const alone = { pattern: '^alone[.]dead$', priority: 10, definition: { 'max-length': 1_000_000 } };
+    await api('hadoop001', 'PUT', 'policies', 'alone', alone);
+    await declarePair('alone', QUORUM, CLASSIC, 'hadoop003');
+    const refused = await run('restart-rolling');
+    assert.match(gateReasons(refused), /dead letters of alone .* only on rabbit@hadoop003.*at-least-once/);
+    assert.deepEqual([refused.code, tasksWith('changed', refused)], [2, []]);
+    const allowed = await run('restart-rolling', ['--check', '-e', 'rabbit_allow_lost_dead_letters=true']);
+    assert.equal(allowed.code, 0, troubles(allowed));
+    // The next test has this remedy under load.
+    const definition = { 'dead-letter-strategy': 'at-least-once', overflow: 'reject-publish' };
+    await api('hadoop001', 'PUT', 'policies', 'confirmed', { pattern: '^alone$', priority: 10, definition });
+  });
+
+  it('restarts node by node while clients lose no message and no dead letter', async () => {
+    await declarePair('rejected', QUORUM, QUORUM, 'hadoop001');
+    await declarePair('ttl', CLASSIC, QUORUM, 'hadoop003');
+    await declarePair('mirrored', CLASSIC, CLASSIC, 'hadoop001');
+    const pairs = ['alone', 'rejected', 'ttl', 'mirrored'];
+    const { confirmed, lost } = await withDeadLetters(pairs, restartsUnderLoad);
+    await deletePairs(pairs);
+    assert.ok(confirmed > 400);
+    assert.deepEqual(lost, { alone: 0, rejected: 0, ttl: 0, mirrored: 0 });
+  });
+
+  async function restartsUnderLoad(): Promise<void> {
     const before = await mainPids('rabbitmq-server', BROKERS);
     let other: Promise<Played> | undefined;
     const report = await underLoad(async () => {
@@ -122,7 +164,7 @@ describe("a cluster's life cycle on real hosts", function () {
     await assertAllInService();
     assert.ok(report.confirmed > 100, JSON.stringify(report));
     assert.equal(report.lost, 0, JSON.stringify(report));
-  });
+  }
 
   it('changes nothing while a queue would lose its majority', async () => {
     const queue = 'http://127.0.0.1:15672/api/queues/%2F/at-risk';

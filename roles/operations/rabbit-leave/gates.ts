@@ -1,4 +1,9 @@
 import type { Gate, GateContext, StepContext } from '../../../lib/index.ts';
+import {
+  deadLettersAtRisk,
+  KEEP_DEAD_LETTERS,
+  keepsDeadLetters,
+} from '../../domain/rabbitmq/dead-letters/gate.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -19,6 +24,19 @@ export function mayLeave(host: string, lose: readonly string[] = []): Gate {
       return state === undefined
         ? ['none of the remaining brokers answers']
         : reasonsAgainst([...state.views.values()], state.leavingNode, lose);
+    },
+  };
+}
+
+/** No dead letters are dropped while a stream changes its leader. Other queues get another member and leader before the node leaves. */
+export function leavesDeadLetters(host: string): Gate {
+  return {
+    name: keepsDeadLetters.name,
+    at: ['preflight'],
+    async check({ group, query }) {
+      const leaving = group('all').filter(({ name }) => name === host);
+      const reasons = await deadLettersAtRisk(query, leaving, ({ type }) => type === 'stream');
+      return reasons.length === 0 ? [] : [...reasons, KEEP_DEAD_LETTERS];
     },
   };
 }

@@ -11,6 +11,7 @@ import {
 import { brokerNamed } from '../../domain/haproxy/facts/servers.ts';
 import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
 import { serverDrained } from '../../domain/haproxy/tasks/server-drained.ts';
+import { deadLettersHandedOver } from '../../domain/rabbitmq/dead-letters/handover.ts';
 import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { isRunning } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
@@ -24,7 +25,7 @@ import { maintenance } from '../../domain/rabbitmq/tasks/maintenance.ts';
 import { membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
 import { refuseInPlay } from '../support/leaving.ts';
-import { readLeavingNode } from './gates.ts';
+import { leavesDeadLetters, readLeavingNode } from './gates.ts';
 import { isOurs, type LeavingNode } from './leaver.ts';
 import { membersKept } from './members-kept.ts';
 import { appStopped, reset } from './membership.ts';
@@ -64,6 +65,7 @@ export const rabbitLeave = defineOperation({
   gates: ({ node, proxy_group }) => [
     restartable(node),
     notTheLastServer(node, proxy_group),
+    leavesDeadLetters(node),
   ],
   validate: ({ node }, _hosts, { playHosts }) => refuseInPlay(playHosts, node),
   steps: ({ node, lose, proxy_group }) => [
@@ -115,7 +117,7 @@ function preparation(
   const drains = runs(leavingNode, cluster) && hasMaintenance(snapshot?.live?.version);
   return [
     ...(member ? [membersKept({ node }), ...awaited.map(membersReady)] : []),
-    ...(drains ? [maintenance({ node }, { on: host })] : []),
+    ...(drains ? [deadLettersHandedOver(host), maintenance({ node }, { on: host })] : []),
   ];
 }
 

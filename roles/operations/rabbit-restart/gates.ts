@@ -1,4 +1,5 @@
 import type { Gate } from '../../../lib/index.ts';
+import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
 import { healthy, healthyNow, survives } from '../../domain/rabbitmq/gates/cluster.ts';
 
 /**
@@ -7,6 +8,7 @@ import { healthy, healthyNow, survives } from '../../domain/rabbitmq/gates/clust
  * is probably missing for good.
  */
 export const rollGates: readonly Gate[] = [
+  keepsDeadLetters,
   healthyNow,
   healthy,
   { ...survives, at: ['before'], within: 60 },

@@ -9,7 +9,6 @@ import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { rollingSteps } from '../../domain/rabbitmq/rolling/steps.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
-import { warnOfDeadLetters } from './dead-letters.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
 
@@ -53,11 +52,9 @@ export const rabbitUpgrade = defineOperation({
   },
 });
 
-/** Before the first broker of a run is upgraded: warns of what can be lost, and saves the definitions. */
+/** Before the first broker of a run is upgraded: saves the definitions. */
 async function beforeFirst(context: StepContext<NoVars>): Promise<readonly Task[]> {
   if (await context.received(areSaved, () => false)) return [];
   context.handOff(areSaved, true);
-  const running = await runningHosts(context);
-  await warnOfDeadLetters(context, running);
-  return definitionsFirst(context, running);
+  return definitionsFirst(context, await runningHosts(context));
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
 import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts';
-import { INVENTORY, lab, on, type Played, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
+import { INVENTORY, lab, on, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
 import { ESTATE_PLUGIN } from './support/estate.ts';
 import { guardsOfMessages } from './support/guards.ts';
@@ -41,11 +41,6 @@ function assertOthersWorked({ traffic }: Ledger): void {
   }
 }
 
-const deadLetterWarning = ({ events }: Played): string =>
-  events
-    .flatMap((each) => (each.type === 'warning' && /dead letters/.test(each.text) ? each.text : []))
-    .join();
-
 describe('migrate-queues.ts on real brokers', function () {
   this.timeout('30m');
   this.bail(true);
@@ -74,21 +69,15 @@ describe('migrate-queues.ts on real brokers', function () {
     writeFileSync(inventory, stringify({ all: { ...all, children: { brokers, proxies: {} } } }));
   }
 
-  /** Without the policy, a broker that restarts can lose the messages that pika rejects. Only the large runs have clients. */
+  /** Only the large runs have clients. */
   async function upgrade(): Promise<void> {
-    assert.match(deadLetterWarning(await succeeds('upgrade-rolling', '--check')), /jobs on .*at-least-once/);
-    const policy = `'{"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}'`;
-    for (const vhost of SCALE.vhosts)
-      await on(FIRST, `rabbitmqctl -q set_policy -p '${vhost}' --priority 20 safe '^jobs$' ${policy}`);
-    const work = async () =>
-      assert.doesNotMatch(deadLetterWarning(await succeeds('upgrade-rolling')), /jobs on/);
+    const work = async () => void (await succeeds('upgrade-rolling'));
     if (SCALE === LARGE) {
       const workload = { ...WORKLOAD, withoutTtl: true };
       const ledger = await underWorkload(workload, work);
       console.log(`      ${summary(ledger)}`);
       assertNothingLost(ledger, workload);
     } else await work();
-    for (const vhost of SCALE.vhosts) await on(FIRST, `rabbitmqctl -q clear_policy -p '${vhost}' safe`);
   }
 
   before(async () => {

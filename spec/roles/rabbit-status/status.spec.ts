@@ -215,6 +215,7 @@ no problems found`,
               const views: Readonly<Record<string, Reply>> = {
                 "the cluster's health": packed(health(host)),
                 'the production checklist': reply(''),
+                'routes of dead letters': packed({ sources: [], exchanges: [], led: [] }),
                 'the progress of a migration': reply(''),
                 'virtual hosts that a migration has closed': packed([]),
                 'connections to the other nodes': reply('name a 192.0.2.1\nname b 192.0.2.2'),

@@ -18,7 +18,7 @@ import { OUT_FOLDER } from './out-of-service.ts';
 import { controlled, proxyStates } from './proxies.ts';
 import { warnAboutPausedQueues } from './steps.ts';
 import { admitReady, switchingOf } from './switching.ts';
-import { runOn, turnOf } from './turn.ts';
+import { deadLetterRefusal, runOn, turnOf } from './turn.ts';
 
 /** Whether an interrupted run, or a failed step, has left the host's broker out of service. */
 const askRestarting = defineFact<boolean>({
@@ -113,8 +113,12 @@ function stepsFor<V>(
     const due = context.hosts.filter(({ name }) => outdated.has(name));
     const members = due.filter(({ name }) => !isStandalone(nodes.get(name)));
     const singles = due.filter((host) => !members.includes(host));
+    const [refusals, refusalsOfSingles] = await Promise.all([
+      deadLetterRefusal(context, members),
+      deadLetterRefusal(context, singles),
+    ]);
     const alone: Layout<V> = ({ name }) =>
-      singles.some((host) => host.name === name) ? restartOf(name) : [];
+      singles.some((host) => host.name === name) ? [...refusalsOfSingles, ...restartOf(name)] : [];
     if (members.length === 0) return alone;
     const missing = mayPostpone ? missingMembers(nodes) : [];
     if (missing.length > 0) {
@@ -137,7 +141,7 @@ function stepsFor<V>(
     const turns = now.flatMap((host, index) =>
       turnOf(host, proxies, { restart: restartOf(host.name), mayMove: context.check && index > 0, lagging }),
     );
-    const first = tasksOfFirst(context, turns);
+    const first = tasksOfFirst(context, [...refusals, ...turns]);
     return (host) => [...alone(host), ...first(host)];
   };
   return [repair, restart, repair];

@@ -2,6 +2,7 @@ import type { HostView, NoVars, Step, StepContext, Task } from '../../../../lib/
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { awaitVips } from '../../keepalived/vip.ts';
+import { deadLettersHandedOver } from '../dead-letters/handover.ts';
 import { askHealth, queueTitle } from '../facts/health.ts';
 import { pausedBy } from '../rules/safety.ts';
 import { keepalived, maintenance, putBackHost, takeOutOfProxies } from './components.ts';
@@ -66,6 +67,7 @@ export function rollingSteps<T>({ proxyGroup, due, action, after }: Rolling<T>):
         const target = at.get(host.name);
         if (target === undefined) return [];
         return [
+          deadLettersHandedOver(),
           takeOut(maintenance, { timeLimit: 300 }),
           ...action(target),
           ...putBackHost(host, controlled(seen), context.check),

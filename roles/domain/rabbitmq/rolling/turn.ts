@@ -1,6 +1,8 @@
-import { type HostView, type Task, until } from '../../../../lib/index.ts';
+import { check, type HostView, type StepContext, sh, type Task, until } from '../../../../lib/index.ts';
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
+import { deadLettersAtRisk, KEEP_DEAD_LETTERS } from '../dead-letters/gate.ts';
+import { deadLettersHandedOver } from '../dead-letters/handover.ts';
 import { askHealth } from '../facts/health.ts';
 import { risksOfRestart } from '../rules/safety.ts';
 import { BROKER_SERVICE } from '../scripts/commands.ts';
@@ -33,6 +35,7 @@ export function turnOf(
     takeOut(restarting, { title: 'record that the broker restarts' }),
     ...(vips.length > 0 && hasSubstitute(name, proxies) ? [takeOut(keepalivedWith(vips, mayMove))] : []),
     ...takeOutOfProxies(host, controlled(proxies)),
+    deadLettersHandedOver(),
     takeOut(maintenance, { timeLimit: 300 }),
     ...restart,
     ...putBackHost(host, following, false),
@@ -53,6 +56,19 @@ function safeToRestart(host: string, within: number): Task {
     every: 2,
     next: `repair this and run it again: the restart is still pending. To restart the broker in spite of this, run on ${host}: systemctl restart ${BROKER_SERVICE}`,
   });
+}
+
+/** A task that fails if the restarts of these hosts would lose dead letters; otherwise none. */
+export async function deadLetterRefusal(
+  { query }: Pick<StepContext<unknown>, 'query'>,
+  hosts: readonly HostView[],
+): Promise<readonly Task[]> {
+  const reasons = await deadLettersAtRisk(query, hosts);
+  if (reasons.length === 0) return [];
+  const next = `the restart is still pending; ${KEEP_DEAD_LETTERS}`;
+  return [
+    check({ that: 'the restart loses no dead letters', probe: sh`:`, holds: () => reasons.join('\n'), next }),
+  ];
 }
 
 /** The same tasks for another host than the one that runs them. Those with a host of their own keep it. */

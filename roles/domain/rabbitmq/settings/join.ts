@@ -68,6 +68,12 @@ export const vars = {
       description:
         'Also change a cluster that is not complete, such as after a network partition. Nodes that are cut off miss the changes.',
     },
+    rabbit_allow_lost_dead_letters: {
+      type: 'boolean',
+      default: false,
+      description:
+        'Restart or remove a broker although dead letters are dropped while a queue on it is away.',
+    },
     rabbit_allow_refused_clients: {
       type: 'boolean',
       default: false,

@@ -65,6 +65,7 @@ describe('the operation rabbit-leave', () => {
       a: [
         ...saved,
         'members-kept',
+        'rabbit-dead-letters-handed-over on c',
         'rabbit-maintenance on c',
         'without-members',
         'rabbit-app-stopped on c',
@@ -79,10 +80,11 @@ describe('the operation rabbit-leave', () => {
   it('waits for the replacement members if the node has queue members', async () => {
     const leaving = running('c', { members: [a, b, c], up: [a, b, c] });
     const held = { a: health({ queues: [queue()] }), b: health({ node: b }) };
-    assert.deepEqual((await resultOf(leaving, held)).tasks.a?.slice(2, 6), [
+    assert.deepEqual((await resultOf(leaving, held)).tasks.a?.slice(2, 7), [
       'members-kept',
       'until',
       'until',
+      'rabbit-dead-letters-handed-over on c',
       'rabbit-maintenance on c',
     ]);
     assert.ok(
@@ -98,6 +100,7 @@ describe('the operation rabbit-leave', () => {
     assert.deepEqual(tasks.a, [
       ...saved,
       'members-kept',
+      'rabbit-dead-letters-handed-over on c',
       'rabbit-maintenance on c',
       'rabbit-maintenance-ended on c',
       'requirement',

@@ -59,6 +59,7 @@ async function laidOut(
     'start time of the broker and change time of its files': (host) =>
       `${stopped.includes(host) ? '' : 'started=100\n'}changed=${outdated.includes(host) ? 200 : 50}`,
     'record of an interrupted restart': (host) => (left.includes(host) ? 'yes' : ''),
+    'routes of dead letters': () => packed({ sources: [], exchanges: [], led: [] }).stdout,
     'state of the proxy': () => PROXY,
     "the cluster's health": () => packed(health()).stdout,
   };
@@ -99,6 +100,7 @@ describe('the restart for changed files', () => {
       `take out keepalived | ${host}`,
       `take out ${host} behind the HAProxy of a | a`,
       `take out ${host} behind the HAProxy of b | b`,
+      `other brokers lead the queues that get dead letters | ${host}`,
       `take out the broker's clients (maintenance mode) | ${host}`,
       `broker runs with its configuration | ${host}`,
       `put back the broker's clients (maintenance mode) | ${host}`,

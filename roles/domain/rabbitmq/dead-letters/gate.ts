@@ -1,0 +1,49 @@
+import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
+import { askHealth, type QueueHealth } from '../facts/health.ts';
+import { joinSettings } from '../settings/join.ts';
+import { AT_LEAST_ONCE, lostDeadLetters } from './losses.ts';
+import { askDeadLetters } from './topology.ts';
+
+const ALLOW = 'rabbit_allow_lost_dead_letters';
+
+/** What to do about {@link deadLettersAtRisk}. */
+export const KEEP_DEAD_LETTERS = `to keep these dead letters, let quorum queues send them, with a policy that has ${AT_LEAST_ONCE}; or let a queue with mirrors or a quorum queue with 3 members get them. To accept their loss, add: -e ${ALLOW}=true`;
+
+/**
+ * The dead letters that the restarts of these hosts would lose, unless the variables allow that.
+ * @param counts selects the queues that get them
+ */
+export async function deadLettersAtRisk(
+  query: GateContext['query'],
+  hosts: readonly HostView[],
+  counts?: (target: QueueHealth) => boolean,
+): Promise<readonly string[]> {
+  const asked = hosts.filter((host) => !host.setting(joinSettings, ALLOW));
+  const health = await query(asked, askHealth);
+  const views = asked.flatMap(({ name }) => {
+    const view = health.get(name);
+    return view?.running ? [{ name, view }] : [];
+  });
+  // Standalone brokers are clusters of their own. Of the members of one, the first is asked.
+  const firsts = views.filter(
+    ({ view }, i) => !views.slice(0, i).some((each) => each.view.members.includes(view.node)),
+  );
+  const answers = await query(firsts, askDeadLetters);
+  const nodes = views.map(({ view }) => view.node);
+  return firsts.flatMap(({ name, view }) => {
+    const found = answers.get(name);
+    return found === undefined
+      ? [`the routes of dead letters could not be read on ${name}`]
+      : lostDeadLetters(found, view, nodes, counts);
+  });
+}
+
+/** No restart drops dead letters. The preflight looks at all hosts, so that a run does not end half-way. */
+export const keepsDeadLetters: Gate = {
+  name: 'no dead letters are lost',
+  at: ['preflight', 'between'],
+  async check(context) {
+    const reasons = await deadLettersAtRisk(context.query, context.next);
+    return reasons.length === 0 ? [] : [...reasons, KEEP_DEAD_LETTERS];
+  },
+};
