@@ -1,5 +1,9 @@
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
+import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
+import { plainVersion } from '../domain/rabbitmq/rules/versions.ts';
+import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { isQuorum } from './definition.ts';
 import { keepsAll } from './intent.ts';
 
 interface Wanted {
@@ -14,7 +18,26 @@ export function lintPolicies(uses: readonly LintUse<Vars>[]): readonly Finding[]
   );
   return [
     ...uses.flatMap(differsByHost),
+    ...wanted.flatMap(limitsOf),
     ...wanted.flatMap((one, index) => wanted.slice(index + 1).flatMap((other) => checkPair(one, other))),
+  ];
+}
+
+/** What RabbitMQ cannot promise with this policy. */
+function limitsOf({ use, host }: Wanted): readonly Finding[] {
+  const at = (variable: string) => ({
+    ...use.at(host.name, variable),
+    hosts: use.hosts.map(({ name }) => name),
+  });
+  // Without a version, the package may be one with mirrors.
+  const version = plainVersion(host.setting(joinSettings, 'rabbit_version') ?? '3.10.0');
+  return [
+    ...(isQuorum(host.vars, version) || use.hosts.length === 1
+      ? []
+      : [{ ...at('ha_policy_mode'), ...MIRRORED }]),
+    ...unconfirmedDeadLetters(`the policy ${host.vars.ha_policy_name}`, host.vars.ha_policy_definition).map(
+      (limit) => ({ ...at('ha_policy_definition'), ...limit }),
+    ),
   ];
 }
 

@@ -1,10 +1,41 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
+import { hasFastFailover } from '../domain/failover.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import { partitionHandlingOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import { MIN_FOR_PAUSE } from './partitions.ts';
 
 const OLD = ['tlsv1.1', 'tlsv1', 'sslv3'];
 
-/** Finds old TLS versions in free settings. `rabbit_config_tls_versions` does not accept them. */
 export function lintConfig(uses: readonly LintUse<Vars>[]): readonly Finding[] {
+  return [...oldTls(uses), ...uses.flatMap(leftOut)];
+}
+
+/** Finds a partition handling with which a broker goes on confirming after the majority has left it out. */
+function leftOut({ hosts, at }: LintUse<Vars>): readonly Finding[] {
+  const [first] = hosts;
+  if (first === undefined || hosts.length < MIN_FOR_PAUSE) return [];
+  const handling = partitionHandlingOf(first);
+  const isKept =
+    handling === undefined &&
+    first.vars.rabbit_config_partition_handling === 'keep' &&
+    !hasFastFailover(first);
+  if (!isKept && handling?.value !== 'autoheal') return [];
+  const variable = handling?.variable ?? 'rabbit_config_partition_handling';
+  return [
+    {
+      ...at(first.name, variable),
+      hosts: hosts.map(({ name }) => name),
+      severity: isKept ? 'hint' : 'warning',
+      rule: 'left-out-unguarded',
+      what: `with partition handling ${handling?.value ?? 'keep'}, a broker that was left out can go on confirming messages`,
+      why: 'after a freeze or a network partition it joins the others by a restart, which discards these messages',
+      next: `remove the value from ${variable}: site.ts then sets pause_minority and installs the rejoin loop`,
+    },
+  ];
+}
+
+/** Finds old TLS versions in free settings. `rabbit_config_tls_versions` does not accept them. */
+function oldTls(uses: readonly LintUse<Vars>[]): readonly Finding[] {
   return uses.flatMap((use) =>
     use.hosts.flatMap(({ name, vars }): readonly Finding[] => {
       const old = Object.entries(vars.rabbit_config_settings).filter(

@@ -19,6 +19,7 @@ import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entitie
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { lintUsers } from './lint.ts';
+import { lintQueues } from './lint-queues.ts';
 import { pluginsOff } from './plugins-off.ts';
 import { impossible, possibleEntities } from './possible.ts';
 import { validate } from './validate.ts';
@@ -30,7 +31,7 @@ export const rabbitEntities = defineRole({
   description:
     'Manages virtual hosts, users, permissions, limits, parameters, exchanges, queues, bindings, plugins, feature flags.',
   validate,
-  lint: lintUsers,
+  lint: (uses) => [...lintUsers(uses), ...lintQueues(uses)],
   gates: [possibleEntities, ...completeCluster],
   steps: [
     () =>

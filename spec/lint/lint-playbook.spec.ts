@@ -119,7 +119,7 @@ describe('the linter', () => {
     assert.deepEqual(await lintPlays(plays, INVENTORY), []);
   });
 
-  it("finds only the ram node and open ports in the lab's inventory", async () => {
+  it("finds only the ram node, mirrors and open ports in the lab's inventory", async () => {
     const file = join(packageRoot, 'playbooks/site.ts');
     const { playbook } = await loadPlaybook(file, defaultCacheDir(), shipped);
     const inventory = await loadInventory(join(packageRoot, 'inventory/lab.yml'));
@@ -127,8 +127,11 @@ describe('the linter', () => {
     const ram = inventory.hosts.get('hadoop002')?.place('rabbit_node_type').line;
     assert.equal(brief(findings)[0], `warning ram-node ${ram}`);
     assert.deepEqual(
-      findings.slice(1).map(({ rule }) => rule),
-      Array(3).fill('port-open'),
+      findings
+        .slice(1)
+        .map(({ rule }) => rule)
+        .sort(),
+      ['mirrored-queues', ...Array(3).fill('port-open')],
     );
     assert.deepEqual(findings[0]?.hosts, ['hadoop002']);
   });

@@ -4,7 +4,7 @@ import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { Finding } from '../../lib/model/results/finding.ts';
 
-/** The findings for plays on an inventory, as on the command line. Every default has the hints `port-open`, so they need `ports`. */
+/** The findings for plays on an inventory, as on the command line. Every default has the hints `port-open` and `mirrored-queues`, so they need `ports`. */
 export async function lintPlays(
   plays: readonly Play[],
   inventory: string,
@@ -23,7 +23,7 @@ export async function lintPlays(
       ...(limit === undefined ? {} : { limit }),
     },
   );
-  return findings.filter(({ rule }) => ports || rule !== 'port-open');
+  return findings.filter(({ rule }) => ports || !['port-open', 'mirrored-queues'].includes(rule));
 }
 
 /** `severity rule line` of each finding, to compare. */

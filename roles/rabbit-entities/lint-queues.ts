@@ -1,0 +1,45 @@
+import type { Finding, LintUse } from '../../lib/index.ts';
+import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
+import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
+
+type Queue = Vars['rabbit_entities_queues'][number];
+
+/** Finds policies and queues with which RabbitMQ can lose confirmed messages. */
+export function lintQueues(uses: readonly LintUse<Vars>[]): readonly Finding[] {
+  return uses.flatMap((use) =>
+    use.hosts.flatMap(({ name: host, vars }) => [
+      ...vars.rabbit_entities_policies
+        .flatMap(({ name, definition }) => [
+          ...('ha-mode' in definition ? [{ ...MIRRORED, what: `the policy ${name} mirrors queues` }] : []),
+          ...unconfirmedDeadLetters(`the policy ${name}`, definition),
+        ])
+        .map((limit) => ({ ...use.at(host, 'rabbit_entities_policies'), ...limit })),
+      ...vars.rabbit_entities_queues
+        .filter((queue) => queue.durable && 'x-dead-letter-exchange' in queue.arguments)
+        .flatMap((queue) => unconfirmedDeadLetters(`the queue ${queue.name}`, keysOf(queue, vars)))
+        .map((limit) => ({ ...use.at(host, 'rabbit_entities_queues'), ...limit })),
+    ]),
+  );
+}
+
+/** The arguments of a queue as keys of a policy, with those of the policy that applies to it. */
+function keysOf(
+  { name, vhost, type, arguments: given }: Queue,
+  vars: Vars,
+): Readonly<Record<string, unknown>> {
+  const [policy] = vars.rabbit_entities_policies
+    .filter((each) => each.vhost === vhost && /^(all|queues|quorum_queues)$/.test(each.apply_to))
+    .filter(({ pattern }) => isMatch(pattern, name))
+    .sort((one, other) => other.priority - one.priority);
+  const own = Object.entries(given).map(([key, value]) => [key.replace(/^x-/, ''), value]);
+  return { ...policy?.definition, 'queue-type': type, ...Object.fromEntries(own) };
+}
+
+function isMatch(pattern: string, name: string): boolean {
+  try {
+    return new RegExp(pattern).test(name);
+  } catch {
+    // Erlang has patterns that JavaScript can't read.
+    return false;
+  }
+}
