@@ -97,7 +97,7 @@ function deliveryLimit(
       queues: idsOf(limited),
       ...difference(
         'delivery-limit',
-        `quorum queues give up a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
+        `quorum queues count returns in the header x-delivery-count, and give up a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
         'give them a dead-letter exchange, or from 4.0 on a policy with delivery-limit -1 (ha_policy_delivery_limit)',
       ),
     }),
@@ -116,7 +116,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
     ...about(
       difference(
         'priority',
-        'from 4.0 on, quorum queues deliver messages with a high priority first; these queues ignore that property now',
+        'from 4.0 on, quorum queues deliver messages with a high priority first, and a full one drops them first; these queues ignore that property now',
         `if publishers set it and the order matters, ${KEEP}`,
       ),
       ({ queue, converts }) =>
@@ -129,6 +129,22 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
         'let such clients count in a header of their own (Spring AMQP does from 3.2 on)',
       ),
       ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-exchange', survey) !== undefined,
+    ),
+    ...about(
+      difference(
+        'stream-properties',
+        'streams of RabbitMQ 4 give back other properties, such as a delivery_mode where the publisher set none',
+        'if their consumers read properties, try them on the new version',
+      ),
+      ({ queue }) => isNewOn4 && queue.type === 'stream',
+    ),
+    ...about(
+      difference(
+        'cc',
+        'a dead letter that gets another routing key keeps its header CC, so a client that publishes it again with its headers makes copies; these queues set one',
+        'let such clients remove that header',
+      ),
+      ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-routing-key', survey) !== undefined,
     ),
   ];
 }

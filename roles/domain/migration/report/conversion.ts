@@ -59,7 +59,9 @@ function plan(
   target: Target,
 ): Decided {
   const isRefused = (key: string) =>
-    converts ? CLASSIC_ONLY.test(key) : key === 'x-queue-version' && since(target, '4.0');
+    converts
+      ? CLASSIC_ONLY.test(key)
+      : key === 'x-queue-version' && queue.arguments[key] === 1 && since(target, '4.3');
   const dropped = Object.keys(queue.arguments).filter(isRefused);
   const kept = Object.entries(queue.arguments).filter(([key]) => !dropped.includes(key));
   const table = { ...Object.fromEntries(kept), 'x-queue-type': converts ? 'quorum' : queue.type };

@@ -68,7 +68,7 @@ export const KNOWN = {
     'x-single-active-consumer': [queue.singleActive],
     'x-consumer-timeout': SAME,
     'x-queue-mode': STORAGE,
-    'x-queue-version': STORAGE,
+    'x-queue-version': [queue.firstVersion],
     'x-queue-master-locator': STORAGE,
     'x-ha-policy': STORAGE,
     'x-ha-policy-params': STORAGE,

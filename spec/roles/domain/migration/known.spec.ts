@@ -88,6 +88,17 @@ describe('what a migration understands', () => {
     );
   });
 
+  it('keeps x-queue-version of a queue that stays classic, whose clients send it again', () => {
+    const planned = (value: number, version: string) => {
+      const queues = [queue('q', { durable: false, arguments: { 'x-queue-version': value } })];
+      const result = judged({ queues }, { version, permitted: { transient_nonexcl_queues: true } });
+      return [result.queues[0]?.dropped, result.of('q')];
+    };
+    assert.deepEqual(planned(1, '4.0.5'), [[], 'stays classic classic']);
+    assert.deepEqual(planned(2, '4.3.0'), [[], 'stays classic classic']);
+    assert.deepEqual(planned(1, '4.3.0'), [['x-queue-version'], 'blocks classic queue-version']);
+  });
+
   it('blocks an expiry that comes from a policy', () => {
     assert.equal(judged(ruled({}, { expires: 1e6 })).of('q'), 'blocks renewal');
   });

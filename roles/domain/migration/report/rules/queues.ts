@@ -19,7 +19,7 @@ export function priorities({ queue, converts, target }: Move): Remark | undefine
   const now = since(target, '4.3')
     ? 'has 32 strict priorities, and a message without one counts as 4'
     : 'has two priorities: it delivers two messages above 4 for each other one';
-  const create = 'clients can not create it with that argument';
+  const create = 'a full one drops other messages; clients can not create it with that argument';
   return difference('priorities', `${has}; a quorum queue ${now}; ${create}`, remedy);
 }
 
@@ -74,4 +74,10 @@ export function singleActive({ queue, converts }: Move): Remark | undefined {
     'a quorum queue with a single active consumer refuses basic.get, with error 405',
     `consume instead, or ${KEEP}`,
   );
+}
+
+export function firstVersion({ converts, dropped }: Move): Remark | undefined {
+  if (converts || !dropped.includes('x-queue-version')) return undefined;
+  const reason = 'it has x-queue-version 1, and from 4.3 on the broker refuses such a declaration';
+  return blocker('queue-version', reason, 'remove that argument from the declaration');
 }
