@@ -45,6 +45,6 @@ export function partitionRisks(
     healing.length > 0 &&
       `${healing.join(', ')}: after a network partition, one side restarts and discards the messages that it has confirmed meanwhile (cluster_partition_handling = autoheal); with three or more brokers, set rabbit_config_partition_handling: pause_minority`,
     mirrored.length > 0 &&
-      `mirrored queues can lose what a frozen broker confirms in the moment when it continues, and can hang after a partial partition: ${few(mirrored)}; quorum queues don't: migrate-queues.ts or blue-green.ts`,
+      `mirrored queues can lose confirmed messages or hang when only two of the brokers lose each other, and can lose what a frozen broker confirms in the moment when it continues: ${few(mirrored)}; quorum queues don't: migrate-queues.ts or blue-green.ts`,
   ].filter((text) => text !== false);
 }

@@ -10,6 +10,8 @@ import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
  * - It asks only nodes that are connected but have left this node's Mnesia: none in a healthy cluster, or with Khepri.
  *   Nodes that still boot don't count: two of them may have met each other before they meet this one.
  * - It closes the broker to clients first. A stop alone would do that only after the plugins have stopped.
+ * - It does the same when RabbitMQ pauses the node. In a partial partition, that node would confirm until it has stopped. The ports
+ *   are opened afterwards, in case the node had already started again when they were closed.
  * - After a pause, RabbitMQ tries once to start. If that fails, the application may never start again in this VM.
  */
 const LOOP = `
@@ -45,7 +47,9 @@ Look = fun() ->
       rabbit_node_monitor:run_outside_applications(Rejoin, false);
     Pause ->
       Ref = monitor(process, Pause),
+      ${CLOSE_TO_CLIENTS},
       receive {'DOWN', Ref, _, _, _} -> ok end,
+      rabbit:is_running() andalso rabbit_maintenance:resume_all_client_listeners(),
       {stopped, {started, _}} = {rabbit_boot_state:get(), init:get_status()},
       StartAgain()
   end
