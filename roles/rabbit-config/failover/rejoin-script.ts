@@ -13,6 +13,7 @@ import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
  * - It does the same when RabbitMQ pauses the node. In a partial partition, that node would confirm until it has stopped. The ports
  *   are opened afterwards, in case the node had already started again when they were closed.
  * - After a pause, RabbitMQ tries once to start. If that fails, the application may never start again in this VM.
+ *   An orderly stop of such a VM hangs, so it is halted, after a second for the log.
  */
 const LOOP = `
 Pauses = fun() -> application:get_env(rabbit, cluster_partition_handling) =:= {ok, pause_minority} end,
@@ -35,7 +36,7 @@ StartAgain = fun() ->
   Unit = string:lexemes(os:cmd("systemctl show -p Restart,ActiveState ${BROKER_SERVICE}"), "\\n"),
   Restarts = lists:member("Restart=on-failure", Unit) orelse lists:member("Restart=always", Unit),
   case Restarts andalso lists:member("ActiveState=active", Unit) of
-    true -> init:stop(1);
+    true -> timer:sleep(1000), halt(1);
     false -> rabbit:start()
   end
 end,
