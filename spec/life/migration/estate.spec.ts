@@ -77,6 +77,7 @@ function verdictsOf({ events }: Played): readonly Verdict[] {
 
 describe('a migrated estate and its twin on the old cluster', function () {
   this.timeout('60m');
+  this.bail(true);
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-estate-'));
   const inventory = join(folder, 'inventory.yml');

@@ -17,6 +17,13 @@ import type { Survey, SurveyedClient, SurveyedConsumer } from './survey.ts';
 const FRAME_MIN = 8192;
 
 const AMQP = 'AMQP 0-9-1';
+/** How oslo.messaging names its connections: program, process id and a UUID. */
+const OSLO = /^.+:\d+:[0-9a-f]{8}-[0-9a-f-]{27}$/;
+const givesUp = blocker(
+  'refused-login',
+  'oslo.messaging gives up at a refused login, so it drops notifications and fails calls during the pause',
+  'stop its services during the migration, or use blue-green.ts',
+);
 
 /** The connections with the same name, or else the same user, are one client: their ports change with each reconnect. */
 export function judgeClients(
@@ -49,6 +56,7 @@ export function judgeClients(
       ...ofConsumers(consumers, target),
       ...ofArguments(consumers, target),
       ...ofConnections(own, target),
+      ...(isTouched && target.way === 'in-place' && OSLO.test(name) ? [givesUp] : []),
       ...[...new Set(protocols)].flatMap((protocol) =>
         remarksOf(KNOWN.protocol, 'the protocol', [protocol], { protocol, target }),
       ),

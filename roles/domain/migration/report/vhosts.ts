@@ -56,7 +56,7 @@ export function outlookOf(
   const celery = blocker(
     'celery',
     `it has the exchanges of Celery, whose workers can not consume from a quorum queue before Celery 5.5; that concerns ${idle.length > 0 ? few(idle) : 'its new queues'}`,
-    `keep the queues of Celery classic with --classic NAME, or all with ${whole}; if none exists yet, ${remedy}`,
+    `keep the queues of Celery classic with --classic NAME and accept this for the others, or all with ${whole}; if none exists yet, ${remedy}`,
   );
   const general = difference(
     'default-type',

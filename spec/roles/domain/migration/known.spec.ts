@@ -192,6 +192,13 @@ describe('what a migration understands', () => {
       assert.equal(judged(survey, IN_PLACE).of('client:app'), inPlace);
     });
 
+  it('blocks oslo.messaging where its login would be refused', () => {
+    const label = 'nova-api:71:0b0f6c1e-6f0a-4c55-9d0e-3f1b2a4c5d6e';
+    const survey = { queues: [queue('q')], clients: [client({ label })] };
+    assert.equal(judged(survey, IN_PLACE).of(`client:${label}`), 'blocks refused-login');
+    assert.equal(judged(survey).of(`client:${label}`), 'moves as it is');
+  });
+
   it('names a dynamic shovel once, and listeners that no proxy switches', () => {
     const { verdicts, text } = judged({
       links: [{ vhost: '/', component: 'shovel', name: 's' }],
