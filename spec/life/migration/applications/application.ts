@@ -22,8 +22,8 @@ export interface Application {
 }
 
 export interface Remedy {
-  /** The report has it among its reasons; without it, the report must not block. */
-  readonly blocker?: RegExp;
+  /** The report has it among the reasons of its blockers. */
+  readonly blocker: RegExp;
   /** Options of the playbook. */
   readonly args?: readonly string[];
   /** Variables of the inventory. */
