@@ -43,6 +43,11 @@ printf '[%s]' ${v}`,
     'double quotes for another shell': (v) => sh`sh -ec "printf [%s] ${v}"`,
     'single quotes for another shell': (v) => sh`/bin/sh -c 'printf [%s] ${v}'`,
     'quotes in quotes for another shell': (v) => sh`sh -c "printf %s \"[${v}]\""`,
+    'the first word for another shell': (v) => sh`eval "a=${v}"; printf '[%s]' "$a"`,
+    'a later argument of eval': (v) => sh`eval printf '[%s]' "${v}"`,
+    'the command of ssh': (v) => sh`ssh() { shift 4; sh -c "$*"; }; ssh -q -p 22 host printf [%s] "${v}"`,
+    'an option of ssh': (v) => sh`ssh() { printf '[%s]' "$2"; }; ssh -i "${v}" host`,
+    'a sentence that is only shown': (v) => sh`printf %.0s%s "a ${v}" "[${v}]"`,
     'a trap': (v) => sh`trap 'printf %s "[${v}]"' EXIT`,
     'a text that is piped to a shell': (v) => sh`printf %s "printf [%s] ${v}" | sh`,
     'a script in quotes': (v) => sh`printf %s "${sh`[${sh`${v}`}]`}"`,
@@ -71,6 +76,11 @@ B`;
 
   it('refuses a value that would be code, and takes a plain word there', () => {
     const places: readonly (readonly [(value: string) => Script, string, string])[] = [
+      [(v) => sh`c="echo ${v}"; eval "$c"`, 'a; id', 'double quotes'],
+      [(v) => sh`echo "A=${v}" >settings`, 'a; id', 'double quotes'],
+      [(v) => sh`echo 'a ${v}' | sudo tee motd.dat`, 'a b', 'single quotes'],
+      [(v) => sh`${'bash'} -c "${v}"`, 'a; id', 'double quotes'],
+      [(v) => sh`a=$(echo "rm ${v}")`, 'a; id', 'double quotes'],
       [(v) => sh`echo $((1 + ${v}))`, '$(id)', 'arithmetic'],
       [(v) => sh`echo "\${a:-${v}}"`, '$(id)', 'a parameter expansion'],
       [(v) => sh`echo \`echo ${v}\``, '`id`', 'backticks'],

@@ -1,6 +1,7 @@
 // How a value is written so that the shell reads exactly that value, wherever it stands in a script.
 import { escapeQuotes } from '../text/escape-quotes.ts';
 import { type Opened, openedAt } from './place.ts';
+import { isDocumentForShell, readerOfText } from './reader.ts';
 
 /** Writes a value for one place in a script. Throws if that can't be done safely. */
 export type Quoting = (text: string) => string;
@@ -15,21 +16,11 @@ export function asWord(text: string): string {
   return isPlain(text) ? text : `'${escapeQuotes(text)}'`;
 }
 
-const SHELL = '(?:(?:ba|da|z|k|a)?sh|su|runuser)';
-const command = (pattern: string) => new RegExp(`(?:^|[\\s;&|(/])(?:${pattern})$`);
-/** The text before an argument that another shell reads as code. */
-const BEFORE_CODE = command(
-  `(?:${SHELL}|flock|sg)\\s(?:[^;&|]*\\s)?(?:-[a-z]*c\\s+|--command[=\\s])|(?:eval|trap)\\s+|ssh\\s[^;&|]*\\s`,
-);
-/** A line that gives its here-document to another shell. */
-const READS_CODE = command(`(?:${SHELL}|ssh)\\s[^;&|]*<<.*`);
-const PIPES_CODE = new RegExp(`\\|\\s*(?:sudo\\s[^;&|]*)?(?:${SHELL}|ssh|at|crontab)(?:[\\s;)]|$)`);
-
 /** The quoting for a value between two pieces of code. It is {@link asWord} itself where that is all it takes. */
 export function quotingBetween(before: string, after = ''): Quoting {
   const opened = openedAt(before);
   const substitution = opened.findLastIndex(({ kind }) => kind === 'code' || kind === 'backticks');
-  const inner = directQuoting(opened.slice(substitution + 1), before, after);
+  const inner = directQuoting(opened.slice(substitution + 1), before, after, substitution >= 0);
   // These end or change their content by characters that no quotes protect.
   const outer = opened.slice(0, substitution + 1).flatMap(({ kind }) => {
     if (kind === 'backticks') return [refusing(kind, before, /[\\`]/)];
@@ -39,7 +30,12 @@ export function quotingBetween(before: string, after = ''): Quoting {
 }
 
 /** @param opened what is open since the last command substitution */
-function directQuoting(opened: readonly Opened[], before: string, after: string): Quoting {
+function directQuoting(
+  opened: readonly Opened[],
+  before: string,
+  after: string,
+  isCaptured: boolean,
+): Quoting {
   const last = opened.at(-1);
   const isPattern = last?.kind === 'a parameter expansion' && /^\w+[#%]/.test(before.slice(last.from));
   const [top, ...inside] = opened.filter(({ kind }, at) => at > 0 || kind !== 'a parameter expansion');
@@ -52,14 +48,20 @@ function directQuoting(opened: readonly Opened[], before: string, after: string)
     case 'single quotes':
     case 'double quotes': {
       const mark = top.kind === 'single quotes' ? "'" : '"';
-      const isCode =
-        /\s/.test(content) && (BEFORE_CODE.test(line) || PIPES_CODE.test(/.*/.exec(after)?.[0] ?? ''));
+      const rest = (mark === '"' ? /^(?:\\.|[^"\\])*/s : /^[^']*/).exec(after)?.[0] ?? '';
+      const reader = readerOfText({
+        before: line,
+        text: content + rest,
+        after: after.slice(rest.length + 1),
+        isCaptured,
+      });
+      if (reader === 'unknown') return refusing(top.kind, before);
       const code = mark === '"' ? content.replace(/\\(["\\$`])/g, '$1') : content;
-      const nested = isCode ? quotingBetween(code) : (text: string) => text;
+      const nested = reader === 'shell' ? quotingBetween(code, rest) : (text: string) => text;
       return (text) => `${mark}${asWord(nested(text))}${mark}`;
     }
     case 'a here-document': {
-      if (!READS_CODE.test(line) && !PIPES_CODE.test(line)) return refusing(top.kind, before);
+      if (!isDocumentForShell(line)) return refusing(top.kind, before);
       const nested = quotingBetween(top.isLiteral ? content : content.replace(/\\([\\$`])/g, '$1'));
       const oneLine = refusing(top.kind, before, /\n/);
       return (text) => nested(oneLine(text)).replace(/[\\$`]/g, top.isLiteral ? '$&' : '\\$&');
@@ -73,10 +75,13 @@ function directQuoting(opened: readonly Opened[], before: string, after: string)
 
 /** Passes a text that does not match, and refuses any other. */
 function refusing(place: Opened['kind'], before: string, unsafe = /^/): Quoting {
+  const remedy = place.endsWith('quotes')
+    ? `close the quotes before it; for code that another shell reads, write \${sh\`…\`.quoted()}`
+    : `set a variable before it, as in v=\${value}, and write $v there`;
   return (text) => {
     if (!unsafe.test(text)) return text;
     throw new Error(
-      `a value of sh can't be quoted in ${place}, after ${JSON.stringify(before.slice(-30))}: set a variable before it, as in v=\${value}, and write $v there`,
+      `a value of sh can't be quoted in ${place}, after ${JSON.stringify(before.slice(-30))}: ${remedy}`,
     );
   };
 }
