@@ -54,14 +54,21 @@ function ownLines(all: readonly string[], { name, line, isAbsent }: Job): readon
   const unmarked = jobs.filter((at) => !all[at - 1]?.startsWith(MARKER));
   const isSameCommand = (at: number) => commandOf(all[at]) === commandOf(line);
   if (below.some(isSameCommand)) return below;
+  const marker = all.indexOf(MARKER + name);
+  const isAmongMarkers = marker >= 0 && [marker - 1, marker + 1].some((at) => all[at]?.startsWith(MARKER));
+  // Moving this marker would hide from the tasks of the others that theirs are misplaced.
+  if (isAmongMarkers && unmarked.length > 0 && (isAbsent || below.length > 0 || jobs.some(isSameCommand)))
+    throw misplaced(name, marker);
   const equal = unmarked.find((at) => all[at] === line);
-  if (equal !== undefined && (!isAbsent || all.includes(MARKER + name))) return [equal];
-  const isSorted = below.some((at) => all[at - 2]?.startsWith(MARKER)) && unmarked.length > 0;
-  if (below.length > 0 && (isSorted || unmarked.some(isSameCommand)))
-    throw new Error(
-      `the job in line ${(below[0] ?? 0) + 1} may not be ${name}, because the table seems to be sorted: put each comment '${MARKER}NAME' directly above its job, and remove those without a job`,
-    );
+  if (equal !== undefined && (!isAbsent || marker >= 0)) return [equal];
+  if (below.length > 0 && unmarked.some(isSameCommand)) throw misplaced(name, marker);
   return below;
+}
+
+function misplaced(name: string, marker: number): Error {
+  return new Error(
+    `the comment '${MARKER}${name}' in line ${marker + 1} may not be above its job, as after sorting: put each such comment directly above its job, and remove those without one`,
+  );
 }
 
 /** Returns the table with this line for a variable, or without any. A new one comes first, so that all jobs have it. */

@@ -60,13 +60,25 @@ describe('cron', () => {
         'refuses if its command stands elsewhere with another schedule',
         `#Ansible: a\n${foreign}@daily root work\n`,
         set,
-        /line 2 may not be a/,
+        /in line 1 may not be above its job/,
       ],
       [
         'refuses a removal among sorted markers',
         `#Ansible: 0\n#Ansible: a\n${foreign}${line}`,
         cron({ name: 'a', file, state: 'absent' }),
-        /line 3 may not be a/,
+        /in line 2 may not be above its job/,
+      ],
+      [
+        'does not double its job below a later marker',
+        `#Ansible: a\n#Ansible: b\n${line}@daily root b\n`,
+        set,
+        /in line 1 may not be above its job/,
+      ],
+      [
+        'puts back a job that somebody has deleted',
+        `#Ansible: a\n${other}${foreign}`,
+        set,
+        made + other + foreign,
       ],
       [
         'changes a schedule beside a twin without a marker',

@@ -46,6 +46,12 @@ export const cronKind: Kind = {
         }),
     };
   },
+  deliberate: {
+    '`cron` keeps another command below its marker if its own stands elsewhere': ({ args, before }) =>
+      args['job'] === 'true \\%' &&
+      !args['env'] &&
+      /#Ansible: a\n.* true\n[\s\S]* true \\%/.test(before['shows'] ?? ''),
+  },
 };
 
 export const authorizedKeyKind: Kind = {
