@@ -148,8 +148,9 @@ git config remote.origin.fetch >/dev/null || git config remote.origin.fetch ${AL
 ${fetchTarget(target, want)}
 commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`${repo} has no commit ${target.commit}`)}`,
     want.verify && verifySignature(target, want.verify),
+    !want.force && refuseLostSubmodules(submodules),
     sh`trap - EXIT
-git checkout -q ${want.force ? force : '--no-overwrite-ignore'} ${branch ? ['-B', branch] : '--detach'} "$commit" --
+git checkout -q ${want.force ? force : KEEP_FILES} ${branch ? ['-B', branch] : '--detach'} "$commit" --
 git update-ref ${`${DEPLOYED}/${branch ? `heads/${encodeURIComponent(branch)}` : 'detached'}`} "$commit"`,
     branch !== undefined &&
       sh`git config branch.${branch}.remote origin
@@ -164,12 +165,27 @@ fi`,
   );
 }
 
+/** With `submodule.recurse`, git would check out the submodules without the first. */
+const KEEP_FILES = ['--no-overwrite-ignore', '--no-recurse-submodules'];
+
 /** `git submodule update` would overwrite ignored files. `$sha1` is the commit that the superproject names. */
 const MOVE_SUBMODULE = sh`[ "$(git rev-parse HEAD)" != "$sha1" ] || exit 0
 has() { git cat-file -e "$sha1" 2>/dev/null; }
 has || git fetch -q --no-recurse-submodules || exit
 has || git fetch -q --no-recurse-submodules origin "$sha1" || exit
-git checkout -q --no-overwrite-ignore --detach "$sha1" --`;
+git checkout -q ${KEEP_FILES} --detach "$sha1" --`;
+
+/** Git deletes a submodule where `$commit` has a file, and overwrites the files in the folder of one that is not checked out. */
+function refuseLostSubmodules(areUpdated: boolean): Script {
+  return sh`git -c core.quotePath=false ls-files -s | sed -n 's/^160000 [^[:space:]]* .[[:space:]]//p' | while IFS= read -r sub; do
+  case $(git ls-tree "$commit" -- "$sub") in
+    160000*) ${areUpdated ? sh`[ ! -e "$sub/.git" ] || continue` : sh`continue`} ;;
+    '' | 040000*) continue ;;
+  esac
+  if [ -e "$sub/.git" ]; then work=$(git -C "$sub" status --porcelain --ignored); else work=$(ls -A -- "$sub" 2>/dev/null || :); fi
+  [ -z "$work" ] || { echo "the submodule $sub has local files: save them, or set force: true to discard them" >&2; exit 1; }
+done`;
+}
 
 /** gpg's line `VALIDSIG` has the fingerprints of the signing key and of its primary key. */
 function verifySignature({ name, commit }: Target, keys: true | readonly string[]): Script {
