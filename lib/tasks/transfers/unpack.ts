@@ -30,9 +30,10 @@ export function tarArguments({ exclude = [], args = [] }: Unpacking): readonly s
  * The files get the user and the group that unpack them, so a set-id bit that was meant for another one would grant their rights. The
  * bits of a kind stay only if tar lists every member that has one for this user, or this group.
  */
-const clearForeignBits = sh`set_id() { find "$new" -type f "$@" 2>/dev/null || :; }
+function clearForeignBits(args: readonly string[]): Script {
+  return sh`set_id() { find "$new" -type f "$@" 2>/dev/null || :; }
 is_own() {
-  listed=$(LC_ALL=C tar -t -v \${packed:+"$packed"} -f - <"$from" | grep -E "^[-h]$1[sS]") &&
+  listed=$(LC_ALL=C tar -t -v \${packed:+"$packed"} -f - ${args} <"$from" | grep -E "^[-h]$1[sS]") &&
     ! printf '%s\n' "$listed" | grep -qvE "^[^ ]+ +$2 "
 }
 if [ -n "$(set_id -perm -4000)" ] && ! is_own .. "($(id -u)|$(id -un))/[^ ]*"; then
@@ -42,6 +43,7 @@ if [ -n "$(set_id -perm -2000)" ]; then
   if is_own ..... "[^ /]*/($(id -g)|$(id -gn))"; then find "$new" -type f -perm -2000 ! -group "$(id -g)" -exec chmod g-s {} +
   else find "$new" -type f -perm -2000 -exec chmod g-s {} +; fi
 fi`;
+}
 
 /**
  * Unpacks `$from` in `$new`. Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
@@ -68,7 +70,7 @@ case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
     from=$file strip=${strip + 1} ;;
 esac
 (cd "$new"; tar -x -o \${packed:+"$packed"} -f - \${strip:+"--strip-components=$strip"} ${args} <"$from")
-${clearForeignBits}
+${clearForeignBits(args)}
 if [ -z "$(ls -A -- "$new")" ]; then
   printf '%s: %s was not changed\n' ${cause ? `${cause} nothing of the archive` : 'the archive is empty'} "$path" >&2; exit 1
 fi`;
