@@ -4,7 +4,7 @@ import { hashOf } from '../../lib/run/predict/basis.ts';
 import { stateHashes } from '../../lib/saved-plan/versions/state.ts';
 import { Workplace } from '../cli/command.ts';
 
-const PLAYBOOK = `import { action, defineFact, definePlaybook, defineTask, file, secret, sh, tree } from 'ts-play';
+const PLAYBOOK = `import { action, cron, defineFact, definePlaybook, defineTask, file, secret, sh, tree } from 'ts-play';
 import { readFileSync } from 'node:fs';
 const given = JSON.parse(readFileSync('given.json', 'utf8'));
 const at = (name) => process.cwd() + '/host/' + name;
@@ -21,6 +21,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ var
   tree({ source: 'files', path: at('files') }),
   action({ title: 'own', cwd: given.cwd, run: given.isHard ? sh\`echo hard "\${given.word}"\` : sh\`echo soft "\${given.word}"\` }),
   flag({}),
+  cron({ name: 'job', file: at('jobs'), state: 'absent' }),
 ] }] });`;
 const GIVEN = {
   mode: '0644',
@@ -48,6 +49,7 @@ describe('the plan of a ts-play that spells every script in another way', functi
       'files/data': '\0one',
       'host/image': '\0old',
       'host/token': 'old-123456',
+      'host/jobs': '#Ansible: job\n@daily root old\n@daily root other\n',
     });
   };
 
@@ -64,7 +66,9 @@ describe('the plan of a ts-play that spells every script in another way', functi
     );
     assert.equal(code, 0, stdout + stderr);
     const plan = readFileSync(place.path('plan.json'), 'utf8');
-    place.write({ 'plan.json': plan.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"') });
+    assert.match(plan, /"from":"@daily root old"/);
+    const vague = plan.replaceAll('"from":"@daily root old"', '"from":"present"');
+    place.write({ 'plan.json': vague.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"') });
   });
   beforeEach(reset);
   after(() => place.dispose());

@@ -2,6 +2,7 @@
 // means the same as today's is taken over into today's prediction. What is left is compared as for every plan.
 import type { Basis, RunEvent } from '../../model/results/events.ts';
 import type { RecordedRun } from '../../model/results/recorded-run.ts';
+import type { Change } from '../../model/task.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
@@ -76,7 +77,8 @@ export class OtherVersion {
       if (today === undefined) return event;
       // Today's diffs may hide more secrets.
       const diff = isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
-      return { ...event, task: today.task, diff };
+      const changes = event.changes.map((was, at) => asNamedToday(was, today.changes[at]));
+      return { ...event, task: today.task, diff, changes };
     });
   }
 
@@ -128,6 +130,12 @@ export class OtherVersion {
     this.#uncompared.add(withoutSecrets(task.title));
     return true;
   }
+}
+
+/** Today's change may name what it replaces, where the plan does not. That follows from the host's state, which is compared. */
+function asNamedToday(was: Change, is: Change | undefined): Change {
+  const isVague = was.from === undefined || was.from === 'present';
+  return isVague && is?.what === was.what && is.to === was.to ? { ...was, from: is.from } : was;
 }
 
 type Named = Pick<TaskEvent, 'play' | 'role' | 'host' | 'task'>;
