@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { hashOf } from '../../lib/run/predict/basis.ts';
 import { stateHashes } from '../../lib/saved-plan/versions/state.ts';
 import { Workplace } from '../cli/command.ts';
@@ -20,7 +21,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ var
   file({ path: at('checked'), content: String(vars.word).slice(0, 1), validate: (path) => sh\`test -s \${path}\` }),
   tree({ source: 'files', path: at('files') }),
   action({ title: 'own', cwd: given.cwd, run: given.isHard ? sh\`echo hard "\${given.word}"\` : sh\`echo soft "\${given.word}"\` }),
-  flag({}),
+  flag({}, given.as ? { as: given.as } : {}),
   cron({ name: 'job', file: at('jobs'), state: 'absent' }),
 ] }] });`;
 const GIVEN = {
@@ -31,6 +32,7 @@ const GIVEN = {
   isHard: false,
   word: 'a b',
   colour: 'red',
+  as: '',
 };
 const hosts = (word: string) => `all: { hosts: { here: { ansible_connection: local, word: ${word} } } }`;
 
@@ -91,6 +93,7 @@ describe('the plan of a ts-play that spells every script in another way', functi
     ['a value in it', given({ word: 'a c' }), /"own": the script/],
     ['a handler', given({ signal: 'KILL' }), /"tell": the script/],
     ["the script of a user's task type", given({ colour: 'blue' }), /"flag": the script/],
+    ['the user', given({ as: userInfo().username }), /"flag": the script/],
     ['a source file', { image: '\0NEW' }, /image": the script/],
     ['a file of a tree', { 'files/data': '\0two' }, /files": the script/],
     ['a variable that a function may read', { 'hosts.yml': hosts('other') }, /checked": the script/],

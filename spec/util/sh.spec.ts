@@ -109,6 +109,12 @@ E`,
     }
   });
 
+  it("takes bash's shift for no here-document", () => {
+    const script = sh`(( a = 1 << 2 ))
+echo ${'a b'}`;
+    assert.match(script.reveal(), /echo 'a b'$/);
+  });
+
   it('turns a list into several words, and an empty list into none', () => {
     assert.equal(outputOf(sh`printf '[%s]' ${HOSTILE}`), HOSTILE.map((value) => `[${value}]`).join(''));
     assert.equal(sh`a ${[]} b`.reveal(), 'a  b');

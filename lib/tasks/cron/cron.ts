@@ -41,7 +41,8 @@ interface CronLine {
 
 /**
  * A job stands below the comment `#Ansible: NAME`, so Ansible and ts-play find the same one. If sorting has separated them, the comment
- * moves to the job's line, or the task fails. A job that is replaced or removed is named, without its arguments.
+ * moves to the job's line, or the task fails. Where the table shows no sign of that, the job below the comment counts as the task's own.
+ * A job that is replaced or removed is named, without its arguments.
  */
 export type CronWant = CronEntry &
   (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &

@@ -38,7 +38,7 @@ import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpac
 /**
  * tar may be compressed with gzip, bzip2, xz or zstd; zip needs `unzip` on the host. A URL without `sha256` is downloaded
  * again when the URL changes. A directory with a mount below it is not replaced. Set-user-id bits stay only if all
- * members that have one belong to the user who applies, and no other `owner` is given; so do set-group-id bits with the group.
+ * members that have one belong to the user who applies, and no other `owner` is given; so do the set-group-id bits of files with the group.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */

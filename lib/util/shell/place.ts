@@ -21,7 +21,8 @@ export interface Opened {
   nested?: string[];
 }
 
-const HERE = /<<-?[ \t]*((?:'[^']*'|"[^"]*"|\\.|[^\s;&|<>()'"\\])+)/y;
+/** Before a digit, `<<` is a shift in bash's `(( ))`. */
+const HERE = /<<-?[ \t]*(?!\d)((?:'[^']*'|"[^"]*"|\\.|[^\s;&|<>()'"\\])+)/y;
 const CASE = /(?:case(?=\s+\S.*\sin(?:\s|$))|esac\b)/y;
 const STARTS: readonly (readonly [string, Opened['kind']])[] = [
   ['$((', 'arithmetic'],

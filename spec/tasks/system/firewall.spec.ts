@@ -204,6 +204,12 @@ describe('firewall', () => {
       'ufw prepend allow proto tcp from 10.0.0.0/8 to any port 80',
       'ufw prepend deny proto tcp from 10.0.0.9 to any port 80',
     ]);
+    const exempt = ufw([
+      tuple('allow', '80', '10.0.0.9'),
+      tuple('deny', '70:90', '10.0.0.9'),
+      tuple('deny', '80'),
+    ]);
+    assert.equal(commands(exempt, { port: 80, from: '10.0.0.0/8' }).length, 1);
   });
 
   it('makes a running rule permanent', () => {

@@ -120,6 +120,11 @@ inEveryShell('archive', (box) => {
       [await modeOf(), await modeOf(owner), await modeOf(group), await modeOf(owner, group)],
       [0o6755, 0o2755, 0o4755, 0o755],
     );
+    const [mixed, to] = [`${tree}.tar`, box().path('mixed')];
+    spawnSync('tar', ['-cf', mixed, '--transform=s/run/own/', '-C', tree, 'run']);
+    spawnSync('tar', ['-rf', mixed, owner, group, '-C', tree, 'run']);
+    await converge(box(), archive({ source: { path: mixed }, to }));
+    assert.equal(statSync(join(to, 'run')).mode & 0o7777, 0o755);
   });
 
   it('supports the usual compressions', async () => {
