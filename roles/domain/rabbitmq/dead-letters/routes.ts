@@ -16,10 +16,17 @@ export function routesOf({ sources, exchanges }: DeadLetters): readonly Route[] 
   const routes = new Map<string, Route & { readonly sources: Source[] }>();
   for (const source of sources) {
     const { vhost, exchange } = source;
-    // Through the default exchange, a message with its own key returns to the queue that it was sent to.
-    const key = source.key ?? (exchange === '' ? source.name : null);
-    const id = JSON.stringify([vhost, exchange, key]);
-    const route = routes.get(id) ?? { vhost, sources: [], targets: targetsOf(known, vhost, exchange, key) };
+    // Through the default exchange, a message goes to the queue that its own key names.
+    const keys =
+      source.key === null && exchange === ''
+        ? [...new Set([source.name, ...(source.boundKeys ?? [])])]
+        : [source.key];
+    const id = JSON.stringify([vhost, exchange, keys]);
+    const route = routes.get(id) ?? {
+      vhost,
+      sources: [],
+      targets: keys.flatMap((key) => targetsOf(known, vhost, exchange, key)),
+    };
     route.sources.push(source);
     routes.set(id, route);
   }

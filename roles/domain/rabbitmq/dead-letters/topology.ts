@@ -8,6 +8,8 @@ export interface Source {
   readonly exchange: string;
   /** Null if dead letters keep their own routing keys. */
   readonly key: string | null;
+  /** Only for the default exchange: the keys of the queue's bindings, with which messages arrive. */
+  readonly boundKeys?: readonly string[];
   /** Whether the queue has a message TTL. */
   readonly hasTtl: boolean;
 }
@@ -47,7 +49,8 @@ IsSafe = fun(Q) ->
 end,
 All = rabbit_amqqueue:list(),
 Sources = [#{vhost => V, name => N, exchange => X, key => Or(Set(<<"dead-letter-routing-key">>, Q), null),
-    hasTtl => Set(<<"message-ttl">>, Q) =/= undefined}
+    hasTtl => Set(<<"message-ttl">>, Q) =/= undefined,
+    boundKeys => [K || X =:= <<>>, {binding, _, K, _, _} <- rabbit_binding:list_for_destination(amqqueue:get_name(Q))]}
   || Q <- All, X <- [Set(<<"dead-letter-exchange">>, Q)], is_binary(X), amqqueue:is_durable(Q), not IsSafe(Q),
     {resource, V, _, N} <- [amqqueue:get_name(Q)]],
 Reach = fun

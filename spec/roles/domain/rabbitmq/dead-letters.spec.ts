@@ -68,6 +68,11 @@ describe('the routes of dead letters', () => {
     assert.deepEqual([targets('dead'), targets(null)], [['dead'], ['jobs']]);
   });
 
+  it('end in the queues that the keys of a source name, through the default exchange', () => {
+    const sources = [source({ key: null, boundKeys: ['jobs', 'mail'] })];
+    assert.deepEqual(routesOf(found({ sources }))[0]?.targets, ['jobs', 'mail']);
+  });
+
   it('follow other exchanges and alternate ones, also in a circle', () => {
     const circle = [exchange('x', 'fanout', { x2: '' }), exchange('x2', 'fanout', { x: '', one: '' }, 'x3')];
     assert.deepEqual(targets(null, ...circle), ['one']);
