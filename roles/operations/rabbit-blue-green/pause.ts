@@ -7,6 +7,7 @@ import { askTopology, type Survey } from '../../domain/migration/report/survey.t
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { imported, settingsOf } from './definitions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
+import { refuseStalePolicies } from './leftovers.ts';
 import { destinationOf, movable, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { blocked, everywhere, prepared, readOld } from './prepare.ts';
@@ -25,7 +26,7 @@ export async function backlogMoved(context: Context, survey: Survey, next: strin
 
 /**
  * The clients that the switch will not reach.
- * @throws PlayError if one has come since the report that blocks the migration, unless clients wait already
+ * @throws PlayError if a client, a queue or anything else has come since the report that blocks the migration, unless clients wait already
  */
 async function straysNow(context: Context): Promise<readonly string[]> {
   const [progress, { target }, survey] = await Promise.all([
@@ -33,9 +34,7 @@ async function straysNow(context: Context): Promise<readonly string[]> {
     context.received(prepared),
     surveyOf(context, actorOf(context, OLD)),
   ]);
-  const judgement = judge(survey, target);
-  const verdicts = judgement.verdicts.filter(({ kind }) => kind === 'client');
-  const blockers = blockersOf({ ...judgement, verdicts });
+  const blockers = blockersOf(judge(survey, target));
   const isHeld = hasReached(progress, 'holding');
   if (!isHeld && blockers.length > 0) throw blocked(blockers);
   const earlier = (isHeld && progress?.details.strays) || [];
@@ -68,6 +67,9 @@ export function pausePlay({ shortest_pause }: Params): Play {
       const before = await context.received(prepared);
       const read = await readOld(context, actorOf(context, OLD), askTopology);
       const old = { ...read, judgement: judge(read.survey, before.target) };
+      const { policies, operatorPolicies } = before.old.judgement;
+      const copied = { policies: policies.final, operatorPolicies: operatorPolicies.final };
+      refuseStalePolicies(copied, old.judgement, before.target);
       context.handOff(prepared, { ...before, old });
       const actor = actorOf(context, NEW);
       const known = new Set(before.defined.map(({ key }) => key));

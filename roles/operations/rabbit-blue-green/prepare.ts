@@ -11,16 +11,16 @@ import { inletsAdded, shovelReady } from '../../domain/migration/move/messages.t
 import { hasReached, lacksInlets } from '../../domain/migration/progress/switch.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
-import { idOf, type Target } from '../../domain/migration/report/model.ts';
+import type { Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
-import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
+import { askSurvey } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms, type Term } from '../../domain/migration/terms/terms.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
-import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import { plugins } from '../../domain/rabbitmq/tasks/plugins.ts';
-import { type Defined, imported, MOVER, type Old, policyEntity, settingsOf } from './definitions.ts';
+import { type Defined, imported, type Old, policyEntity, settingsOf } from './definitions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
+import { leftovers, refuseStalePolicies } from './leftovers.ts';
 import { destinationOf, earlierMoveEnded, linksTried, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { refuseUnreachable } from './proxies.ts';
@@ -118,8 +118,9 @@ export function definitionsCopied(params: Params): RoleUse {
       context.handOff(prepared, { old, target, defined, copied });
       const now = (await context.query([actor], askSurvey)).get(actor.name);
       if (now === undefined && context.check) return nothing;
-      const users = (await context.query([actor], askEntities([]))).get(actor.name)?.users ?? [];
-      const extra = now && !context.check ? leftovers({ survey: now, users }, old) : [];
+      if (now && !context.check) refuseStalePolicies(now, old.judgement, target);
+      const entities = (await context.query([actor], askEntities([]))).get(actor.name);
+      const extra = now && entities && !context.check ? leftovers({ survey: now, entities }, old) : [];
       if (extra.length > 0)
         context.warn(`the new cluster keeps what the old one does not have: ${few(extra)}`);
       // Before the queues, which get their members from them. The role ha-policy completes them.
@@ -142,22 +143,6 @@ export function definitionsCopied(params: Params): RoleUse {
 export function blocked(blockers: readonly string[]): PlayError {
   const what = 'something blocks the migration now that the new cluster runs; clients stay on the old one';
   return new PlayError({ kind: 'failed', what, why: blockers.join('\n'), next: CONTINUE_OR_BACK });
-}
-
-/** What an earlier attempt has imported, and was removed from the old cluster since. */
-function leftovers(
-  { survey, users }: { readonly survey: Survey } & Pick<Entities, 'users'>,
-  old: Old,
-): readonly string[] {
-  const titles = ({ queues, bindings }: Survey, logins: Entities['users']) => [
-    ...logins.filter(({ name }) => ![MOVER, 'guest'].includes(name)).map(({ name }) => `user ${name}`),
-    ...queues.map(({ vhost, name }) => `queue ${idOf({ kind: 'queue', vhost, name })}`),
-    ...bindings.map(
-      (each) => `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
-    ),
-  ];
-  const known = new Set(titles(old.survey, old.entities.users));
-  return titles(survey, users).filter((title) => !known.has(title));
 }
 
 /** Gives the shovels their login, and tries it. */

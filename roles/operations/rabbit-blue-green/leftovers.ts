@@ -1,0 +1,65 @@
+// What an earlier attempt has copied to the new cluster, and was removed from the old one since.
+import { PlayError, sh } from '../../../lib/index.ts';
+import { idOf, type Judgement, type Target } from '../../domain/migration/report/model.ts';
+import type { Survey } from '../../domain/migration/report/survey.ts';
+import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
+import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { MOVER } from './definitions.ts';
+import { CONTINUE_OR_BACK } from './stage.ts';
+
+/** Keys that say only where a queue lives. */
+const PLACING: readonly string[] = ['queue-leader-locator', 'target-group-size'];
+
+interface Cluster {
+  readonly survey: Survey;
+  readonly entities: Pick<Entities, 'users' | 'permissions' | 'topicPermissions'>;
+}
+
+/** The logins, rights, queues and bindings that only the new cluster has. */
+export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
+  const isCopied = (name: string) => ![MOVER, 'guest'].includes(name);
+  const titles = ({ survey, entities }: Cluster) => [
+    ...entities.users.filter(({ name }) => isCopied(name)).map(({ name }) => `user ${name}`),
+    ...entities.permissions
+      .filter(({ user }) => isCopied(user))
+      .map(({ user, vhost }) => `permissions of ${user} on ${vhost}`),
+    ...entities.topicPermissions.map(
+      ({ user, vhost, exchange }) => `permissions of ${user} for ${exchange} on ${vhost}`,
+    ),
+    ...survey.queues.map(({ vhost, name }) => `queue ${idOf({ kind: 'queue', vhost, name })}`),
+    ...survey.bindings.map(
+      (each) => `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
+    ),
+  ];
+  const known = new Set(titles(old));
+  return titles(fresh).filter((title) => !known.has(title));
+}
+
+/**
+ * The report knows nothing of such a policy, whose limit or TTL would drop moved messages.
+ * @param present the policies that the new cluster has
+ * @throws PlayError if one of them is neither wanted by the migration nor by the inventory
+ */
+export function refuseStalePolicies(
+  present: Pick<Survey, 'policies' | 'operatorPolicies'>,
+  { policies, operatorPolicies, defaultTypes }: Judgement,
+  target: Pick<Target, 'policies'>,
+): void {
+  const stale = (all: readonly Policy[], wanted: readonly Policy[], command: string) =>
+    all
+      .filter(({ vhost }) => defaultTypes.some((each) => each.vhost === vhost))
+      .filter(({ vhost, name }) => !wanted.some((each) => each.vhost === vhost && each.name === name))
+      .filter(({ definition }) => Object.keys(definition).some((key) => !PLACING.includes(key)))
+      .map(({ vhost, name }) => String(sh`rabbitmqctl ${command} -p ${vhost} ${name}`));
+  const commands = [
+    ...stale(present.policies, [...policies.final, ...(target.policies ?? [])], 'clear_policy'),
+    ...stale(present.operatorPolicies, operatorPolicies.final, 'clear_operator_policy'),
+  ];
+  if (commands.length === 0) return;
+  throw new PlayError({
+    kind: 'failed',
+    what: 'the new cluster has policies that the old one does not have, and they could drop moved messages',
+    why: commands.join('\n'),
+    next: `type these commands on a new broker; then ${CONTINUE_OR_BACK}`,
+  });
+}
