@@ -76,6 +76,24 @@ export function singleActive({ queue, converts }: Move): Remark | undefined {
   );
 }
 
+/** A policy may have it for all types of queues. */
+export function deliveryLimit({ converts, setting }: Move): Remark | undefined {
+  const limit = Number(setting('delivery-limit'));
+  if (!converts || !(limit >= 0)) return undefined;
+  const reason = `its policy has delivery-limit ${limit}, which a classic queue ignores; a quorum queue gives up a message that is returned more often`;
+  return difference(
+    'own-delivery-limit',
+    reason,
+    `raise the limit, give it a dead-letter exchange, or ${KEEP}`,
+  );
+}
+
+export function consumerTimeout({ target, setting }: Move): Remark | undefined {
+  if (target.way !== 'blue-green') return undefined;
+  const reason = `it has a consumer timeout of ${Number(setting('consumer-timeout')) / 1000} s, which brokers before 3.12 ignore; the new ones close the channel of a slower consumer`;
+  return difference('consumer-timeout', reason, 'raise it above the time of the longest job');
+}
+
 export function firstVersion({ converts, dropped }: Move): Remark | undefined {
   if (converts || !dropped.includes('x-queue-version')) return undefined;
   const reason = 'it has x-queue-version 1, and from 4.3 on the broker refuses such a declaration';
