@@ -60,12 +60,13 @@ Refill = fun(Id, V) ->
 end,
 Replace = fun Again(Id, V, Tries) ->
   Names = [Name || {Name, _, _, _} <- Saved(V), IsClassic(V, Name)],
-  case Filled(V, Names) of [] -> ok; Some -> Unseal(V), MoveOut(Id, V, Some) end,
-  Seal(V),
+  Empty = fun() -> case Filled(V, Names) of [] -> ok; Some -> Unseal(V), MoveOut(Id, V, Some) end, Seal(V) end,
+  Empty(),
   Keep(V),
   Guards = Suspend(V, Names),
-  % A queue that still has messages could dead-letter one to a missing queue.
-  try Filled(V, Names) =:= [] andalso Each(fun({Name, _, _, _} = One) ->
+  % Dead letters came until now. A queue that still has messages could dead-letter one to a missing queue.
+  try Guards =:= [] orelse Empty(),
+  Filled(V, Names) =:= [] andalso Each(fun({Name, _, _, _} = One) ->
     IsClassic(V, Name) andalso rabbit_amqqueue:delete(Find(V, Name), true, true, Me),
     Recreate(V, One, AsQuorum)
   end, Saved(V))

@@ -49,6 +49,16 @@ const SCENES: Readonly<Record<string, Scene>> = {
   'replaces an empty queue': {
     erlang: `Must(Replaced() andalso TypeOf(Here, Subject) =:= rabbit_quorum_queue, "it is still classic")`,
   },
+  'replaces a queue that gets dead letters all the time': {
+    erlang: `Plain(Here, <<"source">>, false,
+  [{<<"x-dead-letter-exchange">>, longstr, <<>>}, {<<"x-dead-letter-routing-key">>, longstr, Subject}]),
+Stage(Here, [Subject]), Channel = Session(Here), amqp_channel:call(Channel, {'confirm.select', false}),
+[amqp_channel:call(Channel, {'basic.publish', 0, <<>>, <<"source">>, false, false},
+  {amqp_msg, erlang:make_tuple(15, undefined, [{1, 'P_basic'}, {9, integer_to_binary(N * 10)}]), <<"message">>})
+  || N <- lists:seq(1, 3000)],
+amqp_channel:wait_for_confirms(Channel, {60, second}),
+Must(Replaced() andalso TypeOf(Here, Subject) =:= rabbit_quorum_queue, "it is still classic")`,
+  },
   'keeps a queue that gets a message after it was counted': {
     without: [seesNoMessages],
     erlang: `Put(Session(Here), <<>>), Must(not Replaced() andalso Count(Here, Subject) =:= 1, "the message is gone")`,
