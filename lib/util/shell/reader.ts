@@ -38,6 +38,8 @@ const PIPES_CODE = new RegExp(
 );
 const PRINTS = command('(?:echo|printf)\\s[^;&|]*');
 const TAKES_DATA = command('(?:logger|grep|curl|test|\\[|mkdir|touch|rm|cp|mv|ln|cat|cd)\\s[^;&|]*');
+/** A hole in a name is `_`. */
+const MAYBE_SCRIPT = /(?:^|\/)_|\.(?:sh|bash|local)$|rc$|bin\/|cron|profile|env|init|\.d\//;
 
 export function readerOfText({ before, text, after, isCaptured }: Quoted): Reader {
   if (BEFORE_CODE.test(before)) return 'shell';
@@ -46,9 +48,17 @@ export function readerOfText({ before, text, after, isCaptured }: Quoted): Reade
   if (PRINTS.test(before)) {
     if (PIPES_CODE.test(after)) return 'shell';
     const isKept = isCaptured || /^[^;&\n]*(?:\||>(?!&))/.test(after) || />(?!&)[^;&|]*$/.test(before);
-    return isWord || !isKept ? 'data' : 'unknown';
+    return isWord || !isKept || (!isCaptured && !/[=;]/.test(text) && isForTextFile(after))
+      ? 'data'
+      : 'unknown';
   }
   return TAKES_DATA.test(before) || (isWord && !MAYBE_CODE.test(before)) ? 'data' : 'unknown';
+}
+
+/** Whether the command writes to a file whose name is known, is not that of a script, and does not come again. */
+function isForTextFile(after: string): boolean {
+  const [whole = '', file] = /^[^;&|\n>]*>>?\s*([\w./-]+)(?=$|[\s;&])/.exec(after) ?? [];
+  return file !== undefined && !MAYBE_SCRIPT.test(file) && !after.slice(whole.length).includes(file);
 }
 
 /** @param line the one that announces the here-document */
