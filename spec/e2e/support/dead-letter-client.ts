@@ -54,7 +54,10 @@ async function publish(connection: ChannelModel, isOpen: () => boolean): Promise
   await channel.waitForConfirms();
 }
 
-/** Reads dead letters until none is missing, or none has come for 20 s. */
+/** In milliseconds. With at-least-once, which the queue `alone` has, RabbitMQ sends a dead letter again after three minutes. */
+const patience = () => (missing.get('alone')?.size ? 240_000 : 20_000);
+
+/** Reads dead letters until none is missing, or none comes any more. */
 async function collect(connection: ChannelModel): Promise<void> {
   const channel = await connection.createChannel();
   let last = Date.now();
@@ -65,7 +68,7 @@ async function collect(connection: ChannelModel): Promise<void> {
     };
     await channel.consume(`${queue}.dead`, (message) => arrived(String(message?.content)), { noAck: true });
   }
-  while (countMissing() > 0 && Date.now() - last < 20_000) await sleep(200);
+  while (countMissing() > 0 && Date.now() - last < patience()) await sleep(200);
 }
 
 // A channel that is closing throws in the callbacks of its consumers.
