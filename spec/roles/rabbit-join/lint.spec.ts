@@ -38,6 +38,7 @@ describe('the linter’s check of a cluster', () => {
       assert.deepEqual(await rules(disc(3), handling), [], handling);
     }
     assert.deepEqual(await rules(disc(4), 'rabbit_config_partition_handling: autoheal'), [
+      'warning left-out-unguarded',
       'hint even-brokers',
     ]);
     const [finding] = await lint(disc(2), 'rabbit_config_partition_handling: pause_minority');
@@ -72,7 +73,9 @@ describe('the linter’s check of a cluster', () => {
     assert.deepEqual(await rules(disc(3), handling), ['warning partition-ignored']);
     assert.deepEqual(await rules(disc(1), handling), ['warning one-broker']);
     assert.match((await lint(disc(3), handling))[0]?.next ?? '', /pause_minority/);
-    assert.deepEqual(await rules(disc(3), 'rabbit_config_partition_handling: keep'), []);
+    assert.deepEqual(await rules(disc(3), 'rabbit_config_partition_handling: keep'), [
+      'hint left-out-unguarded',
+    ]);
   });
 
   it('finds ram nodes', async () => {

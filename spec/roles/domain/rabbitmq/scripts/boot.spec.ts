@@ -136,8 +136,9 @@ fi`,
 describe('the code that stops a broker', () => {
   /** Files that wait for a boot by other means, can't interrupt one, or only tell a person what to type. */
   const EXCEPTIONS = [
-    'roles/domain/rabbitmq/rolling/restart-steps.ts',
+    'roles/domain/rabbitmq/rolling/turn.ts',
     'roles/domain/rabbitmq/rules/cluster-faults.ts',
+    'roles/domain/rabbitmq/rules/partition.ts',
     'roles/domain/rabbitmq/scripts/boot.ts',
     'roles/domain/rabbitmq/scripts/data-folder.ts',
     'roles/domain/rabbitmq/scripts/start-application.ts',
