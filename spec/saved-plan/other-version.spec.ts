@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { hashOf } from '../../lib/run/predict/basis.ts';
 import { stateHashes } from '../../lib/saved-plan/versions/state.ts';
 import { Workplace } from '../cli/command.ts';
@@ -93,7 +92,7 @@ describe('the plan of a ts-play that spells every script in another way', functi
     ['a value in it', given({ word: 'a c' }), /"own": the script/],
     ['a handler', given({ signal: 'KILL' }), /"tell": the script/],
     ["the script of a user's task type", given({ colour: 'blue' }), /"flag": the script/],
-    ['the user', given({ as: userInfo().username }), /"flag": the script/],
+    ['the user', given({ as: 'nobody' }), /"flag": the script/],
     ['a source file', { image: '\0NEW' }, /image": the script/],
     ['a file of a tree', { 'files/data': '\0two' }, /files": the script/],
     ['a variable that a function may read', { 'hosts.yml': hosts('other') }, /checked": the script/],
@@ -101,7 +100,9 @@ describe('the plan of a ts-play that spells every script in another way', functi
     ['a secret on the host', { 'host/token': 'old-654321' }, /token": a text with a secret/],
   ] as const;
   for (const [what, files, reason] of CHANGES) {
-    it(`is refused after a change of ${what}`, async () => {
+    it(`is refused after a change of ${what}`, async function () {
+      // Only root can become another user without a password.
+      if (what === 'the user' && process.getuid?.() !== 0) this.skip();
       place.write(files);
       const { code, stdout, stderr } = await place.run('apply', 'plan.json');
       assert.match(stdout + stderr, reason);
