@@ -138,7 +138,12 @@ describe("a cluster's life cycle on real hosts", function () {
     await declarePair('ttl', CLASSIC, QUORUM, 'hadoop003');
     await declarePair('mirrored', CLASSIC, CLASSIC, 'hadoop001');
     const pairs = ['alone', 'rejected', 'ttl', 'mirrored'];
-    const { confirmed, lost } = await withDeadLetters(pairs, restartsUnderLoad);
+    const { confirmed, lost } = await withDeadLetters(pairs, async () => {
+      await restartsUnderLoad();
+      // A new worker sends at once what RabbitMQ would repeat only after three or six minutes.
+      const kill = '[exit(P, kill) || {_, P, _, _} <- supervisor:which_children(rabbit_fifo_dlx_sup)].';
+      await Promise.all(BROKERS.map((host) => on(host, `rabbitmqctl -q eval '${kill}'`)));
+    });
     await deletePairs(pairs);
     assert.ok(confirmed > 400);
     assert.deepEqual(lost, { alone: 0, rejected: 0, ttl: 0, mirrored: 0 });

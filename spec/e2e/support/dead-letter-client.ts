@@ -54,8 +54,8 @@ async function publish(connection: ChannelModel, isOpen: () => boolean): Promise
   await channel.waitForConfirms();
 }
 
-/** In milliseconds. With at-least-once, which the queue `alone` has, RabbitMQ sends a dead letter again after three minutes. */
-const patience = () => (missing.get('alone')?.size ? 240_000 : 20_000);
+/** In milliseconds. With at-least-once, which the queue `alone` has, RabbitMQ sends a dead letter again within six minutes. */
+const patience = () => (missing.get('alone')?.size ? 400_000 : 20_000);
 
 /** Reads dead letters until none is missing, or none comes any more. */
 async function collect(connection: ChannelModel): Promise<void> {
