@@ -7,7 +7,7 @@ import type { HostView } from './host-view.ts';
 import { keysOf } from './keys.ts';
 import { asRoleUse, checkUseOptions, type RoleUse, type ValidateContext } from './role.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
-import type { Step } from './step.ts';
+import type { Step, StepBody } from './step.ts';
 import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
 import { checkValues } from './vars/values.ts';
 
@@ -17,7 +17,7 @@ export type NoVars = Readonly<Record<never, never>>;
 const NO_VARS = { type: 'object', additionalProperties: false, properties: {} } as const satisfies VarsSchema;
 
 /** The definition of an operation. */
-export interface OperationDefinition<S extends VarsSchema> {
+export interface OperationDefinition<S extends VarsSchema, T = Step<NoVars>> {
   /** For example `rabbit-grow`; `--role NAME` selects it. */
   readonly name: string;
   readonly description: string;
@@ -28,7 +28,7 @@ export interface OperationDefinition<S extends VarsSchema> {
   /** Conditions that must hold in every play with this operation. With `preflight`, before the run changes anything. */
   gates?(params: VarsOf<S>): readonly Gate[];
   /** Returns the steps. The parameters are checked and include the defaults. */
-  steps(params: VarsOf<S>): readonly Step<NoVars>[];
+  steps(params: VarsOf<S>): readonly T[];
 }
 
 const KEYS = keysOf<OperationDefinition<VarsSchema>>({
@@ -61,7 +61,7 @@ export interface Operation<S extends VarsSchema> {
  * inventory. A parameter's `formerly` names the variables that it replaced; setting one of them is an error.
  */
 export function defineOperation<const S extends VarsSchema>(
-  definition: OperationDefinition<S>,
+  definition: OperationDefinition<S, StepBody<NoVars>>,
 ): Operation<S> {
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
@@ -99,18 +99,19 @@ export function defineOperation<const S extends VarsSchema>(
       validate: (hosts, context) => definition.validate?.(params, hosts, context),
     });
   };
-  return Object.assign(use, { params: schema, definition });
+  return Object.assign(use, { params: schema, definition: definition as OperationDefinition<S> });
 }
 
 /** A part of a play that has only steps, no variables or parameters: `roles: [playSteps('greeting', [step])]`. */
-export function playSteps(name: string, steps: readonly Step<NoVars>[]): RoleUse {
+export function playSteps(name: string, steps: readonly StepBody<NoVars>[]): RoleUse {
   return partOf(name, steps, { tags: [], validate: () => {} });
 }
 
 function partOf(
   name: string,
-  steps: readonly Step<NoVars>[],
+  bodies: readonly StepBody<NoVars>[],
   rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings'>,
 ): RoleUse {
+  const steps = bodies as readonly Step<NoVars>[];
   return asRoleUse({ kind: 'operation', name, prefix: '', schema: NO_VARS, given: {}, steps, ...rest });
 }

@@ -5,7 +5,7 @@ import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.
 import { keysOf } from './keys.ts';
 import type { Finding, Spot } from './results/finding.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
-import type { Step, StepContext } from './step.ts';
+import type { Step, StepBody, StepContext } from './step.ts';
 import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
 
 /** What a role's `validate` can see. No host has been contacted yet. */
@@ -33,7 +33,7 @@ export interface LintContext {
   uses(role: string): readonly LintUse<CheckedVars>[];
 }
 
-export interface RoleDefinition<S extends VarsSchema> extends RoleSettings<S> {
+export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>> extends RoleSettings<S> {
   readonly description: string;
   /**
    * Whether the role does anything on a host. Otherwise the host needs no variables of the role, and gets no tasks.
@@ -46,7 +46,7 @@ export interface RoleDefinition<S extends VarsSchema> extends RoleSettings<S> {
   lint?(uses: readonly LintUse<VarsOf<S>>[], context: LintContext): readonly Finding[];
   /** Conditions that must hold in every play with this role. With `preflight`, before the run changes anything. */
   readonly gates?: readonly Gate[];
-  readonly steps: readonly Step<VarsOf<S>>[];
+  readonly steps: readonly T[];
 }
 
 /** A role or an operation, as one play uses it. */
@@ -116,7 +116,9 @@ export function checkUseOptions(options: unknown, name: string): readonly string
 }
 
 /** Defines a role from the schema of its variables and its steps. */
-export function defineRole<const S extends VarsSchema>(definition: RoleDefinition<S>): Role<S> {
+export function defineRole<const S extends VarsSchema>(
+  definition: RoleDefinition<S, StepBody<VarsOf<S>>>,
+): Role<S> {
   const { name, prefix, otherPrefixes = [], vars: schema, validate, gates = [], steps } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `role ${name}` });
   const use = (given: GivenVars<S> = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
@@ -137,7 +139,7 @@ export function defineRole<const S extends VarsSchema>(definition: RoleDefinitio
       steps: steps as unknown as readonly Step<CheckedVars>[],
     });
   };
-  return Object.assign(use, { definition });
+  return Object.assign(use, { definition: definition as RoleDefinition<S> });
 }
 
 /** Adds the current name of each variable that is given by a former one. */

@@ -1,3 +1,5 @@
+import { callerPlace } from '../util/caller.ts';
+import { inputError } from '../util/errors.ts';
 import type { Fact } from './fact.ts';
 import type { HandoffContext } from './flow/handoff.ts';
 import type { HostView, RoleHost } from './host-view.ts';
@@ -48,3 +50,49 @@ export type Layout<V> = (host: RoleHost<V>) => readonly Task[];
  * finish a step before the next one starts, so a step can rely on the changes of the step before it on all hosts.
  */
 export type Step<V> = (context: StepContext<V>) => Layout<V> | Promise<Layout<V>>;
+
+/** A step as it is written. If it returns nothing, no host gets tasks. */
+// biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
+export type StepBody<V> = (context: StepContext<V>) => Layout<V> | void | Promise<Layout<V> | void>;
+
+/** A name must fit into a line beside those of its host and its role. */
+const LONGEST_NAME = 60;
+
+/**
+ * Gives a step a name, which the output, errors and `--list-tasks` show: `step('join the cluster', async (context) => …)`.
+ * @throws PlayError `input` if the name is not one short line, or the body is not a function
+ */
+export function step<V>(name: string, body: StepBody<V>): Step<V> {
+  const fault = faultOf(name, body);
+  if (fault !== undefined)
+    throw inputError(fault, {
+      where: callerPlace(step),
+      next: "write step('start the service', (context) => (host) => [ … tasks … ])",
+    });
+  const named: Step<V> = (context) => {
+    const layout = body(context);
+    return layout instanceof Promise ? layout.then(orNoTasks) : orNoTasks(layout);
+  };
+  // The length tells the engine whether the step looks at its context.
+  return Object.defineProperties(named, { length: { value: body.length }, stepName: { value: name } });
+}
+
+/** The name that {@link step} has given, in this copy of the library or in another. */
+export function nameOfStep(given: object): string | undefined {
+  return 'stepName' in given && typeof given.stepName === 'string' ? given.stepName : undefined;
+}
+
+/** What a step has returned, with nothing as no tasks. */
+export function orNoTasks<V>(layout: Awaited<ReturnType<StepBody<V>>>): Layout<V> {
+  return layout === undefined ? () => [] : layout;
+}
+
+function faultOf(name: unknown, body: unknown): string | undefined {
+  if (typeof name !== 'string') return 'the first argument of step() is not its name';
+  if (name.trim() === '') return 'the name of a step is empty';
+  if (/[\p{Cc}\p{Zl}\p{Zp}]/u.test(name))
+    return `the name of the step ${JSON.stringify(name)} has a line break or a control character`;
+  if ([...name].length > LONGEST_NAME)
+    return `the name of the step "${name}" has more than ${LONGEST_NAME} characters`;
+  return typeof body === 'function' ? undefined : `the step "${name}" has no function`;
+}

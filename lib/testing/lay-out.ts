@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, Inventory, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
+import { orNoTasks } from '../model/step.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
@@ -73,7 +74,7 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
   };
   const tasks = new Map<string, Task[]>(play.hosts.map(({ name }) => [name, []]));
   for (const step of use.steps) {
-    const layout = await step(context);
+    const layout = orNoTasks(await step(context));
     for (const view of hosts) {
       const host = namedHost(view.name, inventory);
       const rendering = { host, inventory, extra: {}, layers: () => [view.vars], selected: () => true };

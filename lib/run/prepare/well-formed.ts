@@ -32,8 +32,9 @@ export function refuseMalformed(playbook: Playbook): void {
   }
 }
 
-/** Checks what a step returned. @throws PlayError `failed` if it is not a function */
+/** Checks what a step returned. @throws PlayError `failed` if it is neither a function nor nothing */
 export function asLayout(layout: unknown, step: string): Layout<CheckedVars> {
+  if (layout === undefined) return () => [];
   if (typeof layout === 'function') return layout as Layout<CheckedVars>;
   throw malformed(`${step} returns ${kindOf(layout)}, not a function that returns a host's tasks`);
 }

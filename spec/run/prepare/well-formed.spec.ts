@@ -113,8 +113,8 @@ describe('a step with an invalid result', () => {
   it('fails with its name in the error', async () => {
     const step = () => () => [];
     assert.equal(
-      await failure(step, () => undefined),
-      'step 2 of role r in play "p1" returns undefined, not a function that returns a host\'s tasks',
+      await failure(step, () => null),
+      'step 2 of role r in play "p1" returns null, not a function that returns a host\'s tasks',
     );
     assert.equal(
       await failure(() => () => undefined),
