@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
-import { roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
+import { allVariables, roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
 import { taskReference } from './task-reference.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -21,6 +21,7 @@ if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
     for (const { mark, table } of await variableTables(root, path))
       putTable(`${path}/README.md`, mark, table);
   }
+  putTable('docs/variables.md', 'variables', await allVariables(root));
   putTable('docs/cluster.md', 'roles', await roleTable(root, 'roles'));
   if (existsSync(join(root, 'roles/operations')))
     putTable('docs/cluster.md', 'operations', await roleTable(root, 'roles/operations'));

@@ -66,6 +66,23 @@ export async function variableTables(root, path) {
   return found.slice(0, 1).map(({ vars }) => ({ mark: 'vars', table: varsTable(vars) }));
 }
 
+/** The variables of all roles, with a heading for each role. One that several roles read stands under the first. */
+export async function allVariables(root) {
+  const { varsTable, unpadded } = await import(
+    pathToFileURL(join(root, 'dist/spec/support/vars-table.js')).href
+  );
+  const sections = [];
+  const seen = new Set();
+  for (const { name, path } of folders(root, 'roles').filter(({ name }) => name !== 'proof')) {
+    const { vars } = (await definitions(root, path)).find((each) => each.name === name);
+    const own = Object.entries(vars?.properties ?? {}).filter(([key]) => !seen.has(key) && seen.add(key));
+    if (own.length === 0) continue;
+    const table = unpadded(varsTable({ ...vars, properties: Object.fromEntries(own) }));
+    sections.push(`## [${name}](../${path}/README.md)\n\n${table}`);
+  }
+  return sections.join('\n\n');
+}
+
 /** The table of roles (or operations) for README.md, with their descriptions. */
 export async function roleTable(root, under) {
   const rows = [];

@@ -16,10 +16,11 @@ export function times(values) {
 
 /**
  * @param {{ what: string, measured: string, against: string, figure: number, bound: 'least' | 'most', target: number,
- *   unit: string, rounds?: number }} given `bound` says which side of the target is good
+ *   unit: string, rounds?: number, repeats?: 'measured' | 'against' }} given `bound` says which side of the target is
+ *   good. `repeats` names the side whose job has its time in another row, so that the table has one time for each job
  * @returns a row; `figure` and `target` are in `unit`
  */
-export function row({ what, measured, against, figure, bound, target, unit, rounds }) {
+export function row({ what, measured, against, figure, bound, target, unit, rounds, repeats }) {
   const met = bound === 'least' ? figure >= target : figure <= target;
   return {
     what,
@@ -29,6 +30,7 @@ export function row({ what, measured, against, figure, bound, target, unit, roun
     target: `${bound === 'least' ? '≥' : '≤'} ${target}${unit}`,
     met,
     rounds,
+    repeats,
   };
 }
 
@@ -42,8 +44,8 @@ const titles = ['', 'ts-play', 'compared with', 'result', 'rounds'];
 export function markdown(rows) {
   const cells = rows.map((each) => [
     each.what,
-    each.measured,
-    each.against,
+    each.repeats === 'measured' ? '' : each.measured,
+    each.repeats === 'against' ? each.against.replace(/: [^:]*$/, '') : each.against,
     `**${each.figure}**`,
     each.rounds,
   ]);

@@ -60,6 +60,7 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
     return Object.entries({ Ansible: 20, Mitogen: 1 }).map(([name, target]) =>
       row({
         what: `${count} \`file\` tasks that all change, ${route.delay} ms away`,
+        repeats: name === 'Mitogen' ? 'measured' : undefined,
         measured: `${times(took.ours)}; round trips: ${trips}`,
         against: `${name}${some === count ? '' : `, extrapolated from ${some} tasks`}: ${times(took[name])}`,
         figure: ratio(took[name], took.ours),

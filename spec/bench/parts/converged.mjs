@@ -68,6 +68,7 @@ export async function converged(bench) {
   return [
     row({
       what: 'Converged rerun against Ansible',
+      repeats: 'measured',
       measured,
       against: `Ansible: ${times(measurements.ansible)}`,
       figure: ratio(measurements.ansible, measurements.tsPlay),

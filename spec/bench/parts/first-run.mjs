@@ -81,6 +81,7 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
     compare('First run on fresh hosts', took.built, 2.5),
     row({
       what: 'First run against its longest chain',
+      repeats: 'measured',
       measured: times(took.built),
       against: `only installing the compilers and compiling both sources: ${times(took.chain)}`,
       figure: ratio(took.built, took.chain),

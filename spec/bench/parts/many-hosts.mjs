@@ -159,6 +159,7 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
     }),
     row({
       what: 'The same against Ansible',
+      repeats: 'measured',
       measured: times(peer.tsPlay),
       against: `Ansible: ${times(peer.ansible)}`,
       figure: ratio(peer.ansible, peer.tsPlay),

@@ -70,6 +70,7 @@ export async function size({ lab, temp, rounds, say }) {
     }),
     row({
       what: 'Converged rerun with 2,000 queues',
+      repeats: 'against',
       measured: times(full),
       against: `without entities: ${times(empty)}`,
       figure: median(full) / median(empty),
