@@ -51,6 +51,14 @@ const isWhole = async () => {
 };
 
 /**
+ * Whether a broker still asks a node that its peer has lost. If that node thawed now and answered, the peer would take
+ * that for a partial partition, and pause.
+ */
+const IS_ASKING = `lists:any(fun(P) -> is_pid(P) andalso case process_info(P, current_stacktrace) of
+  {_, Calls} -> lists:keymember(erpc, 1, Calls); undefined -> false end end,
+  element(2, process_info(whereis(rabbit_node_monitor), links)))`;
+
+/**
  * Freezes a broker until the others have given it up, which they are told to do without waiting for the tick time. Whether
  * `pause_minority` notices that afterwards is a race, so the broker has `ignore` meanwhile, with which the loop rests too.
  */
@@ -65,6 +73,8 @@ async function split(): Promise<void> {
       ),
     );
     await becomes(KEPT, `node(${ofQueue('amqqueue:get_pid')}) =/= 'rabbit@${STALE}'`);
+    for (const host of MAJORITY)
+      await becomes(host, `is_list(rabbit_node_monitor:partitions()) andalso not ${IS_ASKING}`);
   } finally {
     await on(STALE, 'systemctl kill -s CONT rabbitmq-server');
   }
