@@ -133,6 +133,7 @@ export type { ListedPlay } from './run/prepare/steps/listing.ts';
 export type { RunError } from './run/result.ts';
 export { type RunResult, run } from './run/run.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
+export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
 export { formatError, type Kind, messageOf, type Place, PlayError, type Trouble } from './util/errors.ts';
 export { validateAll } from './util/mistakes.ts';

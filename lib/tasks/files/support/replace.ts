@@ -1,7 +1,7 @@
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { besideName } from '../../support/paths.ts';
-import { type Attributes, setAttributes, withOctalMode } from './attributes.ts';
+import { type Attributes, setAttributes, validateAttributes, withOctalMode } from './attributes.ts';
 import { type Content, writeContent } from './content.ts';
 import { chmodWord } from './mode.ts';
 import { listMounts } from './mounts.ts';
@@ -14,7 +14,8 @@ export type Validate = (candidate: Script) => Script;
 export type Backup = boolean | 'foreign';
 
 export interface Replacement {
-  readonly path: string;
+  /** A script is a quoted shell word. */
+  readonly path: string | Script;
   /** The content, or a script that writes it to `"$candidate"`. */
   readonly content: Content | Script;
   /** Only those that the task names. An existing file keeps the others; a new one has mode 0644, or 0600 if it is secret. */
@@ -24,6 +25,29 @@ export interface Replacement {
   readonly backup?: Backup | undefined;
   /** The expected sha256 of the old file, or `absent`. Fails if it changed in the meantime. */
   readonly expect?: string | undefined;
+  /** Replace a symbolic link itself, not its target. */
+  readonly replacesLink?: boolean;
+}
+
+/**
+ * Shell code for the `apply` of a task type: it writes a file in one step, and the file survives a power failure. The directory
+ * must exist. A symbolic link at the path is replaced, not followed.
+ * @param path a text, or a quoted shell word such as ``sh`"$file"` ``
+ * @param content a text, or shell code that prints it. That runs in a subshell, where `$path` and `$dir` have other values.
+ */
+export function atomicWrite(
+  path: string | Script,
+  content: string | Secret | Script,
+  attributes: Attributes & { readonly mode: string },
+): Script {
+  validateAttributes(attributes);
+  const print = content instanceof Script ? content : sh`printf %s ${content}`;
+  return replaceFile({
+    path,
+    content: lines(sh`(`, print, sh`) >"$candidate"`),
+    attributes,
+    replacesLink: true,
+  });
 }
 
 /**
@@ -31,8 +55,9 @@ export interface Replacement {
  * given its attributes, synced and renamed, so readers see either the old or the new file. A symbolic link stays, and its
  * target is replaced. A mount point and a file with several hard links are overwritten instead.
  */
-export function replaceFile({ path, content, attributes, validate, backup, expect }: Replacement): Script {
-  const beside = besideName(path);
+export function replaceFile(replacement: Replacement): Script {
+  const { path, content, attributes, validate, backup, expect, replacesLink } = replacement;
+  const beside = besideName(path instanceof Script ? 'new' : path);
   const candidate = sh`"$candidate"`;
   const known = content instanceof Script ? undefined : content;
   // The kernel then chooses the mode of a new file, so that a default ACL of the directory applies.
@@ -42,11 +67,12 @@ export function replaceFile({ path, content, attributes, validate, backup, expec
     sh`(
 umask 077
 path=${path}
-candidate= stage= private= existed= links=1
-if [ -L "$path" ]; then
+candidate= stage= private= existed= links=1`,
+    !replacesLink &&
+      sh`if [ -L "$path" ]; then
   path=$(readlink -f -- "$path") || { printf '%s is a dangling symbolic link\n' ${path} >&2; exit 1; }
-fi
-dir=\${path%/*}/
+fi`,
+    sh`dir=\${path%/*}/
 if [ ! -d "$dir" ]; then printf "the directory %s doesn't exist\n" "$dir" >&2; exit 1; fi
 if [ -d "$path" ]; then printf '%s is a directory\n' "$path" >&2; exit 1; fi`,
     expect !== undefined && guard(expect, known?.secret ?? false),
@@ -56,7 +82,7 @@ else rm -rf -- "$dir"${beside}?????? "$dir"${beside}??????n; fi
 trap 'code=$?; if [ "$code" != 0 ] && [ -n "$stage" ]; then printf "%s\n" "$stage" >&2; fi
 [ -z "$candidate$private" ] || rm -rf -- \${candidate:+"$candidate"} \${private:+"$private"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM
-if [ -e "$path" ]; then existed=1; fi
+if [ -e "$path" ]${replacesLink ? sh` && [ ! -L "$path" ]` : sh``}; then existed=1; fi
 if ${hasUsualMode ? sh`:` : sh`[ -n "$existed" ]`}; then
   private=$(mktemp -d "$dir"${`${beside}XXXXXX`})
   candidate=$private/new
@@ -79,7 +105,7 @@ stage="the new content of $path failed its check: the file was not changed"
 ${validate(candidate)}
 ) </dev/null
 stage=`,
-    backup && keepOld(backup, path, sh`"$path"`),
+    backup && keepOld(backup, String(path), sh`"$path"`),
     sh`sync "$candidate" 2>/dev/null || :
 ${defineOverwrite(beside, attributes)}
 if [ "$links" != 1 ] && (: >>"$path") 2>/dev/null; then overwrite
@@ -90,7 +116,9 @@ sync "$dir" 2>/dev/null || :
 if [ -z "$existed" ]; then
 ${relabel(sh`"$path"`)}
 fi`,
-    backup === 'foreign' && known && remember(path, known.secret ? new Secret(known.sha256) : known.sha256),
+    backup === 'foreign' &&
+      known &&
+      remember(String(path), known.secret ? new Secret(known.sha256) : known.sha256),
     sh`)`,
   );
 }
