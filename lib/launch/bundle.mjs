@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { bundleErlang } from './erlang.mjs';
 import { notices } from './notices.mjs';
 
 /**
@@ -27,6 +28,7 @@ export async function bundle(root) {
     reportPage(root),
     workflow(root, common),
   ]);
+  bundleErlang(root);
   const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
   writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), notices(root, inputs));
 }

@@ -6,6 +6,10 @@ export const BROKER_HOME = '/var/lib/rabbitmq';
 export const BROKER_SERVICE = 'rabbitmq-server';
 const TOOLS = '/usr/lib/rabbitmq/bin';
 
+/** A condition: `$proc` is the folder of a broker's process, and not of one in a container. */
+const isBroker: Script = sh`read -r comm <"$proc/comm" && [ "$comm" = beam.smp ] && [ "$proc/root" -ef / ] &&
+      readlink "$proc/exe" | grep -q /beam.smp && tr '\0' ' ' <"$proc/cmdline" | grep -q ' -s rabbit boot '`;
+
 /**
  * Sets `$broker_user`, `$broker_home`, `$broker_tools`, and `$broker_prefix`, which precedes its /etc and /var. They are those of a
  * package, unless a foreign broker runs: one with another user, home or folder. Only then `$broker_pid` and `$broker_env` are set.
@@ -18,8 +22,7 @@ export const findBroker: Script = sh`if [ -z "\${broker_user-}" ]; then
   broker_user=${BROKER_USER} broker_home=${BROKER_HOME} broker_tools=${TOOLS} broker_prefix= broker_pid=
   as_broker() { HOME=$broker_home LC_ALL=C.UTF-8 runuser -u "$broker_user" -- \${broker_pid:+env "HOME=$broker_home" "PATH=$broker_erts:$PATH"} "$@"; }
   [ -L /run/systemd/units/invocation:${BROKER_SERVICE}.service ] && [ -d ${TOOLS} ] || for proc in /proc/[0-9]*; do
-    read -r comm <"$proc/comm" && [ "$comm" = beam.smp ] && [ "$proc/root" -ef / ] && readlink "$proc/exe" | grep -q /beam.smp &&
-      tr '\0' ' ' <"$proc/cmdline" | grep -q ' -s rabbit boot ' && broker_env=$(tr '\0' '\n' <"$proc/environ") || continue
+    ${isBroker} && broker_env=$(tr '\0' '\n' <"$proc/environ") || continue
     env_of() { printf '%s\n' "$broker_env" | sed -n "s/^$1=//p"; }
     broker_user=$(stat -c %U "$proc") broker_home=$(env_of HOME) broker_prefix=$(env_of SYS_PREFIX) broker_erts=$(env_of BINDIR)
     if [ "$broker_user:$broker_home:$broker_prefix" != ${BROKER_USER}:${BROKER_HOME}: ] || [ ! -d ${TOOLS} ]; then
@@ -34,6 +37,14 @@ export const cookieFile: Script = sh`"$broker_home/.erlang.cookie"`;
 
 /** A condition: the broker's unit is active, or a foreign broker runs. Must follow {@link findBroker}. */
 export const isUp: Script = sh`{ [ -n "$broker_pid" ] || systemctl is-active -q ${BROKER_SERVICE}; }`;
+
+/**
+ * A condition: {@link isUp}, or a broker's process runs that is starting, stopping, or was started by hand. One without a cookie
+ * doesn't count yet: RabbitMQ's tools would make that file while the broker does.
+ */
+export const mayAnswer: Script = sh`{ ${isUp} || { [ -s ${cookieFile} ] && (
+      for proc in /proc/[0-9]*; do ${isBroker} && exit; done; exit 1
+    ) 2>/dev/null; }; }`;
 
 /** Belongs before each stop: the unit would start another broker, without the data of this one. */
 export const refuseForeign: Script = sh`${findBroker}

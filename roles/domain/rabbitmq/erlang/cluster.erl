@@ -1,0 +1,46 @@
+%% The one place that reads a cluster's members, users and policies. Works from RabbitMQ 3.8 on.
+-module(cluster).
+-export([members/0, up/0, ram/0, state/0, users/0, permissions/0, policies/0, operator_policies/0,
+         queues/1]).
+-import(prelude, [field/2]).
+
+members() ->
+    try rabbit_nodes:list_members() catch _:_ -> rabbit_mnesia:cluster_nodes(all) end.
+
+up() ->
+    try rabbit_nodes:list_running() catch _:_ -> rabbit_mnesia:cluster_nodes(running) end.
+
+ram() ->
+    try rabbit_mnesia:cluster_nodes(ram) catch _:_ -> [] end.
+
+%% Of this node's application. `idle`: only its Erlang VM runs, as after stop_app.
+state() ->
+    case {catch rabbit:is_booting(), catch rabbit:is_running()} of
+        {true, _} -> booting;
+        {_, true} -> running;
+        _ -> idle
+    end.
+
+users() ->
+    [#{name => element(2, User), tags => prelude:texts(element(4, User)),
+       hash => base64:encode(element(3, User)), algorithm => element(5, User)}
+     || Listed <- rabbit_auth_backend_internal:list_users(),
+        {ok, User} <- [rabbit_auth_backend_internal:lookup_user(field(user, Listed))]].
+
+permissions() ->
+    lists:map(fun maps:from_list/1, rabbit_auth_backend_internal:list_permissions()).
+
+policies() -> lists:map(fun policy/1, rabbit_policy:list()).
+
+operator_policies() -> lists:map(fun policy/1, rabbit_policy:list_op()).
+
+policy(Pairs) ->
+    #{vhost := Vhost, name := Name, pattern := Pattern, 'apply-to' := ApplyTo, priority := Priority,
+      definition := Definition} = maps:from_list(Pairs),
+    #{vhost => Vhost, name => Name, pattern => Pattern, applyTo => prelude:text(ApplyTo),
+      priority => Priority, definition => prelude:as_map(Definition)}.
+
+%% The records of a virtual host's queues, each once, also of those whose nodes are down.
+queues(Vhost) ->
+    maps:values(maps:from_list([{amqqueue:get_name(Queue), Queue}
+                                || Queue <- rabbit_amqqueue:list_down(Vhost) ++ rabbit_amqqueue:list(Vhost)])).

@@ -1,0 +1,43 @@
+%% What the programs for a broker share.
+-module(prelude).
+-export([attempt/2, booted/2, running/2, text/1, texts/1, field/2, as_map/1, printed/1, has_prefix/2,
+         actor/0]).
+
+%% The result of Fun, or Default if it fails, as a function does that this version of RabbitMQ lacks.
+attempt(Fun, Default) ->
+    try Fun() catch _:_ -> Default end.
+
+%% Like attempt/2, but Default while the broker boots. Lists of queues and users need the feature flags,
+%% and up to 3.10 a query of those can wait for the boot while the boot waits for the query.
+booted(Fun, Default) ->
+    case catch rabbit:is_booting() of
+        true -> Default;
+        _ -> try Fun() catch _:_ -> Default end
+    end.
+
+%% Like attempt/2, but Default unless the application runs.
+running(Fun, Default) ->
+    try true = rabbit:is_running(), Fun() catch _:_ -> Default end.
+
+%% An atom or a string as a string of JSON. Anything else, and null, stays as it is.
+text(null) -> null;
+text(Atom) when is_atom(Atom) -> atom_to_binary(Atom, utf8);
+text(List) when is_list(List) -> unicode:characters_to_binary(List);
+text(Other) -> Other.
+
+texts(List) -> lists:map(fun text/1, List).
+
+%% A value of a list of pairs, or null.
+field(Key, Pairs) -> proplists:get_value(Key, Pairs, null).
+
+%% A list of pairs as an object of JSON, also if it is empty.
+as_map(Pairs) when is_list(Pairs) -> maps:from_list(Pairs);
+as_map(Other) -> Other.
+
+%% Any term as text on one line.
+printed(Term) -> unicode:characters_to_binary(io_lib:format("~0tp", [Term])).
+
+has_prefix(Text, Prefix) -> binary:longest_common_prefix([Text, Prefix]) =:= byte_size(Prefix).
+
+%% The user that the broker's log and events name for our changes.
+actor() -> <<"ts-play">>.

@@ -1,0 +1,35 @@
+import { createRequire } from 'node:module';
+import { Secret } from '../../../../lib/index.ts';
+
+/** A function that an `.erl` file of the roles exports, as in `snapshot:live`. */
+export type ErlangFunction = `${string}:${string}`;
+
+/** The definitions that these functions need, each once and followed by a comma. lib/launch/erlang.mjs makes them. */
+export function definitionsOf(functions: readonly string[]): string {
+  const load = createRequire(import.meta.url);
+  const needed = functions.flatMap((id) => {
+    const [module, name = ''] = id.split(':');
+    const definitions = (load(`#erlang/${module}`) as Readonly<Record<string, readonly string[]>>)[name];
+    if (definitions === undefined) throw new Error(`${module}.erl does not export ${name}`);
+    return definitions;
+  });
+  return [...new Set(needed)].map((definition) => `${definition},\n`).join('');
+}
+
+/** The variable to which {@link definitionsOf} binds a function. */
+export function variableOf(id: string): string {
+  return id.charAt(0).toUpperCase() + id.slice(1).replace(':', '@');
+}
+
+/** Arguments as an Erlang list, and the secrets in them. They are encoded, so that none can be read as code. */
+export function argumentsOf(args: readonly unknown[]): { list: string; secrets: readonly Secret[] } {
+  const secrets: Secret[] = [];
+  const json = JSON.stringify(args, function (this: Readonly<Record<string, unknown>>, key, value) {
+    const given = this[key];
+    if (!(given instanceof Secret)) return value;
+    secrets.push(given);
+    return given.reveal();
+  });
+  const list = `rabbit_json:decode(base64:decode("${Buffer.from(json).toString('base64')}"))`;
+  return { list: args.length === 0 ? '[]' : list, secrets };
+}

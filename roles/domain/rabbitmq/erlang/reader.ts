@@ -1,0 +1,95 @@
+import { gunzipSync } from 'node:zlib';
+import { type Fact, type JointProbe, type Reply, type Script, sh } from '../../../../lib/index.ts';
+import { evaluate, SILENT } from './evaluate.ts';
+import { argumentsOf, definitionsOf, type ErlangFunction, variableOf } from './program.ts';
+
+/** What came of a question. Only `stopped` means that the broker does not run. */
+export type Answer<T> =
+  | { readonly state: 'answered'; readonly value: T }
+  | { readonly state: 'stopped'; readonly value?: undefined }
+  /** `silent`: its process runs, but does not answer. `failed`: the function raised an error. */
+  | { readonly state: 'silent' | 'failed'; readonly value?: undefined; readonly why: string };
+
+export interface Reader<Args extends readonly unknown[], T> {
+  /** The function's result. Undefined if that is null or unknown, which is no proof that the broker is stopped. */
+  (...args: Args): Fact<T | undefined>;
+  /** The same, but it throws if the broker is silent or the function fails: for guards that pass without a result. */
+  certain(...args: Args): Fact<T | undefined>;
+  answer(...args: Args): Fact<Answer<T>>;
+  /** For a fact that reads more than this: {@link answerIn} finds the answer in its output. */
+  script(...args: Args): Script;
+}
+
+/**
+ * Defines a question to a broker: a function of an `.erl` file that changes nothing. Its arguments and its result travel as JSON,
+ * and no argument may be a secret. All questions of one round trip share one call, which costs more than most functions.
+ */
+export function brokerReader<Args extends readonly unknown[], T>(
+  id: ErlangFunction,
+  about: Pick<Fact<T>, 'name' | 'fresh'>,
+): Reader<Args, T> {
+  const fact = <R>(args: Args, parse: (answer: Answer<T>) => R): Fact<R> => {
+    const item = [id, argumentsOf(args).list];
+    let script: Script | undefined;
+    return {
+      ...about,
+      // A fact that is never asked loads no program.
+      get script() {
+        script ??= together.script([item]);
+        return script;
+      },
+      joint: { probe: together, item },
+      parse: (reply) => parse(answerIn<T>(reply)),
+    };
+  };
+  const certain = (answer: Answer<T>) => {
+    if (answer.state === 'silent') throw new Error(`the broker runs, but does not answer: ${answer.why}`);
+    if (answer.state === 'failed') throw new Error(`the broker answers with an error: ${answer.why}`);
+    return answer.value ?? undefined;
+  };
+  return Object.assign((...args: Args) => fact(args, ({ value }) => value ?? undefined), {
+    certain: (...args: Args) => fact(args, certain),
+    answer: (...args: Args) => fact(args, (answer) => answer),
+    script: (...args: Args) => together.script([[id, argumentsOf(args).list]]),
+  });
+}
+
+const together: JointProbe = {
+  name: 'questions to the broker',
+  script(items) {
+    const definitions = definitionsOf(['envelope:answer', ...items.map(([id = '']) => id)]);
+    const calls = items.map(
+      ([id = '', list]) => `${variableOf('envelope:answer')}(${variableOf(id)}, ${list})`,
+    );
+    return sh`${evaluate(sh`${`${definitions}${calls.join(' ++\n')}.`}`)}
+printf '%s\n' "$answer"`;
+  },
+  split(reply, items) {
+    const answers = reply.stdout.match(/TSPLAY:[^:]*:END/g) ?? [];
+    // A broker that is stopped or silent is so for all of them.
+    if (answers.length === 0) return items.map(() => reply);
+    return answers.length === items.length ? answers.map((stdout) => ({ ...reply, stdout })) : undefined;
+  },
+};
+
+/** Many gates, steps and tasks parse the same reply. */
+const unpacked = new WeakMap<Reply, Answer<unknown>>();
+
+/** The answer in the output of a script that has one {@link Reader.script}. */
+export function answerIn<T>(reply: Reply): Answer<T> {
+  if (!unpacked.has(reply)) unpacked.set(reply, unpack(reply.stdout));
+  return unpacked.get(reply) as Answer<T>;
+}
+
+function unpack(stdout: string): Answer<unknown> {
+  // A long string may be printed quoted and on several lines. The base64 alphabet separates it from the rest.
+  const [, failed, packed] = /TSPLAY:(!?)([A-Za-z0-9+/=",\s]+):END/.exec(stdout) ?? [];
+  if (packed === undefined) {
+    const [, said] = stdout.split(SILENT);
+    if (said === undefined) return { state: 'stopped' };
+    return { state: 'silent', why: /^\s*(Error.*)/m.exec(said)?.[1] ?? 'rabbitmqctl eval gave no result' };
+  }
+  const bytes = Buffer.from(packed.replaceAll(/[",\s]/g, ''), 'base64');
+  if (failed) return { state: 'failed', why: bytes.toString('utf8') };
+  return { state: 'answered', value: JSON.parse(gunzipSync(bytes).toString('utf8')) };
+}

@@ -1,0 +1,50 @@
+import { lines, type Script, Secret, sh } from '../../../../lib/index.ts';
+import { evaluate, SILENT } from './evaluate.ts';
+import { argumentsOf, definitionsOf, type ErlangFunction, variableOf } from './program.ts';
+
+/** Thousands of queues take minutes. After a timeout, `rabbitmqctl` would begin the same work while it still runs. */
+const WRITE_SECONDS = 3600;
+
+/**
+ * Defines a change of a broker: a function of an `.erl` file that is safe to run twice. Its script exits with 1 and the reason if
+ * the function raises an error, or the broker does not answer. The arguments travel as JSON, only on stdin, and are never shown.
+ * A Secret may stand anywhere in them.
+ */
+export function brokerWriter<Args extends readonly unknown[]>(
+  id: ErlangFunction,
+  seconds = WRITE_SECONDS,
+): (...args: Args) => Script {
+  return (...args) => sh`${call('envelope:done', id, args, seconds)}
+case $answer in
+  *ts_play_done*) ;;
+  *) answer=\${answer#${SILENT} }; printf '%s\n' "\${answer:-the broker does not answer}" >&2; exit 1 ;;
+esac`;
+}
+
+/**
+ * Like {@link brokerWriter}, for a function whose result a script needs: an atom or a short text in ASCII, without quotes. The
+ * script never fails. It sets `$answer` to the result, or else to `stopped`, `silent` or `failed`, the states of an `Answer`.
+ */
+export function brokerWord<Args extends readonly unknown[]>(id: ErlangFunction): (...args: Args) => Script {
+  return (...args) => sh`${call('envelope:word', id, args)}
+case $answer in
+  '') answer=stopped ;;
+  ${SILENT}*) answer=silent ;;
+  *TSPLAY=*:END*) answer=\${answer#*TSPLAY=}; answer=\${answer%%:END*} ;;
+  *) answer=failed ;;
+esac`;
+}
+
+/** A line that does nothing, but hides these secrets in the output of its script: for those that arguments have as plain text. */
+export function hiding(secrets: readonly Secret[]): Script | false {
+  // `:` is a builtin. Its arguments appear in no process list.
+  return secrets.length > 0 && sh`: ${secrets}`;
+}
+
+function call(envelope: ErlangFunction, id: ErlangFunction, args: readonly unknown[], seconds?: number) {
+  const { list, secrets } = argumentsOf(args);
+  const start = `${definitionsOf([envelope, id])}${variableOf(envelope)}(${variableOf(id)}, `;
+  // Only the data is a secret: each line of one is hidden in all output.
+  const code = sh`${start}${args.length > 0 ? new Secret(list) : list}').'`;
+  return lines(hiding(secrets), evaluate(code, seconds));
+}
