@@ -5,6 +5,12 @@ import { argumentsOf, definitionsOf, type ErlangFunction, variableOf } from './p
 /** Thousands of queues take minutes. After a timeout, `rabbitmqctl` would begin the same work while it still runs. */
 const WRITE_SECONDS = 3600;
 
+interface Options {
+  readonly seconds?: number | undefined;
+  /** Only Secrets in the arguments are confidential. Stored plans depend on this: they record whether a change has a secret. */
+  readonly isPublic?: boolean | undefined;
+}
+
 /**
  * Defines a change of a broker: a function of an `.erl` file that is safe to run twice. Its script exits with 1 and the reason if
  * the function raises an error, or the broker does not answer. The arguments travel as JSON, only on stdin, and are never shown.
@@ -12,9 +18,9 @@ const WRITE_SECONDS = 3600;
  */
 export function brokerWriter<Args extends readonly unknown[]>(
   id: ErlangFunction,
-  seconds = WRITE_SECONDS,
+  { seconds = WRITE_SECONDS, isPublic }: Options = {},
 ): (...args: Args) => Script {
-  return (...args) => sh`${call('envelope:done', id, args, seconds)}
+  return (...args) => sh`${call('envelope:done', id, args, { seconds, isPublic })}
 case $answer in
   *ts_play_done*) ;;
   *) answer=\${answer#${SILENT} }; printf '%s\n' "\${answer:-the broker does not answer}" >&2; exit 1 ;;
@@ -41,10 +47,16 @@ export function hiding(secrets: readonly Secret[]): Script | false {
   return secrets.length > 0 && sh`: ${secrets}`;
 }
 
-function call(envelope: ErlangFunction, id: ErlangFunction, args: readonly unknown[], seconds?: number) {
+function call(
+  envelope: ErlangFunction,
+  id: ErlangFunction,
+  args: readonly unknown[],
+  { seconds, isPublic }: Options = {},
+) {
   const { list, secrets } = argumentsOf(args);
   const start = `${definitionsOf([envelope, id])}${variableOf(envelope)}(${variableOf(id)}, `;
   // Only the data is a secret: each line of one is hidden in all output.
-  const code = sh`${start}${args.length > 0 ? new Secret(list) : list}').'`;
+  const isHidden = secrets.length > 0 || (args.length > 0 && !isPublic);
+  const code = sh`${start}${isHidden ? new Secret(list) : list}').'`;
   return lines(hiding(secrets), evaluate(code, seconds));
 }
