@@ -40,6 +40,7 @@ function commandLine(source, common) {
     entryPoints: [{ in: source, out: 'cli' }],
     outExtension: { '.js': '.cjs' },
     format: 'cjs',
+    plugins: [lazyShipped],
     // Loaded from node_modules: they need files of their own next to them, or are optional.
     external: ['jiti', 'typescript', 'cpu-features', '*.node'],
     // Less to read and to checksum. Names stay, because stacks show them.
@@ -50,6 +51,21 @@ function commandLine(source, common) {
     banner: { js: "const bundledUrl = require('node:url').pathToFileURL(__filename).href;" },
   });
 }
+
+/**
+ * Turns the entries of the tables of shipped modules into getters, so that a playbook pays only for the roles that it imports.
+ * The source can't say this: an ES module has no lazy import that is synchronous, as `require` in a playbook is.
+ * @type {import('esbuild').Plugin}
+ */
+const lazyShipped = {
+  name: 'lazy-shipped',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /\/dist\/roles\/(index|deprecated\/modules)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8')
+        .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
+        .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),
+    })),
+};
 
 /** The script and the style of the page that `--report` writes. Each page contains them. */
 function reportPage(root) {

@@ -11,6 +11,9 @@ import { codeCache, withPrivateCode } from './code-cache.ts';
 import { loader } from './loader.ts';
 import { missingModule } from './missing-module.ts';
 
+/** Modules by specifier. An entry may be a getter that loads its module. */
+type Modules = Readonly<Record<string, object>>;
+
 /** A file of the user's code. */
 export interface ImportedCode {
   /** Its default export. */
@@ -35,7 +38,7 @@ export async function importCode(
   path: string,
   what: string,
   cacheDir: string,
-  modules: Readonly<Record<string, object>> = {},
+  modules: readonly Modules[] = [],
 ): Promise<ImportedCode> {
   const jiti = loaderFor(path, cacheDir, modules);
   // Outside of a run, a file has nothing to do with those that were loaded before.
@@ -47,7 +50,7 @@ export async function importCode(
   );
   last = load.catch(() => {});
   const loaded = await load.catch((thrown: unknown) => {
-    throw thrownBy(thrown, path, what, ['ts-play', ...Object.keys(modules)]);
+    throw thrownBy(thrown, path, what, ['ts-play', ...modules.flatMap(Object.keys)]);
   });
   return { exported: loaded.default, files: [...new Set([path, ...files])] };
 }
@@ -82,12 +85,14 @@ async function afresh<T>(
 }
 
 /** Loads modules for a file of the user. */
-export function loaderFor(path: string, cacheDir: string, modules: Readonly<Record<string, object>>) {
+export function loaderFor(path: string, cacheDir: string, modules: readonly Modules[]) {
+  // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
+  const virtualModules = { 'ts-play': library };
+  for (const each of modules) Object.defineProperties(virtualModules, Object.getOwnPropertyDescriptors(each));
   return createJiti(pathToFileURL(path).href, {
     fsCache: codeCache(cacheDir),
     interopDefault: false,
-    // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
-    virtualModules: { 'ts-play': library, ...modules },
+    virtualModules,
     // From their sources, so that they use this copy too.
     alias: { 'ts-play/playbooks': join(packageRoot, 'playbooks') },
   });

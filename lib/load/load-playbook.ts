@@ -24,7 +24,7 @@ export async function loadPlaybook(
   cacheDir: string,
   shipped: ShippedModules,
 ): Promise<LoadedPlaybook> {
-  const modules = { ...(await shipped.modules()), ...(await shipped.deprecatedModules?.()) };
+  const modules = [await shipped.modules(), (await shipped.deprecatedModules?.()) ?? {}];
   const { exported, files } = await importCode(path, 'playbook', cacheDir, modules);
   if (!isPlaybook(exported)) {
     throw inputError('the playbook has no plays', {

@@ -57,7 +57,7 @@ async function modulesOf(
   );
   const ofShipped = await shipped.modules();
   const names = [...new Set([...files, ...packages])].filter((name) => !/^(?:node:|ts-play$)/.test(name));
-  const jiti = loaderFor(path, defaultCacheDir(), ofShipped);
+  const jiti = loaderFor(path, defaultCacheDir(), [ofShipped]);
   // A package that has only types can't be imported.
   return Promise.all(names.map((name) => ofShipped[name] ?? jiti.import<object>(name).catch(() => ({}))));
 }
