@@ -40,7 +40,7 @@ function commandLine(source, common) {
     entryPoints: [{ in: source, out: 'cli' }],
     outExtension: { '.js': '.cjs' },
     format: 'cjs',
-    plugins: [lazyShipped],
+    plugins: [lazyShipped, withoutUnused],
     // Loaded from node_modules: they need files of their own next to them, or are optional.
     external: ['jiti', 'typescript', 'cpu-features', '*.node'],
     // Less to read and to checksum. Names stay, because stacks show them.
@@ -64,6 +64,18 @@ const lazyShipped = {
       contents: readFileSync(path, 'utf8')
         .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
         .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),
+    })),
+};
+
+/**
+ * Empties what the SSH libraries load for a server, for HTTP and for copies of folders. It takes as long as their client.
+ * @type {import('esbuild').Plugin}
+ */
+const withoutUnused = {
+  name: 'without-unused',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /\/node_modules\/(ssh2\/lib\/(server|http-agents)|make-dir\/index)\.js$/ }, () => ({
+      contents: 'module.exports = {};',
     })),
 };
 
