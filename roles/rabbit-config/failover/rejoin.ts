@@ -60,7 +60,8 @@ export function rejoinTasks(
   return [
     // Fast failover has made the folder for its other files.
     ...(isFast ? [] : [configFolder(host)]),
-    file({ path: REJOIN, content: REJOIN_SCRIPT, mode: '0644' }),
+    // A constant with Erlang's atom `undefined`: the engine would call the step many times to look for an unset variable.
+    { ...file({ path: REJOIN, content: REJOIN_SCRIPT, mode: '0644' }), given: () => [] },
     line({ ...ours, line: `RABBITMQ_${NAME}="\${RABBITMQ_${NAME}:-$${NAME}} ${options}"`, create: true }),
     rejoinLoop({ runs: true }),
   ];

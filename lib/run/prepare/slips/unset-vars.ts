@@ -49,10 +49,13 @@ export async function findUnsetVars(
   const reads = new Map<string, Read>();
   const trial = (key?: string, value?: unknown) =>
     textsWith((path, siblings) => {
+      // All items of a list share one trial, or the time would grow with the square of its length.
+      const name = `${path.replaceAll(/\.\d+\./g, '.')} `;
+      // Stacks take long.
+      if (key !== undefined && !key.startsWith(name)) return undefined;
       const trace = new Error();
       // This function, the watcher, and the code that reads.
-      // All items of a list share one trial, or the time would grow with the square of its length.
-      const own = `${path.replaceAll(/\.\d+\./g, '.')} ${stackLines(trace).split('\n', 3)}`;
+      const own = name + stackLines(trace).split('\n', 3);
       if (key === undefined && !reads.has(own)) reads.set(own, { path, siblings, trace });
       return own === key ? value : undefined;
     });
