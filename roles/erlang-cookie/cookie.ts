@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import {
+  atomicWrite,
   type Change,
   defineFact,
   defineTask,
@@ -7,18 +8,16 @@ import {
   type Reply,
   type Script,
   type Secret,
-  secret,
   sh,
   type TaskType,
 } from '../../lib/index.ts';
-import { EVAL } from '../domain/rabbitmq/erlang/ask-erlang.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
 import { type Foreign, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
 import { bootOver, defineLastWords, defineLone, defineNeverBooted } from '../domain/rabbitmq/scripts/boot.ts';
 import {
   BROKER_HOME,
   BROKER_SERVICE,
   BROKER_USER,
-  evaluate,
   setNode,
   underLock,
 } from '../domain/rabbitmq/scripts/commands.ts';
@@ -122,9 +121,16 @@ export function valueChange(
 }
 
 function apply({ cookie: wanted, foreign }: CookieWant, changes: readonly Change[]): Script {
-  const [path, owner] = [pathOf(foreign), foreign?.user ?? `${BROKER_USER}:${BROKER_USER}`];
+  const path = pathOf(foreign);
+  const [owner, group] = foreign ? [foreign.user] : [BROKER_USER, BROKER_USER];
   const replaced = changes.some(({ what }) => what === 'cookie');
-  if (!replaced) return lines(underLock, sh`chown ${owner} ${path}`, sh`chmod 0400 ${path}`, startAgain);
+  if (!replaced)
+    return lines(
+      underLock,
+      sh`chown ${group ? `${owner}:${group}` : owner} ${path}`,
+      sh`chmod 0400 ${path}`,
+      startAgain,
+    );
   return lines(
     underLock,
     bootOver,
@@ -135,42 +141,26 @@ function apply({ cookie: wanted, foreign }: CookieWant, changes: readonly Change
     ${tellNode(wanted)} ;;
   *) ${foreign ? tellNode(wanted) : sh`:`} ;;
 esac`,
-    writeCookie(wanted, sh`chown ${owner} "$t"`, path),
+    atomicWrite(path, wanted, { owner, group, mode: '0400' }),
     startAgain,
   );
 }
 
-/** Writes the cookie file atomically. @param setOwner sets the owner of the temporary file `$t` */
-export function writeCookie(wanted: Secret, setOwner: Script, path = COOKIE_FILE): Script {
-  return sh`umask 077
-t=$(mktemp ${`${path}.XXXXXX`})
-trap 'rm -f "$t"' EXIT
-printf '%s' ${wanted} >"$t"
-${setOwner}
-chmod 0400 "$t"
-sync "$t"
-mv -f "$t" ${path}`;
-}
+const setCookie = brokerWord<[cookie: Secret]>('cookie:set');
 
 /**
  * Makes the running node use the new cookie. If that is impossible, stops it: it can't run with another cookie than its tools. A
  * node that has other members and serves clients is never stopped, because the other members would be stopped at the same time.
  */
 function tellNode(wanted: Secret): Script {
-  const expression = setCookie(wanted);
-  return sh`answer=$( ${evaluate(expression)} || :)
-    # With TLS between the nodes, only rabbitmqctl can connect.
+  return sh`${setCookie(wanted)}
     case $answer in
-      *ts_play_*) ;;
-      *) answer=$(printf '%s\n' ${expression} | ${EVAL} 2>/dev/null) || : ;;
-    esac
-    case $answer in
-      *ts_play_accepted*) ;;
-      *) if [ "\${answer#*ts_play_waits}" != "$answer" ] || ! ( ${accepts(wanted)} ); then
+      accepted) ;;
+      *) if [ "$answer" = waits ] || ! ( ${accepts(wanted)} ); then
         ${setNode}
         ${defineLone}
         case $answer$(systemctl show -p ActiveState --value ${BROKER_SERVICE}) in
-          *ts_play_waits* | *activating) ;;
+          waits* | *activating) ;;
           *) if [ ! -d "$d" ] || ! lone; then
             rm -f ${START_PENDING}
             echo "$node runs, but accepts neither the Erlang cookie in its file nor the new one. It was not stopped, because it may have other members." ${WAYS_OUT} >&2
@@ -195,17 +185,6 @@ ${setNode}
 chown -R "$broker_user" "$t"
 # runuser sets HOME to the home folder of the account.
 as_broker env HOME="$t" "$broker_tools"/rabbitmqctl -q eval 'node().' >/dev/null 2>&1 9>&-`;
-}
-
-/**
- * A running node accepts a new cookie without a restart and uses it for new connections. A node that is still waiting for
- * its cluster needs a restart: it tried to connect with the old cookie, and does not try again.
- */
-function setCookie(wanted: Secret): Secret {
-  const codes = [...Buffer.from(wanted.reveal(), 'latin1')];
-  return secret(
-    `Alone = fun() -> [node()] =:= try rabbit_nodes:list_members() catch _:_ -> rabbit_mnesia:cluster_nodes(all) end end, case rabbit:is_running() orelse (catch Alone()) of true -> true = erlang:set_cookie(node(), list_to_atom([${codes.join(',')}])), ts_play_accepted; _ -> ts_play_waits end.`,
-  );
 }
 
 /** Starts the broker if it was stopped for the new cookie. A member may wait for the others to start, so it is not waited for. */

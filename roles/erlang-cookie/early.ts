@@ -1,6 +1,6 @@
-import { defineFact, defineTask, lines, sh, type TaskType } from '../../lib/index.ts';
+import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../lib/index.ts';
 import { BROKER_HOME } from '../domain/rabbitmq/scripts/commands.ts';
-import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange, writeCookie } from './cookie.ts';
+import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange } from './cookie.ts';
 
 /** Whether the broker is not installed yet. Its package starts it immediately. */
 export const brokerMissing = defineFact<boolean>({
@@ -26,7 +26,8 @@ export const earlyCookieType: TaskType<CookieWant, string | undefined> = {
   claims: ({ cookie }) => ({ [`file ${COOKIE_FILE}`]: cookie.fingerprint() }),
   fact: () => hash,
   diff: valueChange,
-  apply: ({ cookie }) => lines(sh`mkdir -p ${BROKER_HOME}`, writeCookie(cookie, sh`:`)),
+  apply: ({ cookie }) =>
+    lines(sh`mkdir -p ${BROKER_HOME}`, atomicWrite(COOKIE_FILE, cookie, { mode: '0400' })),
 };
 
 export const earlyCookie = defineTask(earlyCookieType);

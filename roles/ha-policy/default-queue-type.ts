@@ -2,7 +2,7 @@ import { defineFact, defineTask, type Fact, type TaskType } from '../../lib/inde
 import { erlangData, erlangProbe, parseAnswer } from '../domain/rabbitmq/erlang/ask-erlang.ts';
 import { HELD, type Held, keptFor } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { defaultTypeClaim, queueType } from '../domain/rabbitmq/facts/entities.ts';
-import { ctl } from '../domain/rabbitmq/scripts/commands.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface DefaultQueueTypeWant {
   readonly vhost: string;
@@ -39,7 +39,7 @@ export const defaultQueueTypeType: TaskType<DefaultQueueTypeWant, DefaultTypeSta
     if (state.held.total > 0) return [];
     return [{ what: 'default queue type', from: current ?? 'not set', to: type }];
   },
-  apply: ({ vhost, type }) => ctl('update_vhost_metadata', vhost, '--default-queue-type', type),
+  apply: ({ vhost, type }) => writer.setDefaultQueueType(vhost, type),
 };
 
 export const defaultQueueType = defineTask(defaultQueueTypeType);

@@ -2,9 +2,10 @@ import { type Change, defineTask, lines, sh, type TaskType } from '../../lib/ind
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
 import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
-import { BROKER_SERVICE, ctl, underLock } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
 import { putAside } from '../domain/rabbitmq/scripts/data-folder.ts';
 import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface FormationWant {
   readonly host: string;
@@ -50,7 +51,7 @@ const member = defineTask<FormationWant, Snapshot>({
     lines(
       underLock,
       sh`systemctl --no-ask-password start ${BROKER_SERVICE} </dev/null`,
-      ctl('await_startup', '--timeout', '300'),
+      writer.awaitStartup(300),
     ),
 } satisfies TaskType<FormationWant, Snapshot>);
 

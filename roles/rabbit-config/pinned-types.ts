@@ -1,7 +1,7 @@
 import { defineFact, defineTask, type Fact, lines, type TaskType } from '../../lib/index.ts';
 import { erlangData, erlangProbe, parseAnswer } from '../domain/rabbitmq/erlang/ask-erlang.ts';
 import { HELD, type Held } from '../domain/rabbitmq/erlang/default-queue-type.ts';
-import { ctl } from '../domain/rabbitmq/scripts/commands.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface PinnedTypesWant {
   /** The type that `default_queue_type` in rabbitmq.conf gets. */
@@ -28,7 +28,7 @@ export const pinnedTypesType: TaskType<PinnedTypesWant, Depending> = {
     lines(
       ...(depending ?? [])
         .filter(({ vhost }) => changes.some(({ what }) => what === `default queue type of ${vhost}`))
-        .map(({ vhost, now }) => ctl('update_vhost_metadata', vhost, '--default-queue-type', now)),
+        .map(({ vhost, now }) => writer.setDefaultQueueType(vhost, now)),
     ),
 };
 

@@ -1,8 +1,9 @@
 import { defineTask, lines, type TaskType } from '../../lib/index.ts';
 import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { BROKER_HOME, BROKER_SERVICE, ctl, underLock } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
 import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface ApplicationWant {
   /** Check mode: a broker that doesn't answer may be one that an earlier task would have started. */
@@ -26,7 +27,7 @@ export const applicationType: TaskType<ApplicationWant, Snapshot> = {
       `${state.node} does not answer, although its unit is ${state.unit}: if it was started with a different cookie than the one in ${BROKER_HOME}/.erlang.cookie, run this on every host with this error, without waiting in between: systemctl restart --no-block ${BROKER_SERVICE}`,
     );
   },
-  apply: () => lines(underLock, startApplication(), ctl('await_startup', '--timeout', '120')),
+  apply: () => lines(underLock, startApplication(), writer.awaitStartup(120)),
 };
 
 export const application = defineTask(applicationType);

@@ -1,19 +1,18 @@
 import { defineTask, type TaskType } from '../../lib/index.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { ctl, literal } from '../domain/rabbitmq/scripts/commands.ts';
+import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export const clusterNameType: TaskType<{ readonly name: string }, Snapshot> = {
   name: 'rabbit-cluster-name',
   title: ({ name }) => `cluster name ${name}`,
   claims: ({ name }) => ({ 'rabbitmq cluster name': name }),
   fact: () => askBroker,
-  diff({ live }, { name }) {
-    if (live?.running !== true) throw new Error('the broker is not running');
-    return live.clusterName === name
-      ? []
-      : [{ what: 'cluster name', from: live.clusterName ?? undefined, to: name }];
+  diff(state, { name }) {
+    const { clusterName: now } = liveOf(state);
+    return now === name ? [] : [{ what: 'cluster name', from: now ?? undefined, to: name }];
   },
-  apply: ({ name }) => ctl('set_cluster_name', ...literal(name), name),
+  apply: ({ name }) => writer.setClusterName(name),
 };
 
 /** The cluster name that clients see. */

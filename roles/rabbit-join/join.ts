@@ -1,12 +1,14 @@
 import { lines, type Script, sh } from '../../lib/index.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
-import { BROKER_SERVICE, ctl } from '../domain/rabbitmq/scripts/commands.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { putAside } from '../domain/rabbitmq/scripts/data-folder.ts';
 import { findBroker, isUp } from '../domain/rabbitmq/scripts/process.ts';
 import { defineReach } from '../domain/rabbitmq/scripts/reach.ts';
 import { startApplication } from '../domain/rabbitmq/scripts/start-application.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export type NodeType = 'disc' | 'ram';
 
@@ -19,10 +21,10 @@ export function startMember(nodeType: NodeType): Script {
 else
   systemctl start ${BROKER_SERVICE}
 fi`,
-    ctl('await_startup', '--timeout', '120'),
+    writer.awaitStartup(120),
     // The type of a node is only known while it runs.
-    sh`type=$(${ctl('eval', 'rabbit_mnesia:node_type().')} 2>/dev/null | tail -n 1)
-case $type in
+    brokerWord<[]>('words:node_type')(),
+    sh`case $answer in
   ${nodeType}) ;;
   disc | ram)
     ${changeType(nodeType)} ;;
@@ -32,34 +34,33 @@ esac`,
 
 /** Changes a disc node to a ram node, or the reverse. */
 export function changeType(nodeType: NodeType): Script {
-  return lines(ctl('stop_app'), orStartAgain(ctl('change_cluster_node_type', nodeType)), ctl('start_app'));
+  return lines(writer.stopApp(), orStartAgain(writer.changeNodeType(nodeType)), writer.startApp());
 }
 
 /** Joins a standalone node to the cluster. This destroys its data. */
 export function join(founder: FounderView, nodeType: NodeType, state: Snapshot, forgotten: boolean): Script {
   const stale = founder.members?.includes(state.node) ?? false;
-  const type = nodeType === 'ram' ? ['--ram'] : [];
   return lines(
     reachable(founder),
-    founder.members === undefined && ctl('-n', founder.node, 'await_startup', '--timeout', '120'),
+    founder.members === undefined && writer.awaitStartup(120, founder.node),
     // A node that the cluster has forgotten can't start. Its data folder is moved aside, not deleted.
     forgotten && putAside,
     findBroker,
     sh`${isUp} || systemctl start ${BROKER_SERVICE}`,
-    ctl('stop_app'),
+    writer.stopApp(),
     // If the node lost its disk, the cluster still has a member of this name. It must forget it before the node can
     // join.
-    stale && orStartAgain(ctl('-n', founder.node, 'forget_cluster_node', state.node)),
-    !resetsItself(state) && orStartAgain(ctl('reset')),
-    orStartAgain(ctl('join_cluster', ...type, founder.node)),
-    ctl('start_app'),
+    stale && orStartAgain(writer.forget(state.node, { on: founder.node })),
+    !resetsItself(state) && orStartAgain(writer.reset()),
+    orStartAgain(writer.join(founder.node, nodeType)),
+    writer.startApp(),
   );
 }
 
 /** Starts the application again if a step fails, so that the node is not left stopped. */
 function orStartAgain(step: Script): Script {
   return sh`${step} || {
-  ${ctl('start_app')} || true
+  ${writer.startApp()} || true
   exit 1
 }`;
 }

@@ -1,18 +1,11 @@
-import {
-  type Change,
-  defineTask,
-  lines,
-  type Script,
-  type Secret,
-  sh,
-  type TaskType,
-} from '../../lib/index.ts';
-import { editMetadata, type MetadataEdit } from '../domain/rabbitmq/erlang/metadata-edits.ts';
-import { askBroker, type BrokerUser, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { type Change, defineTask, lines, type Script, type Secret, type TaskType } from '../../lib/index.ts';
+import { userEdits } from '../domain/rabbitmq/entities/user.ts';
+import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
 import { vhostsWithoutAll } from '../domain/rabbitmq/rules/permissions.ts';
-import { tool } from '../domain/rabbitmq/scripts/commands.ts';
 import { recordPassword } from '../domain/rabbitmq/scripts/password-record.ts';
+import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
+import { writer } from '../domain/rabbitmq/writer/writer.ts';
 import { passwordRefusal } from './administrator.ts';
 
 export type BrokerUserWant =
@@ -44,8 +37,9 @@ function tagsOf(user: BrokerUser | undefined): readonly string[] {
   return [...new Set([...(user?.tags ?? []), 'administrator'])];
 }
 
-function diff({ live }: Snapshot, want: BrokerUserWant): readonly Change[] {
-  if (live?.running !== true || live.users === null) throw new Error('the broker is not running');
+function diff(state: Snapshot, want: BrokerUserWant): readonly Change[] {
+  const live = liveOf(state);
+  if (live.users === null) throw new Error('the broker did not list its users');
   const user = live.users.find(({ name }) => name === want.name);
   if (want.state === 'absent')
     return user === undefined ? [] : [{ what: 'user', from: 'present', to: 'absent' }];
@@ -62,35 +56,22 @@ function diff({ live }: Snapshot, want: BrokerUserWant): readonly Change[] {
   return changes;
 }
 
-function apply(want: BrokerUserWant, changes: readonly Change[], { live }: Snapshot): Script {
-  if (want.state === 'absent') return editMetadata([{ do: 'remove', what: 'user', name: want.name }]);
-  const has = (what: string) => changes.some((change) => change.what === what);
-  const { name: user } = want;
-  const edits: MetadataEdit[] = [];
-  if (has('tags'))
-    edits.push({ do: 'tags', user, tags: tagsOf(live?.users?.find(({ name }) => name === user)) });
-  const permissions = (live ? withoutPermission(live, want) : []).map((vhost) => ({
-    user,
-    vhost,
-    configure: '.*',
-    write: '.*',
-    read: '.*',
-  }));
+function apply(want: BrokerUserWant, changes: readonly Change[], state: Snapshot): Script {
+  const { name } = want;
+  if (want.state === 'absent') return writer.edit([{ do: 'remove', what: 'user', name }]);
+  const live = liveOf(state);
+  const now = live.users?.find((each) => each.name === name);
+  const edits = [...userEdits(now, { name, password: want.password, tags: tagsOf(now) }, changes)];
+  const all = { user: name, configure: '.*', write: '.*', read: '.*' };
+  const permissions = withoutPermission(live, want).map((vhost) => ({ ...all, vhost }));
   if (permissions.length > 0) edits.push({ do: 'import', definitions: { permissions } });
-  return lines(
-    // The password goes to stdin, so that process lists don't show it. With any further argument, even -q, newer tools
-    // don't read it.
-    has('user') && sh`printf '%s\n' ${want.password} | ${tool('rabbitmqctl', 'add_user', want.name)}`,
-    has('password') &&
-      sh`printf '%s\n' ${want.password} | ${tool('rabbitmqctl', 'change_password', want.name)}`,
-    (has('user') || has('password')) && recordPassword(want.name),
-    edits.length > 0 && editMetadata(edits),
-  );
+  const setsPassword = changes.some(({ what }) => what === 'user' || what === 'password');
+  return lines(writer.edit(edits), setsPassword && recordPassword(name));
 }
 
 /** The virtual hosts on which the user gets permissions. */
 function withoutPermission(
-  live: NonNullable<Snapshot['live']>,
+  live: Live,
   { name: user, permissions }: Exclude<BrokerUserWant, { readonly state: 'absent' }>,
 ): readonly string[] {
   if (permissions === 'keep' && live.users?.some(({ name }) => name === user)) return [];

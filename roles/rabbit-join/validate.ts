@@ -37,7 +37,7 @@ function validateNames(hosts: Hosts, playHosts: readonly HostView[]): void {
 function validatePassword(hosts: Hosts): void {
   if (hosts.some(({ vars }) => /^\s|\s$|[\r\n]/.test(vars.rabbit_admin_password.reveal()))) {
     throw new Error(
-      'rabbit_admin_password begins or ends with whitespace, or has several lines: the broker would store a different password',
+      'rabbit_admin_password begins or ends with whitespace, or has several lines: remove the whitespace, such as the newline that ends a YAML block',
     );
   }
 }

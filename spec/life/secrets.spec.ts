@@ -69,29 +69,30 @@ describe('the secrets of site.ts on real hosts', function () {
   });
 
   it('are nowhere when a program on a host fails and prints all that it got', async () => {
-    // It fails only when it gets the password.
-    const failing = `cd /usr/lib/rabbitmq/bin
-real=$(readlink -f rabbitmqctl)
-mv rabbitmqctl rabbitmqctl.link
-cat >rabbitmqctl <<END
+    // Both ways to call a broker fail, but only when they get the password.
+    const failing = `cat >/usr/local/bin/erl_call <<'END'
 #!/bin/sh
-input=\\$(cat)
-case "\\$*" in
-  *add_user*)
-    echo "got: \\$* \\$input" >&2
-    printf %s "\\$input" | base64 >&2
+input=$(cat)
+data=$(printf '%s\\n' "$input" | sed -n 's/.*base64:decode("\\([^"]*\\)".*/\\1/p')
+case $(printf %s "$data" | base64 -d 2>/dev/null) in
+  *'"password":'*)
+    printf 'got: %s\\n' "$(printf %s "$data" | base64 -d)" "$data" >&2
     exit 1 ;;
 esac
-printf '%s\\n' "\\$input" | exec $real "\\$@"
+printf '%s\\n' "$input" | exec REAL "$@"
 END
-chmod 755 rabbitmqctl`;
+cd /usr/lib/rabbitmq/bin
+real=$(readlink -f rabbitmqctl)
+mv rabbitmqctl rabbitmqctl.link
+sed "s,REAL,$real," /usr/local/bin/erl_call >rabbitmqctl
+sed -i s,REAL,/usr/bin/erl_call, /usr/local/bin/erl_call
+chmod 755 rabbitmqctl /usr/local/bin/erl_call`;
+    const restore = 'rm /usr/local/bin/erl_call; cd /usr/lib/rabbitmq/bin; mv rabbitmqctl.link rabbitmqctl';
     await Promise.all(BROKERS.map((host) => on(host, failing)));
     const { code, text, found, rounds } = await searched();
-    await Promise.all(
-      BROKERS.map((host) => on(host, 'cd /usr/lib/rabbitmq/bin; mv rabbitmqctl.link rabbitmqctl')),
-    );
+    await Promise.all(BROKERS.map((host) => on(host, restore)));
     assert.equal(code, 2, text);
-    assert.match(text, /got: add_user admin \*\*\*/);
+    assert.match(text, /got: .*"name":"admin".*"password":"\*\*\*"/);
     assert.deepEqual(leaks(text, ALL), []);
     assert.deepEqual(found, []);
     assert.ok(rounds > 20, `${rounds} rounds`);

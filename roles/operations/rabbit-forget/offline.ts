@@ -1,7 +1,8 @@
 import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
 import { askEvidence, type Evidence, FORGOTTEN_FOLDER } from '../../domain/rabbitmq/facts/evidence.ts';
-import { ctl, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 
 /** Removes a node from the cluster on the disk of a stopped node, which can then start first. The others follow. */
 export const forgottenOfflineType: TaskType<NodeWant, Evidence> = {
@@ -13,7 +14,7 @@ export const forgottenOfflineType: TaskType<NodeWant, Evidence> = {
   apply: ({ node }) =>
     lines(
       underLock,
-      sh`if ! output=$(${ctl('forget_cluster_node', '--offline', node)} 2>&1); then
+      sh`if ! output=$(${writer.forget(node, { offline: true })} 2>&1); then
   case $output in
     *not_a_cluster_node* | *'not in the cluster'*) ;;
     *) printf '%s\n' "$output" >&2; exit 1 ;;

@@ -1,6 +1,7 @@
 import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
 import { askGrowth, type Growth, leadsTooLittle } from '../../domain/rabbitmq/facts/growth.ts';
-import { tool, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 
 interface Want {
   /** Such as `rabbit@hadoop004`. */
@@ -20,7 +21,7 @@ export const rebalancedType: TaskType<Want, Growth> = {
   apply: () =>
     lines(
       underLock,
-      sh`${tool('rabbitmq-queues', '-q', 'rebalance', 'all')} >/dev/null`,
+      sh`${writer.rebalance()} >/dev/null`,
       // A new leader records its role only after the election.
       sh`sleep 2`,
     ),

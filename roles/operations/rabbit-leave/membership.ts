@@ -1,8 +1,10 @@
 import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
-import { ctl, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { putAside } from '../../domain/rabbitmq/scripts/data-folder.ts';
 import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
+import { refuseSilent } from '../../domain/rabbitmq/tasks/running.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 
 /** The broker's application is stopped. Its VM may still run. */
 export const appStoppedType: TaskType<NodeWant, Snapshot> = {
@@ -10,8 +12,11 @@ export const appStoppedType: TaskType<NodeWant, Snapshot> = {
   title: ({ node }) => `application of ${node} stopped`,
   claims: () => ({ 'rabbitmq application': 'stopped' }),
   fact: () => askBroker,
-  diff: (state) => (isRunning(state) ? [{ what: 'application', from: 'running', to: 'stopped' }] : []),
-  apply: () => lines(underLock, ctl('stop_app')),
+  diff(state) {
+    refuseSilent(state);
+    return isRunning(state) ? [{ what: 'application', from: 'running', to: 'stopped' }] : [];
+  },
+  apply: () => lines(underLock, writer.stopApp()),
 };
 
 export const appStopped = defineTask(appStoppedType);
@@ -38,7 +43,7 @@ export const resetType: TaskType<NodeWant, Snapshot> = {
       // A node that comes back after it was forgotten boots without end, and a reset would wait for that.
       live === undefined || unit === 'activating'
         ? putAside
-        : sh`${ctl('reset')} 2>/dev/null || ${ctl('force_reset')} || {
+        : sh`${writer.reset()} 2>/dev/null || ${writer.forceReset()} || {
 ${putAside}
 }`,
     ),

@@ -1,6 +1,7 @@
 import { defineFact, defineTask, lines, type TaskType } from '../../../lib/index.ts';
 import { erlangProbe, parseAnswer } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
-import { ctl, underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 
 /** Facts that may prevent an upgrade. */
 export interface Flags {
@@ -53,7 +54,7 @@ export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined>
     if (flags.versions.length > 1) return [];
     return flags.disabled.map((name) => ({ what: name, from: 'disabled', to: 'enabled' }));
   },
-  apply: (_want, changes) => lines(underLock, ...changes.map(({ what }) => ctl('enable_feature_flag', what))),
+  apply: (_want, changes) => lines(underLock, ...changes.map(({ what }) => writer.enableFeatureFlag(what))),
 };
 
 export const featureFlags = defineTask(featureFlagsType);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { action, directory, type Layout, type NoVars, secret, sh, until } from '../../../lib/index.ts';
-import { ctl } from '../../domain/rabbitmq/scripts/commands.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import type { ClientSpec } from '../client/spec.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import { undoFaults, watch } from '../fault.ts';
@@ -85,8 +85,9 @@ async function healthyState(context: Context, run: Run): Promise<ClusterState | 
 }
 
 function controlVhost(user: string) {
-  return sh`if ! ${ctl('list_vhosts')} | grep -qx ${CONTROL_VHOST}; then ${ctl('add_vhost', CONTROL_VHOST)}; fi
-${ctl('set_permissions', '-p', CONTROL_VHOST, user, '.*', '.*', '.*')}`;
+  const vhosts = [{ name: CONTROL_VHOST }];
+  const permissions = [{ user, vhost: CONTROL_VHOST, configure: '.*', write: '.*', read: '.*' }];
+  return writer.edit([{ do: 'import', definitions: { vhosts, permissions } }]);
 }
 
 /** Waits until all publishers get confirms. */

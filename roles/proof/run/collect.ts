@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { action, file, type Layout, type NoVars, PlayError, sh } from '../../../lib/index.ts';
-import { ctl } from '../../domain/rabbitmq/scripts/commands.ts';
+import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import type { Figures } from '../client/figures.ts';
 import { askClock } from '../cluster-state.ts';
 import { askNotes, undoFaults } from '../fault.ts';
@@ -85,7 +85,10 @@ export async function collect(context: Context, params: RunParams): Promise<Layo
     ...(scenario.name === 'control' && first !== undefined
       ? [
           action(
-            { title: `remove the vhost ${CONTROL_VHOST}`, run: ctl('delete_vhost', CONTROL_VHOST) },
+            {
+              title: `remove the vhost ${CONTROL_VHOST}`,
+              run: writer.edit([{ do: 'remove', what: 'vhost', name: CONTROL_VHOST }]),
+            },
             { on: first.name },
           ),
         ]

@@ -12,6 +12,7 @@ import {
 import { secret } from '../../../lib/index.ts';
 import { cookie } from '../../../roles/erlang-cookie/cookie.ts';
 import { applyOnce, converge, inEveryShell, look, type Sandbox, whats } from '../../support/sandbox.ts';
+import { callsIn } from '../domain/rabbitmq/calls.ts';
 
 const NEW = 'NEWCOOKIE0123456789NEWCOOKIE';
 const OLD = 'OLDCOOKIE0123456789OLDCOOKIE';
@@ -54,7 +55,7 @@ inEveryShell('the Erlang cookie', (box) => {
   const verbs = () =>
     box()
       .calls()
-      .filter(([name, verb]) => name === 'systemctl' && verb !== 'show')
+      .filter(([name, verb]) => name === 'systemctl' && verb !== 'show' && verb !== 'is-active')
       .map(([, verb]) => verb);
   const seen = (verb: string) => readFileSync(box().path(`cookie-at-${verb}`), 'utf8').trim();
 
@@ -81,36 +82,26 @@ inEveryShell('the Erlang cookie', (box) => {
   describe('with a running node that accepts commands', () => {
     /** Simulates a node, which answers only after it has accepted a cookie. */
     const node = (
-      taking = "cp var/lib/rabbitmq/.erlang.cookie was; echo yes >took; echo '{ok, ts_play_accepted}'",
+      taking = "cp var/lib/rabbitmq/.erlang.cookie was; echo yes >took; echo 'TSPLAY=accepted:END'",
     ) => {
       box().standIn('hostname', 'echo broker1');
       box().standIn(
         'runuser',
         `shift 3; case $* in *'eval node().') cd @ROOT@; [ -e took ]; exit ;; esac; exec "$@"`,
       );
-      box().standIn(
-        'erl_call',
-        `cd @ROOT@; read -r expression; printf '%s\\n' "$expression" >>received
-case $expression in
-*erlang:set_cookie*) ${taking} ;;
-*) [ -e took ] ;;
-esac`,
-      );
+      box().standIn('erl_call', `cd @ROOT@; cat >>received; ${taking}`);
     };
-    const received = () => readFileSync(box().path('received'), 'utf8').trim().split('\n');
 
     it('is set in the node without a restart, and sent only over stdin', async () => {
       node();
       assert.deepEqual(whats((await converge(box(), task)).changes), ['cookie']);
       const calls = box().calls();
       assert.deepEqual(
-        calls.filter(([name, verb]) => name === 'systemctl' && verb !== 'show'),
+        calls.filter(([name, verb]) => name === 'systemctl' && verb !== 'show' && verb !== 'is-active'),
         [],
       );
       assert.ok(!JSON.stringify(calls).includes(NEW), 'no argument contains it');
-      const [expression = ''] = received();
-      const [, codes = ''] = /list_to_atom\(\[([\d,]+)\]\)/.exec(expression) ?? [];
-      assert.equal(String.fromCharCode(...codes.split(',').map(Number)), NEW);
+      assert.deepEqual(callsIn(readFileSync(box().path('received'), 'utf8')), [['cookie:set', NEW]]);
       assert.equal(readFileSync(box().path('was'), 'utf8').trim(), OLD);
       assert.equal(readFileSync(file(), 'utf8'), NEW);
       assert.ok(!existsSync(marker()));
@@ -134,12 +125,12 @@ esac`,
     });
 
     it('restarts a member that waits for the others', async () => {
-      node("echo '{ok, ts_play_waits}'");
+      node("echo 'TSPLAY=waits:END'");
       writeFileSync(`${box().path(FOLDER)}/cluster_nodes.config`, MEMBERS);
       await converge(box(), task);
       const calls = box()
         .calls()
-        .filter(([name, verb]) => name === 'systemctl' && verb !== 'show');
+        .filter(([name, verb]) => name === 'systemctl' && verb !== 'show' && verb !== 'is-active');
       assert.deepEqual(
         calls.map(([, ...words]) => words.join(' ')),
         ['stop rabbitmq-server', 'start --no-block rabbitmq-server'],
@@ -254,12 +245,17 @@ function machine(box: Sandbox): void {
   writeFileSync(box.path('owner'), 'rabbitmq rabbitmq');
   box.standIn('id');
   box.standIn('chown', 'echo rabbitmq rabbitmq >@ROOT@/owner');
-  box.standIn('stat', 'echo "$(@ROOT@/.sandbox/tools/stat -c %a "$3") $(cat @ROOT@/owner)"');
+  box.standIn(
+    'stat',
+    `[ "$2" = '%a %U %G' ] || exec @ROOT@/.sandbox/tools/stat "$@"
+echo "$(@ROOT@/.sandbox/tools/stat -c %a "$3") $(cat @ROOT@/owner)"`,
+  );
   box.standIn(
     'systemctl',
     `cd @ROOT@
 case $1 in
 show) cat unit; exit ;;
+is-active) grep -qx active unit; exit ;;
 esac
 [ ! -e "die-before-$1" ] || kill -9 0
 cp -f var/lib/rabbitmq/.erlang.cookie "cookie-at-$1" 2>/dev/null

@@ -7,7 +7,8 @@ import {
 } from '../../../roles/ha-policy/default-queue-type.ts';
 import { compile } from '../../../roles/ha-policy/definition.ts';
 import { operatorPolicy, policy } from '../../../roles/ha-policy/policy.ts';
-import { answer, appStopped, running } from '../domain/rabbitmq/nodes.ts';
+import { callsIn } from '../domain/rabbitmq/calls.ts';
+import { answer, appStopped, down, running } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { given } from './given.ts';
 
@@ -43,16 +44,11 @@ describe('a policy', () => {
     assert.equal(changes(elsewhere)[0]?.from, 'absent');
   });
 
-  it('is set with all values, quoted for the shell', () => {
+  it('is set with all values', () => {
     const script = policy(wanted)
       .assess(answer(running('a')), [])
       .apply().script;
-    assert.ok(
-      String(script).endsWith(
-        `rabbitmqctl -q set_policy -p / --priority 1 --apply-to queues ha-all '^(?!amq\\.).*' '{"ha-mode":"exactly","ha-params":2,"ha-sync-mode":"automatic"}' 9>&-; }`,
-      ),
-      String(script),
-    );
+    assert.deepEqual(callsIn(script), [['edits:set_policy', 'policy', wanted]]);
   });
 
   it('is removed with absent: true', () => {
@@ -60,11 +56,14 @@ describe('a policy', () => {
     assert.deepEqual(gone.assess(answer(running('a')), []).changes, []);
     const there = gone.assess(answer(running('a', { policies: [{ ...wanted, name: 'old' }] })), []);
     assert.deepEqual(there.changes, [{ what: 'policy', from: 'present', to: 'absent' }]);
-    assert.match(String(there.apply().script), /clear_policy -p \/ old 9>&-; }$/);
+    assert.deepEqual(callsIn(there.apply().script), [['edits:clear_policy', 'policy', '/', 'old']]);
   });
 
   it('needs a running broker and an existing virtual host', () => {
     assert.throws(() => policy(wanted).assess(answer(appStopped('a')), []), /the broker is not running/);
+    const silent = answer({ ...down('a'), unit: 'active' });
+    assert.throws(() => policy(wanted).assess(silent, []), /rabbit@a runs, but does not answer/);
+    assert.throws(() => changes({ policies: null }), /did not list its policies/);
     assert.throws(() => changes({ vhosts: ['v'] }), /there is no virtual host \//);
   });
 });
@@ -74,26 +73,23 @@ describe('an operator policy', () => {
   assert.ok(operator);
   const assess = (live: Partial<Live>) => operatorPolicy(operator).assess(answer(running('a', live)), []);
 
-  it('is compared with operator policies only, and set by set_operator_policy', () => {
+  it('is compared with operator policies only, and set as one', () => {
     const missing = assess({ policies: [operator] });
     assert.deepEqual(missing.changes, [
       { what: 'operator policy', from: 'absent', to: '{"max-length":1000}' },
     ]);
-    assert.match(
-      String(missing.apply().script),
-      / set_operator_policy -p \/ --priority 0 --apply-to queues ha-all /,
-    );
+    assert.deepEqual(callsIn(missing.apply().script), [['edits:set_policy', 'operator policy', operator]]);
     assert.deepEqual(assess({ operatorPolicies: [operator] }).changes, []);
   });
 
-  it('is removed by clear_operator_policy', () => {
+  it('is removed without the policy of that name', () => {
     const gone = operatorPolicy({ vhost: '/', name: 'old', absent: true });
     assert.deepEqual(
       gone.assess(answer(running('a', { policies: [{ ...operator, name: 'old' }] })), []).changes,
       [],
     );
     const there = gone.assess(answer(running('a', { operatorPolicies: [{ ...operator, name: 'old' }] })), []);
-    assert.match(String(there.apply().script), / clear_operator_policy -p \/ old 9>&-; }$/);
+    assert.deepEqual(callsIn(there.apply().script), [['edits:clear_policy', 'operator policy', '/', 'old']]);
   });
 });
 
@@ -114,8 +110,8 @@ describe('a default queue type', () => {
     assert.deepEqual(changes({ set: 'classic' }), [
       { what: 'default queue type', from: 'classic', to: 'quorum' },
     ]);
-    const script = String(task.assess(reply(), []).apply().script);
-    assert.match(script, / update_vhost_metadata \/ --default-queue-type quorum 9>&-; }$/);
+    const { script } = task.assess(reply(), []).apply();
+    assert.deepEqual(callsIn(script), [['edits:set_default_queue_type', '/', 'quorum']]);
   });
 
   it('is not changed while clients could not declare their queues again', () => {

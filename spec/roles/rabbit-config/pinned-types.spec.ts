@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { pinnedTypesType } from '../../../roles/rabbit-config/pinned-types.ts';
+import { callsIn } from '../domain/rabbitmq/calls.ts';
 
 const held = (vhost: string, total: number) => ({
   vhost,
@@ -17,8 +18,7 @@ describe('default queue types before rabbitmq.conf changes', () => {
     const changes = diff(state, want, []);
     assert.deepEqual(changes, [{ what: 'default queue type of /', from: 'not set', to: 'classic' }]);
     const script = apply(want, changes, state).toString();
-    assert.match(script, /update_vhost_metadata.*\/.*--default-queue-type.*classic/);
-    assert.doesNotMatch(script, /empty/);
+    assert.deepEqual(callsIn(script), [['edits:set_default_queue_type', '/', 'classic']]);
   });
 
   it('stay if no broker runs, or if nothing depends on them', () => {

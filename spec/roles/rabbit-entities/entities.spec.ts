@@ -23,8 +23,10 @@ import {
 import { user, userAbsent } from '../../../roles/domain/rabbitmq/entities/user.ts';
 import { vhost, vhostAbsent } from '../../../roles/domain/rabbitmq/entities/vhost.ts';
 import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts';
+import { writer } from '../../../roles/domain/rabbitmq/writer/writer.ts';
 import { featureFlags } from '../../../roles/rabbit-entities/feature-flags.ts';
 import { whats } from '../../support/sandbox.ts';
+import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
 import { user as stored } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
@@ -138,9 +140,10 @@ describe('a user', () => {
   it('gets the wanted password and keeps its tags', () => {
     const want = user({ name: 'app', password: secret('other') });
     assert.deepEqual(differs(want, { users }), [{ what: 'password' }]);
-    assert.deepEqual(editsOf(want, { users }), [
-      { do: 'import', definitions: { users: [{ name: 'app', tags: 'monitoring', password: 'other' }] } },
-    ]);
+    const definitions = { users: [{ name: 'app', tags: 'monitoring', password: 'other' }] };
+    const script = writer.edit(editsOf(want, { users }));
+    assert.deepEqual(callsIn(script), [['edits:make', [{ do: 'import', definitions }]]]);
+    assert.ok(script.secrets.some((each) => each.reveal() === 'other'));
   });
 
   it('gets tags and limits without a new password', () => {

@@ -75,20 +75,20 @@ inEveryShell('a change of membership', (box) => {
       'start_app',
       'systemctl stop rabbitmq-server',
       'systemctl start rabbitmq-server',
-      'await_startup --timeout 120',
+      'await_startup --timeout=120',
     ]);
   });
 
   it('starts the application or the unit, and then changes the node type', async () => {
     writeFileSync(box().path('type'), 'ram');
     await run(startMember('ram'));
-    assert.deepEqual(commands().slice(0, 2), ['start_app', 'await_startup --timeout 120']);
+    assert.deepEqual(commands().slice(0, 2), ['start_app', 'await_startup --timeout=120']);
     writeFileSync(box().path('unit'), 'inactive');
     await run(startMember('disc'));
     const done = commands();
     assert.equal(done[0], 'systemctl start rabbitmq-server');
     assert.ok(done.includes('change_cluster_node_type disc'));
-    writeFileSync(box().path('type'), 'Error: undef');
+    writeFileSync(box().path('type'), 'failed');
     await run(startMember('disc'));
     assert.ok(!commands().join().includes('change_cluster_node_type'));
   });
@@ -102,13 +102,11 @@ function machine(box: Sandbox): void {
   writeFileSync(box.path('type'), 'disc');
   box.standIn('hostname', 'echo c');
   box.standIn('timeout', 'exit 0');
-  box.standIn('tail', 'cat');
+  box.standIn('erl_call', 'cat >/dev/null; echo "TSPLAY=$(cat @ROOT@/type):END"');
   box.standIn('systemctl', 'case $1 in is-active) grep -q "^active$" @ROOT@/unit ;; esac');
   box.standIn(
     'runuser',
-    `case $* in *" eval "*) cat @ROOT@/type; exit ;; esac
-shift 5
-while [ "$1" = -n ]; do shift 2; done
+    `shift 5
 ! grep -qx "$1" @ROOT@/fails || { echo "$1 went wrong" >&2; exit 69; }`,
   );
 }

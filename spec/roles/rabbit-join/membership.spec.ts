@@ -24,10 +24,10 @@ const commands = (node: Snapshot, changed: Partial<MemberWant> = {}) => {
   // Commands in an `echo` are not run.
   const done = script.replaceAll(/echo "[^"]*"/g, '');
   const found = done.matchAll(
-    /rabbitmqctl -q (-n \S+ )?([a-z_]+)( --ram)?|systemctl (stop|start)|mv "\$f"|(?<=\/dev\/tcp)/g,
+    /rabbitmqctl -q ([a-z_]+)( --ram)?(?: '?--timeout=\d+'?)?(?: '?--node=([\w@]+))?|systemctl (stop|start)|mv "\$f"|(?<=\/dev\/tcp)/g,
   );
-  return [...found].map(([whole, on, verb, ram]) =>
-    verb ? `${verb}${ram ? ' ram' : ''}${on ? ` on ${on.slice(3).trim()}` : ''}` : whole || 'reach',
+  return [...found].map(([whole, verb, ram, on]) =>
+    verb ? `${verb}${ram ? ' ram' : ''}${on ? ` on ${on}` : ''}` : whole || 'reach',
   );
 };
 const member_ = { members: [a, c] };

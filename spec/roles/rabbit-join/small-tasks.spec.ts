@@ -4,6 +4,7 @@ import { plugins } from '../../../roles/domain/rabbitmq/tasks/plugins.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
 import { clusterName } from '../../../roles/rabbit-join/cluster-name.ts';
 import { hostsEntry, resolves } from '../../../roles/rabbit-join/names.ts';
+import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, appStopped, down, running } from '../domain/rabbitmq/nodes.ts';
 
 const reply = (stdout: string, code = 0) => ({ code, stdout, stderr: '' });
@@ -59,7 +60,7 @@ describe("the cluster's name", () => {
     assert.deepEqual(task.assess(answer(running('a', { clusterName: 'prod $1' })), []).changes, []);
     const other = task.assess(answer(running('a')), []);
     assert.deepEqual(other.changes, [{ what: 'cluster name', from: 'rabbit@a', to: 'prod $1' }]);
-    assert.match(String(other.apply().script), /set_cluster_name 'prod \$1' 9>&-; }$/);
+    assert.deepEqual(callsIn(other.apply().script), [['edits:set_cluster_name', 'prod $1']]);
     assert.throws(() => task.assess(answer(down('a')), []), /the broker is not running/);
   });
 });

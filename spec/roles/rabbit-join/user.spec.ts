@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
-import { erlangData } from '../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
 import { brokerUser } from '../../../roles/rabbit-join/user.ts';
 import { HOSTILE, inEveryShell, whats } from '../../support/sandbox.ts';
+import { callsIn } from '../domain/rabbitmq/calls.ts';
 import { answer, appStopped, running, user } from '../domain/rabbitmq/nodes.ts';
 
 const PASSWORD = 'pa$$w0rd `id` "x"';
@@ -52,8 +52,8 @@ describe("a broker's administrator", () => {
     assert.deepEqual(changes(tagged), []);
     const without = { ...good, users: [user('admin', PASSWORD, ['monitoring'])] };
     const { script } = admin.assess(answer(running('a', without)), []).apply();
-    const edit = { do: 'tags', user: 'admin', tags: ['monitoring', 'administrator'] };
-    assert.ok(script.reveal().includes(erlangData([edit])));
+    const edit = { do: 'tags', user: 'admin', tags: ['administrator', 'monitoring'] };
+    assert.deepEqual(callsIn(script), [['edits:make', [edit]]]);
   });
 
   it('keeps the password of an existing user unless the update is confirmed', () => {
@@ -74,6 +74,7 @@ describe("a broker's administrator", () => {
 
   it('causes an error if the broker does not run', () => {
     assert.throws(() => admin.assess(answer(appStopped('a')), []), /the broker is not running/);
+    assert.throws(() => changes({ users: null }), /did not list its users/);
   });
 
   it('can be removed, like any other user', () => {
@@ -86,37 +87,49 @@ describe("a broker's administrator", () => {
 });
 
 inEveryShell("a broker's user", (box) => {
-  beforeEach(() => {
-    // Arguments and environment, which a process list could show, go to one file, and stdin to another.
-    box().standIn('runuser', 'printf "%s\\n" "$*" >>@ROOT@/argv; env >>@ROOT@/argv; cat >>@ROOT@/stdin');
-    box().standIn('erl_call', 'cat >/dev/null; echo "{ok, ts_play_done}"');
+  const DIGEST = 'ab'.repeat(32);
+  const RECORD = 'var/lib/ts-play/rabbitmq/passwords/-admin';
+  /** Arguments and environment, which a process list could show, go to one file, and stdin to another. */
+  const broker = (answer: string) =>
+    box().standIn(
+      'erl_call',
+      `cd @ROOT@; printf '%s\\n' "$*" >>argv; env >>argv; code=$(cat); printf '%s\\n' "$code" >>stdin
+case $code in *Words@password_digest*) echo '${answer}' ;; *) echo '{ok, ts_play_done}' ;; esac`,
+    );
+  const apply = async (password: string, users: ReturnType<typeof user>[]) => {
     writeFileSync(box().path('stdin'), '');
+    const task = brokerUser({ name: '-admin', password: secret(password), update: true });
+    const { script } = task.assess(answer(running('a', { users, permissions: [all('-admin')] })), []).apply();
+    assert.equal((await box().run(script, { setE: true })).code, 0);
+    return callsIn(readFileSync(box().path('stdin'), 'utf8'));
+  };
+  beforeEach(() => {
+    box().rebase('/var/lib/ts-play');
+    box().standIn('hostname', 'echo a');
+    broker(`{ok, "TSPLAY=${DIGEST}:END"}`);
   });
 
-  for (const password of [
-    PASSWORD,
-    ...HOSTILE.filter((text) => !text.includes('\n')),
-    '-n',
-    'ends with\t%',
-  ]) {
+  for (const password of [PASSWORD, ...HOSTILE.filter((text) => text.length > 3), ' with blanks\t']) {
     it(`gets the password ${JSON.stringify(password)} only on stdin`, async () => {
-      const task = brokerUser({ name: 'admin', password: secret(password), update: true });
-      for (const state of [{ users: [] }, { ...good, users: [user('admin', 'old')] }]) {
-        writeFileSync(box().path('stdin'), '');
-        const { script } = task.assess(answer(running('a', state)), []).apply();
-        assert.equal((await box().run(script, { setE: true })).code, 0);
-        assert.equal(readFileSync(box().path('stdin'), 'utf8'), `${password}\n`);
-      }
-      const argv = readFileSync(box().path('argv'), 'utf8');
-      assert.match(argv, /-u rabbitmq -- \/usr\/lib\/rabbitmq\/bin\/rabbitmqctl add_user admin$/m);
-      assert.match(argv, /rabbitmqctl change_password admin$/m);
-      if (password.length > 3) assert.ok(!argv.includes(password));
+      const users = [{ name: '-admin', tags: 'administrator', password }];
+      assert.deepEqual(await apply(password, [user('-admin', 'old')]), [
+        ['edits:make', [{ do: 'import', definitions: { users } }]],
+        ['words:password_digest', '-admin'],
+      ]);
+      assert.ok(!readFileSync(box().path('argv'), 'utf8').includes(password));
     });
   }
 
-  it('is managed with a UTF-8 locale', async () => {
-    const { script } = admin.assess(answer(running('a')), []).apply();
-    await box().run(script, { setE: true });
-    assert.match(readFileSync(box().path('argv'), 'utf8'), /^LC_ALL=C\.UTF-8$/m);
+  it('has a private record of the password that was set', async () => {
+    await apply(PASSWORD, []);
+    assert.equal(readFileSync(box().path(RECORD), 'utf8'), `${DIGEST}\n`);
+    assert.equal(statSync(box().path(RECORD)).mode & 0o777, 0o600);
+  });
+
+  it('has no record if the password is unchanged, or the broker reports no hash', async () => {
+    await apply(PASSWORD, [user('-admin', PASSWORD, ['monitoring'])]);
+    broker('{ok, "TS-PLAY FAILED: badmatch"}');
+    await apply(PASSWORD, []);
+    assert.ok(!existsSync(box().path(RECORD)));
   });
 });

@@ -1,6 +1,6 @@
 import type { Change } from '../../../../lib/index.ts';
-import type { MetadataEdit } from '../erlang/metadata-edits.ts';
 import type { Entities } from '../facts/entities.ts';
+import type { MetadataEdit } from '../writer/edits.ts';
 import { type Entity, lookupsOf } from './entity.ts';
 
 /** Several entities as one: they are compared one by one, and those that differ are changed together. */
@@ -14,7 +14,6 @@ export function combined(title: string, entities: readonly Entity[]): Entity {
     title,
     claims: Object.fromEntries(entities.flatMap(({ claims }) => Object.entries(claims))),
     lookups: lookupsOf(entities),
-    secrets: entities.flatMap(({ secrets }) => secrets ?? []),
     refusal: (state) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []).join('\n') || undefined,
     kept: (state) => entities.flatMap(({ kept }) => kept?.(state) ?? []),
     differences: (state) => differing(state).flatMap(({ entity, changes }) => changes.map(of(entity))),

@@ -6,13 +6,13 @@ import {
   type Fact,
   type Pending,
   type Reply,
-  type Secret,
   type TaskType,
 } from '../../../../lib/index.ts';
 import { erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
 import { entitiesExpression } from '../erlang/entities-expression.ts';
-import { editMetadata, type MetadataEdit } from '../erlang/metadata-edits.ts';
 import type { Entities, EntityQuery } from '../facts/entities.ts';
+import type { MetadataEdit } from '../writer/edits.ts';
+import { writer } from '../writer/writer.ts';
 
 /** One entity that should exist in the cluster, or should not. Pure functions: they get the state and return edits. */
 export interface Entity {
@@ -25,8 +25,6 @@ export interface Entity {
   readonly vhost?: string;
   /** The virtual host whose default queue type must not be chosen for it: it sets one, or it is a durable classic queue. */
   readonly fixesTypeOf?: string | undefined;
-  /** Sent only to the stdin of a host. */
-  readonly secrets?: readonly Secret[];
   /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */
   differences(state: Entities, pending?: readonly Pending[]): readonly Change[];
   /** The edits for exactly these changes. */
@@ -56,7 +54,7 @@ export const entityType: TaskType<EntityWant, Entities> = {
     if (refused !== undefined) throw new Error(refused);
     return entity.differences(state, pending);
   },
-  apply: ({ entity }, changes, state) => editMetadata(entity.edits(state, changes), entity.secrets),
+  apply: ({ entity }, changes, state) => writer.edit(entity.edits(state, changes)),
 };
 
 /** The task for one entity. */

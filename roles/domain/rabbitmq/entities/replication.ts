@@ -1,5 +1,5 @@
-import { defineFact, defineHandoff } from '../../../../lib/index.ts';
-import { erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
+import { defineHandoff } from '../../../../lib/index.ts';
+import { brokerReader } from '../erlang/reader.ts';
 
 /** What the role ha-policy manages. */
 export interface Replication {
@@ -26,14 +26,6 @@ interface Occupied {
 }
 
 /** Undefined when the broker does not answer. */
-export const askOccupied = defineFact<Occupied | undefined>({
+export const askOccupied = brokerReader<[], Occupied>('replication:occupied', {
   name: 'virtual hosts with queues',
-  ...erlangProbe(`
-true = rabbit:is_running(),
-Queues = rabbit_amqqueue:list(),
-Vhosts = fun(L) -> lists:usort(lists:map(fun amqqueue:get_vhost/1, L)) end,
-Mirrors = rabbit_misc:version() < "4",
-J = #{used => Vhosts(Queues), unreplicated => Vhosts([Q || Q <- lists:filter(fun amqqueue:is_durable/1, Queues), not Mirrors orelse rabbit_policy:get(<<"ha-mode">>, Q) =:= undefined,
-  amqqueue:get_type(Q) =:= rabbit_classic_queue, amqqueue:get_exclusive_owner(Q) =:= none])},`),
-  parse: (reply) => parseAnswer<Occupied>(reply),
-});
+})();

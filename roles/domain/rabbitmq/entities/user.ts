@@ -1,7 +1,8 @@
 import type { Change, Secret } from '../../../../lib/index.ts';
-import type { MetadataEdit } from '../erlang/metadata-edits.ts';
 import type { Entities, LimitedUser } from '../facts/entities.ts';
+import type { BrokerUser } from '../facts/snapshot.ts';
 import { hasPassword } from '../rules/password.ts';
+import type { MetadataEdit } from '../writer/edits.ts';
 import { claimOf } from './claim.ts';
 import { sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
@@ -25,9 +26,8 @@ export function user(wanted: WantedUser): Entity {
   return {
     title: `user ${wanted.name}`,
     claims: { [claimOf('user', wanted.name)]: JSON.stringify({ tags, limits }) },
-    secrets: wanted.password ? [wanted.password] : [],
     differences: (state) => differences(now(state), wanted),
-    edits: (state, changes) => edits(now(state), wanted, changes),
+    edits: (state, changes) => userEdits(now(state), wanted, changes),
   };
 }
 
@@ -68,8 +68,9 @@ function hasLogin(now: LimitedUser, { password, hash }: WantedUser): boolean {
   return hash === undefined || (hash.value === now.hash && hash.algorithm === now.algorithm);
 }
 
-function edits(
-  now: LimitedUser | undefined,
+/** The edits for these changes of a user. */
+export function userEdits(
+  now: BrokerUser | undefined,
   wanted: WantedUser,
   changes: readonly Change[],
 ): readonly MetadataEdit[] {
@@ -88,7 +89,7 @@ function edits(
 }
 
 function login({ password, hash }: WantedUser): Readonly<Record<string, unknown>> {
-  if (password) return { password: password.reveal() };
+  if (password) return { password };
   if (hash) return { password_hash: hash.value, hashing_algorithm: hash.algorithm };
   return { password_hash: '', hashing_algorithm: 'rabbit_password_hashing_sha256' };
 }

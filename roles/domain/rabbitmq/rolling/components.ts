@@ -11,8 +11,9 @@ import {
 import { type Broker, brokerOf } from '../../haproxy/facts/servers.ts';
 import { isRunning, parseSnapshot, type Snapshot, snapshotScript } from '../facts/snapshot.ts';
 import { restartUnit, startUnit, stopUnit } from '../scripts/boot.ts';
-import { BROKER_SERVICE, ctl, underLock } from '../scripts/commands.ts';
-import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
+import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
+import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
+import { writer } from '../writer/writer.ts';
 import { type Component, OUT_FOLDER, putBack, takeOut } from './out-of-service.ts';
 import { seenUp, serverBehind } from './server.ts';
 
@@ -58,7 +59,7 @@ export const maintenance: Component = {
   id: 'maintenance',
   title: "the broker's clients (maintenance mode)",
   probe: sh`case $( ${maintenanceMode} ) in on) echo out ;; off) echo in ;; *) echo none ;; esac`,
-  remove: enterMaintenance,
+  remove: writer.drain(),
   // A restart also ends maintenance mode, and a stopped broker has none.
   restore: leaveMaintenance,
 };
@@ -77,7 +78,7 @@ export function whileDown(title: string, between: Script | false): Task {
     between ? stopUnit : restartUnit,
     between,
     between && startUnit,
-    ctl('await_startup', '--timeout', '300'),
+    writer.awaitStartup(300),
     sh`rm -f ${BROKER_MARK}`,
   );
   return action({ title, run }, { timeLimit: 1800 });
@@ -110,7 +111,7 @@ const brokerBackType: TaskType<Record<never, never>, Stopped> = {
   systemctl reset-failed ${BROKER_SERVICE} 2>/dev/null || :
   ${startUnit}
 }`,
-      ctl('await_startup', '--timeout', '300'),
+      writer.awaitStartup(300),
       sh`rm -f ${BROKER_MARK}`,
     ),
 };

@@ -1,5 +1,6 @@
 import { lines, type Script, sh } from '../../../../lib/index.ts';
-import { BROKER_HOME, BROKER_SERVICE, ctl, setNode } from './commands.ts';
+import { writer } from '../writer/writer.ts';
+import { BROKER_HOME, BROKER_SERVICE, setNode } from './commands.ts';
 import { defineDiskMembers, defineFindLog, setFolders } from './data-folder.ts';
 import { refuseForeign } from './process.ts';
 
@@ -104,7 +105,7 @@ fi )`;
 /** A broker that somebody started without systemd: its service can't stop it, and can't start next to it. */
 const stopByHand = sh`${refuseForeign}
 if ! systemctl is-active -q ${BROKER_SERVICE}; then
-  ${ctl('shutdown')} >/dev/null 2>&1 || :
+  ${writer.shutdown()} >/dev/null 2>&1 || :
 fi`;
 
 /** Starts the broker. If that fails, shows the reason from its log, because systemd knows only the exit code. */

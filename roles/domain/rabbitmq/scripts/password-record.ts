@@ -1,6 +1,5 @@
-import { type Script, sh } from '../../../../lib/index.ts';
-import { erlangData } from '../erlang/ask-erlang.ts';
-import { evaluate } from './commands.ts';
+import { atomicWrite, type Script, sh } from '../../../../lib/index.ts';
+import { brokerWord } from '../erlang/writer.ts';
 
 /** One file for each broker user whose password ts-play has set: a hash of the salted hash that the broker stores. */
 const RECORDS = '/var/lib/ts-play/rabbitmq/passwords';
@@ -10,16 +9,16 @@ export const listPasswords: Script = sh`for f in ${RECORDS}/*; do
   if [ -r "$f" ] && IFS= read -r hash <"$f"; then echo "password-set=$hash"; fi
 done`;
 
+const readDigest = brokerWord<[user: string]>('words:password_digest');
+
 /**
  * Records that ts-play has set the password of a user, so that a later run may change it again without a question. If the broker
- * doesn't answer `erl_call`, there is no record, and the next change needs a confirmation.
+ * doesn't answer, there is no record, and the next change needs a confirmation.
  */
 export function recordPassword(user: string): Script {
-  const hash = `
-{ok, U} = rabbit_auth_backend_internal:lookup_user(${erlangData(user)}),
-lists:flatten([io_lib:format("~2.16.0b", [B]) || <<B>> <= crypto:hash(sha256, element(3, U))]).`;
-  return sh`recorded=$( ${evaluate(hash)} | grep -o '[0-9a-f]\{64\}' || :)
-if [ -n "$recorded" ]; then
-  ( umask 077; mkdir -p ${RECORDS}; printf '%s\n' "$recorded" >${`${RECORDS}/${encodeURIComponent(user)}`} )
+  return sh`${readDigest(user)}
+if [ "\${#answer}" = 64 ]; then
+  ( umask 077; mkdir -p ${RECORDS} )
+  ${atomicWrite(`${RECORDS}/${encodeURIComponent(user)}`, sh`echo "$answer"`, { mode: '0600' })}
 fi`;
 }

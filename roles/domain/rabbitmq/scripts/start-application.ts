@@ -1,6 +1,7 @@
 import { lines, type Script, sh } from '../../../../lib/index.ts';
+import { writer } from '../writer/writer.ts';
 import { bootOver } from './boot.ts';
-import { BROKER_SERVICE, ctl } from './commands.ts';
+import { BROKER_SERVICE } from './commands.ts';
 import { refuseForeign } from './process.ts';
 
 /**
@@ -12,7 +13,7 @@ import { refuseForeign } from './process.ts';
 export function startApplication(start: Script = sh`systemctl start ${BROKER_SERVICE}`): Script {
   return lines(
     bootOver,
-    sh`if ! ${ctl('start_app')}; then
+    sh`if ! ${writer.startApp()}; then
   ${refuseForeign}
   echo 'the application does not start in the running VM: restarting the unit' >&2
   systemctl stop ${BROKER_SERVICE}

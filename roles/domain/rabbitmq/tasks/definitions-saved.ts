@@ -1,13 +1,16 @@
 import {
+  atomicWrite,
   defineFact,
   defineTask,
   lines,
+  type Script,
   type StepContext,
   sh,
   type Task,
   type TaskType,
 } from '../../../../lib/index.ts';
-import { evaluate, tool } from '../scripts/commands.ts';
+import { brokerWord } from '../erlang/writer.ts';
+import { writer } from '../writer/writer.ts';
 
 /** The folder on the hosts. Only root can read it: definitions contain the hashes of all passwords. */
 export const SAVED_FOLDER = '/var/lib/ts-play/rabbitmq/definitions';
@@ -36,20 +39,21 @@ export const definitionsSavedType: TaskType<SavedWant, boolean> = {
   diff: (isSaved) => (isSaved ? [] : [{ what: 'definitions', from: 'not saved', to: 'saved' }]),
   apply: ({ name }) =>
     lines(
-      sh`d=${SAVED_FOLDER} f=${`${SAVED_FOLDER}/${name}`}
-mkdir -p "$d"
-chmod 700 "$d"
-umask 077
-id=$( ${evaluate('rabbit_nodes:persistent_cluster_id().')} | sed -n 's/.*"\([A-Za-z0-9_-]*\)".*/\1/p')
-${tool('rabbitmqctl', '-q', 'export_definitions', '-')} >"$f.new"`,
-      // The tool may print warnings first. The broker ignores the additional key when it imports the file.
-      sh`sed -n '/^{/,$p' "$f.new" | sed "1s/^{/{\"cluster_id\":\"$id\",/" >"$f.tmp"
-rm -f "$f.new"
-if [ ! -s "$f.tmp" ]; then echo 'rabbitmqctl export_definitions has printed no definitions' >&2; exit 1; fi
-mv "$f.tmp" "$f"
-ls -r "$d" | grep '\.json$' | tail -n +${KEPT + 1} | while read -r old; do rm -f "$d/$old"; done`,
+      sh`mkdir -p ${SAVED_FOLDER}
+chmod 700 ${SAVED_FOLDER}`,
+      atomicWrite(`${SAVED_FOLDER}/${name}`, printDefinitions(), { mode: '0600' }),
+      sh`ls -r ${SAVED_FOLDER} | grep '\.json$' | tail -n +${KEPT + 1} | while read -r old; do rm -f ${SAVED_FOLDER}/"$old"; done`,
     ),
 };
+
+/** The tool may print warnings first. The broker ignores the additional key when it imports the file. */
+function printDefinitions(): Script {
+  return sh`${brokerWord<[]>('words:cluster_id')()}
+case $answer in stopped | silent | failed | *[!A-Za-z0-9_-]*) id= ;; *) id=$answer ;; esac
+all=$( ${writer.exportDefinitions()} )
+printf '%s\n' "$all" | sed -n '/^{/,$p' | sed "1s/^{/{\"cluster_id\":\"$id\",/" | grep '' ||
+  { echo 'rabbitmqctl export_definitions has printed no definitions' >&2; exit 1; }`;
+}
 
 const definitionsSaved = defineTask(definitionsSavedType);
 

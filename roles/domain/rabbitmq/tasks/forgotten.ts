@@ -1,7 +1,8 @@
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
 import { askHealth, type Health } from '../facts/health.ts';
-import { ctl, underLock } from '../scripts/commands.ts';
+import { underLock } from '../scripts/commands.ts';
 import { retried } from '../scripts/retry.ts';
+import { writer } from '../writer/writer.ts';
 
 export interface NodeWant {
   /** As in `rabbit@hadoop003`. */
@@ -27,7 +28,7 @@ export const forgottenType: TaskType<NodeWant, Health> = {
   diff: ({ members }, { node }) =>
     members.includes(node) ? [{ what: 'membership', from: `one of ${members.length}`, to: 'none' }] : [],
   // The cluster may still consider a node as running that has just stopped.
-  apply: ({ node }) => lines(underLock, retried(ctl('forget_cluster_node', node))),
+  apply: ({ node }) => lines(underLock, retried(writer.forget(node))),
 };
 
 /**

@@ -1,6 +1,7 @@
 import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/index.ts';
 import { underLock } from '../scripts/commands.ts';
-import { enterMaintenance, leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
+import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
+import { writer } from '../writer/writer.ts';
 
 export interface MaintenanceWant {
   /** As in `rabbit@hadoop003`. */
@@ -27,7 +28,7 @@ export const maintenanceType: TaskType<MaintenanceWant, boolean> = {
   claims: ({ node }) => ({ [`rabbitmq maintenance of ${node}`]: 'on' }),
   fact: () => inMaintenance,
   diff: (on) => (on ? [] : [{ what: 'maintenance mode', from: 'off', to: 'on' }]),
-  apply: () => lines(underLock, enterMaintenance),
+  apply: () => lines(underLock, writer.drain()),
 };
 
 export const maintenance = defineTask(maintenanceType);

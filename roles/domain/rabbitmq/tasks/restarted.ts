@@ -9,7 +9,8 @@ import {
   type TaskType,
 } from '../../../../lib/index.ts';
 import { restartUnit } from '../scripts/boot.ts';
-import { BROKER_SERVICE, ctl, underLock } from '../scripts/commands.ts';
+import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
+import { writer } from '../writer/writer.ts';
 
 /** The claim of a task that leaves a broker stopped and without a database, ready for its first start. */
 export const FIRST_START = 'rabbitmq first start';
@@ -81,7 +82,7 @@ export const restartedType: TaskType<RestartedWant, Times> = {
       // The files may belong to the unit.
       sh`systemctl daemon-reload`,
       restartUnit,
-      ctl('await_startup', '--timeout', '300'),
+      writer.awaitStartup(300),
     ),
 };
 

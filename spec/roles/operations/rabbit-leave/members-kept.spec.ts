@@ -60,7 +60,7 @@ describe('the replacement for a leaving queue member', () => {
     assert.deepEqual(membersKeptType.diff(state, want, []), [{ what: 'q', to: 'a member on rabbit@d' }]);
     assert.match(
       String(membersKeptType.apply(want, [], state)),
-      /rabbitmq-queues -q add_member -p \/ q rabbit@d/,
+      /rabbitmq-queues -q add_member '?--vhost=\/'? q rabbit@d/,
     );
     const after = { ...state, queues: [queue({ members: four })] };
     assert.deepEqual(membersKeptType.diff(after, want, []), []);

@@ -40,6 +40,8 @@ describe('the tasks that remove a node', () => {
     assert.deepEqual(whats(appStoppedType.diff(running('c'), want, [])), ['application']);
     for (const state of [appStopped('c'), down('c')])
       assert.deepEqual(appStoppedType.diff(state, want, []), []);
+    const silent = { ...down('c'), unit: 'active' };
+    assert.throws(() => appStoppedType.diff(silent, want, []), /rabbit@c runs, but does not answer/);
     assert.deepEqual(whats(forgottenType.diff(health(), want, [])), ['membership']);
     assert.deepEqual(forgottenType.diff(health({ members: [a, b] }), want, []), []);
     assert.throws(() => forgottenType.fact(want).parse(reply('')), /did not report the members/);

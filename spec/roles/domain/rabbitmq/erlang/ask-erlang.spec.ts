@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
-import { secret } from '../../../../../lib/index.ts';
 import {
   askErlang,
   erlangData,
   erlangProbe,
   parseAnswer,
 } from '../../../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
-import { editMetadata } from '../../../../../roles/domain/rabbitmq/erlang/metadata-edits.ts';
+import { writer } from '../../../../../roles/domain/rabbitmq/writer/writer.ts';
 import { HOSTILE, inEveryShell } from '../../../../support/sandbox.ts';
 import { packed } from '../packed.ts';
 
@@ -79,11 +78,11 @@ inEveryShell('the query of a broker', (box) => {
     it(`sends ${JSON.stringify(password)} only to stdin`, async () => {
       calls('echo "{ok, ts_play_done}"', 'exit 9');
       const edit = { do: 'import', definitions: { users: [{ name: 'u', password }] } } as const;
-      const script = editMetadata([edit], [secret(password)]);
+      const script = writer.edit([edit]);
       assert.equal((await box().run(script, { setE: true })).code, 0);
       const sent = readFileSync(box().path('stdin'), 'utf8');
       const [, data = ''] = /base64:decode\("([^"]+)"\)/.exec(sent) ?? [];
-      assert.deepEqual(JSON.parse(Buffer.from(data, 'base64').toString('utf8')), [edit]);
+      assert.deepEqual(JSON.parse(Buffer.from(data, 'base64').toString('utf8')), [[edit]]);
       const argv = readFileSync(box().path('argv'), 'utf8');
       assert.ok(!argv.includes(password) && !argv.includes(data));
       assert.ok(!String(script).includes(password) && !String(script).includes(data));
@@ -93,13 +92,13 @@ inEveryShell('the query of a broker', (box) => {
 
   it('fails with the broker’s error', async () => {
     calls(`echo '{ok, "TS-PLAY FAILED: {no_such_vhost,x}"}'`, 'exit 9');
-    const { code, stderr } = await box().run(editMetadata([]), { setE: true });
+    const { code, stderr } = await box().run(writer.edit([]), { setE: true });
     assert.equal(code, 1);
     assert.match(stderr, /no_such_vhost/);
   });
 
   it('fails when the broker does not answer', async () => {
     calls('exit 1', 'exit 69');
-    assert.notEqual((await box().run(editMetadata([]), { setE: true })).code, 0);
+    assert.notEqual((await box().run(writer.edit([]), { setE: true })).code, 0);
   });
 });

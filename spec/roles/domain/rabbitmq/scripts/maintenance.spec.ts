@@ -9,6 +9,7 @@ inEveryShell("a broker's maintenance mode", (box) => {
   /** What erl_call and the slower tool print; undefined if they fail. */
   function broker(erlCall: string | undefined, ctl?: string, unit = 'active') {
     const print = (text: string | undefined) => (text === undefined ? 'exit 1' : `echo '${text}'`);
+    box().standIn('hostname', 'echo a');
     box().standIn('erl_call', print(erlCall));
     box().standIn('runuser', `case "$*" in *revive*) echo revived ;; *) ${print(ctl)} ;; esac`);
     box().standIn('systemctl', unit === 'active' ? 'exit 0' : 'exit 3');
@@ -22,9 +23,9 @@ inEveryShell("a broker's maintenance mode", (box) => {
 
   it('is on, off or none', async () => {
     for (const [answer, wanted] of [
-      ['{ok, true}', 'on'],
-      ['{ok, false}', 'off'],
-      ['{ok, none}', 'none'],
+      ['{ok, "TSPLAY=true:END"}', 'on'],
+      ['{ok, "TSPLAY=false:END"}', 'off'],
+      ['{ok, "TSPLAY=none:END"}', 'none'],
     ] as const) {
       broker(answer);
       assert.equal(await mode(), wanted, answer);
@@ -32,20 +33,20 @@ inEveryShell("a broker's maintenance mode", (box) => {
   });
 
   it('is read with the slower tool when erl_call fails and the unit is active', async () => {
-    broker(undefined, 'true');
+    broker(undefined, 'TSPLAY=true:END');
     assert.equal(await mode(), 'on');
-    broker(undefined, 'false');
+    broker(undefined, 'TSPLAY=false:END');
     assert.equal(await mode(), 'off');
     broker(undefined, undefined);
     assert.equal(await mode(), 'none');
-    broker(undefined, 'true', 'inactive');
+    broker(undefined, 'TSPLAY=true:END', 'inactive');
     assert.equal(await mode(), 'none');
   });
 
   it('is ended only when it is on', async () => {
-    broker('{ok, true}');
+    broker('{ok, "TSPLAY=true:END"}');
     assert.equal((await box().run(leaveMaintenance, { setE: true })).stdout, 'revived');
-    broker('{ok, false}');
+    broker('{ok, "TSPLAY=false:END"}');
     assert.equal((await box().run(leaveMaintenance, { setE: true })).stdout, '');
   });
 });

@@ -12,7 +12,7 @@ inEveryShell('the definitions that are saved before a change', (box) => {
   const folder = () => box().path(SAVED_FOLDER);
   const broker = (answer: string) => {
     for (const tool of ['hostname', 'systemctl']) box().standIn(tool);
-    box().standIn('erl_call', `echo '{ok, <<"rabbitmq-cluster-id-x_1">>}'`);
+    box().standIn('erl_call', `echo '{ok, "TSPLAY=rabbitmq-cluster-id-x_1:END"}'`);
     box().standIn('runuser', `printf '%s\\n' 'a warning' '${answer}'`);
   };
   const save = async () => {

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { plugins } from '../../../../../roles/domain/rabbitmq/tasks/plugins.ts';
 import { inEveryShell, type Sandbox } from '../../../../support/sandbox.ts';
+import { callsIn } from '../calls.ts';
 import { answer, down, running } from '../nodes.ts';
 
 const names = ['rabbitmq_management', 'rabbitmq_shovel'];
@@ -12,6 +13,7 @@ function machine(box: Sandbox): void {
   box.rebase('/usr/sbin/rabbitmq-plugins', '/etc/rabbitmq');
   mkdirSync(box.path('usr/sbin'), { recursive: true });
   mkdirSync(box.path('etc/rabbitmq'), { recursive: true });
+  box.standIn('systemctl', 'exit 3');
   box.standIn('hostname', 'echo mq1');
   box.standIn('runuser', '[ "$1 $2 $3" = "-u rabbitmq --" ] || exit 1; shift 3; exec "$@"');
   box.standIn('erl_call', 'cat >@ROOT@/expression; cat @ROOT@/answer');
@@ -31,36 +33,29 @@ inEveryShell('plugins', (box) => {
     box()
       .calls()
       .filter(([name]) => name === 'erl_call' || name === 'rabbitmq-plugins');
+  const sent = () => callsIn(readFileSync(box().path('expression'), 'utf8'));
   const slow = ['rabbitmq-plugins', '-q', 'enable', ...names];
 
   beforeEach(() => machine(box()));
 
   it('are enabled by the running broker itself, without another program', async () => {
-    writeFileSync(box().path('answer'), '{ok, enabled}');
+    writeFileSync(box().path('answer'), '{ok, ts_play_done}');
     assert.equal((await enable(running('mq1'))).code, 0);
-    const [call = [], ...others] = started();
-    assert.deepEqual(others, []);
-    assert.deepEqual(call.toSpliced(2, 1), ['erl_call', '-sname', '-timeout', '10', '-e']);
-    assert.match(call[2] ?? '', box().canReplaceTools ? /^rabbit@mq1$/ : /^rabbit@/);
-    const expression = readFileSync(box().path('expression'), 'utf8');
-    assert.match(expression, /W = \['rabbitmq_management', 'rabbitmq_shovel'\],/);
-    assert.match(expression, /^enabled\.$/m);
+    assert.deepEqual(
+      started().map(([name]) => name),
+      ['erl_call'],
+    );
+    assert.deepEqual(sent(), [['plugins:enable', names]]);
   });
 
   it('are not enabled again when they already run', async () => {
-    writeFileSync(box().path('answer'), '{ok, enabled}');
+    writeFileSync(box().path('answer'), '{ok, ts_play_done}');
     await enable(running('mq1', { applications: ['rabbit', 'rabbitmq_management'] }));
-    assert.match(readFileSync(box().path('expression'), 'utf8'), /W = \['rabbitmq_shovel'\],/);
+    assert.deepEqual(sent(), [['plugins:enable', ['rabbitmq_shovel']]]);
   });
 
   it('are enabled by the distribution’s tool when the broker gives any other answer', async () => {
-    for (const reply of [
-      '',
-      '{error, {badmatch, []}}',
-      '{ok, disabled}',
-      '{ok, enabled}\nand more',
-      'undef',
-    ]) {
+    for (const reply of ['', '{error, {badmatch, []}}', '{ok, "TS-PLAY FAILED: undef"}']) {
       writeFileSync(box().path('answer'), reply);
       assert.equal((await enable(running('mq1'))).code, 0, reply);
       assert.deepEqual(

@@ -7,6 +7,7 @@ import {
   removeMembers,
 } from '../../../../../roles/domain/rabbitmq/tasks/queue-members.ts';
 import { inEveryShell } from '../../../../support/sandbox.ts';
+import { callsIn } from '../calls.ts';
 import { queue } from '../views.ts';
 
 inEveryShell('a member of a queue', (box) => {
@@ -27,7 +28,10 @@ inEveryShell('a member of a queue', (box) => {
     runuser('');
     for (const type of ['quorum', 'stream'])
       assert.equal((await box().run(addMember({ type, vhost: 'v', name: 'q 1' }, 'rabbit@d'))).code, 0);
-    assert.deepEqual(words(), ['-q add_member -p v q 1 rabbit@d', '-q add_replica -p v q 1 rabbit@d']);
+    assert.deepEqual(words(), [
+      '-q add_member --vhost=v q 1 rabbit@d',
+      '-q add_replica --vhost=v q 1 rabbit@d',
+    ]);
   });
 
   it('is added to quorum queues in groups by node and virtual host, and to streams one by one', () => {
@@ -42,8 +46,8 @@ inEveryShell('a member of a queue', (box) => {
       { queue: queue({ type: 'stream', name: 'log' }), node: 'rabbit@d' },
     ]).map(String);
     assert.deepEqual(
-      scripts.map((script) => /grow \S+|add_replica/.exec(script)?.[0]),
-      ['grow rabbit@d', 'grow rabbit@d', 'grow rabbit@d', 'grow rabbit@e', 'add_replica'],
+      scripts.map((script) => /rabbit@\w all|add_replica/.exec(script)?.[0]),
+      ['rabbit@d all', 'rabbit@d all', 'rabbit@d all', 'rabbit@e all', 'add_replica'],
     );
   });
 
@@ -65,7 +69,7 @@ inEveryShell('a member of a queue', (box) => {
       const script = lines(...addMembers(planned));
       assert.equal((await box().run(script, { setE: true })).code, 0);
       assert.deepEqual(words(), [
-        '-q grow rabbit@d all --vhost-pattern ^v$ --queue-pattern ^(a\\.b|c)$ --errors-only',
+        '-q grow --vhost-pattern=^v$ --queue-pattern=^(a\\.b|c)$ --errors-only rabbit@d all',
       ]);
       runuser('printf "vhost\\tname\\tsize\\tresult\\n/\\tq\\t4\\terror: {error,non_stable_members}\\n"');
       const { code, stderr } = await box().run(script, { setE: true });
@@ -83,11 +87,7 @@ inEveryShell('a member of a queue', (box) => {
     assert.equal((await box().run(removeMembers(queues, 'rabbit@d'), { setE: true })).code, 0);
     const sent = readFileSync(box().path('stdin'), 'utf8');
     assert.ok(!sent.includes('os:cmd'));
-    const [, data = ''] = /base64:decode\("([^"]+)"\)/.exec(sent) ?? [];
-    assert.deepEqual(
-      JSON.parse(Buffer.from(data, 'base64').toString('utf8')),
-      queues.map((queue) => ({ ...queue, node: 'rabbit@d' })),
-    );
+    assert.deepEqual(callsIn(sent), [['queue_members:remove', queues, 'rabbit@d']]);
   });
 
   if (box.canReplaceTools)

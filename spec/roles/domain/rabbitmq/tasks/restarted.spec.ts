@@ -52,7 +52,7 @@ inEveryShell('the restart for a changed configuration', (box) => {
     assert.deepEqual(commands, [
       'systemctl daemon-reload',
       'systemctl restart rabbitmq-server',
-      'rabbitmqctl -q await_startup --timeout 300',
+      'rabbitmqctl -q await_startup --timeout=300',
     ]);
   });
 });
