@@ -101,7 +101,15 @@ export {
   type RoleUse,
   type ValidateContext,
 } from './model/role.ts';
-export { type Layout, type Report, type Step, type StepBody, type StepContext, step } from './model/step.ts';
+export {
+  type Layout,
+  nameOfStep,
+  type Report,
+  type Step,
+  type StepBody,
+  type StepContext,
+  step,
+} from './model/step.ts';
 export {
   type Apply,
   type Assessment,

@@ -15,7 +15,12 @@ export function taskLines(plays: readonly ListedPlay[]): readonly string[] {
     `play ${name} (${pattern})`,
     ...roles.flatMap((role) => [
       role.name === 'tasks' ? '  tasks' : `  role ${role.name}`,
-      ...role.tasks.map((title) => `    ${title ?? '(more tasks, which depend on facts of the hosts)'}`),
+      ...(role.steps ?? [{ tasks: role.tasks }]).flatMap(({ name: step, tasks }) => {
+        const titles = tasks.map(
+          (title) => `    ${title ?? '(more tasks, which depend on facts of the hosts)'}`,
+        );
+        return step === undefined ? titles : [`    step: ${step}`, ...titles.map((title) => `  ${title}`)];
+      }),
     ]),
   ]);
 }

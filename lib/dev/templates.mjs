@@ -106,7 +106,7 @@ function role(name) {
   const fn = camel(name);
   const prefix = `${name.replaceAll('-', '_')}_`;
   return {
-    [`roles/${name}/index.ts`]: `import { defineRole, file } from '../../lib/index.ts';
+    [`roles/${name}/index.ts`]: `import { defineRole, file, step } from '../../lib/index.ts';
 
 export const ${fn} = defineRole({
   name: '${name}',
@@ -122,8 +122,9 @@ export const ${fn} = defineRole({
     },
   },
   steps: [
-    async () =>
-      ({ vars }) => [file({ path: vars.${prefix}path, content: \`\${vars.${prefix}text}\\n\` })],
+    step('write the file', () => ({ vars }) => [
+      file({ path: vars.${prefix}path, content: \`\${vars.${prefix}text}\\n\` }),
+    ]),
   ],
 });
 `,

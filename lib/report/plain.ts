@@ -52,6 +52,8 @@ class PlainLines {
   readonly #paint: Paint;
   /** The play of the last title. */
   #titled: string | undefined;
+  /** The heading of the last task that was printed; empty if its step has no name. */
+  #heading = '';
   readonly #alike = new AlikeErrors();
   /** The errors of unreachable hosts that were printed. */
   readonly #printed = new Set<string>();
@@ -73,7 +75,9 @@ class PlainLines {
       case 'connected':
         return verbosity < 2 ? [] : [`connected: ${event.host} (${duration(event.durationMs)})`];
       case 'applying':
-        return verbosity < 2 ? [] : [`applying: ${this.#playOf(event)}${describeRef(event)}`];
+        return verbosity < 2
+          ? []
+          : [...this.#stepHeading(event), `applying: ${this.#playOf(event)}${describeRef(event)}`];
       case 'script':
         return verbosity < 3 ? [] : describeScript(event).map((line) => paint('dim', line));
       case 'output':
@@ -120,6 +124,7 @@ class PlainLines {
 
   #playTitle(play: string, hosts: number): string {
     this.#titled = play;
+    this.#heading = '';
     const others = this.#tracker.running.filter((name) => name !== play).map(oneLine);
     const beside = others.length > 0 ? `, side by side with ${others.join(', ')}` : '';
     return `PLAY ${oneLine(play)} (${plural(hosts, 'host')})${beside}`;
@@ -145,10 +150,18 @@ class PlainLines {
     const end = describeEnd(event);
     const time = status === 'changed' && durationMs >= 1000 ? ` (${duration(durationMs)})` : '';
     return [
+      ...this.#stepHeading(event),
       `${word} ${this.#playOf(event)}${describeRef(event)}${end && ` — ${end}`}${time}`,
       ...(error ? this.#details(event.host, error) : []),
       ...(showsDiff && diff ? [showDiff(diff, paint)] : []),
     ];
+  }
+
+  /** Names a step above the first of its tasks that is printed, so a step without changes has no line. */
+  #stepHeading({ play, role, step }: TaskRef): string[] {
+    const before = this.#heading;
+    this.#heading = step === undefined ? '' : `STEP ${this.#playOf({ play })}${role}: ${oneLine(step)}`;
+    return this.#heading === '' || this.#heading === before ? [] : [this.#paint('bold', this.#heading)];
   }
 
   /** Each play that needs the host reports it, but the error is the same. */

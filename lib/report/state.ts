@@ -6,6 +6,8 @@ export type RecapEvent = Extract<RunEvent, { type: 'recap' }>;
 /** One role on one host. Times are milliseconds of the reporter's clock. */
 export interface RoleState {
   readonly role: string;
+  /** The name of the step that has begun last. */
+  step?: string | undefined;
   /** How many tasks the role's steps have returned so far. */
   planned: number;
   readonly since: number;

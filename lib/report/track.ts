@@ -125,11 +125,11 @@ export class Tracker {
   }
 
   /** A role of several steps emits one event per step; all of them belong to one role. */
-  #planTasks({ role, tasks, ...event }: EventOf<'role'>, now: number): void {
+  #planTasks({ role, step, tasks, ...event }: EventOf<'role'>, now: number): void {
     const host = this.#host(event, now);
     const open = host.roles.find((each) => each.role === role && each.ended === undefined);
-    if (open) open.planned += tasks.length;
-    else host.roles.push(newRole(role, tasks.length, now));
+    if (open) Object.assign(open, { step, planned: open.planned + tasks.length });
+    else host.roles.push({ ...newRole(role, tasks.length, now), step });
   }
 
   #endTask(event: EventOf<'task'>, now: number): void {

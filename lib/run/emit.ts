@@ -1,6 +1,6 @@
 import type { EventError, Listener, RunEvent } from '../model/results/events.ts';
 import { exitCodeOf } from '../model/results/exit-code.ts';
-import { errorsIn, filePlace, MOST_ERRORS, type PlayError, sourceLine } from '../util/errors.ts';
+import { describePlace, errorsIn, MOST_ERRORS, type PlayError, sourceLine } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { jsonWithoutSecrets } from '../util/secrets/redact.ts';
 
@@ -19,10 +19,7 @@ export function redacting(listener: Listener, redactor: Redactor): Emit {
 
 /** Converts an error to its form in events. */
 export function eventError(error: PlayError): EventError {
-  const { role, task } = error.where;
-  const where = [role && `role ${role}`, task && `task "${task}"`, filePlace(error.where)]
-    .filter(Boolean)
-    .join(', ');
+  const where = describePlace({ ...error.where, host: undefined });
   const source = sourceLine(error);
   return {
     kind: error.kind,

@@ -11,6 +11,7 @@ const MOST_HOSTS = 5;
 export interface Place {
   readonly host?: string | undefined;
   readonly role?: string | undefined;
+  readonly step?: string | undefined;
   readonly task?: string | undefined;
   readonly file?: string | undefined;
   readonly line?: number | undefined;
@@ -127,6 +128,18 @@ export function filePlace({ file, line, column }: Place): string {
   return [file, line, line === undefined ? undefined : column].filter((part) => part !== undefined).join(':');
 }
 
+/** The known parts of a place, in words. */
+export function describePlace(place: Place): string {
+  const { host, role, step, task } = place;
+  const parts = [
+    host && `host ${host}`,
+    role && `role ${role}`,
+    step && `step "${step}"`,
+    task && `task "${task}"`,
+  ];
+  return [...parts, filePlace(place)].filter(Boolean).join(', ');
+}
+
 /**
  * The line of the file that an error is about, with a caret; undefined if there is none. The places of later errors may be
  * files of a host, so that only playbooks and roles are shown.
@@ -147,16 +160,9 @@ export function formatError(error: PlayError): string {
 }
 
 function formatOne(error: PlayError): string {
-  const { host, role, task } = error.where;
-  const file = filePlace(error.where);
-  const where = [
-    host && `host ${host}`,
-    role && `role ${role}`,
-    task && `task "${task}"`,
-    file && `${file}`,
-  ].filter(Boolean);
+  const where = describePlace(error.where);
   const lines = [error.what];
-  if (where.length > 0) lines.push(`  at: ${where.join(', ')}`);
+  if (where) lines.push(`  at: ${where}`);
   const source = sourceLine(error);
   if (source !== undefined) lines.push(source.replaceAll(/^/gm, '       '));
   if (error.why) lines.push(`  why: ${indent(error.why)}`);

@@ -50,6 +50,8 @@ export interface TaskRef {
   readonly id: string;
   readonly play: string;
   readonly role: string;
+  /** The name of its step, if that has one. */
+  readonly step?: string | undefined;
   readonly host: string;
   readonly task: string;
 }
@@ -116,6 +118,7 @@ export type RunEvent =
       readonly type: 'role';
       readonly play: string;
       readonly role: string;
+      readonly step?: string | undefined;
       readonly host: string;
       readonly tasks: readonly string[];
     }

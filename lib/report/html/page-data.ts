@@ -24,6 +24,7 @@ export interface PageError {
 
 /** What is known about a result in addition to its status. All texts are without control characters. */
 export interface Detail {
+  readonly step?: string | undefined;
   /** One change each, such as `mode 0644 → 0600`. */
   readonly changes?: readonly string[] | undefined;
   readonly reason?: string | undefined;

@@ -88,7 +88,7 @@ export class Results {
   }
 
   #add(
-    { host, play, role, task }: Place,
+    { host, play, role, step, task }: Place,
     status: PageStatus,
     now: number,
     duration: number,
@@ -101,7 +101,7 @@ export class Results {
       status,
       Math.max(0, now - duration),
       duration,
-      this.#details.add(detail),
+      this.#details.add(step === undefined ? detail : { step: oneLine(step), ...detail }),
     ];
     return this.#rows.push(row) - 1;
   }

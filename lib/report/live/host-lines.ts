@@ -118,10 +118,16 @@ function runningRole(host: HostState, role: RoleState, { now, paint, expected }:
     const { ref, since } = oldest;
     const usual = now - since < LONG_MS ? undefined : expected?.(ref);
     const time = `${elapsed(now - since)}${usual === undefined ? '' : ` of about ${duration(usual)}`}`;
-    return `${role.role}: ${paint('bold', oneLine(ref.task))} ${paint('dim', time)}`;
+    return `${withStep(role.role, ref.step)}: ${paint('bold', oneLine(ref.task))} ${paint('dim', time)}`;
   }
   const done = role.planned > 0 ? `${role.tasks.length} of ${plural(role.planned, 'task')} ` : '';
-  return `${role.role}: ${paint('dim', `${done}${elapsed(now - role.since)}`)}`;
+  // After the tasks of a step, the next one may be reading facts already.
+  const step = role.tasks.length < role.planned ? role.step : undefined;
+  return `${withStep(role.role, step)}: ${paint('dim', `${done}${elapsed(now - role.since)}`)}`;
+}
+
+function withStep(role: string, step: string | undefined): string {
+  return step === undefined ? role : `${role} | ${oneLine(step)}`;
 }
 
 function tailLines(host: HostState, { tail }: Detail, { paint }: DrawContext): string[] {
@@ -144,7 +150,7 @@ function failureLines(host: HostState, { why }: Detail, paint: Paint): string[] 
 export function failureOf(host: HostState): { readonly place: string; readonly error: EventError } {
   const task = hostTasks(host).find(({ status }) => status === 'failed');
   if (task) {
-    return { place: `${task.role} | ${oneLine(task.task)}`, error: taskError(task) };
+    return { place: `${withStep(task.role, task.step)} | ${oneLine(task.task)}`, error: taskError(task) };
   }
   const error = host.error ?? { kind: 'failed', what: 'failed' };
   return { place: host.unreachable ? 'unreachable' : 'failed', error };

@@ -54,6 +54,10 @@ interface LaidOutStage {
   readonly whyOmitted: WhyOmitted;
 }
 
+function placeOf({ role, name }: Stage): { readonly role: string; readonly step?: string } {
+  return name === undefined ? { role } : { role, step: name };
+}
+
 /** Runs one play, or one batch of it: step by step, on all hosts in parallel. */
 export class PlayRun {
   readonly #play: PlannedPlay;
@@ -87,7 +91,7 @@ export class PlayRun {
     this.#shells = new Shells(play, running);
     this.#made = new MadeChanges(this.#shells, running);
     this.#hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
-    this.#facts = new PlayFacts(this.#mode('facts', this.#shells, (name) => this.#hosts.has(name)));
+    this.#facts = new PlayFacts(this.#mode({ role: 'facts' }, this.#shells, (name) => this.#hosts.has(name)));
   }
 
   /** @returns the hosts that failed or lost their connection */
@@ -139,7 +143,7 @@ export class PlayRun {
 
   /** The functions that gates use to read hosts. A host that can't be read is only missing from the result. */
   gateFunctions(): Pick<StepContext<CheckedVars>, 'query'> & HandoffContext {
-    const { query, handOff, received } = this.#mode('gates', this.#shells, () => false);
+    const { query, handOff, received } = this.#mode({ role: 'gates' }, this.#shells, () => false);
     return { query, handOff, received };
   }
 
@@ -235,9 +239,9 @@ export class PlayRun {
         context: this.#context(stage, shells),
       };
       for (const [host, error] of await taskSlips(call, call.context.warn))
-        this.#hosts.drop(host, error.at({ role: stage.role }));
+        this.#hosts.drop(host, error.at(placeOf(stage)));
     } catch (thrown) {
-      const error = asPlayError(thrown, 'failed', { role: stage.role });
+      const error = asPlayError(thrown, 'failed', placeOf(stage));
       if (error.kind === 'aborted' || options.signal?.aborted) throw error;
       this.#hosts.dropAll(error);
     }
@@ -258,8 +262,9 @@ export class PlayRun {
       if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
     const isInProcess = isInProcessPlay(this.#play.play) && tasks.every(isInProcessTask);
     const shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
-    const progress = taskEvents(tasks, of, this.#running, () => this.#shells.canBecome(host));
-    emit({ type: 'role', ...of, tasks: tasks.map(({ title }) => title) });
+    const shown = { ...of, ...placeOf(stage) };
+    const progress = taskEvents(tasks, shown, this.#running, () => this.#shells.canBecome(host));
+    emit({ type: 'role', ...shown, tasks: tasks.map(({ title }) => title) });
     const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
     if (finished.length > 0) await this.#made.compare(of, finished);
     const basis: BasisOf = (assessment, task) => {
@@ -309,7 +314,7 @@ export class PlayRun {
   }
 
   #context(stage: Stage, shells: Shells): StepContext<CheckedVars> {
-    const mode = this.#mode(stage.role, shells, (name) => this.#hosts.has(name));
+    const mode = this.#mode(placeOf(stage), shells, (name) => this.#hosts.has(name));
     return stepContext(this.#view(stage), mode);
   }
 
@@ -329,15 +334,15 @@ export class PlayRun {
     };
   }
 
-  #mode(role: string, shells: Shells, isInPlay: (host: string) => boolean): StepMode {
+  #mode(place: ReturnType<typeof placeOf>, shells: Shells, isInPlay: (host: string) => boolean): StepMode {
     const { emit, handoffs } = this.#running;
     return realMode({
       isInPlay,
       handoffs,
       shell: (name) => shells.of(name),
-      drop: (name, error) => this.#hosts.drop(name, error.at({ role })),
+      drop: (name, error) => this.#hosts.drop(name, error.at(place)),
       warn: (text) => emit({ type: 'warning', text }),
-      report: (report) => emit({ type: 'report', play: this.#play.name, role, ...report }),
+      report: (report) => emit({ type: 'report', play: this.#play.name, role: place.role, ...report }),
     });
   }
 

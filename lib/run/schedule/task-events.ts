@@ -14,7 +14,7 @@ import type { Running } from './running.ts';
  */
 export function taskEvents(
   tasks: readonly Task[],
-  of: Pick<TaskRef, 'play' | 'role' | 'host'>,
+  of: Pick<TaskRef, 'play' | 'role' | 'step' | 'host'>,
   {
     emit,
     ids,

@@ -14,6 +14,7 @@ export function detailOf(item: Item, close: () => void): readonly HTMLElement[] 
   const fields: readonly (readonly [string, string | undefined])[] = [
     ['host', host],
     ['role', role],
+    ['step', detail.step],
     ['play', play],
     ['start', `after ${duration(start)}`],
     ['duration', duration(item.duration)],

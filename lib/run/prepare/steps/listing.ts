@@ -19,7 +19,12 @@ export interface ListedPlay {
    * The play's own tasks are the role `tasks`. `tasks` has titles, and `null` in place of those that depend on facts of
    * the hosts.
    */
-  readonly roles: readonly { readonly name: string; readonly tasks: readonly (string | null)[] }[];
+  readonly roles: readonly {
+    readonly name: string;
+    readonly tasks: readonly (string | null)[];
+    /** The same tasks by step. Only if a step of the role has a name. */
+    readonly steps?: readonly { readonly name?: string; readonly tasks: readonly (string | null)[] }[];
+  }[];
 }
 
 interface Listing {
@@ -39,10 +44,14 @@ export function listPlays({ plays, options, extra }: Listing, warn?: Warn): Prom
   return Promise.all(
     plays.map(async (play) => {
       const roles = [];
-      const tasks: (string | null)[] = [];
+      let steps: { readonly name?: string; readonly tasks: readonly (string | null)[] }[] = [];
       for (const stage of stagesOf(play, { options, extra, tags: new TagBook(options) })) {
-        tasks.push(...(await titlesOf(stage, play, options, warn)));
-        if (stage.last) roles.push({ name: stage.role, tasks: tasks.splice(0) });
+        const titles = await titlesOf(stage, play, options, warn);
+        steps.push({ ...(stage.name && { name: withoutSecrets(stage.name) }), tasks: titles });
+        if (!stage.last) continue;
+        const tasks = steps.flatMap((each) => each.tasks);
+        roles.push({ name: stage.role, tasks, ...(steps.some(({ name }) => name) && { steps }) });
+        steps = [];
       }
       return { name: play.name, pattern: play.play.hosts, hosts: play.hosts.map(({ name }) => name), roles };
     }),

@@ -5,7 +5,7 @@ import { renewed } from '../../../model/flow/renewal.ts';
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
-import type { Layout, StepContext } from '../../../model/step.ts';
+import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
 import type { RunOptions } from '../../options.ts';
@@ -20,6 +20,8 @@ import type { TagBook } from './tag-book.ts';
 /** One step of a role in a play, or the play's own tasks. */
 export interface Stage {
   readonly role: string;
+  /** The name of the step, if it has one. */
+  readonly name?: string | undefined;
   /** The branches of `parallel` that contain its role. */
   readonly branches?: readonly BranchPart[] | undefined;
   /** Whether it is the last step of its role. */
@@ -33,7 +35,7 @@ export interface Stage {
   vars(host: InventoryHost): CheckedVars;
   /** The checks of its role that had to wait for facts. */
   readonly validate?: ((context: StepContext<CheckedVars>) => void) | undefined;
-  /** @throws PlayError `failed` if the step doesn't return a function */
+  /** @throws PlayError `failed` if the step returns neither a function nor nothing */
   step(context: StepContext<CheckedVars>): Promise<Layout<CheckedVars>>;
   /** A host's tasks, followed by the handlers that they notify. Tasks with `once` only if `host` is `first`. */
   layOut(host: InventoryHost, layout: Layout<CheckedVars>, first: string | undefined): readonly Task[];
@@ -60,6 +62,7 @@ export function stagesOf(
     use.steps.map((step, index) =>
       stageOf({
         role: use.name,
+        name: nameOfStep(step),
         branches: use.branches,
         ...common,
         validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
