@@ -5,11 +5,13 @@ import {
   type Gate,
   type Layout,
   type NoVars,
+  nameOfStep,
   type OperationDefinition,
   type Role,
   type RoleHost,
   type Step,
   type StepContext,
+  step,
   type VarsSchema,
 } from '../../lib/index.ts';
 import { varsOf } from '../domain/vars-of.ts';
@@ -71,17 +73,19 @@ function build(
       Object.entries(schema.properties).map(([key, each]) => [key, 'default' in each ? each.default : '']),
     ),
   );
-  const steps = operation.steps(defaults).map((_, at) => async (context: StepContext<CheckedVars>) => {
-    const more = await later?.(context);
-    // Unlike parameters, variables can differ between hosts.
-    const layouts = new Map<string, Layout<NoVars> | undefined>();
-    for (const { vars } of context.hosts) {
-      const key = JSON.stringify(vars);
-      if (!layouts.has(key))
-        layouts.set(key, await operation.steps({ ...paramsOf(vars), ...more })[at]?.(context));
-    }
-    return (host: RoleHost<CheckedVars>) => layouts.get(JSON.stringify(host.vars))?.(host) ?? [];
-  });
+  const steps = operation.steps(defaults).map((original, at) =>
+    step(nameOfStep(original) ?? name, async (context: StepContext<CheckedVars>) => {
+      const more = await later?.(context);
+      // Unlike parameters, variables can differ between hosts.
+      const layouts = new Map<string, Layout<NoVars> | undefined>();
+      for (const { vars } of context.hosts) {
+        const key = JSON.stringify(vars);
+        if (!layouts.has(key))
+          layouts.set(key, await operation.steps({ ...paramsOf(vars), ...more })[at]?.(context));
+      }
+      return (host: RoleHost<CheckedVars>) => layouts.get(JSON.stringify(host.vars))?.(host) ?? [];
+    }),
+  );
   const gates = (operation.gates?.(defaults) ?? []).map(
     (gate, at): Gate => ({
       ...gate,

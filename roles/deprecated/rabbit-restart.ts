@@ -1,4 +1,4 @@
-import type { Inventory, NoVars, Step } from '../../lib/index.ts';
+import { type Inventory, type NoVars, type Step, step } from '../../lib/index.ts';
 import { putBackAll } from '../domain/rabbitmq/rolling/components.ts';
 import { proxyStates } from '../domain/rabbitmq/rolling/proxies.ts';
 import * as operation from '../operations/rabbit-restart/index.ts';
@@ -19,10 +19,10 @@ const rabbitMend = asRole('restart_', {
     name: 'rabbit-mend',
     description: 'Puts back into service what an interrupted run left out of it.',
     steps: ({ proxy_group }: { readonly proxy_group: string }): readonly Step<NoVars>[] => [
-      async (context) => {
+      step('put back into service', async (context) => {
         const seen = await proxyStates(context, proxy_group);
         return (host) => putBackAll(host, [...seen.keys()]);
-      },
+      }),
     ],
   },
 });

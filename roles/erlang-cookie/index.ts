@@ -1,4 +1,4 @@
-import { defineRole, file } from '../../lib/index.ts';
+import { defineRole, file, type Secret, step, type Task } from '../../lib/index.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
@@ -19,53 +19,42 @@ export const erlangCookie = defineRole({
   description: 'Sets the same Erlang cookie on all nodes of the cluster.',
   validate(hosts, { playHosts }) {
     for (const host of hosts) validateInstallation(host, host.vars.erlang_packages);
-    for (const {
-      vars: { erlang_cookie_seed: seed },
-    } of hosts) {
-      if (seed !== undefined && !playHosts.some(({ name }) => name === seed)) {
+    for (const seed of hosts.flatMap(({ vars }) => vars.erlang_cookie_seed ?? []))
+      if (!playHosts.some(({ name }) => name === seed))
         throw new Error(`erlang_cookie_seed is ${seed}, which is not a host of this play`);
-      }
-    }
   },
   lint: lintCookie,
   gates: [foreignExpected, canInstall, ownUnit, ...oneCluster, reachesAllMembers],
   steps: [
-    async (context) => {
-      const { hosts, query } = context;
+    step('copy the cookie', async (context) => {
       const [shared, missing, install, nodes] = await Promise.all([
         sharedCookie(context),
-        query(hosts, brokerMissing),
+        context.query(context.hosts, brokerMissing),
         installation(context, ({ vars }) => vars.erlang_packages),
-        query(hosts, askBroker),
+        context.query(context.hosts, askBroker),
       ]);
-      const foreign = (host: string) => nodes.get(host)?.foreign;
-      return (host) => [
-        // The cookie belongs to the broker's account, which the package creates.
-        ...(host.vars.erlang_install && !foreign(host.name)
-          ? [...(missing.get(host.name) ? [earlyCookie(shared)] : []), ...install(host)]
-          : []),
-        cookie({
-          ...shared,
-          keepAccess: host.vars.erlang_cookie_access === 'keep',
-          foreign: foreign(host.name),
-        }),
-        ...(host.vars.erlang_cookie_root && foreign(host.name)?.home !== '/root'
-          ? [
-              file({
-                path: '/root/.erlang.cookie',
-                content: shared.cookie,
-                owner: 'root',
-                group: 'root',
-                mode: '0400',
-              }),
-            ]
-          : []),
-      ];
-    },
+      return (host) => {
+        const { name, vars } = host;
+        const foreign = nodes.get(name)?.foreign;
+        const installs = vars.erlang_install && !foreign;
+        return [
+          ...(installs && missing.get(name) ? [earlyCookie(shared)] : []),
+          // The cookie belongs to the broker's account, which the package creates.
+          ...(installs ? install(host) : []),
+          cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign }),
+          ...(vars.erlang_cookie_root && foreign?.home !== '/root' ? [rootCookie(shared.cookie)] : []),
+        ];
+      };
+    }),
     // After the cookie is correct, because a wrong cookie can prevent the boot.
-    async (context) => {
-      const first = await ableToBoot(context);
-      return ({ name }) => first(name);
-    },
+    step('repair brokers that cannot boot', async (context) => {
+      const repair = await ableToBoot(context);
+      return ({ name }) => repair(name);
+    }),
   ],
 });
+
+/** The copy with which root can use rabbitmqctl. */
+function rootCookie(content: Secret): Task {
+  return file({ path: '/root/.erlang.cookie', content, owner: 'root', group: 'root', mode: '0400' });
+}

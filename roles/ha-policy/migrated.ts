@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { playSteps, type RoleUse, type Step } from '../../lib/index.ts';
+import { playSteps, type RoleUse, type Step, step } from '../../lib/index.ts';
 import { relaxedChecks } from '../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../domain/migration/progress/owned-policies.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
@@ -34,7 +34,7 @@ function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
 /** Tells a migration in place which policies this role sets afterwards, so that the next run of the role changes nothing. */
 export function policiesAfterMigration(): RoleUse {
   return playSteps('policies of the inventory', [
-    async (context) => {
+    step('read the policies', async (context) => {
       const hosts = context.hosts.map((host) => ({ vars: varsOf<Vars>(host, policySettings) }));
       const live = [...(await brokersOf(context)).values()].find((node) => node.live?.running)?.live;
       const [first] = keepsAll(hosts) ? [] : hosts;
@@ -42,7 +42,6 @@ export function policiesAfterMigration(): RoleUse {
         ownedPolicies,
         first && live ? ownedAfter(first.vars, context.playHosts.length, live) : [],
       );
-      return () => [];
-    },
+    }),
   ]);
 }

@@ -1,6 +1,5 @@
 import type { Gate } from '../../lib/index.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
-import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
+import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { asMigrated } from './definition.ts';
@@ -15,14 +14,8 @@ export const possiblePolicy: Gate = {
     const { next, playHosts } = context;
     const hosts = next.map((host) => ({ ...host, vars: varsOf<Vars>(host, policySettings) }));
     if (keepsAll(hosts)) return [];
-    const nodes = await brokersOf(context);
-    const actor = actingHost(
-      nodes,
-      hosts.map(({ name }) => name),
-    );
-    const own = hosts.find(({ name }) => name === actor)?.vars;
-    const live = nodes.get(actor ?? '')?.live;
-    if (own && live?.version) refuse(asMigrated(own, live), playHosts.length, live.version);
+    const { host, live } = (await clusterOf(context, hosts)) ?? {};
+    if (host && live?.version) refuse(asMigrated(host.vars, live), playHosts.length, live.version);
     return [];
   },
 };

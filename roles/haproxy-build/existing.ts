@@ -1,4 +1,4 @@
-import { defineFact, type Step, sh } from '../../lib/index.ts';
+import { defineFact, nameOfStep, type Step, sh, step } from '../../lib/index.ts';
 import { CONFIG } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 
@@ -9,12 +9,12 @@ const hasHaproxy = defineFact<boolean>({
 });
 
 /** The same step, but only for hosts that have HAProxy. */
-export function onExisting(step: Step<HaproxyVars>): Step<HaproxyVars> {
-  return async (context) => {
+export function onExisting(original: Step<HaproxyVars>): Step<HaproxyVars> {
+  return step(nameOfStep(original) ?? 'update', async (context) => {
     const installed = await context.query(context.hosts, hasHaproxy);
     const hosts = context.hosts.filter(({ name }) => installed.get(name));
-    if (hosts.length === 0) return () => [];
-    const layout = await step({ ...context, hosts });
+    if (hosts.length === 0) return;
+    const layout = await original({ ...context, hosts });
     return (host) => (installed.get(host.name) ? layout(host) : []);
-  };
+  });
 }

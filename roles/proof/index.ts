@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { action, defineOperation, sh } from '../../lib/index.ts';
+import { action, defineOperation, sh, step } from '../../lib/index.ts';
 import { undoFaults } from './fault.ts';
 import { runName } from './ledger/record.ts';
 import { runParams } from './params.ts';
@@ -15,6 +15,17 @@ export { proofParams } from './params.ts';
 export { type PlannedRun, proofRuns, withController } from './plan.ts';
 export { proofVerdict } from './verdict.ts';
 
+const STEPS = [
+  ['clean up', cleanUp],
+  ['start the clients', begin],
+  ['wait for confirms', warmUp],
+  ['inject the faults', injectFaults],
+  ['wait until the faults end', awaitFaultEnd],
+  ...settle.map((each) => ['wait for the recovery', each] as const),
+  ['stop the clients', stop],
+  ['write the record', collect],
+] as const;
+
 /** One run of a scenario. It is played on `localhost`. */
 export const proofRun = defineOperation({
   name: 'rabbit-prove',
@@ -22,10 +33,7 @@ export const proofRun = defineOperation({
     'Runs clients under load, injects a fault, and records confirmed messages, lost messages and outages.',
   params: runParams,
   validate: ({ scenario }) => void scenarioNamed(scenario),
-  steps: (params) =>
-    [cleanUp, begin, warmUp, injectFaults, awaitFaultEnd, ...settle, stop, collect].map(
-      (step) => (context: Context) => step(context, params),
-    ),
+  steps: (params) => STEPS.map(([name, body]) => step(name, (context: Context) => body(context, params))),
 });
 
 /** Tasks that clean up after a failed run. Without them, the timers on the hosts end the faults a little later. */

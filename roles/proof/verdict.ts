@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { check, defineOperation, file, sh } from '../../lib/index.ts';
+import { check, defineOperation, file, sh, step } from '../../lib/index.ts';
 import { ledgerOf } from './ledger/ledger.ts';
 import { renderPage } from './ledger/page.ts';
 import type { RunRecord } from './ledger/record.ts';
@@ -13,9 +13,9 @@ export const proofVerdict = defineOperation({
     'Writes the ledger of the proof as a report, as JSON and as a web page. Fails when a message was lost.',
   params: verdictParams,
   steps: ({ ledger: folder, runs: names }) => [
-    async (context) => {
+    step('write the ledger', async (context) => {
       const [controller] = context.hosts;
-      if (context.check || controller === undefined) return () => [];
+      if (context.check || controller === undefined) return;
       const records: RunRecord[] = [];
       for (const name of names) {
         const answers = await context.query([controller], {
@@ -39,6 +39,6 @@ export const proofVerdict = defineOperation({
           next: `see ${page}`,
         }),
       ];
-    },
+    }),
   ],
 });

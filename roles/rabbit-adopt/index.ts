@@ -1,4 +1,4 @@
-import { defineRole } from '../../lib/index.ts';
+import { defineRole, step } from '../../lib/index.ts';
 import { askEntities } from '../domain/rabbitmq/entities/entity.ts';
 import { askHealth } from '../domain/rabbitmq/facts/health.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -17,7 +17,7 @@ export const rabbitAdopt = defineRole({
   prefix: 'rabbit_adopt_',
   vars: { type: 'object', additionalProperties: false, properties: {} },
   steps: [
-    async ({ hosts, query, report }) => {
+    step('read the cluster', async ({ hosts, query, report }) => {
       // At once, so that all facts arrive in one round trip.
       const [brokers, health, installations, software, fronts] = await Promise.all([
         query(hosts, askBroker),
@@ -32,7 +32,6 @@ export const rabbitAdopt = defineRole({
       const contents = topology && state && { topology, state };
       const adopted = adopt({ hosts, brokers, health, installations, software, fronts, contents });
       report({ title: 'INVENTORY', text: render(adopted), data: adopted });
-      return () => [];
-    },
+    }),
   ],
 });

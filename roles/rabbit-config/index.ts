@@ -1,13 +1,14 @@
-import { defineRole, type RoleHost, type Step, type Task } from '../../lib/index.ts';
+import { defineRole, type RoleHost, type StepBody, step, type Task } from '../../lib/index.ts';
 import { hasFastFailover } from '../domain/failover.ts';
 import { brokerNeeds } from '../domain/protection/broker.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
 import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
-import { actingHost, chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
+import { chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
 import { emptiedFiles, isConfWritten } from './emptied.ts';
@@ -84,8 +85,8 @@ export const rabbitConfig = defineRole({
   gates: [...oneCluster, ownFiles, readByBroker, possibleConfig, reachedByProxies, oneTickTime],
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
-    formationStep(blank),
-    async (context) => {
+    step('clear empty brokers for peer discovery', formationStep(blank)),
+    step('write the configuration', async (context) => {
       const { hosts, playHosts, query } = context;
       // In parallel, so that all facts arrive in one round trip.
       const [nodes, found, tls, secrecy] = await Promise.all([
@@ -103,10 +104,7 @@ export const rabbitConfig = defineRole({
       const partitions = decide(context, nodes, files);
       const failover = failoverTasks(context, nodes, files);
       // Virtual hosts belong to the whole cluster, so one running member is enough.
-      const actor = actingHost(
-        nodes,
-        hosts.map(({ name }) => name),
-      );
+      const actor = (await clusterOf(context, hosts))?.host.name;
       return (host) => {
         const { name, vars: own } = host;
         const present = files.get(name);
@@ -130,12 +128,12 @@ export const rabbitConfig = defineRole({
             ]
           : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...rest];
       };
-    },
+    }),
     ...restartSteps<Vars>(async (host, context) => {
       const files = startFiles(host, (await context.query([host], askPartitionFiles)).get(host.name));
       return files.length > 0 ? { what: 'configuration', files } : undefined;
     }),
-    formationStep(discovered),
+    step('form the cluster by peer discovery', formationStep(discovered)),
   ],
 });
 
@@ -145,7 +143,7 @@ export const rabbitPartitions = defineRole({
   name: 'rabbit-partitions',
   description: 'Sets how brokers handle network partitions, depending on their number.',
   steps: [
-    async (context) => {
+    step('set the partition handling', async (context) => {
       const { playHosts, query } = context;
       const [nodes, files] = await Promise.all([brokersOf(context), query(playHosts, askPartitionFiles)]);
       const partitions = decide(context, nodes, files);
@@ -154,7 +152,7 @@ export const rabbitPartitions = defineRole({
         const rejoin = rejoinTasks(host, files.get(host.name), plan.pauses);
         return [...partitionFiles(plan), ...partitionsRunning(plan), ...rejoin];
       };
-    },
+    }),
   ],
 });
 
@@ -180,14 +178,14 @@ export const rabbitLastRestarts = defineRole({
   steps: lastRestarts<Vars>(),
 });
 
-function formationStep(task: (want: FormationWant) => Task): Step<Vars> {
+function formationStep(task: (want: FormationWant) => Task): StepBody<Vars> {
   return async (context) => {
     const { hosts, playHosts } = context;
-    if (!hosts.some(({ vars: own }) => own.rabbit_config_peer_discovery !== undefined)) return () => [];
+    if (!hosts.some(({ vars: own }) => own.rabbit_config_peer_discovery !== undefined)) return;
     const nodes = await brokersOf(context);
     const founding = foundingOf(playHosts);
     const founder = chooseFounder(nodes, founding)?.node;
-    if (founder === undefined) return () => [];
+    if (founder === undefined) return;
     return ({ name, vars: own }) =>
       own.rabbit_config_peer_discovery === undefined
         ? []

@@ -1,20 +1,19 @@
 import {
   defineRole,
-  type Layout,
   PlayError,
   type RoleHost,
   type Step,
   type StepContext,
+  step,
   type Task,
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { type ClusterBody, clusterOf, clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
 import { askEntities, type Entity, entityTask, removesAny } from '../domain/rabbitmq/entities/entity.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
 import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { plugins } from '../domain/rabbitmq/tasks/plugins.ts';
@@ -34,11 +33,9 @@ export const rabbitEntities = defineRole({
   lint: (uses) => [...lintUsers(uses), ...lintQueues(uses)],
   gates: [possibleEntities, ...completeCluster],
   steps: [
-    () =>
-      ({ vars: own }) =>
-        pluginTasks(own),
-    entitiesStep(wantedEntities),
-    warnOfSingleCopies,
+    step('enable and disable plugins', () => (host) => pluginTasks(host.vars)),
+    entitiesStep('set the entities', wantedEntities),
+    step('check that queues are replicated', warnOfSingleCopies),
   ],
 });
 
@@ -52,63 +49,50 @@ export const rabbitVhosts = defineRole({
   description: 'Creates the virtual hosts of rabbit_entities_vhosts, without anything in them.',
   validate,
   gates: completeCluster,
-  steps: [entitiesStep(wantedVhosts)],
+  steps: [entitiesStep('create the virtual hosts', wantedVhosts)],
 });
 
 /** @param wanted the entities in the variables of a host */
-function entitiesStep(wanted: (own: Vars, run: Circumstances) => readonly Entity[]): Step<Vars> {
-  return async (context) => {
-    const { hosts, query, check, warn } = context;
-    const managed = hosts.filter(({ vars: own }) => hasEntities(own));
-    if (managed.length === 0) return () => [];
-    const nodes = await brokersOf(context);
-    const names = managed.map(({ name }) => name);
-    // These entities belong to the whole cluster, so one running member is enough.
-    const acting = actingHost(nodes, names) ?? (check ? undefined : names[0]);
-    if (acting === undefined) {
-      warn("no member of the cluster runs: check mode can't predict changes of its entities");
-    }
-    const [host] = managed.filter(({ name }) => name === acting);
-    if (host === undefined) return () => [];
+function entitiesStep(
+  name: string,
+  wanted: (own: Vars, run: Circumstances) => readonly Entity[],
+): Step<Vars> {
+  const setEntities: ClusterBody<Vars> = async ({ host, live }, context) => {
+    const { query, check, warn } = context;
     const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
     const byJoin = takenByJoin(host);
     const isTaken = (thing: string) => claimed.has(thing) || byJoin(thing);
     const entities = wanted(host.vars, { isTaken });
-    if (entities.length === 0) return () => [];
+    if (entities.length === 0) return;
     const held = askEntities(entities);
-    const running = nodes.get(host.name)?.live?.running === true;
-    const state = running ? (await query([host], held)).get(host.name) : undefined;
+    const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
     refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
     const all = [...entities, ...administrators(host, state, check)];
-    const tasks = [
+    return [
       ...(state && removesAny(entities, state) ? definitionsFirst(context, [host.name]) : []),
       ...all.map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
     ];
-    return ({ name }) => (name === acting ? tasks : []);
   };
+  return clusterStep(name, setEntities, {
+    among: ({ hosts }) => hosts.filter(({ vars }) => hasEntities(vars)),
+    ifNoneRuns: firstHostOr(
+      "no member of the cluster runs: check mode can't predict changes of its entities",
+    ),
+  });
 }
 
 /** Names the virtual hosts in which the policy of ha-policy does not reach all durable queues. */
-async function warnOfSingleCopies(context: StepContext<Vars>): Promise<Layout<Vars>> {
+async function warnOfSingleCopies(context: StepContext<Vars>): Promise<void> {
   const { others = [] } = (await context.received(replication, () => undefined)) ?? {};
-  if (others.length === 0 || context.check || context.playHosts.length === 1) return () => [];
-  const acting = actingHost(
-    await brokersOf(context),
-    context.hosts.map(({ name }) => name),
-  );
-  const [occupied] = (
-    await context.query(
-      context.hosts.filter(({ name }) => name === acting),
-      askOccupied,
-    )
-  ).values();
+  if (others.length === 0 || context.check || context.playHosts.length === 1) return;
+  const cluster = await clusterOf(context, context.hosts);
+  const [occupied] = cluster ? (await context.query([cluster.host], askOccupied)).values() : [];
   const found = others.filter((name) => occupied?.unreplicated.includes(name));
   if (found.length > 0)
     context.warn(
       `durable queues have only one copy in the virtual hosts ${few(found)}: make them quorum queues, or before RabbitMQ 4.0 add ha-mode to the policy that applies to them; status.ts lists them`,
     );
-  return () => [];
 }
 
 function pluginTasks(own: Vars): readonly Task[] {

@@ -1,9 +1,8 @@
 import type { Gate, HostView } from '../../lib/index.ts';
-import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { askEntities, type Entity } from '../domain/rabbitmq/entities/entity.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import type { Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { actingHost } from '../domain/rabbitmq/rules/founding-node.ts';
 import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
 import { varsOf } from '../domain/vars-of.ts';
@@ -19,14 +18,9 @@ export const possibleEntities: Gate = {
     const managed = next
       .map((host) => ({ ...host, vars: varsOf<Vars>(host, entitiesSettings) }))
       .filter(({ vars }) => hasEntities(vars));
-    if (managed.length === 0) return [];
-    const nodes = await brokersOf(context);
-    const acting = actingHost(
-      nodes,
-      managed.map(({ name }) => name),
-    );
-    const host = managed.find(({ name }) => name === acting);
-    if (host === undefined) return [];
+    const cluster = await clusterOf(context, managed);
+    if (cluster === undefined) return [];
+    const { host, nodes } = cluster;
     const entities = wantedEntities(host.vars);
     const state = (await query([host], askEntities(entities))).get(host.name);
     if (state === undefined) return [];

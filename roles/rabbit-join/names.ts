@@ -1,14 +1,34 @@
-import { check, defineFact, line, sh, type Task } from '../../lib/index.ts';
+import { check, defineFact, line, type Step, sh, type Task } from '../../lib/index.ts';
+import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
+import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+
+/** Each broker must find the others by the host names in their node names. */
+export const resolveHostNames: Step<Vars> = async (context) => {
+  const writing = context.hosts.filter(({ vars }) => vars.rabbit_hosts_entries);
+  const [nodes, files] = await Promise.all([brokersOf(context), context.query(writing, askHostsFile)]);
+  return (host) =>
+    context.playHosts.flatMap(({ name, address }) => {
+      const node = nodes.get(name)?.node;
+      if (node === undefined) return [];
+      const hostname = hostOfNode(node);
+      if (!host.vars.rabbit_hosts_entries) return [resolves(hostname)];
+      return [
+        ...(isAlias(files.get(host.name) ?? [], hostname, address) ? [] : [hostsEntry(hostname, address)]),
+        ...(name === host.name ? [] : [resolves(hostname, address)]),
+      ];
+    });
+};
 
 /** The lines of /etc/hosts: an address, then its names. */
-export const askHostsFile = defineFact<readonly (readonly string[])[]>({
+const askHostsFile = defineFact<readonly (readonly string[])[]>({
   name: 'entries of /etc/hosts',
   script: sh`cat /etc/hosts`,
   parse: ({ stdout }) => stdout.split('\n').map((row) => row.replace(/#.*/, '').trim().split(/\s+/)),
 });
 
 /** Whether the first line with the name has the right address and other names. A line above it would change `hostname -f`. */
-export function isAlias(rows: readonly (readonly string[])[], hostname: string, address: string): boolean {
+function isAlias(rows: readonly (readonly string[])[], hostname: string, address: string): boolean {
   const first = rows.find((row) => row.includes(hostname, 1));
   return first?.[0] === address && first.length > 2;
 }

@@ -1,4 +1,4 @@
-import { check, defineRole, sh, type Task } from '../../lib/index.ts';
+import { check, defineRole, sh, step, type Task } from '../../lib/index.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
@@ -34,7 +34,7 @@ export const rabbitStatus = defineRole({
   prefix: 'rabbit_status_',
   vars,
   steps: [
-    async (context) => {
+    step('read the cluster', async (context) => {
       const { playHosts, query } = context;
       const own = context.hosts[0]?.vars;
       const proxies = context.group(own?.rabbit_status_proxies ?? 'proxies');
@@ -102,7 +102,7 @@ export const rabbitStatus = defineRole({
       const [first] = context.hosts;
       return ({ name }) =>
         name === first?.name ? [healthCheck(status, partitionOf(ordered(playHosts, health))?.next)] : [];
-    },
+    }),
   ],
 });
 

@@ -32,7 +32,7 @@ export async function clusterOf<H extends { readonly name: string }>(
   return host && { host, live: nodes.get(host.name)?.live, nodes };
 }
 
-export interface ClusterStepOptions<V> {
+interface ClusterStepOptions<V> {
   /** The hosts that may act. Default: all. Without any, the step reads nothing and does nothing. */
   among?(context: StepContext<V>): readonly RoleHost<V>[] | Promise<readonly RoleHost<V>[]>;
   /** Called if no member runs. It may throw, or return a host that acts all the same. Default: the step does nothing. */
@@ -42,10 +42,16 @@ export interface ClusterStepOptions<V> {
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
 type Tasks = readonly Task[] | void;
 
-/** A step for what belongs to the whole cluster. `body` returns the tasks of the acting host, or nothing. */
+/** Returns the tasks of the acting host, or nothing. */
+export type ClusterBody<V> = (
+  cluster: Cluster<RoleHost<V>>,
+  context: StepContext<V>,
+) => Tasks | Promise<Tasks>;
+
+/** A step for what belongs to the whole cluster. */
 export function clusterStep<V>(
   name: string,
-  body: (cluster: Cluster<RoleHost<V>>, context: StepContext<V>) => Tasks | Promise<Tasks>,
+  body: ClusterBody<V>,
   options: ClusterStepOptions<V> = {},
 ): Step<V> {
   return step(name, async (context) => {

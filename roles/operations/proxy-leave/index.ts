@@ -9,6 +9,7 @@ import {
   type StepContext,
   service,
   sh,
+  step,
 } from '../../../lib/index.ts';
 import { answersFact } from '../../domain/haproxy/facts/answers.ts';
 import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
@@ -25,12 +26,14 @@ export const proxyLeave = defineOperation({
   params,
   validate: ({ host }, _hosts, { playHosts }) => refuseInPlay(playHosts, host),
   steps: ({ host }) => [
-    async (context) => stopped('keepalived', host, await isReachable(context, host)),
-    async (context) => {
+    step('move the virtual addresses away', async (context) =>
+      stopped('keepalived', host, await isReachable(context, host)),
+    ),
+    step('stop HAProxy', async (context) => {
       // HAProxy may only stop once new clients use the other proxies.
       if (!context.check) await awaitVips(context, virtualAddresses(context.hosts));
       return stopped('haproxy', host, await isReachable(context, host));
-    },
+    }),
   ],
 });
 

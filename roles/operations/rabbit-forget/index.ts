@@ -1,4 +1,4 @@
-import { defineOperation, PlayError, service } from '../../../lib/index.ts';
+import { defineOperation, PlayError, service, step } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
@@ -17,7 +17,7 @@ export const rabbitForget = defineOperation({
   description: 'Removes a lost node from its cluster, also while the whole cluster is down.',
   params,
   steps: ({ node: name, offline, queues: withQueues }) => [
-    async (context) => {
+    step('forget the node', async (context) => {
       const { hosts, playHosts, query, warn } = context;
       const disks = ordered(playHosts, await query(playHosts, askEvidence));
       const brokers = [...disks.values()];
@@ -27,7 +27,7 @@ export const rabbitForget = defineOperation({
         throw withoutMajority(findNode(name, disks, []) ?? name);
       const health = ordered(hosts, await query(hosts, askHealth));
       const node = findNode(name, disks, [...health.values()]);
-      if (node === undefined) return () => [];
+      if (node === undefined) return;
       const others = [...disks].filter(
         ([host, disk]) => disk.node !== node && hosts.some((h) => h.name === host),
       );
@@ -56,7 +56,7 @@ export const rabbitForget = defineOperation({
         host.name === chosen
           ? [service({ name: BROKER_SERVICE, state: 'stopped' }), forgottenOffline({ node })]
           : [];
-    },
+    }),
   ],
 });
 

@@ -4,6 +4,7 @@ import {
   type NoVars,
   PlayError,
   type StepContext,
+  step,
   type Task,
   until,
 } from '../../../lib/index.ts';
@@ -33,7 +34,7 @@ export const rabbitGrow = defineOperation({
     }
   },
   steps: ({ node: newHost, within, rebalance }) => [
-    (context) => {
+    step('give the node its share of the queues', (context) => {
       warnAboutOthers(context, 'proxies', `add a server for ${newHost}`);
       return onOldMember(context, newHost, (node, health) => {
         // In check mode the node has not joined, and the new members don't exist, so there is nothing to wait for.
@@ -46,7 +47,7 @@ export const rabbitGrow = defineOperation({
           ...(rebalance ? [rebalanced({ node, coming })] : []),
         ];
       });
-    },
+    }),
   ],
 });
 

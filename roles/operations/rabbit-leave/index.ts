@@ -6,6 +6,7 @@ import {
   type RoleUse,
   type StepContext,
   service,
+  step,
   type Task,
 } from '../../../lib/index.ts';
 import { brokerNamed } from '../../domain/haproxy/facts/servers.ts';
@@ -40,10 +41,10 @@ export { queueTable } from './queue-table.ts';
 /** The proxies send no new clients to a broker. For a play on the proxies. */
 export function noNewClients(node: string): RoleUse {
   return playSteps('clients', [
-    (context) => {
+    step('drain the server', (context) => {
       const drained = serverDrained(brokerNamed(context, node));
       return () => [drained];
-    },
+    }),
   ]);
 }
 
@@ -69,7 +70,7 @@ export const rabbitLeave = defineOperation({
   ],
   validate: ({ node }, _hosts, { playHosts }) => refuseInPlay(playHosts, node),
   steps: ({ node, lose, proxy_group }) => [
-    async (context) => {
+    step('move queues and clients away', async (context) => {
       const state = await readLeavingNode(context, node);
       if (state === undefined) return noneAnswers(context);
       const { leavingNode, views } = state;
@@ -83,9 +84,9 @@ export const rabbitLeave = defineOperation({
         ...preparation(leavingNode, cluster, context.check ? [] : nodesToAwait(leavingNode, views)),
       ];
       return ({ name }) => (name === acting ? tasks : []);
-    },
+    }),
     // Clients may have declared queues on the node until maintenance mode closed their connections.
-    async (context) => {
+    step('remove the node', async (context) => {
       const state = await readLeavingNode(context, node);
       if (state === undefined) return noneAnswers(context);
       const { leavingNode, views } = state;
@@ -96,7 +97,7 @@ export const rabbitLeave = defineOperation({
           : removal(leavingNode, [...views.values()][0]?.members ?? []);
       const acting = await context.received(actingHost, () => undefined);
       return ({ name }) => (name === acting ? tasks : []);
-    },
+    }),
   ],
 });
 
@@ -148,9 +149,8 @@ function nodesToAwait({ node }: LeavingNode, views: ReadonlyMap<string, Health>)
   return holds ? (view?.up.filter((name) => name !== node) ?? []) : [];
 }
 
-function noneAnswers({ check }: StepContext<NoVars>) {
-  if (check) return () => [];
-  throw new Error('none of the remaining brokers answers, so none can forget the leaving node');
+function noneAnswers({ check }: StepContext<NoVars>): void {
+  if (!check) throw new Error('none of the remaining brokers answers, so none can forget the leaving node');
 }
 
 function warnOf(leavingNode: LeavingNode, cluster: readonly string[], { warn }: StepContext<NoVars>): void {

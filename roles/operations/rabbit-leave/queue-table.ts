@@ -1,4 +1,4 @@
-import { defineHandoff, type NoVars, playSteps, type RoleUse, type StepContext } from '../../../lib/index.ts';
+import { defineHandoff, playSteps, type RoleUse, type StepContext, step } from '../../../lib/index.ts';
 import { askHealth, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 
 /** The queues of a cluster by title, without exclusive ones, which are deleted with their connection. */
@@ -16,23 +16,27 @@ const queuesBefore = defineHandoff<Queues | undefined>({
  */
 export function queueTable(): { readonly before: RoleUse; readonly after: RoleUse } {
   return {
-    before: readOnlyRole('queues-before', async (context) => {
-      context.handOff(queuesBefore, await queuesOf(context));
-    }),
-    after: readOnlyRole('queues-after', async (context) => {
-      const first = await context.received(queuesBefore, () => undefined);
-      const now = await queuesOf(context);
-      if (first === undefined || now === undefined || context.check) return;
-      const rows = tableRows(first, now);
-      const moved = rows.filter(({ before, after }) => before !== after);
-      if (moved.length === 0) return;
-      const same = rows.length - moved.length;
-      context.report({
-        title: 'queues before and after',
-        text: tableText(moved, same),
-        data: { moved, same },
-      });
-    }),
+    before: playSteps('queues-before', [
+      step('note the queues', async (context) => {
+        context.handOff(queuesBefore, await queuesOf(context));
+      }),
+    ]),
+    after: playSteps('queues-after', [
+      step('compare the queues', async (context) => {
+        const first = await context.received(queuesBefore, () => undefined);
+        const now = await queuesOf(context);
+        if (first === undefined || now === undefined || context.check) return;
+        const rows = tableRows(first, now);
+        const moved = rows.filter(({ before, after }) => before !== after);
+        if (moved.length === 0) return;
+        const same = rows.length - moved.length;
+        context.report({
+          title: 'queues before and after',
+          text: tableText(moved, same),
+          data: { moved, same },
+        });
+      }),
+    ]),
   };
 }
 
@@ -89,13 +93,4 @@ async function queuesOf({ hosts, query }: StepContext<unknown>): Promise<Queues 
   const view = views.find((each) => each?.running && each.queues !== null);
   const queues = view?.queues?.filter(({ exclusive }) => !exclusive);
   return queues && new Map(queues.map((queue) => [queueTitle(queue), queue]));
-}
-
-function readOnlyRole(name: string, read: (context: StepContext<NoVars>) => Promise<void>): RoleUse {
-  return playSteps(name, [
-    async (context) => {
-      await read(context);
-      return () => [];
-    },
-  ]);
 }

@@ -1,4 +1,4 @@
-import { defineOperation } from '../../../lib/index.ts';
+import { defineOperation, step } from '../../../lib/index.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
 import { rollingSteps } from '../../domain/rabbitmq/rolling/steps.ts';
@@ -16,11 +16,10 @@ export const rabbitRestart = defineOperation({
   description: 'Restarts brokers one at a time, each without virtual IP and clients during its restart.',
   params,
   steps: ({ proxy_group }) => [
-    async (context) => {
+    step('look for an interrupted run', async (context) => {
       for (const name of await rolledHosts(context, context.hosts))
         context.warn(`${name} was already restarted by the interrupted run that this one continues`);
-      return () => [];
-    },
+    }),
     ...rollingSteps<true>({
       proxyGroup: proxy_group,
       async due(context) {
@@ -50,11 +49,11 @@ export const rabbitRolled = defineOperation({
     },
   },
   steps: ({ anew }) => [
-    async ({ playHosts, query, check }) => {
+    step('remove the records', async ({ playHosts, query, check }) => {
       const done = await rolledHosts({ query }, playHosts);
       const over = check || playHosts.every(({ name }) => done.has(name));
       return () =>
         over || anew ? [putBack(rolled, { title: 'remove the record of the rolling restart' })] : [];
-    },
+    }),
   ],
 });

@@ -6,6 +6,7 @@ import {
   type PlayHost,
   playSteps,
   type RoleUse,
+  step,
   type Task,
 } from '../../../lib/index.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
@@ -66,9 +67,9 @@ export function rollOver(
 /** Puts back into service what an interrupted run left out of it. */
 function rabbitMend(proxyGroup: string): RoleUse {
   return playSteps('rabbit-mend', [
-    async (context) => {
+    step('put back into service', async (context) => {
       const seen = await proxyStates(context, proxyGroup);
       return (host) => putBackAll(host, [...seen.keys()]);
-    },
+    }),
   ]);
 }

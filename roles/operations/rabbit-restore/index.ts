@@ -1,9 +1,8 @@
-import { defineOperation, PlayError } from '../../../lib/index.ts';
-import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
+import { defineOperation, PlayError, step } from '../../../lib/index.ts';
+import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { definedEntities, definitions } from '../../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
 import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
-import { actingHost } from '../../domain/rabbitmq/rules/founding-node.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { compare, describe, otherCluster } from './lost.ts';
 import { params } from './params.ts';
@@ -16,21 +15,21 @@ export const rabbitRestore = defineOperation({
   params,
   gates: () => completeCluster,
   steps: ({ file, changed, other_cluster }) => [
-    async (context) => {
+    step('restore the definitions', async (context) => {
       const { hosts, playHosts, query, report } = context;
-      const [nodes, saved] = await Promise.all([brokersOf(context), query(playHosts, askSaved(file))]);
-      const acting = actingHost(
-        nodes,
-        hosts.map(({ name }) => name),
-      );
-      if (acting === undefined) throw noneRuns();
+      const [cluster, saved] = await Promise.all([
+        clusterOf(context, hosts),
+        query(playHosts, askSaved(file)),
+      ]);
+      if (cluster === undefined) throw noneRuns();
+      const acting = cluster.host.name;
       const { host, path } = chooseFile(saved, file);
       const document = (await query([{ name: host }], readSaved(path))).get(host);
-      if (document === undefined) return () => [];
+      if (document === undefined) return;
       const entities = definedEntities(document);
       const held = askEntities(entities);
       const state = (await query([{ name: acting }], held)).get(acting);
-      if (state === undefined) return () => [];
+      if (state === undefined) return;
       const other = otherCluster(document, state);
       if (other !== undefined && !other_cluster) throw foreign(path, other, allFiles(saved));
       const lost = compare(entities, state);
@@ -47,7 +46,7 @@ export const rabbitRestore = defineOperation({
       const restored = [...lost.missing, ...(changed ? lost.different : [])];
       // The broker imports all of them together, in the right order.
       const entity = definitions(path, restored);
-      if (restored.length === 0) return () => [];
+      if (restored.length === 0) return;
       // Other values, such as passwords, are lost.
       const replaces = changed && lost.different.length > 0;
       const tasks = [
@@ -55,7 +54,7 @@ export const rabbitRestore = defineOperation({
         entityTask({ entity, held: () => held }),
       ];
       return ({ name }) => (name === acting ? tasks : []);
-    },
+    }),
   ],
 });
 

@@ -1,4 +1,4 @@
-import { defineHandoff, defineOperation, type Task, until } from '../../../lib/index.ts';
+import { defineHandoff, defineOperation, step, type Task, until } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { blockedBy, isForgotten, isRam, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
 import { ordered } from '../../domain/rabbitmq/rules/founding-node.ts';
@@ -21,8 +21,8 @@ export const rabbitStart = defineOperation({
   description: 'Starts all nodes of a stopped cluster at once, after a check of their disks.',
   params,
   steps: ({ within, rejoin }) => [
-    (context) => stopStaleSide(context, rejoin),
-    async ({ hosts, playHosts, query, warn, report, handOff }) => {
+    step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),
+    step('start the disc nodes', async ({ hosts, playHosts, query, warn, report, handOff }) => {
       const disks = ordered(playHosts, await query(playHosts, askEvidence));
       const stopped = [...disks.values()].filter(({ running }) => !running);
       const members = membersOf(disks);
@@ -48,22 +48,22 @@ export const rabbitStart = defineOperation({
         forgotten.includes(name) || startsLater(disks.get(name)) ? [name] : [],
       );
       return ({ name }) => (later.includes(name) ? [] : [brokerStarting({})]);
-    },
-    async ({ hosts, query, check, received }) => {
+    }),
+    step('wait for the disc nodes', async ({ hosts, query, check, received }) => {
       const disks = await query(hosts, askEvidence);
       const forgotten = await received(forgottenHosts, () => []);
       return ({ name }) =>
         check || forgotten.includes(name) || startsLater(disks.get(name)) ? [] : [waitUntilRuns(within)];
-    },
-    // The ram nodes, which get the metadata from a disc node.
-    async ({ received }) => {
+    }),
+    // They get the metadata from a disc node.
+    step('start the ram nodes', async ({ received }) => {
       const forgotten = await received(forgottenHosts, () => []);
       return ({ name }) => (forgotten.includes(name) ? [] : [brokerStarting({})]);
-    },
-    async ({ check, received }) => {
+    }),
+    step('wait for all nodes', async ({ check, received }) => {
       const forgotten = await received(forgottenHosts, () => []);
       return ({ name }) => (check || forgotten.includes(name) ? [] : [waitUntilRuns(within)]);
-    },
+    }),
   ],
 });
 

@@ -6,6 +6,7 @@ import {
   type Gate,
   type NoVars,
   type StepContext,
+  step,
 } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
@@ -24,19 +25,19 @@ export const rabbitStop = defineOperation({
   params,
   gates: () => [restartable()],
   steps: ({ record }) => [
-    async (context) => {
+    step('record the order', async (context) => {
       const order = await orderOf(context);
       // If no node runs, there is nothing to stop, and the record of the earlier stop is still right.
-      if (order === undefined) return () => [];
+      if (order === undefined) return;
       const content = `${JSON.stringify({ order: order.map(({ node }) => node) }, null, 2)}\n`;
       return () => [
         directory({ path: dirname(record), mode: '0755' }),
         file({ path: record, content, mode: '0644' }),
       ];
-    },
-    async (context) => {
+    }),
+    step('stop the brokers', async (context) => {
       const order = await orderOf(context);
-      if (order === undefined) return () => [];
+      if (order === undefined) return;
       context.report({
         title: 'stop order of the cluster',
         text: order.map(({ host, node }, i) => `${i + 1}. ${node} on ${host}`).join('\n'),
@@ -46,7 +47,7 @@ export const rabbitStop = defineOperation({
       const [first] = context.hosts;
       const tasks = [...definitionsFirst(context, await runningHosts(context)), ...order.map(stopTask)];
       return ({ name }) => (name === first?.name ? tasks : []);
-    },
+    }),
   ],
 });
 

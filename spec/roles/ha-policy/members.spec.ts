@@ -3,7 +3,7 @@ import type { RoleHost } from '../../../lib/index.ts';
 import type { Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import type { Vars } from '../../../roles/domain/rabbitmq/settings/policy.ts';
-import { completeMembers } from '../../../roles/ha-policy/members.ts';
+import { haPolicy } from '../../../roles/ha-policy/index.ts';
 import { context, down, known, running } from '../domain/rabbitmq/nodes.ts';
 import { packed } from '../domain/rabbitmq/packed.ts';
 import { a, b, c, health, queue } from '../domain/rabbitmq/views.ts';
@@ -22,13 +22,14 @@ async function resultOf(
 ) {
   const hosts = ['a', 'b', 'c'].map((name): RoleHost<Vars> => ({ ...known(name, name), vars: given(vars) }));
   const { context: plain } = context(hosts, state, { check });
-  const layout = await completeMembers({
+  const layout = await haPolicy.definition.steps[1]?.({
     ...plain,
     query: async (of, fact) =>
       fact.name === "the cluster's health"
         ? new Map(of.map(({ name }) => [name, fact.parse(packed(view))]))
         : plain.query(of, fact),
   });
+  assert.ok(layout);
   const [own = [], ...others] = hosts.map((host) => layout(host));
   assert.deepEqual(others, [[], []], 'one member does it');
   return {

@@ -6,8 +6,10 @@ import {
   type Layout,
   type RoleHost,
   type Step,
+  type StepBody,
   type StepContext,
   sh,
+  step,
   type Task,
 } from '../../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
@@ -75,11 +77,11 @@ export function postponedRestarts<V>(): readonly Step<V>[] {
 /** Steps for the restarts that had to wait for the proxies. */
 export function lastRestarts<V>(): readonly Step<V>[] {
   const wantsOf = waitingIn<V>(afterProxies);
-  const admit: Step<V> = async (context) => {
-    if ((await wantsOf(context)).size === 0) return () => [];
+  const admit: StepBody<V> = async (context) => {
+    if ((await wantsOf(context)).size === 0) return;
     return tasksOfFirst(context, await admitReady(context, proxyGroupOf(context)));
   };
-  return [admit, ...stepsFor(wantsOf, false)];
+  return [step('send clients to the ready brokers', admit), ...stepsFor(wantsOf, false)];
 }
 
 function waitingIn<V>(handoff: Handoff<Wants>) {
@@ -95,13 +97,13 @@ function stepsFor<V>(
   mayPostpone: boolean,
 ): readonly Step<V>[] {
   // Puts back into service what an interrupted run has left out of it, or a failure in the second step.
-  const repair: Step<V> = async (context) => {
-    if (context.check || (await wantsOf(context)).size === 0) return () => [];
+  const repair: StepBody<V> = async (context) => {
+    if (context.check || (await wantsOf(context)).size === 0) return;
     return tasksOfFirst(context, await repairTasks(context));
   };
-  const restart: Step<V> = async (context) => {
+  const restart: StepBody<V> = async (context) => {
     const wants = await wantsOf(context);
-    if (wants.size === 0) return () => [];
+    if (wants.size === 0) return;
     const restartOf = (host: string) => {
       const want = wants.get(host);
       return want === undefined ? [] : [restarted(want)];
@@ -144,7 +146,11 @@ function stepsFor<V>(
     const first = tasksOfFirst(context, [...refusals, ...turns]);
     return (host) => [...alone(host), ...first(host)];
   };
-  return [repair, restart, repair];
+  return [
+    step('finish an interrupted restart', repair),
+    step('restart outdated brokers', restart),
+    step('recover from a failed restart', repair),
+  ];
 }
 
 /**

@@ -1,4 +1,11 @@
-import type { HostView, NoVars, Step, StepContext, Task } from '../../../../lib/index.ts';
+import {
+  type HostView,
+  type NoVars,
+  type Step,
+  type StepContext,
+  step,
+  type Task,
+} from '../../../../lib/index.ts';
 import { brokerOf } from '../../haproxy/facts/servers.ts';
 import { virtualAddresses } from '../../keepalived/instances.ts';
 import { awaitVips } from '../../keepalived/vip.ts';
@@ -28,7 +35,7 @@ export interface Rolling<T> {
  */
 export function rollingSteps<T>({ proxyGroup, due, action, after }: Rolling<T>): readonly Step<NoVars>[] {
   return [
-    async (context) => {
+    step('move the virtual addresses away', async (context) => {
       const [at, seen] = await Promise.all([due(context), proxyStates(context, proxyGroup)]);
       const hosts = context.hosts.filter(({ name }) => at.has(name));
       await warnAboutPausedQueues(context, hosts);
@@ -51,8 +58,8 @@ export function rollingSteps<T>({ proxyGroup, due, action, after }: Rolling<T>):
         ...(at.has(host.name) && !isAlone ? othersServe(brokerOf(host), [...seen.keys()]) : []),
         ...(moves.get(host.name) === 'hand over' ? [takeOut(keepalived)] : []),
       ];
-    },
-    async (context) => {
+    }),
+    step('take the broker out of the proxies', async (context) => {
       const [at, seen] = await Promise.all([due(context), proxyStates(context, proxyGroup)]);
       const vips = virtualAddresses(context.hosts);
       // If Keepalived runs on no proxy, no proxy can take the addresses, and none has lost them.
@@ -60,8 +67,8 @@ export function rollingSteps<T>({ proxyGroup, due, action, after }: Rolling<T>):
       if (!context.check && at.size > 0 && kept && vips.length > 0)
         await awaitVips({ ...context, playHosts: context.group(proxyGroup) }, vips);
       return (host) => (at.has(host.name) ? takeOutOfProxies(host, controlled(seen)) : []);
-    },
-    async (context) => {
+    }),
+    step('stop and start the broker', async (context) => {
       const [at, seen] = await Promise.all([due(context), proxyStates(context, proxyGroup)]);
       return (host) => {
         const target = at.get(host.name);
@@ -74,7 +81,7 @@ export function rollingSteps<T>({ proxyGroup, due, action, after }: Rolling<T>):
           ...after,
         ];
       };
-    },
+    }),
   ];
 }
 

@@ -1,0 +1,115 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { HostView, Task } from '../../lib/index.ts';
+import type { ClusterBody } from '../domain/rabbitmq/cluster-step.ts';
+import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
+import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { advise } from './advice.ts';
+import { askKept, defaultQueueType } from './default-queue-type.ts';
+import { asMigrated, type Compiled, compile } from './definition.ts';
+import { withExistingLimit } from './delivery-limit.ts';
+import { missingLosses } from './intent.ts';
+import { withOtherVhosts } from './other-vhosts.ts';
+import { operatorPolicy, policy } from './policy.ts';
+import { unreplicatedQueues } from './queues.ts';
+import { refuse } from './refuse.ts';
+import { startsToSynchronise, synchronisation, synchronisationWarning } from './synchronisation.ts';
+
+/** Stands for an unknown version. Nothing is set on such a broker. */
+const UNKNOWN_VERSION = '3.8';
+
+/** Sets the policy that the brokers' version needs, and removes those that should be absent. */
+export const setPolicy: ClusterBody<Vars> = async ({ host, live, nodes }, context) => {
+  const { playHosts, query, warn } = context;
+  const own = withExistingLimit(asMigrated(host.vars, live), live, context);
+  if (live?.version) refuse(own, playHosts.length, live.version);
+  const wanted = compile(own, playHosts.length, live?.version ?? UNKNOWN_VERSION);
+  const other = differentVersion(own, playHosts, nodes, wanted);
+  if (other !== undefined)
+    return warn(
+      `the policy ${own.ha_policy_name} is not changed: the brokers run ${live?.version} and ${other}, which need different policies`,
+    );
+  for (const text of warningsFor(own, playHosts.length, wanted, live)) warn(text);
+  if (live?.running && startsToSynchronise(wanted, live.policies ?? [])) {
+    const copied = (await query([host], synchronisation(wanted))).get(host.name);
+    const text = synchronisationWarning(wanted, copied);
+    if (text !== undefined) warn(text);
+  }
+  const saved = live?.running && removesPolicy(own, live) ? definitionsFirst(context, [host.name]) : [];
+  return [...saved, ...(await withOtherVhosts(context, host, live, tasks(own, wanted)))];
+};
+
+/** Reports the queues that the policy does not replicate. */
+export const reportUnreplicated: ClusterBody<Vars> = async ({ host, live, nodes }, context) => {
+  const { playHosts, query, report, warn, check } = context;
+  if (!live?.version) return;
+  const own = asMigrated(host.vars, live);
+  const wanted = compile(own, playHosts.length, live.version);
+  const type = differentVersion(own, playHosts, nodes, wanted) ? undefined : wanted.defaultQueueType;
+  // Both queries at once take only one round trip when the play looks ahead.
+  const [unreplicated, kept] = await Promise.all([
+    query([host], unreplicatedQueues(wanted)),
+    type && query([host], askKept({ vhost: host.vars.ha_policy_vhost, type })),
+  ]);
+  const why = kept?.get(host.name);
+  if (why !== undefined) warn(why);
+  const found = unreplicated.get(host.name);
+  // In check mode the previous step has not added the missing members.
+  const added = check && host.vars.ha_policy_members === 'complete';
+  const advice = found && advise(found, added ? { ...wanted, members: 0 } : wanted, live.policies ?? []);
+  for (const { name, queue } of found?.rivals ?? [])
+    if (!host.vars.ha_policy_absent.includes(name)) warn(competing(wanted.policy.name, name, queue));
+  if (advice) report(advice);
+};
+
+/** Whether a policy exists that should be absent. */
+function removesPolicy(own: Vars, { policies, operatorPolicies }: Live): boolean {
+  const exists = (held: Live['policies'], names: readonly string[]) =>
+    held?.some(({ vhost, name }) => vhost === own.ha_policy_vhost && names.includes(name)) ?? false;
+  return exists(policies, own.ha_policy_absent) || exists(operatorPolicies, own.ha_policy_operator_absent);
+}
+
+function tasks(own: Vars, wanted: Compiled): readonly Task[] {
+  const vhost = own.ha_policy_vhost;
+  return [
+    ...own.ha_policy_absent.map((name) => policy({ vhost, name, absent: true })),
+    ...own.ha_policy_operator_absent.map((name) => operatorPolicy({ vhost, name, absent: true })),
+    policy(wanted.policy),
+    ...(wanted.operator ? [operatorPolicy(wanted.operator)] : []),
+    ...(wanted.defaultQueueType ? [defaultQueueType({ vhost, type: wanted.defaultQueueType })] : []),
+  ];
+}
+
+/** The version of a broker that needs different policies, such as during an upgrade; undefined if there is none. */
+function differentVersion(
+  own: Vars,
+  playHosts: readonly HostView[],
+  nodes: ReadonlyMap<string, Snapshot>,
+  wanted: Compiled,
+): string | undefined {
+  return [...nodes.values()]
+    .flatMap(({ live }) => live?.version ?? [])
+    .find((version) => !isDeepStrictEqual(compile(own, playHosts.length, version), wanted));
+}
+
+/** Warnings about valid settings that may not be intended. */
+function warningsFor(own: Vars, nodes: number, wanted: Compiled, live: Live | undefined): readonly string[] {
+  const { policy: ours, kind } = wanted;
+  const short = kind === 'quorum' ? missingLosses(own, nodes) : 0;
+  return [
+    ...overlapping(live?.policies ?? [], ours, own.ha_policy_absent).map((other) =>
+      competing(ours.name, other),
+    ),
+    ...(short > 0
+      ? [
+          `${own.ha_policy_count} mirrors would survive the loss of ${(own.ha_policy_count ?? 1) - 1} nodes, but a quorum queue on ${nodes} nodes survives only ${(wanted.members ?? 1) >> 1}`,
+        ]
+      : []),
+    ...(kind === 'quorum' && own.ha_policy_default_queue_type === 'quorum' && !wanted.defaultQueueType
+      ? [
+          `RabbitMQ ${live?.version} can't change the default queue type of a virtual host: clients must declare queues with x-queue-type: quorum`,
+        ]
+      : []),
+  ];
+}

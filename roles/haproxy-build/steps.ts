@@ -1,0 +1,52 @@
+import type { Step, StepContext } from '../../lib/index.ts';
+import { unitFirst } from '../domain/build/own-unit.ts';
+import { provide } from '../domain/build/provide.ts';
+import { answersFact } from '../domain/haproxy/facts/answers.ts';
+import { UNIT } from '../domain/haproxy/paths.ts';
+import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { versionedVars } from '../domain/haproxy/versions.ts';
+import { haproxyNeeds } from '../domain/protection/proxies.ts';
+import { protectionTasks } from '../domain/protection/step.ts';
+import { backendsOf } from './backends.ts';
+import { positionOf } from './hard-stop.ts';
+import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } from './interruptions.ts';
+import { haproxyOrigin } from './recipe.ts';
+import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
+
+export const build = provide('haproxy', haproxyOrigin);
+
+export const openPorts: Step<HaproxyVars> = (context) => protectionTasks(context, haproxyNeeds);
+
+export const addAccount: Step<HaproxyVars> = () => (host) => accountTasks(host.vars);
+
+/** The program and its unit. */
+export const install: Step<HaproxyVars> = async (context) => {
+  const [installed, isUnitFirst] = await Promise.all([
+    build.install(context),
+    unitFirst(context, UNIT, (vars) => vars.haproxy_install === 'package'),
+  ]);
+  return (host) => {
+    const program = installed(host, { notify: handlers(host.vars).reload });
+    const unit = unitTasks(host.vars);
+    return isUnitFirst(host) ? [...unit, ...program] : [...program, ...unit];
+  };
+};
+
+/** The environment variables, the load balancing and the service. */
+export const configureAndStart: Step<HaproxyVars> = async (context) => {
+  const [backends, versioned] = await Promise.all([
+    backendsOf(context),
+    versionedVars(context),
+    rememberInterruptions(context),
+  ]);
+  return ({ name, vars }) =>
+    serviceTasks(versioned.get(name) ?? vars, backends(vars), positionOf(name, context.playHosts));
+};
+
+export async function checkAnswers(context: StepContext<HaproxyVars>): Promise<void> {
+  if (context.check) return foreseeInterruptions(context);
+  await Promise.all([
+    ...context.hosts.map((host) => context.query([host], answersFact(host.vars.haproxy_health_port))),
+    warnAboutInterruptions(context),
+  ]);
+}

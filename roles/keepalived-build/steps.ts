@@ -1,0 +1,46 @@
+import type { Step, StepContext } from '../../lib/index.ts';
+import { unitFirst } from '../domain/build/own-unit.ts';
+import { provide } from '../domain/build/provide.ts';
+import { allVips } from '../domain/keepalived/instances.ts';
+import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import { awaitVips } from '../domain/keepalived/vip.ts';
+import { keepalivedNeeds } from '../domain/protection/proxies.ts';
+import { protectionTasks } from '../domain/protection/step.ts';
+import { checkClientPath } from './client-path.ts';
+import { UNIT } from './paths.ts';
+import { keepalivedOrigin } from './recipe.ts';
+import { askSites } from './site.ts';
+import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
+
+export const build = provide('keepalived', keepalivedOrigin, 'last');
+
+export const openPorts: Step<KeepalivedVars> = (context) => protectionTasks(context, keepalivedNeeds);
+
+export const addAccount: Step<KeepalivedVars> = () => (host) => accountTasks(host.vars);
+
+/** The program and its unit. */
+export const install: Step<KeepalivedVars> = async (context) => {
+  const [installed, isUnitFirst] = await Promise.all([
+    build.install(context),
+    unitFirst(context, UNIT, (vars) => vars.keepalived_install === 'package'),
+  ]);
+  return (host) => {
+    const program = installed(host, { notify: handlers(host.vars).restart });
+    const unit = unitTasks(host.vars);
+    return isUnitFirst(host) ? [...unit, ...program] : [...program, ...unit];
+  };
+};
+
+/** The check of HAProxy, keepalived.conf and the service. */
+export const configureAndStart: Step<KeepalivedVars> = async (context) => {
+  const siteOf = await askSites(context);
+  return (host) => serviceTasks(host, siteOf(host));
+};
+
+/** A proxy has each virtual address, and clients reach a broker through it. */
+export async function checkAddresses(context: StepContext<KeepalivedVars>): Promise<void> {
+  const [first] = context.hosts;
+  if (context.check || first === undefined) return;
+  await awaitVips(context, allVips(first.vars));
+  await checkClientPath(context);
+}

@@ -1,0 +1,148 @@
+import { type Step, type StepBody, service } from '../../lib/index.ts';
+import { brokerNeeds } from '../domain/protection/broker.ts';
+import { protectionTasks } from '../domain/protection/step.ts';
+import { brokersOf } from '../domain/rabbitmq/brokers.ts';
+import { clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
+import { foreignText } from '../domain/rabbitmq/facts/foreign.ts';
+import { isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
+import { installation } from '../domain/rabbitmq/install/tasks.ts';
+import { classify, startsLast } from '../domain/rabbitmq/rules/classify.ts';
+import { type Founding, foundingOf } from '../domain/rabbitmq/rules/founding.ts';
+import {
+  chooseFounder,
+  founderView,
+  foundingHost,
+  preferredHosts,
+} from '../domain/rabbitmq/rules/founding-node.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
+import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { administratorOf, guestConnections } from './administrator.ts';
+import { application } from './application.ts';
+import { clusterName } from './cluster-name.ts';
+import {
+  candidates,
+  refuseConflict,
+  refuseDuplicateNames,
+  refuseSecondCluster,
+  refuseWithoutFounder,
+  warnAboutUnavailable,
+} from './founding.ts';
+import { guestTasks } from './guest.ts';
+import { limitTasks } from './limit.ts';
+import { member } from './membership.ts';
+import { possibleType } from './node-type.ts';
+import { brokerUser } from './user.ts';
+
+export const openPorts: Step<Vars> = (context) => protectionTasks(context, brokerNeeds);
+
+/** The broker's packages, unless it was installed in another way, and its limit of open files. */
+export const install: Step<Vars> = async (context) => {
+  const [nodes, packages] = await Promise.all([
+    brokersOf(context),
+    installation(context, ({ vars }) => vars.rabbit_packages),
+  ]);
+  return (host) => [
+    ...(host.vars.rabbit_install && !nodes.get(host.name)?.foreign ? packages(host) : []),
+    ...(host.vars.rabbit_nofile === undefined ? [] : limitTasks(host.vars.rabbit_nofile)),
+  ];
+};
+
+/** Starts the brokers. One that can only start after the others is left to {@link join}. */
+export const start: Step<Vars> = async (context) => {
+  const { hosts, playHosts, check, warn } = context;
+  const [repair, nodes] = await Promise.all([ableToBoot(context), brokersOf(context)]);
+  const founding = foundingOf(playHosts);
+  refuseDuplicateNames(nodes);
+  refuseConflict(nodes, founding);
+  if (check) warnAboutUnavailable(nodes, hosts, warn);
+  const founder = chooseFounder(nodes, founding)?.node;
+  return ({ name, vars }) => {
+    const node = nodes.get(name);
+    const isLast = node !== undefined && founder !== undefined && startsLast(node, founderView(founder));
+    const runsByHand = node?.foreign && node.unit !== 'active';
+    const managesService = vars.rabbit_service !== 'keep';
+    if (node?.foreign && (vars.rabbit_install || (runsByHand && managesService)))
+      warn(
+        `${name}: the broker ${foreignText(node.foreign)}, so no other is installed or started. To prevent that also while it is stopped, set rabbit_install: false, erlang_install: false and rabbit_service: keep`,
+      );
+    const unit = service({ name: BROKER_SERVICE, ...(!isLast && { state: 'started' }), enabled: true });
+    return [
+      ...repair(name),
+      ...(managesService && !runsByHand ? [unit] : []),
+      ...(isLast ? [] : [application({ predicting: check })]),
+    ];
+  };
+};
+
+/** Chooses the founding node, and joins the others to it one at a time. */
+export const join: StepBody<Vars> = async (context) => {
+  const { hosts, playHosts, check, warn } = context;
+  const answers = await brokersOf(context);
+  const founding = foundingOf(playHosts);
+  // Checked again: brokers that were stopped before can only now report their data.
+  refuseConflict(answers, founding);
+  const nodes = candidates(answers, hosts);
+  refuseWithoutFounder(answers, nodes, founding);
+  const chosen = chooseFounder(nodes, founding);
+  if (chosen === undefined) return;
+  const { node: founder } = chosen;
+  refuseSecondCluster(founder, answers, await preferredHosts(context), warn);
+  context.handOff(foundingHost, chosen.host);
+  if (founder.live?.partitions.length)
+    warn(`${founder.node} sees a network partition: ${founder.live.partitions.join(', ')}`);
+  return ({ name, vars }) => {
+    const node = nodes.get(name);
+    const nodeType = possibleType(vars.rabbit_node_type, founder);
+    if (nodeType !== vars.rabbit_node_type)
+      warn(`${name} becomes a disc node: the cluster keeps its metadata in Khepri, which has no ram nodes`);
+    const want = {
+      founder: founderView(founder),
+      nodeType,
+      allowDataLoss: vars.rabbit_allow_data_loss.includes(name),
+      harmlessUsers: ['guest', vars.rabbit_admin_user],
+      host: name,
+      started: check && !(node && startsLast(node, founderView(founder))),
+    };
+    return [
+      ...(node && losesData(node, founder, name, founding) ? definitionsFirst(context, [name]) : []),
+      member(want, { oneAtATime: 'rabbit-join' }),
+    ];
+  };
+};
+
+/** Whether the broker has data that the run is allowed to destroy. */
+function losesData(node: Snapshot, founder: Snapshot, host: string, founding: Founding): boolean {
+  const { standing } = classify(node, founderView(founder), founding.harmless(host));
+  return standing === 'data' && isRunning(node) && founding.givenUp.includes(host);
+}
+
+export const enablePlugins: Step<Vars> = () => (host) => [plugins({ names: host.vars.rabbit_plugins })];
+
+/** The name of the cluster and its administrator. The user guest is removed. */
+export const nameAndUsers = clusterStep<Vars>(
+  'set the name and the users',
+  async ({ host: { vars }, live, nodes }, { playHosts, received, warn }) => {
+    const now = live?.guestConnections ?? [];
+    const guests = now.length > 0 ? now : await received(guestConnections, () => []);
+    return [
+      ...(vars.rabbit_cluster_name === undefined ? [] : [clusterName({ name: vars.rabbit_cluster_name })]),
+      brokerUser({
+        name: vars.rabbit_admin_user,
+        password: vars.rabbit_admin_password,
+        update: administratorOf(nodes, playHosts)?.update ?? false,
+        permissions: vars.rabbit_admin_permissions,
+      }),
+      ...guestTasks(vars, guests, warn),
+    ];
+  },
+  {
+    among: ({ hosts, playHosts }) =>
+      playHosts.flatMap(({ name }) => hosts.filter((host) => host.name === name)),
+    ifNoneRuns: firstHostOr(
+      "no member of the cluster runs: check mode can't predict changes of its name and users",
+    ),
+  },
+);
