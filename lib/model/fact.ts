@@ -31,6 +31,8 @@ export interface Fact<T> extends Probe {
    * it: they always use a value that was read after the last change on their host.
    */
   readonly fresh?: boolean | undefined;
+  /** Seconds for which a step or a gate waits for it. Default: 60. */
+  readonly timeLimit?: number | undefined;
   /** Parses the output. Throws an Error if it can't. */
   parse(reply: Reply): T;
 }

@@ -44,9 +44,10 @@ async function answerOf<T>(
 ): Promise<readonly [string, T] | undefined> {
   try {
     const shell = await access.shell(host);
-    const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false });
+    const seconds = fact.timeLimit ?? shell.lookSeconds;
+    const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
     if (reply === undefined || typeof reply === 'string') {
-      const how = reply === 'died' ? 'killed the shell on the host' : 'timed out';
+      const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
       throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
     }
     return [host, fact.parse(reply)];

@@ -1,60 +1,37 @@
-import {
-  defineHandoff,
-  type HostView,
-  type Play,
-  PlayError,
-  playSteps,
-  type RoleUse,
-} from '../../../lib/index.ts';
+import { type HostView, type Play, PlayError, playSteps, type RoleUse } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
-import { inletsAdded, moveMessages, shovelReady, stopMoves } from '../../domain/migration/move/messages.ts';
-import { hasReached, lacksInlets } from '../../domain/migration/progress/switch.ts';
+import { shovelReady } from '../../domain/migration/move/messages.ts';
+import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { askSurvey } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms } from '../../domain/migration/terms/terms.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
-import { destinationOf, movable, moverAdded, moverRemoved } from './mover.ts';
-import { everywhere } from './prepare.ts';
+import { destinationOf, inletsAdded, moveMessages, moverAdded, moverRemoved, stopMoves } from './mover.ts';
 import { sidesOf } from './proxies.ts';
 import {
   CONTINUE,
   CONTINUE_OR_BACK,
   type Context,
   enter,
+  everywhere,
+  handoff,
   namesOf,
-  nothing,
-  only,
   type Switch,
-  stageOf,
+  switchStep,
+  type Work,
 } from './stage.ts';
 import { vanished } from './topology.ts';
 
-const goesBack = defineHandoff<boolean>({
-  name: 'whether the run goes back',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
-const hasMovedBack = defineHandoff<boolean>({
-  name: 'whether the messages were to move back',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
-const isEmptied = defineHandoff<boolean>({
-  name: 'whether the new cluster is empty',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
+const goesBack = handoff<boolean>('whether the run goes back');
+const hasMovedBack = handoff<boolean>('whether the messages were to move back');
+const isEmptied = handoff<boolean>('whether the new cluster is empty');
 /** What remains to do after the clients are back. */
-const leftOver = defineHandoff<PlayError | undefined>({
-  name: 'the rest of the way back',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
+const leftOver = handoff<PlayError | undefined>('the rest of the way back');
 
-/** The hosts of a group that are still in the play, and whose brokers run. */
+/** The hosts of a group that are still in the play, and whose brokers run. A silent one must not keep the clients waiting. */
 async function runningIn(context: Context, group: string) {
   const hosts = context.group(group).filter(({ name }) => namesOf(context.hosts).includes(name));
   const health = await context.query(hosts, askHealth);
@@ -63,12 +40,14 @@ async function runningIn(context: Context, group: string) {
   return { running, isHealthy: clusterProblems(views).length === 0 };
 }
 
+const bothClusters = (context: Context) => Promise.all([runningIn(context, OLD), runningIn(context, NEW)]);
+
 /** Declares on the old cluster what has gone there meanwhile. If that fails, the messages of the other queues still return. */
 async function queuesRestored(context: Context, source: HostView | undefined, old: HostView | undefined) {
   if (source === undefined || old === undefined) return [];
   const [surveys, terms] = await Promise.all([
-    context.query([source], askSurvey),
-    context.query([source, old], askTerms),
+    context.query([source], askSurvey()),
+    context.query([source, old], askTerms()),
   ]);
   const [survey, fresh, present] = [surveys.get(source.name), terms.get(source.name), terms.get(old.name)];
   if (survey === undefined || fresh === undefined || present === undefined) return [];
@@ -81,8 +60,7 @@ const mayNameNew = (progress: Switch | undefined) =>
   hasReached(progress, 'switching') || progress?.details.wasSwitching === true;
 
 /** No proxy has begun to switch, so that the new cluster has confirmed nothing to a client. */
-async function decide(context: Context, isAsked: boolean): Promise<boolean> {
-  const progress = await stageOf(context);
+async function decide(context: Context, progress: Switch | undefined, isAsked: boolean): Promise<boolean> {
   if (progress === undefined) {
     if (isAsked) context.warn('no migration is unfinished');
     return false;
@@ -108,131 +86,116 @@ async function decide(context: Context, isAsked: boolean): Promise<boolean> {
   return false;
 }
 
+/** A step of a run that goes back. */
+const backStep = (name: string, work: Work) =>
+  switchStep(name, work, ({ received }) => received(goesBack, () => false));
+
+/** Messages move only after clients were held. */
+const heldStep = (name: string, work: Work) =>
+  backStep(name, async (context, progress) =>
+    progress?.details.heldAt === undefined ? [] : work(context, progress),
+  );
+
+const messageSteps = [
+  heldStep('stop the shovels', async (context) => {
+    const [old, fresh] = await bothClusters(context);
+    return [[[...old.running, ...fresh.running], ...stopMoves()]];
+  }),
+  // A run that continues from here must hold the clients again.
+  heldStep('record the way back', async (context, progress) =>
+    hasReached(progress, 'switching') ? [await enter(context, { stage: 'holding', wasSwitching: true })] : [],
+  ),
+  heldStep('prepare the old cluster for its messages', async (context, progress) => {
+    const [old, fresh] = await bothClusters(context);
+    const actor = old.running.slice(0, 1);
+    const [survey] = (await context.query(actor, askSurvey())).values();
+    const login = await moverAdded(context, survey?.vhosts.map(({ name }) => name) ?? []);
+    const restored = await queuesRestored(context, fresh.running[0], old.running[0]);
+    return [
+      [actor, ...login, ...restored, ...inletsAdded(progress)],
+      [fresh.running, shovelReady()],
+      // The messages of a broken cluster may take long, or not come at all.
+      [fresh.isHealthy ? [] : context.group(PROXIES), clientsAdmitted({})],
+    ];
+  }),
+  heldStep('return the messages', async (context) => {
+    const [old, fresh] = await bothClusters(context);
+    const actor = fresh.running.slice(0, 1);
+    const [survey] = (await context.query(actor, askSurvey())).values();
+    if (survey === undefined || old.running.length === 0) return;
+    context.handOff(hasMovedBack, true);
+    const to = await destinationOf(context, old.running);
+    const job = { title: 'move the messages back', next: CONTINUE_OR_BACK };
+    return [[actor, ...moveMessages('back', survey, to, job)]];
+  }),
+  heldStep('see whether the new cluster is empty', async (context) => {
+    // Its acting host has left the play if the move has failed.
+    const { running } = await runningIn(context, NEW);
+    const isDone = await context.received(hasMovedBack, () => false);
+    context.handOff(isEmptied, isDone && running.length === context.group(NEW).length);
+  }),
+];
+
+const clientSteps = (isAsked: boolean) => [
+  backStep('let the clients into the old cluster', async ({ group }) => [
+    [group(PROXIES), clientsAdmitted({})],
+  ]),
+  backStep('end the migration', async (context, progress) => {
+    const unfinished = (what: string, next: string) => {
+      if (isAsked) context.handOff(leftOver, new PlayError({ kind: 'failed', what, next }));
+      else context.warn(`${what}: ${next}`);
+    };
+    const [old, fresh] = await bothClusters(context);
+    const waiting = namesOf(context.group(PROXIES)).filter((name) => !namesOf(context.hosts).includes(name));
+    if (waiting.length > 0) return unfinished(`clients may still wait at ${few(waiting)}`, CONTINUE_OR_BACK);
+    const isEmpty =
+      progress?.details.heldAt === undefined ||
+      ((await context.received(isEmptied, () => false)) && old.running.length > 0);
+    const phase = 'clients use the old cluster again, but some of their messages may wait on the new one';
+    if (!isEmpty) unfinished(phase, `when it runs, ${CONTINUE_OR_BACK}`);
+    else if (!context.check)
+      context.report({
+        title: 'the migration was given up',
+        text: 'The old cluster has all clients and messages. In a queue that was partly moved, the moved messages are now the last.',
+        data: {},
+      });
+    const tidy = [...old.running.slice(0, 1), ...(isEmpty ? fresh.running.slice(0, 1) : [])];
+    const details = isEmpty ? undefined : ({ stage: 'preparing', wasSwitching: false } as const);
+    return [[tidy, ...moverRemoved()], await enter(context, details, phase)];
+  }),
+  // `--back` succeeds only if it has done everything.
+  backStep('fail if something remains', async ({ received }) => {
+    const failure = await received(leftOver, () => undefined);
+    if (failure !== undefined) throw failure;
+  }),
+];
+
 /**
  * Returns clients and messages to the old cluster, if the run has failed before the switch. Otherwise these plays do nothing.
  * @param isAsked the operator wants it, after an earlier run
  * @param configure writes haproxy.cfg
  */
 export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): readonly Play[] {
-  const due = (step: (context: Context) => Promise<typeof nothing>) => async (context: Context) =>
-    (await context.received(goesBack, () => false)) ? step(context) : nothing;
-  /** Messages move only after clients were held. */
-  const ifHeld = (step: Parameters<typeof due>[0]) =>
-    due(async (context) =>
-      (await stageOf(context))?.details.heldAt === undefined ? nothing : step(context),
-    );
-  const choose = async (context: Context) => {
-    const isDue = await decide(context, isAsked);
+  const choose = switchStep('decide whether to go back', async (context, progress) => {
+    const isDue = await decide(context, progress, isAsked);
     context.handOff(goesBack, isDue);
-    context.handOff(switchedTo, isDue && mayNameNew(await stageOf(context)) ? OLD : undefined);
-    return nothing;
-  };
-  const unfinished = (context: Context, what: string, next: string) => {
-    if (isAsked) context.handOff(leftOver, new PlayError({ kind: 'failed', what, next }));
-    else context.warn(`${what}: ${next}`);
-  };
-  const play = (name: string, steps: Parameters<typeof playSteps>[1]): Play => ({
-    name,
-    hosts: everywhere.hosts,
+    context.handOff(switchedTo, isDue && mayNameNew(progress) ? OLD : undefined);
+  });
+  const play = (
+    part: string,
+    hosts: string,
+    steps: Parameters<typeof playSteps>[1],
+    ...more: readonly RoleUse[]
+  ): Play => ({
+    name: `if it has failed: ${part}`,
+    hosts,
     become: true,
     always: true,
-    roles: [playSteps('migration-back', steps)],
+    roles: [playSteps('migration-back', steps), ...more],
   });
   return [
-    {
-      ...play('if it has failed: proxies', []),
-      hosts: PROXIES,
-      roles: [playSteps('migration-back', [choose]), ...configure],
-    },
-    play('if it has failed: messages', [
-      ifHeld(async (context) => {
-        const [old, fresh] = await Promise.all([runningIn(context, OLD), runningIn(context, NEW)]);
-        return only([...old.running, ...fresh.running], () => stopMoves(CONTINUE_OR_BACK));
-      }),
-      // A run that continues from here must hold the clients again.
-      ifHeld(async (context) =>
-        hasReached(await stageOf(context), 'switching')
-          ? enter(context, { stage: 'holding', wasSwitching: true })
-          : nothing,
-      ),
-      ifHeld(async (context) => {
-        const [old, fresh] = await Promise.all([runningIn(context, OLD), runningIn(context, NEW)]);
-        const surveys = await context.query(old.running.slice(0, 1), askSurvey);
-        const vhosts = [...surveys.values()].flatMap((each) => each?.vhosts ?? []).map(({ name }) => name);
-        const login = await moverAdded(context, vhosts);
-        const restored = await queuesRestored(context, fresh.running[0], old.running[0]);
-        const inlets = lacksInlets(await stageOf(context)) ? inletsAdded(CONTINUE_OR_BACK) : [];
-        const layouts = [
-          only(old.running.slice(0, 1), () => [...login, ...restored, ...inlets]),
-          only(fresh.running, () => [shovelReady()]),
-          // The messages of a broken cluster may take long, or not come at all.
-          only(fresh.isHealthy ? [] : context.group(PROXIES), () => [clientsAdmitted({})]),
-        ];
-        return (host) => layouts.flatMap((layout) => layout(host));
-      }),
-      ifHeld(async (context) => {
-        const [old, fresh] = await Promise.all([runningIn(context, OLD), runningIn(context, NEW)]);
-        const actor = fresh.running.slice(0, 1);
-        const [survey] = (await context.query(actor, askSurvey)).values();
-        if (survey === undefined || old.running.length === 0) return nothing;
-        context.handOff(hasMovedBack, true);
-        const to = await destinationOf(context, old.running);
-        const move = {
-          id: 'back',
-          title: 'move the messages back',
-          queues: movable(survey),
-          to,
-          next: CONTINUE_OR_BACK,
-        };
-        return only(actor, () => moveMessages(move));
-      }),
-      ifHeld(async (context) => {
-        // Its acting host has left the play if the move has failed.
-        const { running } = await runningIn(context, NEW);
-        const isDone = await context.received(hasMovedBack, () => false);
-        context.handOff(isEmptied, isDone && running.length === context.group(NEW).length);
-        return nothing;
-      }),
-    ]),
-    play('if it has failed: clients', [
-      due(async ({ group }) => only(group(PROXIES), () => [clientsAdmitted({})])),
-      due(async (context) => {
-        const [old, fresh] = await Promise.all([runningIn(context, OLD), runningIn(context, NEW)]);
-        const waiting = namesOf(context.group(PROXIES)).filter(
-          (name) => !namesOf(context.hosts).includes(name),
-        );
-        const isEmpty =
-          (await stageOf(context))?.details.heldAt === undefined ||
-          ((await context.received(isEmptied, () => false)) && old.running.length > 0);
-        if (waiting.length > 0) {
-          unfinished(context, `clients may still wait at ${few(waiting)}`, CONTINUE_OR_BACK);
-          return nothing;
-        }
-        const phase = 'clients use the old cluster again, but some of their messages may wait on the new one';
-        if (!isEmpty) unfinished(context, phase, `when it runs, ${CONTINUE_OR_BACK}`);
-        else if (!context.check)
-          context.report({
-            title: 'the migration was given up',
-            text: 'The old cluster has all clients and messages. In a queue that was partly moved, the moved messages are now the last.',
-            data: {},
-          });
-        const stored = await enter(
-          context,
-          isEmpty ? undefined : { stage: 'preparing', wasSwitching: false },
-          phase,
-        );
-        const tidy = only(
-          [...old.running.slice(0, 1), ...(isEmpty ? fresh.running.slice(0, 1) : [])],
-          moverRemoved,
-        );
-        return (host) => [...tidy(host), ...stored(host)];
-      }),
-      // `--back` succeeds only if it has done everything.
-      async ({ received }) => {
-        const failure = await received(leftOver, () => undefined);
-        if (failure !== undefined) throw failure;
-        return nothing;
-      },
-    ]),
+    play('proxies', PROXIES, [choose], ...configure),
+    play('messages', everywhere.hosts, messageSteps),
+    play('clients', everywhere.hosts, clientSteps(isAsked)),
   ];
 }

@@ -1,15 +1,7 @@
-import {
-  defineHandoff,
-  type InventoryEdit,
-  inventoryPlay,
-  type Play,
-  PlayError,
-  playSteps,
-} from '../../../lib/index.ts';
+import { type InventoryEdit, inventoryPlay, type Play, PlayError, playSteps } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
-import { askMoved, tally } from '../../domain/migration/move/messages.ts';
+import { askResults, tally } from '../../domain/migration/move/messages.ts';
 import { progressStored } from '../../domain/migration/progress/progress.ts';
-import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { idOf } from '../../domain/migration/report/model.ts';
 import type { SurveyedQueue } from '../../domain/migration/report/survey.ts';
@@ -22,31 +14,36 @@ import { NEW, OLD } from './inventory.ts';
 import { movable, moverRemoved } from './mover.ts';
 import type { Params } from './params.ts';
 import { backlogMoved } from './pause.ts';
-import { everywhere, readOld } from './prepare.ts';
+import { readOld } from './prepare.ts';
 import { surveyOf, targetOf } from './report.ts';
-import { actorOf, CONTINUE, type Context, enter, namesOf, nothing, only, stageOf } from './stage.ts';
+import {
+  actorOf,
+  CONTINUE,
+  type Context,
+  enter,
+  everywhere,
+  handoff,
+  namesOf,
+  stageOf,
+  stepBefore,
+  switchStep,
+} from './stage.ts';
 import { disconnected, reconnects, refuseClients, straysAmong } from './strays.ts';
 import { linksOf, topologyOf } from './topology.ts';
 
 /** When the last proxy has let the clients in. Missing if an earlier run did that. */
-export const admittedAt = defineHandoff<number>({
-  name: 'end of the pause',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
+export const admittedAt = handoff<number>('end of the pause');
 
 const idsOf = (queues: readonly SurveyedQueue[]) =>
   queues.map(({ vhost, name }) => idOf({ kind: 'queue', vhost, name }));
 
 /** After the switch: moves what is left, and verifies that nothing is. */
 export function restPlay(params: Params): Play {
-  const due = (step: (context: Context) => Promise<typeof nothing>) => async (context: Context) =>
-    hasReached(await stageOf(context), 'moved') ? nothing : step(context);
   const steps = [
-    due(async (context) => {
+    stepBefore('moved', 'declare what the new cluster lacks', async (context, progress) => {
       const [source, actor] = [actorOf(context, OLD), actorOf(context, NEW)];
-      if (context.check) return only([source], () => [disconnected()]);
-      const [read, now] = await Promise.all([readOld(context, source), surveyOf(context, actor)]);
+      if (context.check) return [[[source], disconnected()]];
+      const [read, now] = await Promise.all([readOld(context, source), surveyOf(context, NEW)]);
       const old = { ...read, judgement: judge(read.survey, await targetOf(context, read.survey, params)) };
       // They have expired there, or a client has declared them here while a run was dead.
       const present = new Set(idsOf(now.queues));
@@ -61,16 +58,12 @@ export function restPlay(params: Params): Play {
       ];
       // The proxies send nobody here any more.
       const late = straysAmong(read.survey.clients, []);
-      const strays = [...new Set([...((await stageOf(context))?.details.strays ?? []), ...late])];
-      const stored = late.length > 0 ? await enter(context, { stage: 'switching', strays }) : nothing;
-      return (host) => [
-        ...stored(host),
-        ...only([source], () => [disconnected()])(host),
-        ...only([actor], () => copies)(host),
-      ];
+      const strays = [...new Set([...(progress?.details.strays ?? []), ...late])];
+      const stored = late.length > 0 ? [await enter(context, { stage: 'switching', strays })] : [];
+      return [...stored, [[source], disconnected()], [[actor], ...copies]];
     }),
-    due(async (context) => {
-      if (context.check) return nothing;
+    stepBefore('moved', 'remove the shovels and upstreams of the old cluster', async (context) => {
+      if (context.check) return;
       const [source, actor] = [actorOf(context, OLD), actorOf(context, NEW)];
       const held = await context.query([source, actor], askEntities([]));
       const [old = [], copied = []] = [source, actor].map(({ name }) =>
@@ -83,17 +76,16 @@ export function restPlay(params: Params): Play {
         const what = `the new cluster lacks ${few(missing.map((link) => parameter(link).title))}`;
         throw new PlayError({ kind: 'failed', what, next: CONTINUE });
       }
-      if (old.length === 0) return nothing;
-      const tasks = [
-        ...definitionsFirst(context, [source.name]),
-        ...imported('shovels and federation upstreams absent', old.map(parameterAbsent)),
-      ];
-      return only([source], () => tasks);
+      if (old.length === 0) return;
+      const removed = imported('shovels and federation upstreams absent', old.map(parameterAbsent));
+      return [[[source], ...definitionsFirst(context, [source.name]), ...removed]];
     }),
-    due(async (context) => backlogMoved(context, await surveyOf(context, actorOf(context, OLD)), CONTINUE)),
-    due(async (context) => {
+    stepBefore('moved', 'move the rest', async (context) => [
+      await backlogMoved(context, await surveyOf(context, OLD), CONTINUE),
+    ]),
+    stepBefore('moved', 'verify that nothing is left', async (context) => {
       if (!context.check) await verify(context, params);
-      return enter(context, { stage: 'moved' });
+      return [await enter(context, { stage: 'moved' })];
     }),
   ];
   return { name: 'rest', ...everywhere, roles: [playSteps('migration-rest', steps)] };
@@ -102,11 +94,10 @@ export function restPlay(params: Params): Play {
 async function verify(context: Context, { shortest_pause }: Params): Promise<void> {
   const progress = await stageOf(context);
   const strays = progress?.details.strays ?? [];
-  if (strays.length > 0)
-    await reconnects(async () => (await surveyOf(context, actorOf(context, OLD))).clients);
+  if (strays.length > 0) await reconnects(async () => (await surveyOf(context, OLD)).clients);
   const [survey, counts] = await Promise.all([
-    surveyOf(context, actorOf(context, OLD)),
-    context.query(context.group(OLD), askMoved(progress?.details.heldAt ?? '')),
+    surveyOf(context, OLD),
+    context.query(context.group(OLD), askResults(progress?.details.heldAt ?? '')),
   ]);
   refuseClients(survey.clients);
   const filled = survey.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
@@ -132,7 +123,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
   for (const reason of reasons) context.warn(reason);
   const advice =
     reasons.length > 0 ? `Keep it for now: ${reasons.join('; ')}.` : 'Stop it when you no longer need it.';
-  const { shortfall, ...moved } = tally([...counts.values()].flatMap((each) => each ?? []));
+  const { shortfall, ...moved } = tally([...counts.values()].flatMap((each) => each?.moved ?? []));
   if (shortfall !== undefined) context.warn(shortfall);
   const end = await context.received(admittedAt, () => Number.NaN);
   const pause = Math.round((end - Date.parse(progress?.details.heldAt ?? '')) / 100) / 10;
@@ -164,7 +155,9 @@ export const lastPlay = (): Play => forgotten('old cluster', OLD);
 
 /** The old brokers keep the progress until the inventory has changed, so that no run with the old one sends the clients back. */
 export function finishPlays(edit: InventoryEdit, write: boolean): readonly Play[] {
-  const tidy = (context: Context) => (context.check ? nothing : only([actorOf(context, NEW)], moverRemoved));
+  const tidy = switchStep('remove the user of the shovels', async (context) =>
+    context.check ? [] : [[[actorOf(context, NEW)], ...moverRemoved()]],
+  );
   return [
     { ...forgotten('end', NEW), roles: [playSteps('migration-end', [tidy])] },
     { ...inventoryPlay(edit, { write }), anyErrorsFatal: true },

@@ -1,4 +1,4 @@
-import { defineOperation, type Play, playSteps, type RoleUse } from '../../../lib/index.ts';
+import { defineOperation, type Play, playSteps, type RoleUse, step } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { askAdmission, clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
 import { SWITCH_OPERATION } from '../../domain/migration/progress/switch.ts';
@@ -8,9 +8,8 @@ import { NEW, PROXIES, type Replacement } from './inventory.ts';
 import { type Params, params } from './params.ts';
 import { pausePlay } from './pause.ts';
 import { beginPlay, linksPlay } from './prepare.ts';
-
 import { reportPlay } from './report.ts';
-import { namesOf, nothing } from './stage.ts';
+import { namesOf } from './stage.ts';
 
 export { lastPlay } from './finish.ts';
 export { type Replacement, replaceBrokers } from './inventory.ts';
@@ -26,23 +25,19 @@ export const rabbitBlueGreen = defineOperation({
     if (left.length > 0) throw new Error(`all proxies must switch together: don't leave out ${few(left)}`);
   },
   steps: () => [
-    async ({ hosts, group, query, handOff }) => {
+    step('let the clients into the new cluster', async ({ hosts, group, query, handOff }) => {
       const isHeld = [...(await query(hosts, askAdmission)).values()].some(({ held }) => held);
       handOff(admittedAt, isHeld ? 0 : Number.NaN);
       return () => [clientsAdmitted({ hosts: namesOf(group(NEW)) })];
-    },
-    async ({ received, handOff }) => {
+    }),
+    step('note the end of the pause', async ({ received, handOff }) => {
       if ((await received(admittedAt)) === 0) handOff(admittedAt, Date.now());
-      return nothing;
-    },
+    }),
   ],
 });
 
 const toNew = playSteps('migration-switch', [
-  ({ handOff }) => {
-    handOff(switchedTo, NEW);
-    return nothing;
-  },
+  step('choose the new cluster', ({ handOff }) => handOff(switchedTo, NEW)),
 ]);
 
 /** What the playbook contributes to {@link blueGreenPlays}. */

@@ -1,30 +1,16 @@
 import { randomBytes } from 'node:crypto';
-import {
-  defineFact,
-  defineHandoff,
-  type HostView,
-  PlayError,
-  type Secret,
-  secret,
-  type Task,
-} from '../../../lib/index.ts';
+import { type HostView, PlayError, type Secret, secret, type Task } from '../../../lib/index.ts';
 import { clientAddress } from '../../domain/haproxy/client-address.ts';
 import { bracketed } from '../../domain/haproxy/names.ts';
-import { brokerJob } from '../../domain/migration/move/job.ts';
-import type { Destination } from '../../domain/migration/move/messages.ts';
-import { SHOVEL_PROGRAM } from '../../domain/migration/move/shovel-program.ts';
+import { brokerJob, type Job } from '../../domain/migration/move/job.ts';
 import type { Survey } from '../../domain/migration/report/survey.ts';
 import { permission } from '../../domain/rabbitmq/entities/permission.ts';
 import { user, userAbsent } from '../../domain/rabbitmq/entities/user.ts';
-import { erlangProbe, parseAnswer } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import { canMove, fullAccess, imported, MOVER } from './definitions.ts';
-import { CONTINUE_OR_BACK, type Context, type Reading } from './stage.ts';
+import { CONTINUE_OR_BACK, type Context, handoff, type Reading, type Switch } from './stage.ts';
 
-const password = defineHandoff<Secret>({
-  name: 'password of the shovels',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
+const password = handoff<Secret>('password of the shovels');
 
 /** Each run has a new one, which is stored nowhere. */
 async function passwordOf(context: Reading): Promise<Secret> {
@@ -45,23 +31,24 @@ export async function moverAdded(context: Reading, vhosts: readonly string[]): P
 export const moverRemoved = (): readonly Task[] =>
   imported('the user of the shovels absent', [userAbsent(MOVER)]);
 
-const askPort = defineFact<number | undefined>({
-  name: 'the AMQP port',
-  ...erlangProbe(
-    'J = [element(6, L) || L <- try rabbit_networking:node_listeners(node()) catch _:_ -> [] end, element(3, L) =:= amqp],',
-  ),
-  parse: (reply) => parseAnswer<readonly number[]>(reply)?.[0],
-});
+const askPorts = brokerReader<[], readonly number[]>('switching:amqp_ports', { name: 'the AMQP port' });
 
-/** The brokers of a group, as the shovels of the other cluster reach them. */
+/** The other cluster, as shovels reach it. */
+interface Destination {
+  /** The URIs of its nodes, never of a proxy, with the login and without a virtual host. */
+  readonly bases: readonly string[];
+  readonly secrets: readonly Secret[];
+}
+
 export async function destinationOf(context: Context, hosts: readonly HostView[]): Promise<Destination> {
-  const ports = await context.query(hosts, askPort);
-  const addresses = hosts.flatMap((host) => {
-    const port = ports.get(host.name);
-    return port === undefined ? [] : `${bracketed(clientAddress(host))}:${port}`;
+  const [ports, login] = await Promise.all([context.query(hosts, askPorts()), passwordOf(context)]);
+  const bases = hosts.flatMap((host) => {
+    const [port] = ports.get(host.name) ?? [];
+    return port === undefined
+      ? []
+      : `amqp://${MOVER}:${login.reveal()}@${bracketed(clientAddress(host))}:${port}`;
   });
-  if (addresses.length > 0 || context.check)
-    return { addresses, user: MOVER, password: await passwordOf(context) };
+  if (bases.length > 0 || context.check) return { bases, secrets: [login] };
   throw new PlayError({
     kind: 'failed',
     what: `the shovels can't reach ${hosts.map(({ name }) => name).join(', ')}: no broker there listens for AMQP without TLS`,
@@ -70,32 +57,49 @@ export async function destinationOf(context: Context, hosts: readonly HostView[]
 }
 
 /** The queues whose messages the shovels move. */
-export const movable = ({ queues }: Survey) =>
+export const movable = ({ queues }: Pick<Survey, 'queues'>) =>
   queues.filter((each) => canMove(each) && each.type !== 'stream');
 
+/**
+ * Moves all messages to the queues of the same names, in their order, until all are empty. These tasks run on one node of the source,
+ * which must have no clients. If they fail, each message is in the source, in the destination, or in both.
+ * @param id names the move for its counts. Use the same one when a run continues.
+ */
+export function moveMessages(
+  id: string,
+  from: Pick<Survey, 'queues'>,
+  { bases, secrets }: Destination,
+  job: Pick<Job, 'title' | 'next'>,
+): readonly Task[] {
+  const queues = movable(from).map(({ vhost, name }) => [vhost, name]);
+  return brokerJob({ ...job, start: 'switching:move', data: { id, bases, queues }, secrets });
+}
+
 /** Logs in as the shovels will, so that a firewall or a limit shows before any client is disconnected. */
-export function linksTried(to: Destination, vhosts: readonly string[]): readonly Task[] {
-  const bases = to.addresses.map((address) => `amqp://${to.user}:${to.password.reveal()}@${address}`);
+export function linksTried({ bases, secrets }: Destination, vhosts: readonly string[]): readonly Task[] {
   return brokerJob({
     title: 'reach the new cluster from the old one',
-    program: `${SHOVEL_PROGRAM},
-Run = fun([Bases, Vhosts]) ->
-  Try = fun({Base, V}) -> {Connection, _} = Connect(Uris([{Base, <<>>}], V), V), unlink(Connection), amqp_connection:close(Connection) end,
-  Each(Try, lists:usort([{Base, hd(Vhosts)} || Base <- Bases] ++ [{hd(Bases), V} || V <- Vhosts]))
-end`,
+    start: 'switching:try_links',
     data: [bases, vhosts],
-    secrets: [to.password],
+    secrets,
     next: `let the old brokers reach the AMQP port of the new ones, without the PROXY protocol; then ${CONTINUE_OR_BACK}`,
   });
 }
 
+const shovelsRemoved = { start: 'switching:stop_moves', next: CONTINUE_OR_BACK } as const;
+
 /** Waits for the move that a killed run has left at work in this cluster. Stopping it would make duplicates, and lose its counts. */
-export function earlierMoveEnded(): readonly Task[] {
-  const program = `${SHOVEL_PROGRAM},\nRun = fun(_) -> StopShovels() end`;
-  return brokerJob({
-    title: 'let the move of an earlier run end',
-    program,
-    data: null,
-    next: CONTINUE_OR_BACK,
-  });
+export const earlierMoveEnded = () =>
+  brokerJob({ ...shovelsRemoved, title: 'let the move of an earlier run end' });
+
+/** Ends that move on this node. For a run that goes back. */
+export const stopMoves = () =>
+  brokerJob({ ...shovelsRemoved, title: 'stop moving messages', interrupts: true });
+
+/** Gives each queue with messages the exchange that moved messages name, if an earlier release has deleted it after the move. */
+export function inletsAdded(progress: Switch | undefined): readonly Task[] {
+  // That release recorded no `strays`.
+  if (progress?.details.heldAt === undefined || progress.details.strays !== undefined) return [];
+  const title = 'declare the exchanges of moved messages';
+  return brokerJob({ title, start: 'switching:add_inlets', next: CONTINUE_OR_BACK }, { ignoreFailure: true });
 }

@@ -1,5 +1,4 @@
-import { type Layout, type NoVars, type Play, playSteps } from '../../../lib/index.ts';
-import { moveMessages } from '../../domain/migration/move/messages.ts';
+import { type Play, playSteps } from '../../../lib/index.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
@@ -8,20 +7,29 @@ import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { imported, settingsOf } from './definitions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import { refuseStalePolicies } from './leftovers.ts';
-import { destinationOf, movable, moverAdded } from './mover.ts';
+import { destinationOf, moveMessages, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
-import { blocked, everywhere, prepared, readOld } from './prepare.ts';
+import { blocked, prepared, readOld } from './prepare.ts';
 import { holdClients } from './proxies.ts';
 import { surveyOf } from './report.ts';
-import { actorOf, CONTINUE_OR_BACK, type Context, enter, nothing, only, stageOf } from './stage.ts';
+import {
+  actorOf,
+  CONTINUE_OR_BACK,
+  type Context,
+  enter,
+  everywhere,
+  type Share,
+  stageOf,
+  stepBefore,
+} from './stage.ts';
 import { disconnected, straysAmong } from './strays.ts';
 import { bindingsBeyond, changedSince, parametersOf, topologyOf } from './topology.ts';
 
 /** Moves what the old cluster has. The counts of all runs since the start of the pause add up. */
-export async function backlogMoved(context: Context, survey: Survey, next: string): Promise<Layout<NoVars>> {
+export async function backlogMoved(context: Context, survey: Survey, next: string): Promise<Share> {
   const id = (await stageOf(context))?.details.heldAt ?? '';
   const to = await destinationOf(context, context.group(NEW));
-  return only([actorOf(context, OLD)], () => moveMessages({ id, queues: movable(survey), to, next }));
+  return [[actorOf(context, OLD)], ...moveMessages(id, survey, to, { title: 'move the messages', next })];
 }
 
 /**
@@ -32,7 +40,7 @@ async function straysNow(context: Context): Promise<readonly string[]> {
   const [progress, { target }, survey] = await Promise.all([
     stageOf(context),
     context.received(prepared),
-    surveyOf(context, actorOf(context, OLD)),
+    surveyOf(context, OLD),
   ]);
   const blockers = blockersOf(judge(survey, target));
   const isHeld = hasReached(progress, 'holding');
@@ -43,13 +51,8 @@ async function straysNow(context: Context): Promise<readonly string[]> {
 
 /** Keeps clients out, and brings the new cluster up to date. A run that fails here goes back. */
 export function pausePlay({ shortest_pause }: Params): Play {
-  /** A run that continues after this play leaves it out. */
-  const due =
-    (step: (context: Context) => Promise<Layout<NoVars>> | Layout<NoVars>) => async (context: Context) =>
-      hasReached(await stageOf(context), 'switching') ? nothing : step(context);
   const steps = [
-    due(async (context) => {
-      const before = await stageOf(context);
+    stepBefore('switching', 'record the start of the pause', async (context, before) => {
       const strays = context.check ? [] : await straysNow(context);
       const heldAt = (hasReached(before, 'holding') && before?.details.heldAt) || new Date().toISOString();
       if (!context.check)
@@ -58,12 +61,16 @@ export function pausePlay({ shortest_pause }: Params): Play {
           text: `Clients of all virtual hosts wait now. If this run is killed, they wait until you ${CONTINUE_OR_BACK}.`,
           data: { heldAt },
         });
-      return enter(context, { stage: 'holding', heldAt, strays });
+      return [await enter(context, { stage: 'holding', heldAt, strays })];
     }),
-    due(({ group }) => only(group(PROXIES), () => holdClients(group(OLD)))),
-    due((context) => only([actorOf(context, OLD)], () => [disconnected()])),
-    due(async (context) => {
-      if (context.check) return nothing;
+    stepBefore('switching', 'hold the clients', async ({ group }) => [
+      [group(PROXIES), ...holdClients(group(OLD))],
+    ]),
+    stepBefore('switching', 'disconnect the others', async (context) => [
+      [[actorOf(context, OLD)], disconnected()],
+    ]),
+    stepBefore('switching', 'copy what has changed meanwhile', async (context) => {
+      if (context.check) return;
       const before = await context.received(prepared);
       const read = await readOld(context, actorOf(context, OLD), askTopology);
       const old = { ...read, judgement: judge(read.survey, before.target) };
@@ -89,13 +96,15 @@ export function pausePlay({ shortest_pause }: Params): Play {
         ),
         ...(hasNew ? await moverAdded(context, vhosts) : []),
       ];
-      return only([actor], () => tasks);
+      return [[[actor], ...tasks]];
     }),
-    due(async (context) => {
-      if (shortest_pause) return nothing;
-      return backlogMoved(context, (await context.received(prepared)).old.survey, CONTINUE_OR_BACK);
+    stepBefore('switching', 'move the backlog', async (context) => {
+      if (shortest_pause) return;
+      return [await backlogMoved(context, (await context.received(prepared)).old.survey, CONTINUE_OR_BACK)];
     }),
-    due((context) => enter(context, { stage: 'switching' })),
+    stepBefore('switching', 'record the switch', async (context) => [
+      await enter(context, { stage: 'switching' }),
+    ]),
   ];
   return { name: 'pause', ...everywhere, roles: [playSteps('migration-pause', steps)] };
 }

@@ -1,56 +1,43 @@
-import {
-  defineHandoff,
-  type HostView,
-  type Play,
-  PlayError,
-  playSteps,
-  type RoleUse,
-} from '../../../lib/index.ts';
+import { type HostView, type Play, PlayError, playSteps, type RoleUse } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
-import { inletsAdded, shovelReady } from '../../domain/migration/move/messages.ts';
-import { hasReached, lacksInlets } from '../../domain/migration/progress/switch.ts';
+import { answerOf, answersOf } from '../../domain/migration/answer.ts';
+import { shovelReady } from '../../domain/migration/move/messages.ts';
+import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import type { Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
-import { askSurvey } from '../../domain/migration/report/survey.ts';
+import { askSurvey, askTopology } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms, type Term } from '../../domain/migration/terms/terms.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import { plugins } from '../../domain/rabbitmq/tasks/plugins.ts';
 import { type Defined, imported, type Old, policyEntity, settingsOf } from './definitions.ts';
-import { NEW, OLD, PROXIES } from './inventory.ts';
+import { NEW, OLD } from './inventory.ts';
 import { leftovers, refuseStalePolicies } from './leftovers.ts';
-import { destinationOf, earlierMoveEnded, linksTried, moverAdded } from './mover.ts';
+import { destinationOf, earlierMoveEnded, inletsAdded, linksTried, moverAdded } from './mover.ts';
 import type { Params } from './params.ts';
 import { refuseUnreachable } from './proxies.ts';
 import { surveyOf, targetOf } from './report.ts';
-import { actorOf, CONTINUE_OR_BACK, type Context, enter, nothing, only, stageOf } from './stage.ts';
-import { alteredBindings, parametersOf, termsOf, topologyOf } from './topology.ts';
-
-/** A play on the hosts of both clusters and the proxies. No step begins after one has failed. */
-export const everywhere = { hosts: `${OLD},${NEW},${PROXIES}`, become: true, maxFailed: 0 } as const;
+import { actorOf, CONTINUE_OR_BACK, type Context, enter, everywhere, handoff, stepBefore } from './stage.ts';
+import { alteredBindings, parametersOf, topologyOf } from './topology.ts';
 
 /** What this run has imported before the pause. */
-export const prepared = defineHandoff<{
+export const prepared = handoff<{
   readonly old: Old;
   readonly target: Target;
   readonly defined: readonly Defined[];
   readonly copied: readonly Term[];
-}>({
-  name: 'imported definitions',
-  from: 'blue-green.ts',
-  scope: 'run',
-});
+}>('imported definitions');
 
 export async function readOld(
   context: Context,
   host: HostView,
-  fact = askSurvey,
+  reader = askSurvey,
 ): Promise<Omit<Old, 'judgement'>> {
   const [survey, terms, answers] = await Promise.all([
-    surveyOf(context, host, fact),
-    termsOf(context, host),
+    answerOf(context, host, reader),
+    answerOf(context, host, askTerms),
     context.query([host], askEntities([])),
   ]);
   const entities = answers.get(host.name);
@@ -64,23 +51,20 @@ export async function readOld(
 
 /** Records that the migration has begun, and waits for the shovels of a killed run before their password changes. */
 export function beginPlay({ classic }: Params): Play {
-  const begin = async (context: Context) => {
-    const progress = await stageOf(context);
-    if (hasReached(progress, 'moved')) return nothing;
+  const begin = stepBefore('moved', 'record the start', async (context, progress) => {
     const kept = [...new Set([...classic, ...(progress?.details.classic ?? [])])];
     const stored = await enter(context, { stage: progress?.details.stage ?? 'preparing', classic: kept });
-    const old = only(context.group(OLD), () => [shovelReady()]);
     // It may have been moving messages back.
-    const hasMoved = progress?.details.heldAt !== undefined;
-    const running = await context.query(
-      hasMoved ? [actorOf(context, OLD), actorOf(context, NEW)] : [],
-      askSurvey,
-    );
-    const inlets = lacksInlets(progress) ? inletsAdded(CONTINUE_OR_BACK) : [];
-    const waits = (name: string) =>
-      running.get(name) === undefined ? [] : [...earlierMoveEnded(), ...inlets];
-    return (host: Parameters<typeof stored>[0]) => [...stored(host), ...old(host), ...waits(host.name)];
-  };
+    const movers =
+      progress?.details.heldAt === undefined ? [] : [actorOf(context, OLD), actorOf(context, NEW)];
+    const answers = await context.query(movers, askTopology.certain());
+    const running = movers.filter(({ name }) => answers.get(name) !== undefined);
+    return [
+      stored,
+      [context.group(OLD), shovelReady()],
+      [running, ...earlierMoveEnded(), ...inletsAdded(progress)],
+    ];
+  });
   return {
     name: 'begin',
     ...everywhere,
@@ -92,20 +76,19 @@ export function beginPlay({ classic }: Params): Play {
 /** Copies the definitions to the new cluster. For its play, after the role rabbit-join and before the policy of the inventory. */
 export function definitionsCopied(params: Params): RoleUse {
   return playSteps('migration-definitions', [
-    async (context) => {
+    stepBefore('switching', 'enable the plugins of the old cluster', async (context) => {
       const [first] = context.group(OLD);
-      if (first === undefined || hasReached(await stageOf(context), 'switching')) return nothing;
-      const survey = await surveyOf(context, first);
+      if (first === undefined) return;
+      const survey = await answerOf(context, first, askSurvey);
       const { plugins: known } = await targetOf(context, survey, params);
       // With the shovel, for the way back.
       const names = [...new Set([...survey.plugins.enabled, 'rabbitmq_shovel'])];
       const wanted = names.filter((name) => known?.available.includes(name) ?? true);
-      return () => [plugins({ names: wanted })];
-    },
-    async (context) => {
-      const progress = await stageOf(context);
+      return [[context.hosts, plugins({ names: wanted })]];
+    }),
+    stepBefore('switching', 'copy the definitions', async (context, progress) => {
       const [first] = context.group(OLD);
-      if (first === undefined || hasReached(progress, 'switching')) return nothing;
+      if (first === undefined) return;
       const actor = actorOf(context, NEW);
       const read = await readOld(context, first);
       const target = await targetOf(context, read.survey, params);
@@ -116,8 +99,8 @@ export function definitionsCopied(params: Params): RoleUse {
       // Auto-delete queues go with their consumers. The others follow in the pause.
       const copied = [...parametersOf(old), ...topologyOf(old, ({ autoDelete }) => !autoDelete)];
       context.handOff(prepared, { old, target, defined, copied });
-      const now = (await context.query([actor], askSurvey)).get(actor.name);
-      if (now === undefined && context.check) return nothing;
+      const [now] = await answersOf(context, [actor], askSurvey);
+      if (now === undefined && context.check) return;
       if (now && !context.check) refuseStalePolicies(now, old.judgement, target);
       const entities = (await context.query([actor], askEntities([]))).get(actor.name);
       const extra = now && entities && !context.check ? leftovers({ survey: now, entities }, old) : [];
@@ -130,13 +113,11 @@ export function definitionsCopied(params: Params): RoleUse {
           !now?.policies.some((each) => each.vhost === vhost && each.name === name),
       );
       const all = [...own.map(policyEntity), ...defined.map(({ entity }) => entity)];
-      const present = (await context.query([actor], askTerms)).get(actor.name) ?? [];
+      const [present = []] = await answersOf(context, [actor], askTerms);
       const title = 'the exchanges, queues and parameters of the old cluster';
-      return only([actor], () => [
-        ...imported('the definitions of the old cluster', all),
-        ...termsDeclared(copied, { title }, alteredBindings(present, old.terms)),
-      ]);
-    },
+      const declared = termsDeclared(copied, { title }, alteredBindings(present, old.terms));
+      return [[[actor], ...imported('the definitions of the old cluster', all), ...declared]];
+    }),
   ]);
 }
 
@@ -147,28 +128,19 @@ export function blocked(blockers: readonly string[]): PlayError {
 
 /** Gives the shovels their login, and tries it. */
 export function linksPlay(): Play {
-  const withVhosts =
-    (layout: (context: Context, vhosts: readonly string[]) => Promise<typeof nothing>) =>
-    async (context: Context) => {
-      if (hasReached(await stageOf(context), 'moved')) return nothing;
-      const { vhosts } = await surveyOf(context, actorOf(context, context.check ? OLD : NEW));
-      return layout(
-        context,
-        vhosts.map(({ name }) => name),
-      );
-    };
+  const vhostsOf = async (context: Context) =>
+    (await surveyOf(context, context.check ? OLD : NEW)).vhosts.map(({ name }) => name);
   const steps = [
-    withVhosts(async (context, vhosts) => {
-      const actor = actorOf(context, NEW);
-      if (context.check && (await context.query([actor], askSurvey)).get(actor.name) === undefined)
-        return nothing;
-      const tasks = await moverAdded(context, vhosts);
-      return only([actor], () => tasks);
+    stepBefore('moved', 'add the user of the shovels', async (context) => {
+      const [vhosts, actor] = [await vhostsOf(context), actorOf(context, NEW)];
+      if (context.check && (await answersOf(context, [actor], askTopology)).length === 0) return;
+      return [[[actor], ...(await moverAdded(context, vhosts))]];
     }),
-    withVhosts(async (context, vhosts) => {
+    stepBefore('moved', 'try the ways to the new cluster', async (context) => {
+      const vhosts = await vhostsOf(context);
       if (!context.check) await refuseUnreachable(context);
       const to = await destinationOf(context, context.group(NEW));
-      return only([actorOf(context, OLD)], () => linksTried(to, vhosts));
+      return [[[actorOf(context, OLD)], ...linksTried(to, vhosts)]];
     }),
   ];
   return { name: 'shovels', ...everywhere, roles: [playSteps('migration-shovels', steps)] };

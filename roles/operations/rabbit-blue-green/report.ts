@@ -3,12 +3,12 @@ import {
   type Gate,
   type HostView,
   type Play,
-  PlayError,
   playSteps,
   sh,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
+import { answerOf } from '../../domain/migration/answer.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
@@ -26,7 +26,7 @@ import { varsOf } from '../../domain/vars-of.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import type { Params } from './params.ts';
 import { sidesOf } from './proxies.ts';
-import { actorOf, type Context, namesOf, nothing, type Reading, stageOf } from './stage.ts';
+import { actorOf, type Context, namesOf, type Reading, stageOf, stepBefore } from './stage.ts';
 
 const OLDEST = { from: '3.10', to: '4.0' };
 /** The default of RabbitMQ 4, in bytes. */
@@ -35,13 +35,12 @@ const PACKAGE = 'rabbitmq-server';
 
 /** The first play: it changes nothing. A migration that keeps clients waiting already goes on without a report. */
 export function reportPlay(params: Params): Play {
-  const show = async (context: Context) => {
-    if (hasReached(await stageOf(context), 'holding')) return nothing;
-    const survey = await surveyOf(context, actorOf(context, OLD));
+  const show = stepBefore('holding', 'report what the migration means', async (context) => {
+    const survey = await surveyOf(context, OLD);
     const target = await targetOf(context, survey, params);
     if (target.plugins === undefined)
       context.warn(
-        `no new broker runs yet, so the report assumes ${target.version}; the run checks again when they do`,
+        `no new broker answers yet, so the report assumes ${target.version}; the run checks again when they do`,
       );
     showReport(context, survey, target);
     for (const { name } of context
@@ -50,8 +49,7 @@ export function reportPlay(params: Params): Play {
       context.warn(
         `haproxy_extra_config of ${name} names old brokers, and is not switched: change it yourself afterwards`,
       );
-    return nothing;
-  };
+  });
   return {
     name: 'report',
     hosts: OLD,
@@ -67,29 +65,20 @@ function namesOldBroker(proxy: HostView, brokers: readonly HostView[]): boolean 
   return brokers.some(({ name, address }) => words.includes(name) || words.includes(address));
 }
 
-/** @throws PlayError if its broker does not run */
-export async function surveyOf({ query }: Reading, host: HostView, fact = askSurvey): Promise<Survey> {
-  const survey = (await query([host], fact)).get(host.name);
-  if (survey !== undefined) return survey;
-  throw new PlayError({
-    kind: 'failed',
-    what: `the broker on ${host.name} does not answer`,
-    next: 'see ts-play playbooks/status.ts',
-  });
-}
+/** By the acting host of a group. @throws PlayError if its broker does not run */
+export const surveyOf = (context: Context, group: string): Promise<Survey> =>
+  answerOf(context, actorOf(context, group), askSurvey);
 
 const canBegin: Gate = {
   name: 'both clusters and the proxies are ready for a switch',
   at: ['before'],
   async check(context) {
     const { group, query } = context;
-    const [progress, old, fresh, sides, surveys] = await Promise.all([
+    const [progress, old, fresh, sides] = await Promise.all([
       stageOf(context),
       query(group(OLD), askHealth),
       query(group(NEW), askHealth),
       sidesOf(context),
-
-      query(group(NEW), askSurvey),
     ]);
     const silent = namesOf(group(NEW)).filter((name) => !fresh.has(name));
     const always = [
@@ -102,6 +91,9 @@ const canBegin: Gate = {
     const versions = await Promise.all(
       group(NEW).map((host) => versionOf(context, host, fresh.get(host.name)?.version)),
     );
+    // Later on, it may have the messages of this migration.
+    const unused = progress === undefined ? group(NEW).filter(({ name }) => fresh.has(name)) : [];
+    const surveys = await query(unused, askSurvey.certain());
     const used = [...surveys].filter(([, each]) => each?.queues.some(({ messages }) => messages > 0));
     return [
       ...always,
@@ -124,7 +116,10 @@ const canBegin: Gate = {
           ? []
           : `the proxy ${name} uses the hosts of green already: this inventory may be out of date`,
       ),
-      ...(progress === undefined && used.length > 0
+      ...namesOf(unused).flatMap((name) =>
+        surveys.has(name) ? [] : `the broker on ${name} runs, but does not say whether it is unused`,
+      ),
+      ...(used.length > 0
         ? [`the new cluster must be unused, but queues on ${few(used.map(([name]) => name))} have messages`]
         : []),
     ];
@@ -158,7 +153,8 @@ const askAddresses = defineFact<readonly string[]>({
 export async function targetOf(context: Context, old: Survey, params: Params): Promise<Target> {
   const { group, query } = context;
   const [answers, addresses, progress] = await Promise.all([
-    query(group(NEW), askSurvey),
+    // A new broker may be half built. It gets no definitions before it answers.
+    query(group(NEW), askSurvey()),
     query(group(PROXIES), askAddresses),
     stageOf(context),
   ]);

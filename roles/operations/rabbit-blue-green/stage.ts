@@ -1,19 +1,36 @@
 import {
   defineHandoff,
   type HostView,
-  type Layout,
   type NoVars,
   PlayError,
+  type Step,
   type StepContext,
+  step,
+  type Task,
 } from '../../../lib/index.ts';
 import { type Progress, progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
-import { isSwitch, type Stage, type SwitchDetails } from '../../domain/migration/progress/switch.ts';
+import {
+  hasReached,
+  isSwitch,
+  type Stage,
+  type SwitchDetails,
+} from '../../domain/migration/progress/switch.ts';
 import { describeUnderway } from '../../domain/migration/progress/unfinished.ts';
-import { NEW, OLD } from './inventory.ts';
+import { NEW, OLD, PROXIES } from './inventory.ts';
 
 export type Context = StepContext<NoVars>;
 export type Reading = Pick<Context, 'query' | 'group' | 'received' | 'handOff'>;
 export type Switch = Progress<SwitchDetails>;
+
+/** Hosts, and the tasks that each of them gets. */
+export type Share = readonly [hosts: readonly HostView[], ...tasks: readonly Task[]];
+// biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
+export type Work = (context: Context, progress: Switch | undefined) => Promise<readonly Share[] | void>;
+
+/** A play on the hosts of both clusters and the proxies. No step begins after one has failed. */
+export const everywhere = { hosts: `${OLD},${NEW},${PROXIES}`, become: true, maxFailed: 0 } as const;
+
+export const handoff = <T>(name: string) => defineHandoff<T>({ name, from: 'blue-green.ts', scope: 'run' });
 
 const COMMAND = 'ts-play playbooks/blue-green.ts -i INVENTORY';
 export const CONTINUE = `continue with the same command, ${COMMAND}`;
@@ -33,7 +50,7 @@ const TEXTS: Readonly<Record<Stage, Pick<Progress, 'phase' | 'next'>>> = {
 };
 
 /** Check mode stores nothing, so the stages of one run are handed on. */
-const reached = defineHandoff<Switch | undefined>({ name: 'stage', from: 'blue-green.ts', scope: 'run' });
+const reached = handoff<Switch | undefined>('stage');
 
 /** The progress of this migration; undefined before it has begun. @throws PlayError if another one is unfinished */
 export function stageOf(context: Reading): Promise<Switch | undefined> {
@@ -54,7 +71,7 @@ export async function enter(
   context: Context,
   details: (Pick<SwitchDetails, 'stage'> & Partial<SwitchDetails>) | undefined,
   phase?: string,
-): Promise<Layout<NoVars>> {
+): Promise<Share> {
   const before = await stageOf(context);
   const progress: Switch | undefined = details && {
     way: 'blue-green',
@@ -65,8 +82,7 @@ export async function enter(
     details: { classic: [], ...before?.details, ...details, green: namesOf(context.group(NEW)).toSorted() },
   };
   context.handOff(reached, progress);
-  const brokers = namesOf(brokersOf(context));
-  return ({ name }) => (brokers.includes(name) ? [progressStored({ progress })] : []);
+  return [brokersOf(context), progressStored({ progress })];
 }
 
 const brokersOf = ({ group }: Pick<Context, 'group'>) => [...group(OLD), ...group(NEW)];
@@ -85,9 +101,15 @@ export function actorOf({ group, hosts }: Pick<Context, 'group' | 'hosts'>, name
   });
 }
 
-/** Gives tasks to some hosts of the play. */
-export function only(hosts: readonly Pick<HostView, 'name'>[], layout: Layout<NoVars>): Layout<NoVars> {
-  return (host) => (hosts.some(({ name }) => name === host.name) ? layout(host) : []);
+/** A step in which hosts have different parts. Those that have left the play get nothing. */
+export function switchStep(name: string, work: Work, isDue = async (_: Context) => true): Step<NoVars> {
+  return step(name, async (context) => {
+    if (!(await isDue(context))) return;
+    const shares = (await work(context, await stageOf(context))) ?? [];
+    return (host) => shares.flatMap(([hosts, ...tasks]) => (namesOf(hosts).includes(host.name) ? tasks : []));
+  });
 }
 
-export const nothing: Layout<NoVars> = () => [];
+/** A step that a run leaves out if it continues from this stage or a later one. */
+export const stepBefore = (stage: Stage, name: string, work: Work): Step<NoVars> =>
+  switchStep(name, work, async (context) => !hasReached(await stageOf(context), stage));

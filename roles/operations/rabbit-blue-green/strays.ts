@@ -2,32 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { action, PlayError, type Task } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import type { SurveyedClient } from '../../domain/migration/report/survey.ts';
-import { runActions } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { CONTINUE } from './stage.ts';
 
-/**
- * Closes the connections of all protocols that the proxies have not ended: those of HAProxy's old workers, and those past the proxies.
- * When it returns they are gone, so that their unacknowledged messages are ready again. The broker's own shovels stay.
- */
-const DISCONNECT = `
-Do = fun(_) ->
-  Why = "the cluster is being replaced",
-  Network = rabbit_networking:connections(),
-  Closers = [{Pid, fun() -> rabbit_networking:close_connection(Pid, Why) end} || Pid <- Network] ++
-    [{Pid, fun() -> rabbit_connection_tracking:close_connections([One], Why, 0) end} ||
-      One <- rabbit_connection_tracking:list(), element(8, One) =/= network, Pid <- [element(6, One)],
-      not lists:member(Pid, Network), (catch element(1, element(7, One))) =/= 'Direct'],
-  Watched = [{Pid, monitor(process, Pid)} || {Pid, _} <- Closers],
-  Until = erlang:monotonic_time(millisecond) + 1000,
-  [spawn(fun() -> catch Close() end) || {_, Close} <- Closers],
-  % The statistics would list a killed connection for minutes.
-  Kill = fun(Pid) -> exit(Pid, kill), rpc:call(node(Pid), rabbit_core_metrics, connection_closed, [Pid], 5000) end,
-  [receive {'DOWN', Ref, _, _, _} -> ok after max(0, Until - erlang:monotonic_time(millisecond)) -> Kill(Pid) end ||
-    {Pid, Ref} <- Watched]
-end`;
+/** With an argument its script counts as secret, as it does in stored plans. */
+const disconnect = brokerWriter<[null]>('switching:disconnect');
 
 export const disconnected = (): Task =>
-  action({ title: 'close the connections to the old cluster', run: runActions(DISCONNECT, [null]) });
+  action({ title: 'close the connections to the old cluster', run: disconnect(null) });
 
 /** As in `billing from 192.0.2.7 (STOMP)`, each once. */
 export const namesOfClients = (clients: readonly SurveyedClient[]): readonly string[] => [

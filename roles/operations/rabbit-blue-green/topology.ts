@@ -1,9 +1,7 @@
-import { type HostView, PlayError } from '../../../lib/index.ts';
 import { INLET_PREFIX } from '../../domain/migration/move/names.ts';
 import type { Judgement } from '../../domain/migration/report/model.ts';
 import type { Survey, SurveyedQueue } from '../../domain/migration/report/survey.ts';
 import {
-  askTerms,
   type BindingTerm,
   endsOf,
   identityOf,
@@ -15,22 +13,10 @@ import {
   titleOf,
 } from '../../domain/migration/terms/terms.ts';
 import { canMove, isLink, type Old } from './definitions.ts';
-import type { Reading } from './stage.ts';
 
 /** They describe one cluster, or a migration. */
 const OWN_PARAMETERS =
   /^(internal_cluster_id|cluster_name|cluster_tags|imported_definition_hash_value|ts-play-.*)$/;
-
-/** @throws PlayError if its broker does not run */
-export async function termsOf({ query }: Reading, host: HostView): Promise<readonly Term[]> {
-  const terms = (await query([host], askTerms)).get(host.name);
-  if (terms !== undefined) return terms;
-  throw new PlayError({
-    kind: 'failed',
-    what: `the definitions on ${host.name} could not be read`,
-    next: 'see ts-play playbooks/status.ts',
-  });
-}
 
 const idOfQueue = ({ vhost, name }: SurveyedQueue) => placeOf('queue', vhost, name);
 const canExpire = (queue: SurveyedQueue) => 'x-expires' in queue.arguments || 'expires' in queue.effective;

@@ -1,8 +1,7 @@
 import type { StepContext } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
-import { askMoved, tally } from '../../domain/migration/move/messages.ts';
+import { askResults, tally } from '../../domain/migration/move/messages.ts';
 import { STAGING_PREFIX } from '../../domain/migration/move/names.ts';
-import { askNotes, askPauses } from './convert.ts';
 import type { Conversion } from './plan.ts';
 
 /**
@@ -15,21 +14,19 @@ export async function showResult(
   id: string,
   conversions: readonly Conversion[],
 ): Promise<void> {
-  const on = [{ name: actor }];
-  const [out, back, closures, notes] = await Promise.all([
-    query(on, askMoved(`${id} out`)),
-    query(on, askMoved(`${id} back`)),
-    query(on, askPauses(id)),
-    query(on, askNotes(id)),
-  ]);
-  const returned = back.get(actor) ?? [];
-  const staged = (out.get(actor) ?? []).map((each) => ({
+  const [own, out, back] = await Promise.all(
+    [id, `${id} out`, `${id} back`].map(async (each) =>
+      (await query([{ name: actor }], askResults(each))).get(actor),
+    ),
+  );
+  const returned = back?.moved ?? [];
+  const staged = (out?.moved ?? []).map((each) => ({
     ...each,
     vhost: each.vhost.replace(STAGING_PREFIX, ''),
   }));
   const { duplicates, shortfall } = tally([...staged, ...returned]);
   const { messages } = tally(returned);
-  const pauses = Object.entries(closures.get(actor) ?? {}).map(([vhost, pause]) => ({ vhost, ...pause }));
+  const pauses = Object.entries(own?.pauses ?? {}).map(([vhost, pause]) => ({ vhost, ...pause }));
   report({
     title: 'result of the migration',
     text: [
@@ -41,7 +38,7 @@ export async function showResult(
     ].join('\n'),
     data: { pauses, messages, duplicates },
   });
-  for (const note of notes.get(actor) ?? []) warn(note);
+  for (const note of own?.notes ?? []) warn(note);
   if (shortfall !== undefined) warn(shortfall);
   const late = pauses.flatMap(({ vhost, classic }) => {
     const known = conversions.find((each) => each.vhost === vhost)?.staying;

@@ -5,19 +5,20 @@ import {
   PlayError,
   type Step,
   type StepContext,
+  step,
   type VarsOf,
 } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
+import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { relaxedChecks } from '../../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../../domain/migration/progress/owned-policies.ts';
 import { progressOf, progressStored } from '../../domain/migration/progress/progress.ts';
-import { CONTINUE_IN_PLACE, underwayOn } from '../../domain/migration/progress/unfinished.ts';
+import { askUnfinished, CONTINUE_IN_PLACE } from '../../domain/migration/progress/unfinished.ts';
 import { keptDefaultTypes } from '../../domain/migration/report/default-type.ts';
 import { showReport } from '../../domain/migration/report/gate.ts';
 import { askSurvey } from '../../domain/migration/report/survey.ts';
-import { brokersOf } from '../../domain/rabbitmq/brokers.ts';
-import { actingHost } from '../../domain/rabbitmq/rules/founding-node.ts';
+import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { convert, resume } from './convert.ts';
 import type { params } from './params.ts';
@@ -35,9 +36,8 @@ const planned = defineHandoff<readonly Conversion[]>({
 
 /** One running member does the work for the whole cluster. */
 async function actorOf(context: Context): Promise<string> {
-  const names = context.hosts.map(({ name }) => name);
-  const actor = actingHost(await brokersOf(context), names);
-  if (actor !== undefined) return actor;
+  const cluster = await clusterOf(context, context.hosts);
+  if (cluster !== undefined) return cluster.host.name;
   throw new PlayError({
     kind: 'failed',
     what: 'no member of the cluster runs',
@@ -45,26 +45,29 @@ async function actorOf(context: Context): Promise<string> {
   });
 }
 
+async function unfinishedOn(context: Context, hosts: Context['playHosts']) {
+  const [progress, [vhosts = []]] = await Promise.all([
+    progressOf(context, context.playHosts),
+    answersOf(context, hosts, askUnfinished),
+  ]);
+  return { progress, vhosts };
+}
+
 /** Finishes the virtual host that an earlier run has begun, with the plan of that run. No blocker may keep it closed. */
-export const finishEarlier =
-  ({ open }: Params): Step<NoVars> =>
-  async (context) => {
-    const { progress, vhosts } = await underwayOn(context);
+export const finishEarlier = ({ open }: Params): Step<NoVars> =>
+  step('finish the virtual host of an earlier run', async (context) => {
+    const { progress, vhosts } = await unfinishedOn(context, context.playHosts);
     if (open && progress === undefined && vhosts.length === 0) context.warn('no migration is unfinished');
-    if (vhosts.length === 0) return () => [];
+    if (vhosts.length === 0) return;
     const actor = await actorOf(context);
     const tasks = vhosts.flatMap(({ vhost }) => resume(progress?.startedAt ?? '', vhost, open));
     return ({ name }) => (name === actor ? [shovelReady(), ...tasks] : []);
-  };
+  });
 
 /** Shows what the migration means, and plans it. */
-export const report =
-  ({ vhost, accept, classic }: Params): Step<NoVars> =>
-  async (context) => {
-    const actor = await actorOf(context);
-    const survey = (await context.query([{ name: actor }], askSurvey)).get(actor);
-    if (survey === undefined)
-      throw new PlayError({ kind: 'failed', what: `the broker on ${actor} does not answer` });
+export const report = ({ vhost, accept, classic }: Params): Step<NoVars> =>
+  step('report what the migration means', async (context) => {
+    const survey = await answerOf(context, { name: await actorOf(context) }, askSurvey);
     const all = survey.vhosts.map(({ name }) => name).sort();
     const unknown = vhost.find((name) => !all.includes(name));
     if (unknown !== undefined) {
@@ -86,20 +89,19 @@ export const report =
       keptDefaultTypes: kept,
     } as const;
     context.handOff(planned, conversionsOf(vhosts, survey, showReport(context, survey, target), policies));
-    return () => [];
-  };
+  });
 
 /** What every broker needs, before any virtual host is closed. */
-export const prepare: Step<NoVars> = async ({ received }) => {
+export const prepare = step<NoVars>('enable shovels and relaxed checks', async ({ received }) => {
   const isDue = (await received(planned)).length > 0;
   return () => (isDue ? [shovelReady(), relaxedChecks({})] : []);
-};
+});
 
 /** One virtual host after the other. Its progress is on all hosts before it is closed. */
-export const migrate: Step<NoVars> = async (context) => {
+export const migrate = step<NoVars>('migrate the virtual hosts', async (context) => {
   const { hosts, playHosts, received, check } = context;
   const conversions = await received(planned);
-  if (conversions.length === 0 || hosts.length < playHosts.length) return () => [];
+  if (conversions.length === 0 || hosts.length < playHosts.length) return;
   const [actor, earlier] = await Promise.all([actorOf(context), progressOf(context, hosts)]);
   const startedAt = earlier?.startedAt ?? new Date().toISOString();
   const names = hosts.map(({ name }) => name);
@@ -125,22 +127,21 @@ export const migrate: Step<NoVars> = async (context) => {
     });
   }
   return ({ name }) => (name === actor ? [...saved, ...tasks] : []);
-};
+});
 
 /** Shows the result and removes the progress; or says what a failure has left. */
-export const finish =
-  ({ open }: Params): Step<NoVars> =>
-  async (context) => {
+export const finish = ({ open }: Params): Step<NoVars> =>
+  step('show the result', async (context) => {
     const { hosts, playHosts, check, warn } = context;
-    const { progress, vhosts } = await underwayOn(context, hosts);
+    const { progress, vhosts } = await unfinishedOn(context, hosts);
     if (!check && (vhosts.length > 0 || (!open && hosts.length < playHosts.length))) {
       for (const { vhost } of vhosts.filter(({ closed }) => closed))
         warn(`the virtual host ${vhost} is closed: ${CONTINUE_IN_PLACE}`);
-      return () => [];
+      return;
     }
     if (!check && progress !== undefined) {
       const conversions = open ? [] : await context.received(planned);
       await showResult(context, await actorOf(context), progress.startedAt, conversions);
     }
     return () => [progressStored({ progress: undefined })];
-  };
+  });

@@ -1,4 +1,5 @@
 import { type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
+import { answersOf } from '../../domain/migration/answer.ts';
 import { noMigrationInPlace } from '../../domain/migration/progress/unfinished.ts';
 import { erlangAfter } from '../../domain/rabbitmq/install/erlang.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
@@ -15,18 +16,17 @@ export function canUpgrade(packageName: string, version: string | undefined): Ga
     at: ['before'],
     async check(context) {
       const { playHosts, query } = context;
-      const [checked, flags, usage, migrating] = await Promise.all([
+      const [checked, [known], usage, migrating] = await Promise.all([
         Promise.all(playHosts.map((host) => checkHost({ query }, host, packageName, version))),
-        query(playHosts, askFlags),
+        answersOf(context, playHosts, askFlags),
         query(
           playHosts.filter((host) => !host.setting(joinSettings, 'rabbit_allow_refused_clients')),
-          askUsage,
+          askUsage(),
         ),
         noMigrationInPlace.check(context),
       ]);
       const reasons = [...migrating, ...checked.flatMap(({ problem }) => problem ?? [])];
       const next = checked.findLast(({ target }) => target !== undefined)?.target;
-      const known = [...flags.values()].find((each) => each !== undefined);
       if (next === undefined || known === undefined) return reasons;
       const refused = refusedBy(
         next,

@@ -3,6 +3,7 @@ import {
   defineOperation,
   type NoVars,
   type StepContext,
+  step,
   type Task,
 } from '../../../lib/index.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
@@ -36,12 +37,12 @@ export const rabbitUpgrade = defineOperation({
     // Depends on the installed version, so that a new run continues an interrupted one.
     const due = (context: StepContext<NoVars>) => targetsOf(context, packages, version);
     return [
-      async (context) => {
+      step('download the new version', async (context) => {
         const targets = await due(context);
         const saving = targets.size > 0 ? await beforeFirst(context) : [];
         const [first] = targets.keys();
         return ({ name }) => [...(name === first ? saving : []), ...(targets.get(name)?.prepare ?? [])];
-      },
+      }),
       ...rollingSteps<Target>({
         proxyGroup: proxy_group,
         due,

@@ -1,4 +1,4 @@
-import { lines, type Script, sh } from '../../../lib/index.ts';
+import { atomicWrite, lines, type Script, sh } from '../../../lib/index.ts';
 import { BROKER_HOME, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
 
 /** The broker's package, which is the first one. @throws RangeError if the list is empty */
@@ -50,11 +50,7 @@ case $1 in rabbitmq-server*) exit 101 ;; esac' >"$policy"
 fi`;
 
 const restoreCookie: Script = sh`if [ "$(cat "$cookie_file")" != "$cookie" ]; then
-  rm -f "$cookie_file.ts-play"
-  ( umask 077; printf '%s' "$cookie" >"$cookie_file.ts-play" )
-  chown ${BROKER_USER}:${BROKER_USER} "$cookie_file.ts-play"
-  chmod 0400 "$cookie_file.ts-play"
-  mv -f "$cookie_file.ts-play" "$cookie_file"
+${atomicWrite(sh`"$cookie_file"`, sh`printf %s "$cookie"`, { owner: BROKER_USER, group: BROKER_USER, mode: '0400' })}
 fi`;
 
 /**

@@ -1,6 +1,5 @@
-import { defineFact } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
-import { erlangProbe, parseAnswer } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { brokerReader } from '../../domain/rabbitmq/erlang/reader.ts';
 import { compareVersions } from '../../domain/rabbitmq/rules/versions.ts';
 
 /** What a version of RabbitMQ begins to refuse. With `permit`, the key is the name of a deprecated feature. */
@@ -40,30 +39,9 @@ export interface Usage {
   readonly found: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Reads only tables, so that a connection or queue that hangs can't block it. Undefined when the broker does not answer. */
-export const askUsage = defineFact<Usage | undefined>({
+export const askUsage = brokerReader<[], Usage>('upgrade:usage', {
   name: 'clients and queues that later versions refuse',
   fresh: true,
-  ...erlangProbe(`
-true = rabbit:is_running(),
-G = fun proplists:get_value/2,
-Client = fun(Info) ->
-  Said = [[", ", V] || L <- [G(client_properties, Info)], is_list(L), K <- [<<"connection_name">>, <<"product">>, <<"version">>], {_, longstr, V} <- [lists:keyfind(K, 1, L)], is_binary(unicode:characters_to_binary(V))],
-  iolist_to_binary([G(name, Info), " (user ", G(user, Info), Said, ")"])
-end,
-All = rabbit_amqqueue:list(),
-Queues = fun(F) -> [iolist_to_binary([N, " on ", V]) || Q <- All, F(Q), {resource, V, _, N} <- [amqqueue:get_name(Q)]] end,
-Arg = fun(K, Q) -> case lists:keyfind(K, 1, amqqueue:get_arguments(Q)) of {_, _, V} -> V; _ -> none end end,
-J = #{
-version => list_to_binary(rabbit_misc:version()),
-permitted => [K || {K, true} <- maps:to_list(application:get_env(rabbit, permit_deprecated_features, #{}))],
-found => #{
-  frame_max => [Client(I) || {_, I} <- ets:tab2list(connection_created), {0, _, _} <- [G(protocol, I)], N <- [G(frame_max, I)], is_integer(N), N > 0, N < 8192],
-  transient_nonexcl_queues => Queues(fun(Q) -> not amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) =:= none end),
-  queue_master_locator => Queues(fun(Q) -> Arg(<<"x-queue-master-locator">>, Q) =/= none end),
-  queue_version => Queues(fun(Q) -> Arg(<<"x-queue-version">>, Q) =:= 1 end)
-}},`),
-  parse: (reply) => parseAnswer<Usage>(reply),
 });
 
 /** The clients and queues that work now, but not with the version `to`: one sentence for each reason. */

@@ -127,9 +127,9 @@ export function describeContents(): void {
     });
 
     it('finds the queue that 4.3 would refuse', async () => {
-      const usage = askUsage.parse({
+      const usage = askUsage().parse({
         code: 0,
-        stdout: await on('hadoop001', askUsage.script.reveal()),
+        stdout: await on('hadoop001', askUsage.script().reveal()),
         stderr: '',
       });
       assert.match(refusedBy('4.3.0', usage ? [usage] : []).join(), /nor exclusive: passing on shop;/);

@@ -1,90 +1,15 @@
-import { defineFact, type Fact, type Secret, type Task, type TaskOptions } from '../../../../lib/index.ts';
+import type { Task } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { erlangData, erlangProbe, parseAnswer } from '../../rabbitmq/erlang/ask-erlang.ts';
-import type { Named } from '../../rabbitmq/erlang/entities-expression.ts';
+import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
 import { plugins } from '../../rabbitmq/tasks/plugins.ts';
-import { brokerJob } from './job.ts';
-import { SHOVEL_PROGRAM } from './shovel-program.ts';
-
-/** Another cluster. */
-export interface Destination {
-  /** `HOST:PORT` of its nodes, never of a proxy. */
-  readonly addresses: readonly string[];
-  /** It needs all permissions in the virtual hosts, and the tag `impersonator` for messages with a `user_id`. */
-  readonly user: string;
-  readonly password: Secret;
-  /** For TLS: the options of RabbitMQ's URIs, such as `cacertfile`. */
-  readonly tls?: Readonly<Record<string, string>>;
-}
-
-export interface MoveWant {
-  /** Names the move for {@link askMoved}. Use the same one when a run continues. */
-  readonly id: string;
-  /** The destination must have queues of the same names. Not streams. Missing and empty ones cost nothing. */
-  readonly queues: readonly Named[];
-  readonly to: Destination;
-  /** What the user can do if it fails. */
-  readonly next: string;
-  readonly title?: string;
-}
-
-/** Dead letters can reach a queue that was emptied before. */
-const PASSES = 20;
-
-const PROGRAM = `${SHOVEL_PROGRAM},
-Run = fun(#{<<"id">> := Id, <<"bases">> := Pairs, <<"queues">> := Queues}) ->
-  Items = [{V, Name, V, Name, []} || [V, Name] <- Queues],
-  Pass = fun
-    Again(0) -> Fail(["messages keep arriving in", [[" ", Called(V, Name), ";"] || [V, Name] <- Queues, Count(V, Name) > 0], " a client or a shovel still publishes to this cluster"]);
-    Again(Left) -> Move(Id, lists:map(fun erlang:list_to_tuple/1, Pairs), Items) =:= 0 orelse Again(Left - 1)
-  end,
-  Pass(${PASSES})
-end`;
 
 /** Enables the shovel. Every node of a cluster needs it before messages are moved out of that cluster. */
-export function shovelReady(options?: TaskOptions): Task {
-  return plugins({ names: ['rabbitmq_shovel'] }, options);
-}
-
-/**
- * Moves all messages of the queues to another cluster, in their order, until all of them are empty. These tasks run on one node of
- * the source, which must have no clients. If they fail, each message is in the source, in the destination, or in both.
- */
-export function moveMessages(want: MoveWant, options?: TaskOptions): readonly Task[] {
-  const { id, queues, to, next, title = 'move the messages' } = want;
-  const login = `${encodeURIComponent(to.user)}:${encodeURIComponent(to.password.reveal())}`;
-  const bases = to.addresses.map((address) =>
-    to.tls
-      ? [`amqps://${login}@${address}`, `?${new URLSearchParams(to.tls)}`]
-      : [`amqp://${login}@${address}`, ''],
-  );
-  const data = { id, bases, queues: queues.map(({ vhost, name }) => [vhost, name]) };
-  return brokerJob({ title, program: PROGRAM, data, secrets: [to.password], next }, options);
-}
-
-/** Ends a move that a killed run has left at work on this node, and removes its shovels. For a run that goes back. */
-export function stopMoves(next: string, options?: TaskOptions): readonly Task[] {
-  const program = `${SHOVEL_PROGRAM},\nRun = fun(_) -> StopShovels() end`;
-  return brokerJob({ title: 'stop moving messages', program, data: null, next, interrupts: true }, options);
-}
-
-/** Gives each queue with messages the exchange that moved messages name. An earlier release deleted it after the move. */
-export function inletsAdded(next: string): readonly Task[] {
-  const program = `${SHOVEL_PROGRAM},
-Run = fun(_) ->
-  [AddInlet(Local, V, Name) || Q <- rabbit_amqqueue:list(), amqqueue:get_exclusive_owner(Q) =:= none,
-    amqqueue:get_type(Q) =/= rabbit_stream_queue, {resource, V, _, Name} <- [amqqueue:get_name(Q)],
-    Count(V, Name) > 0],
-  Disconnect()
-end`;
-  return brokerJob(
-    { title: 'declare the exchanges of moved messages', program, data: null, next },
-    { ignoreFailure: true },
-  );
-}
+export const shovelReady = (): Task => plugins({ names: ['rabbitmq_shovel'] });
 
 /** What a shovel did for a queue of the destination. A queue can have several. */
-export interface Moved extends Named {
+export interface Moved {
+  readonly vhost: string;
+  readonly name: string;
   /** How many messages the source had. */
   readonly taken: number;
   /** By how many the ready messages of the destination grew. */
@@ -93,15 +18,19 @@ export interface Moved extends Named {
   readonly consumed: boolean;
 }
 
-/** The counts of a move, from the node that made it, since its last start. Undefined when the broker does not answer. */
-export function askMoved(id: string): Fact<readonly Moved[] | undefined> {
-  return defineFact({
-    name: 'the moved messages',
-    fresh: true,
-    ...erlangProbe(`J = application:get_env(ts_play, {moved, ${erlangData(id)}}, []),`),
-    parse: (reply) => parseAnswer<readonly Moved[]>(reply),
-  });
+/** What the jobs with one id have done on a node, since its start. */
+interface Results {
+  readonly moved: readonly Moved[];
+  /** By virtual host: how long it was closed, how many queues were replaced, and its durable classic queues afterwards. */
+  readonly pauses: Readonly<Record<string, { ms: number; queues: number; classic: readonly string[] }>>;
+  /** What had to be done differently to open a virtual host, as sentences. */
+  readonly notes: readonly string[];
 }
+
+export const askResults = brokerReader<[id: string], Results>('job:results', {
+  name: 'the results of the migration',
+  fresh: true,
+});
 
 /** The sums of a move. */
 export interface Tally {

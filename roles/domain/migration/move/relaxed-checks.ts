@@ -1,15 +1,15 @@
-import { defineFact, defineTask, sh, type TaskType } from '../../../../lib/index.ts';
-import { ctl, evaluate } from '../../rabbitmq/scripts/commands.ts';
+import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../../../lib/index.ts';
+import { brokerWord, brokerWriter } from '../../rabbitmq/erlang/writer.ts';
 import { setConfigFiles } from '../../rabbitmq/scripts/config-files.ts';
 
 const KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';
-const VARIABLE = 'quorum_relaxed_checks_on_redeclaration';
 const CONTENT = `# Managed by ts-play: clients may declare migrated queues as classic.\n${KEY} = true`;
 
 const setFile = sh`${setConfigFiles}
 f=\${d%/*}/90-ts-play-relaxed-checks.conf`;
 
-const askOrEval = (expression: string) => sh`{ ${evaluate(expression)} || ${ctl('eval', expression)}; }`;
+const isOn = brokerWord<[]>('relaxed:is_on');
+const turnOn = brokerWriter<[]>('relaxed:turn_on');
 
 export const relaxedChecksType: TaskType<Record<never, never>, readonly string[]> = {
   name: 'rabbit-relaxed-checks',
@@ -20,15 +20,21 @@ export const relaxedChecksType: TaskType<Record<never, never>, readonly string[]
       name: 'relaxed checks on redeclaration',
       script: sh`${setFile}
 if [ "$(cat "$f" 2>/dev/null)" != ${CONTENT} ]; then echo file; fi
-case $( ${askOrEval(`application:get_env(rabbit, ${VARIABLE}, false).`)} 2>/dev/null) in *false*) echo broker ;; esac`,
+${isOn()}
+case $answer in false) echo broker ;; silent | failed) echo unknown ;; esac`,
       parse: ({ stdout }) => stdout.split('\n').filter(Boolean),
     }),
-  diff: (lacking) => lacking.map((what) => ({ what, from: 'strict', to: 'relaxed' })),
-  apply: (_want, _changes, lacking) => sh`${setFile}
-(umask 022; mkdir -p "\${f%/*}"; printf '%s\n' ${CONTENT} >"\${f%/*}/.ts-play.new")
-sync "\${f%/*}/.ts-play.new"
-mv "\${f%/*}/.ts-play.new" "$f"
-${lacking.includes('broker') ? askOrEval(`application:set_env(rabbit, ${VARIABLE}, true).`) : sh`:`} >/dev/null`,
+  diff(lacking) {
+    if (lacking.includes('unknown')) throw new Error('the broker runs, but does not answer');
+    return lacking.map((what) => ({ what, from: 'strict', to: 'relaxed' }));
+  },
+  apply: (_want, _changes, lacking) =>
+    lines(
+      setFile,
+      sh`(umask 022; mkdir -p "\${f%/*}")`,
+      atomicWrite(sh`"$f"`, `${CONTENT}\n`, { mode: '0644' }),
+      lacking.includes('broker') && turnOn(),
+    ),
 };
 
 /** Lets clients go on declaring a queue as classic that is a quorum queue now. For each broker, from 3.11.16 on. It needs no restart. */

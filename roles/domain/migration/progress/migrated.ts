@@ -8,13 +8,6 @@ export const migratedValue = (vhosts: readonly string[]) => ({ format: FORMAT, v
 /** An Erlang expression: the names of these virtual hosts. */
 export const MIGRATED = `case rabbit_runtime_parameters:value_global('${MIGRATED_PARAMETER}') of not_found -> []; Migrated -> maps:get(<<"vhosts">>, rabbit_data_coercion:to_map(Migrated), []) end`;
 
-/** Erlang for a job that binds `MarkMigrated`, a function of a virtual host. */
-export const MARK_MIGRATED = `
-MarkMigrated = fun(V) ->
-  Before = ${MIGRATED},
-  ok = rabbit_runtime_parameters:set_global('${MIGRATED_PARAMETER}', #{<<"format">> => ${FORMAT}, <<"vhosts">> => lists:usort([V | Before])}, Me)
-end`;
-
 /** The same from the global parameters of a cluster. */
 export function isMigrated(
   { globalParameters }: { readonly globalParameters: readonly { name: string; value: unknown }[] },

@@ -1,4 +1,6 @@
+import { posix } from 'node:path';
 import {
+  atomicWrite,
   defineFact,
   defineTask,
   PlayError,
@@ -91,13 +93,8 @@ export const progressType: TaskType<{ readonly progress: Progress | undefined },
   apply: ({ progress }) =>
     progress === undefined
       ? sh`rm -f ${PROGRESS_FILE}`
-      : sh`f=${PROGRESS_FILE}
-mkdir -p "\${f%/*}"
-umask 077
-printf '%s\n' ${textOf(progress)} >"$f.new"
-sync "$f.new"
-mv "$f.new" "$f"
-sync "\${f%/*}"`,
+      : sh`mkdir -p ${posix.dirname(PROGRESS_FILE)}
+${atomicWrite(PROGRESS_FILE, `${textOf(progress)}\n`, { mode: '0600' })}`,
 };
 
 /** Stores the progress on a host, or removes it if it is undefined. Give it to all hosts of the migration, in a step before the phase. */

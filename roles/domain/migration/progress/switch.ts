@@ -29,11 +29,6 @@ export function hasReached(progress: Progress<SwitchDetails> | undefined, stage:
   return progress !== undefined && STAGES.indexOf(progress.details.stage) >= STAGES.indexOf(stage);
 }
 
-/** Whether an earlier release has moved messages. It recorded no `strays`, and deleted the exchanges that moved messages name. */
-export function lacksInlets(progress: Progress<SwitchDetails> | undefined): boolean {
-  return progress?.details.heldAt !== undefined && progress.details.strays === undefined;
-}
-
 /** The operation that switches the proxies itself. */
 export const SWITCH_OPERATION = 'rabbit-blue-green';
 

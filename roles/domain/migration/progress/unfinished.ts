@@ -1,7 +1,19 @@
 import type { Gate, StepContext } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { askUnfinished, type Unfinished } from './closed.ts';
+import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
 import { type Progress, progressOf } from './progress.ts';
+
+/** A virtual host whose migration has begun and not ended. */
+interface Unfinished {
+  readonly vhost: string;
+  /** Whether its clients are kept out. */
+  readonly closed: boolean;
+}
+
+export const askUnfinished = brokerReader<[], readonly Unfinished[]>('closing:unfinished', {
+  name: 'virtual hosts that a migration has closed',
+  fresh: true,
+});
 
 /** An unfinished migration, as the hosts and their brokers know it. */
 export interface Underway {
@@ -13,14 +25,17 @@ export interface Underway {
 export const CONTINUE_IN_PLACE =
   'continue with the same command, ts-play playbooks/migrate-queues.ts -i INVENTORY; or add --open to let the clients in and stop there';
 
-/** @param running the hosts whose brokers can be asked */
+/**
+ * For people: it leaves out the virtual hosts if no broker answers.
+ * @param running the hosts whose brokers can be asked
+ */
 export async function underwayOn(
   context: Pick<StepContext<unknown>, 'query' | 'playHosts'>,
   running = context.playHosts,
 ): Promise<Underway> {
   const [progress, answers] = await Promise.all([
     progressOf(context, context.playHosts),
-    context.query(running, askUnfinished),
+    context.query(running, askUnfinished()),
   ]);
   return { progress, vhosts: [...answers.values()].find((each) => each !== undefined) ?? [] };
 }

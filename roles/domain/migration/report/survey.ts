@@ -1,7 +1,5 @@
-import { defineFact } from '../../../../lib/index.ts';
-import { erlangProbe, parseAnswer } from '../../rabbitmq/erlang/ask-erlang.ts';
+import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
-import { surveyExpression } from './survey-expression.ts';
 
 /** Arguments, or the definition of a policy. Only to judge by: JSON does not keep the types of AMQP. */
 export type Table = Readonly<Record<string, unknown>>;
@@ -110,17 +108,17 @@ export interface Survey {
   readonly clients: readonly SurveyedClient[];
 }
 
-/** Surveys the whole cluster through one of its nodes, from RabbitMQ 3.10 on. Undefined when the broker does not run. */
-export const askSurvey = defineFact<Survey | undefined>({
+/** For a question about all queues of a cluster. Tens of thousands of them take minutes on a busy broker. */
+export const LONG_QUESTION = { fresh: true, timeLimit: 600 } as const;
+
+/** Surveys the whole cluster through one of its nodes, from RabbitMQ 3.10 on. */
+export const askSurvey = brokerReader<[], Survey>('survey:full', {
   name: 'the queues and clients of the cluster',
-  fresh: true,
-  ...erlangProbe(surveyExpression(true)),
-  parse: (reply) => parseAnswer<Survey | null>(reply) ?? undefined,
+  ...LONG_QUESTION,
 });
 
 /** Only its definitions, for when clients wait. It has no counts and no clients, and calls no queue running. */
-export const askTopology = defineFact<Survey | undefined>({
-  ...askSurvey,
+export const askTopology = brokerReader<[], Survey>('survey:topology', {
   name: 'the queues of the cluster',
-  ...erlangProbe(surveyExpression(false)),
+  ...LONG_QUESTION,
 });

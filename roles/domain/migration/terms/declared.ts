@@ -1,46 +1,6 @@
 import { type Change, defineTask, type Task, type TaskOptions } from '../../../../lib/index.ts';
-import { runActions } from '../../rabbitmq/erlang/ask-erlang.ts';
-import { COMMON } from '../move/job.ts';
-import { READ_TERMS, WRITE_TERMS } from './programs.ts';
+import { brokerWriter } from '../../rabbitmq/erlang/writer.ts';
 import { askTerms, type BindingTerm, endsOf, identityOf, ringsOf, type Term, titleOf } from './terms.ts';
-
-/** Bindings are removed last, so that no auto-delete exchange loses its last one in between. */
-const PROGRAM = `${COMMON}${READ_TERMS},${WRITE_TERMS},
-Write = fun
-  (<<"exchange">>, One, _) -> AddExchange(One), ok;
-  (<<"queue">>, {Name, Durable, AutoDelete, Args}, #{<<"type">> := Type, <<"dropped">> := Dropped}) ->
-    Kept = [Arg || {Key, _, _} = Arg <- Args, not lists:member(Key, Dropped)],
-    Typed = rabbit_misc:set_table_value(Kept, <<"x-queue-type">>, longstr, Type),
-    case rabbit_amqqueue:declare(Name, Durable, AutoDelete, Typed, none, Me) of
-      {Made, _} when Made =:= new; Made =:= existing -> ok;
-      {protocol_error, _, Format, Values} -> {error_string, io_lib:format(Format, Values)};
-      Other -> Other
-    end;
-  (<<"binding">>, One, _) -> rabbit_binding:add(One, Me);
-  (<<"unbinding">>, One, _) -> rabbit_binding:remove(One, Me);
-  (<<"ring">>, Bindings, _) -> Arrange(Bindings), ok;
-  (<<"parameter">>, {_, <<>>, Name, Value}, _) ->
-    rabbit_runtime_parameters:set_global(binary_to_atom(Name, utf8), Value, Me);
-  (<<"parameter">>, {V, Component, Name, Value}, _) ->
-    rabbit_runtime_parameters:set(V, Component, Name, Value, none)
-end,
-Refusal = fun(#{<<"kind">> := Kind, <<"title">> := Title, <<"packed">> := Packed} = Item) ->
-  Given = case is_list(Packed) of true -> lists:map(Unpack, Packed); false -> Unpack(Packed) end,
-  case try Write(Kind, Given, Item) catch _:Raised -> Raised end of
-    ok -> [];
-    {error_string, Words} -> [[Title, ": ", Words]];
-    {amqp_error, _, Words, _} -> [[Title, ": ", Words]];
-    Why -> [[Title, ": ", Term(Why)]]
-  end
-end,
-Do = fun(Stages) ->
-  process_flag(trap_exit, true),
-  Refused = lists:append([lists:append(case Stage of
-    [#{<<"kind">> := <<"queue">>} | _] -> Each(Refusal, Stage);
-    _ -> lists:map(Refusal, Stage)
-  end) || Stage <- Stages]),
-  Refused =:= [] orelse error(unicode:characters_to_list(["the broker refuses the " | lists:join("; ", Refused)]))
-end`;
 
 interface Want {
   /** Behind a function, so that the engine neither searches nor shows them. */
@@ -56,6 +16,9 @@ interface Edit {
   readonly dropped?: readonly string[];
 }
 
+const declare = brokerWriter<[stages: readonly (readonly Edit[])[]]>('terms:declare');
+
+/** Bindings are removed last, so that no auto-delete exchange loses its last one in between. */
 const STAGES: readonly Edit['kind'][] = ['parameter', 'exchange', 'queue', 'binding', 'unbinding', 'ring'];
 
 function propertiesOf(term: Term): Readonly<Record<string, string>> {
@@ -120,11 +83,11 @@ const changeOf = ({ kind, title, type }: Edit): Change => ({
 const termsTask = defineTask<Want, readonly Term[] | undefined>({
   name: 'rabbit-terms',
   title: () => 'definitions',
-  fact: () => askTerms,
+  fact: () => askTerms.certain(),
   diff: (present, want) => editsOf(present, want).map(changeOf),
   apply(want, _changes, present) {
     const edits = editsOf(present, want);
-    return runActions(PROGRAM, [STAGES.map((stage) => edits.filter(({ kind }) => kind === stage))]);
+    return declare(STAGES.map((stage) => edits.filter(({ kind }) => kind === stage)));
   },
 });
 

@@ -1,7 +1,5 @@
-import { defineFact } from '../../../../lib/index.ts';
-import { erlangProbe, parseAnswer } from '../../rabbitmq/erlang/ask-erlang.ts';
-import { STAGING_PREFIX } from '../move/names.ts';
-import { READ_TERMS } from './programs.ts';
+import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
+import { LONG_QUESTION } from '../report/survey.ts';
 
 interface Packed {
   /** Empty for a global parameter. */
@@ -50,63 +48,10 @@ export interface ParameterTerm extends Packed {
 /** A definition that passes from broker to broker unchanged. JSON has no decimals, bytes, void or large integers. */
 export type Term = ExchangeTerm | QueueTerm | BindingTerm | ParameterTerm;
 
-/** Without exclusive queues, and without what every virtual host has by itself. */
-const EXPRESSION = `${READ_TERMS},
-Text = fun(Any) -> unicode:characters_to_binary(io_lib:format("~0p", [Any])) end,
-Key = fun(Bytes) -> case unicode:characters_to_binary(Bytes) of Bytes -> Bytes; _ -> Text(Bytes) end end,
-Properties = fun(Own, Args) ->
-  maps:from_list([{Key(K), Text(Value)} || {K, _, Value} <- Args, K =/= <<"x-queue-type">>] ++
-    [{K, rabbit_data_coercion:to_binary(Value)} || {K, Value} <- Own])
-end,
-Exchange = fun({{resource, V, _, Name}, Type, Durable, AutoDelete, Internal, Args} = One) ->
-  Own = [{type, Type}, {durable, Durable}, {auto_delete, AutoDelete}, {internal, Internal}],
-  #{kind => exchange, vhost => V, name => Name, autoDelete => AutoDelete, packed => Pack(One),
-    properties => Properties(Own, Args)}
-end,
-Types = #{rabbit_classic_queue => classic, rabbit_quorum_queue => quorum, rabbit_stream_queue => stream},
-Queue = fun(Q) ->
-  {resource, V, _, Name} = amqqueue:get_name(Q),
-  {_, Durable, AutoDelete, Args} = One =
-    {amqqueue:get_name(Q), amqqueue:is_durable(Q), amqqueue:is_auto_delete(Q), amqqueue:get_arguments(Q)},
-  #{kind => queue, vhost => V, name => Name, packed => Pack(One), dropped => [],
-    type => maps:get(amqqueue:get_type(Q), Types, amqqueue:get_type(Q)),
-    properties => Properties([{durable, Durable}, {auto_delete, AutoDelete}], Args)}
-end,
-Bindings = fun(V) ->
-  Places = maps:from_list([{One, #{place => Place}} || Ordered <- Rings(V),
-    {One, Place} <- lists:zip(Ordered, lists:seq(1, length(Ordered)))]),
-  [(maps:get(One, Places, #{}))#{kind => binding, vhost => V, name => Name, source => Source, key => K,
-      to => To, packed => Pack(One)} ||
-    {binding, {resource, _, _, Source}, K, {resource, _, To, Name}, _} = One <- rabbit_binding:list(V),
-    Source =/= <<>>]
-end,
-Parameter = fun(P) ->
-  [V, Component, Name] = [rabbit_data_coercion:to_binary(proplists:get_value(K, P, <<>>)) ||
-    K <- [vhost, component, name]],
-  Value = proplists:get_value(value, P),
-  #{kind => parameter, vhost => V, component => Component, name => Name,
-    digest => erlang:phash2(Value, 1 bsl 32), packed => Pack({V, Component, Name, Value})}
-end,
-OfVhost = fun(V) ->
-  Queues = maps:from_list([{amqqueue:get_name(Q), Q} ||
-    Q <- rabbit_amqqueue:list_down(V) ++ rabbit_amqqueue:list(V)]),
-  [Exchange(One) || {{resource, _, _, Name}, _, _, _, _, _} = One <- Exchanges(V), Name =/= <<>>,
-    string:prefix(Name, "amq.") =:= nomatch] ++
-  [Queue(Q) || Q <- maps:values(Queues), amqqueue:get_exclusive_owner(Q) =:= none] ++
-  Bindings(V) ++ lists:map(Parameter, rabbit_runtime_parameters:list(V))
-end,
-J = case catch rabbit:is_running() of
-  true -> lists:map(Parameter, rabbit_runtime_parameters:list_global()) ++ lists:flatmap(OfVhost,
-    [V || V <- rabbit_vhost:list_names(), string:prefix(V, "${STAGING_PREFIX}") =:= nomatch]);
-  _ -> null
-end,`;
-
-/** The exchanges, queues, bindings and parameters of a cluster. Undefined when the broker does not run. */
-export const askTerms = defineFact<readonly Term[] | undefined>({
+/** The exchanges, queues, bindings and parameters of a cluster. */
+export const askTerms = brokerReader<[], readonly Term[]>('terms:list', {
   name: 'the definitions of the cluster',
-  fresh: true,
-  ...erlangProbe(EXPRESSION),
-  parse: (reply) => parseAnswer<readonly Term[] | null>(reply) ?? undefined,
+  ...LONG_QUESTION,
 });
 
 /** As in `queue orders on shop`. Bindings that differ only in their arguments have the same title. */

@@ -1,5 +1,12 @@
 import { gunzipSync } from 'node:zlib';
-import { type Fact, type JointProbe, type Reply, type Script, sh } from '../../../../lib/index.ts';
+import {
+  type Fact,
+  type JointItem,
+  type JointProbe,
+  type Reply,
+  type Script,
+  sh,
+} from '../../../../lib/index.ts';
 import { evaluate, SILENT } from './evaluate.ts';
 import { argumentsOf, definitionsOf, type ErlangFunction, variableOf } from './program.ts';
 
@@ -23,10 +30,11 @@ export interface Reader<Args extends readonly unknown[], T> {
 /**
  * Defines a question to a broker: a function of an `.erl` file that changes nothing. Its arguments and its result travel as JSON,
  * and no argument may be a secret. All questions of one round trip share one call, which costs more than most functions.
+ * One with a `timeLimit` has a call of its own.
  */
 export function brokerReader<Args extends readonly unknown[], T>(
   id: ErlangFunction,
-  about: Pick<Fact<T>, 'name' | 'fresh'>,
+  about: Pick<Fact<T>, 'name' | 'fresh' | 'timeLimit'>,
 ): Reader<Args, T> {
   const fact = <R>(args: Args, parse: (answer: Answer<T>) => R): Fact<R> => {
     const item = [id, argumentsOf(args).list];
@@ -35,10 +43,10 @@ export function brokerReader<Args extends readonly unknown[], T>(
       ...about,
       // A fact that is never asked loads no program.
       get script() {
-        script ??= together.script([item]);
+        script ??= ask([item], about.timeLimit);
         return script;
       },
-      joint: { probe: together, item },
+      joint: about.timeLimit === undefined ? { probe: together, item } : undefined,
       parse: (reply) => parse(answerIn<T>(reply)),
     };
   };
@@ -54,16 +62,19 @@ export function brokerReader<Args extends readonly unknown[], T>(
   });
 }
 
+/** With a time limit, the engine ends the script before erl_call gives up and `rabbitmqctl` would begin the work again. */
+function ask(items: readonly JointItem[], timeLimit?: number): Script {
+  const definitions = definitionsOf(['envelope:answer', ...items.map(([id = '']) => id)]);
+  const calls = items.map(
+    ([id = '', list]) => `${variableOf('envelope:answer')}(${variableOf(id)}, ${list})`,
+  );
+  return sh`${evaluate(sh`${`${definitions}${calls.join(' ++\n')}.`}`, timeLimit && timeLimit + 10)}
+printf '%s\n' "$answer"`;
+}
+
 const together: JointProbe = {
   name: 'questions to the broker',
-  script(items) {
-    const definitions = definitionsOf(['envelope:answer', ...items.map(([id = '']) => id)]);
-    const calls = items.map(
-      ([id = '', list]) => `${variableOf('envelope:answer')}(${variableOf(id)}, ${list})`,
-    );
-    return sh`${evaluate(sh`${`${definitions}${calls.join(' ++\n')}.`}`)}
-printf '%s\n' "$answer"`;
-  },
+  script: (items) => ask(items),
   split(reply, items) {
     const answers = reply.stdout.match(/TSPLAY:[^:]*:END/g) ?? [];
     // A broker that is stopped or silent is so for all of them.

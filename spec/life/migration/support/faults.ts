@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { PROGRAM } from '../../../../roles/operations/rabbit-migrate/convert.ts';
 import { buildEstate, ESTATE_QUEUES, removeEstate, useEstate } from './estate.ts';
-import { runJob } from './jobs.ts';
+import { PROGRAM, runJob } from './jobs.ts';
 import { inBroker } from './workload.ts';
 
 /** `TS_PLAY_MIGRATION_FAULTS=1` fails every step of a migration, `=5` every fifth. Without it, a few steps fail. */

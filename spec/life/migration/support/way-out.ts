@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { PROGRAM } from '../../../../roles/operations/rabbit-migrate/convert.ts';
 import {
   buildEstate,
   ESTATE_QUEUES,
@@ -9,7 +8,7 @@ import {
   useEstate,
 } from './estate.ts';
 import { assertTidy, FAULTS, migrationOf, openAfterFaults, openingOf } from './faults.ts';
-import { runJob, textOf } from './jobs.ts';
+import { PROGRAM, redefined, runJob, textOf } from './jobs.ts';
 
 /**
  * The tests of `--open`, on a broker that has the plugins for shovels and estates.
@@ -49,10 +48,7 @@ export function wayOutInPlace(host: string, open: () => Promise<string>): void {
 
     it('opens again after a queue has gone whose messages still wait', async () => {
       await buildEstate(host, 'late');
-      const stopsEarly = PROGRAM.replace(
-        '\nMoveBack = fun',
-        '\nMoveBack = fun(_, _, _) -> Fail("stop") end,\n_ = fun',
-      );
+      const stopsEarly = redefined('staging:move_back', '(_, _, _) -> job:fail("stop")')(PROGRAM);
       assert.match(await runJob(host, stopsEarly, migrationOf('late', ESTATE_QUEUES)), /^stop.*is closed/s);
       await loseQueues(host, 'late', ['expiring']);
       assert.match(await runJob(host, stopsEarly, openingOf('late')), /^stop.*is open/s);

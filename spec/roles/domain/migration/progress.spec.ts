@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { sh } from '../../../../lib/index.ts';
-import { askUnfinished } from '../../../../roles/domain/migration/progress/closed.ts';
 import { isMigrated } from '../../../../roles/domain/migration/progress/migrated.ts';
 import {
   PROGRESS_FILE,
@@ -8,7 +7,7 @@ import {
   parseProgress,
   progressStored,
 } from '../../../../roles/domain/migration/progress/progress.ts';
-import { noMigrationInPlace } from '../../../../roles/domain/migration/progress/unfinished.ts';
+import { askUnfinished, noMigrationInPlace } from '../../../../roles/domain/migration/progress/unfinished.ts';
 import { converge, inEveryShell } from '../../../support/sandbox.ts';
 import { context, known } from '../rabbitmq/nodes.ts';
 import { packed } from '../rabbitmq/packed.ts';
@@ -46,7 +45,7 @@ describe('an unfinished migration', () => {
         async query(asked, fact) {
           const text = (host: string) => (stored[host] ? JSON.stringify({ format: 1, ...stored[host] }) : '');
           const reply = (host: string) =>
-            fact.name === askUnfinished.name
+            fact.name === askUnfinished().name
               ? packed(host === 'a' ? null : vhosts)
               : { code: 0, stdout: text(host), stderr: '' };
           return new Map(asked.map(({ name }) => [name, fact.parse(reply(name))]));

@@ -1,9 +1,10 @@
-import type { NoVars, Play, RoleHost, StepContext, Task } from '../../../../lib/index.ts';
+import type { Fact, NoVars, Play, RoleHost, StepContext, Task } from '../../../../lib/index.ts';
 import type { SwitchDetails } from '../../../../roles/domain/migration/progress/switch.ts';
 import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
 import type { Term } from '../../../../roles/domain/migration/terms/terms.ts';
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
 import { context, known } from '../../domain/rabbitmq/nodes.ts';
+import { packed } from '../../domain/rabbitmq/packed.ts';
 import { health } from '../../domain/rabbitmq/views.ts';
 
 export const surveyWith = (more: Partial<Survey> = {}): Survey => ({
@@ -46,9 +47,9 @@ function answerOf(fact: string, host: string, { details, servers = {}, surveys =
     'the queues of the cluster': survey,
     'the definitions of the cluster': survey && (terms[host] ?? []),
     'entities of the cluster': entities(),
-    'the AMQP port': 5672,
+    'the AMQP port': [5672],
     'the addresses of the host': [],
-    'the moved messages': [],
+    'the results of the migration': { moved: [] },
   };
   if (!(fact in answers) && !/installed/.test(fact)) throw new Error(`no answer for ${fact}`);
   return answers[fact];
@@ -61,8 +62,14 @@ export function simulation(clusters: Clusters) {
     .map((name) => ({ ...known(name, name), vars: {} }));
   const reports: string[] = [];
   const tasks: { readonly host: string; readonly task: Task }[] = [];
-  const query = async (asked: readonly { readonly name: string }[], fact: { readonly name: string }) =>
-    new Map(asked.map(({ name }) => [name, answerOf(fact.name, name, clusters)]));
+  const query = async (asked: readonly { readonly name: string }[], fact: Fact<unknown>) =>
+    new Map(
+      asked.map(({ name }) => {
+        const value = answerOf(fact.name, name, clusters);
+        // The questions about all queues come in several forms.
+        return [name, fact.timeLimit ? fact.parse(packed(value ?? null)) : value];
+      }),
+    );
   const made = context(
     all,
     {},

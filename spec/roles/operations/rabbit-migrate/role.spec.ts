@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GateContext, NoVars, Reply, Report, RoleHost, Task } from '../../../../lib/index.ts';
 import type { Survey } from '../../../../roles/domain/migration/report/survey.ts';
+import { SILENT } from '../../../../roles/domain/rabbitmq/erlang/evaluate.ts';
 import type { Snapshot } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { canMigrate } from '../../../../roles/operations/rabbit-migrate/gates.ts';
 import { migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
@@ -52,6 +53,8 @@ interface Cluster {
   readonly progress?: object;
   readonly unfinished?: readonly object[];
   readonly notes?: readonly string[];
+  /** The fact to which the brokers don't answer. */
+  readonly silentAt?: string;
   /** The hosts that have not failed. */
   readonly left?: number;
   readonly check?: boolean;
@@ -63,15 +66,18 @@ function contextOf({ nodes = brokers(version), left = 2, check = false, ...clust
     'the queues and clients of the cluster': packed('survey' in cluster ? cluster.survey : survey),
     'the progress of a migration': { code: 0, stdout: JSON.stringify(cluster.progress) ?? '', stderr: '' },
     'virtual hosts that a migration has closed': packed(cluster.unfinished ?? []),
-    'the moved messages': packed([
-      { vhost: '/', name: 'orders', taken: 9, arrived: 10 },
-      { vhost: '/', name: 'short', taken: 1, arrived: 0 },
-    ]),
-    'the warnings of the migration': packed(cluster.notes ?? []),
-    'the pauses of the virtual hosts': packed({
-      '/': { ms: 2500, queues: 1, classic: ['late'] },
-      done: { ms: 1, queues: 1, classic: ['kept'] },
+    'the results of the migration': packed({
+      moved: [
+        { vhost: '/', name: 'orders', taken: 9, arrived: 10 },
+        { vhost: '/', name: 'short', taken: 1, arrived: 0 },
+      ],
+      notes: cluster.notes ?? [],
+      pauses: {
+        '/': { ms: 2500, queues: 1, classic: ['late'] },
+        done: { ms: 1, queues: 1, classic: ['kept'] },
+      },
     }),
+    ...(cluster.silentAt && { [cluster.silentAt]: { code: 0, stdout: SILENT, stderr: '' } }),
   };
   const made = context(hosts.slice(0, left), nodes, {
     playHosts: hosts,
@@ -187,6 +193,14 @@ describe('the operation rabbit-migrate', () => {
     const { text } = await migrate({}, { check: true, progress });
     assert.match(text, /estimated pause/);
     assert.doesNotMatch(text, /were moved|still closed/);
+  });
+
+  it('does not take silent brokers for ones without a closed virtual host', async () => {
+    const silentAt = 'virtual hosts that a migration has closed';
+    await assert.rejects(
+      migrate({ open: true }, { progress, silentAt }),
+      /could not read virtual hosts .* on a/,
+    );
   });
 
   it('fails if no broker answers', async () => {
