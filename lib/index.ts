@@ -143,13 +143,23 @@ export { type RunResult, run } from './run/run.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
-export { formatError, type Kind, messageOf, type Place, PlayError, type Trouble } from './util/errors.ts';
+export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
+export {
+  formatError,
+  inputError,
+  type Kind,
+  messageOf,
+  type Place,
+  PlayError,
+  type Trouble,
+} from './util/errors.ts';
 export { validateAll } from './util/mistakes.ts';
 export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secret.ts';
 export { Secret, secret } from './util/secrets/secret.ts';
 export { type Interpolated, lines, type Script, sh } from './util/sh.ts';
 export { type ChangedText, unifiedDiff } from './util/text/diff.ts';
 export { didYouMean, nearest } from './util/text/nearest.ts';
+export { formatSize } from './util/text/size.ts';
 export { useVaultPasswords } from './vault/current.ts';
 export { commandSecret, environmentSecret, fileSecret } from './vault/homes.ts';
 export type { VaultOptions } from './vault/identities.ts';

@@ -1,5 +1,6 @@
 import type { HostFacts } from '../model/vars/fact-types.ts';
 import { aligned } from '../util/text/aligned.ts';
+import { formatSize } from '../util/text/size.ts';
 
 /** The facts of hosts as text: a table, or for a single host one line for each fact. */
 export function factsText(found: ReadonlyMap<string, HostFacts>): string {
@@ -21,8 +22,8 @@ function row(host: string, facts: HostFacts): Readonly<Record<string, string>> {
     kernel: facts.kernel,
     arch,
     cpus: String(cpu.count),
-    memory: size(memory.total),
-    'free on /': root === undefined ? '' : `${size(root.available)} of ${size(root.size)}`,
+    memory: formatSize(memory.total),
+    'free on /': root === undefined ? '' : `${formatSize(root.available)} of ${formatSize(root.size)}`,
     virtualisation,
     uptime: age(facts.uptime),
   };
@@ -30,19 +31,19 @@ function row(host: string, facts: HostFacts): Readonly<Record<string, string>> {
 
 function details(host: string, facts: HostFacts): string {
   const { os, cpu, memory, disks, network } = facts;
-  const swap = memory.swap === 0 ? 'no swap' : `${size(memory.swap)} swap`;
+  const swap = memory.swap === 0 ? 'no swap' : `${formatSize(memory.swap)} swap`;
   const pairs: readonly (readonly [string, string])[] = [
     ['host', host],
     ['hostname', facts.hostname],
     ['os', os.name],
     ['kernel', `${facts.kernel} ${facts.arch}`],
     ['cpu', [`${cpu.count}`, cpu.model && `× ${cpu.model}`].filter(Boolean).join(' ')],
-    ['memory', `${size(memory.total)}, ${size(memory.available)} available, ${swap}`],
+    ['memory', `${formatSize(memory.total)}, ${formatSize(memory.available)} available, ${swap}`],
     ...disks.map(
       ({ mount, type, device, ...disk }) =>
         [
           'disk',
-          `${mount} ${size(disk.available)} of ${size(disk.size)} available (${type}, ${device})`,
+          `${mount} ${formatSize(disk.available)} of ${formatSize(disk.size)} available (${type}, ${device})`,
         ] as const,
     ),
     [
@@ -59,18 +60,6 @@ function details(host: string, facts: HostFacts): string {
     ['uptime', age(facts.uptime)],
   ];
   return aligned(pairs.filter(([, value]) => value !== '')).join('\n');
-}
-
-/** `3.8 GiB`. */
-function size(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit += 1;
-  }
-  return `${value >= 100 || unit === 0 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
 }
 
 /** `12 d 4 h`, `3 h 20 min`, `5 min`. */

@@ -1,5 +1,6 @@
 import { factBook } from '../inventory/facts/book.ts';
 import type { Inventory } from '../inventory/inventory.ts';
+import { plural } from '../report/text/numbers.ts';
 import type { RunOptions } from '../run/options.ts';
 import type { ListedPlay } from '../run/prepare/steps/listing.ts';
 import { filePlace, PlayError } from '../util/errors.ts';
@@ -15,16 +16,12 @@ export function syntaxLines(
   return [
     `no errors in ${playbookName}; no host was contacted`,
     '  types: the playbook, and the files that it imports',
-    `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}, ${counted(inventory.hosts.size, 'host')}`,
+    `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}, ${plural(inventory.hosts.size, 'host')}`,
     ...plays.map(
       ({ name, hosts }) =>
-        `  play ${name}: variables and connection settings of ${counted(hosts.length, 'host')}`,
+        `  play ${name}: variables and connection settings of ${plural(hosts.length, 'host')}`,
     ),
   ];
-}
-
-function counted(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? '' : 's'}`;
 }
 
 /** Warnings about variables that no play uses, but that would be an error if one did. */

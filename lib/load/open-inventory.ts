@@ -4,6 +4,7 @@ import { readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadInventory } from '../inventory/load.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
+import { formatSize } from '../util/text/size.ts';
 import { playbookFolder } from './find-playbook.ts';
 import { loadCode } from './load-code.ts';
 import { loader, loadSeconds } from './loader.ts';
@@ -48,5 +49,5 @@ export async function openInventory(
 async function announceLarge(source: string): Promise<void> {
   // A list of hosts is no file. The loader reports other errors.
   const { size } = await stat(source).catch(() => ({ size: 0 }));
-  if (size >= LARGE) loader().notice(`ts-play: reading ${source} (${(size / 1e6).toFixed(1)} MB) …`);
+  if (size >= LARGE) loader().notice(`ts-play: reading ${source} (${formatSize(size, 1000)}) …`);
 }

@@ -1,6 +1,7 @@
 import { inputError } from '../util/errors.ts';
 import { Secret, wasReplaced } from '../util/secrets/secret.ts';
 import { ownPlace } from '../util/stack.ts';
+import { isPlainObject } from './slips/unknown-keys.ts';
 
 /**
  * Refuses the arguments of a task if a secret became `***` in them: a host would get a file with `***` as its password.
@@ -23,7 +24,5 @@ function hasStars(value: unknown): boolean {
   // As in secret(String(password)).
   if (value instanceof Secret) return value.matches(STARS);
   if (Array.isArray(value)) return value.some(hasStars);
-  const isPlain =
-    typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
-  return isPlain && Object.values(value).some(hasStars);
+  return isPlainObject(value) && Object.values(value).some(hasStars);
 }

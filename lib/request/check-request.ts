@@ -4,16 +4,19 @@ import type { RunRequest } from '../model/results/run-request.ts';
 import type { Reporter } from '../report/options.ts';
 import { RUN_OPTIONS } from '../run/check-options.ts';
 import type { RunOptions } from '../run/options.ts';
-import type { Kind, Kinds } from '../util/kinds.ts';
 import {
   callback,
   checkKinds,
   count,
   either,
+  filled,
   flag,
   having,
+  type Kinds,
   listOf,
   object,
+  oneOf,
+  someFilled,
   text,
   texts,
 } from '../util/kinds.ts';
@@ -52,35 +55,25 @@ export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]
   readonly executor?: Executor | undefined;
 }
 
-const name: Kind = [
-  (value) => typeof value === 'string' && value.trim() !== '',
-  'a string that is not empty',
-];
-// An empty list would stand for the project's default, such as its whole inventory.
-const names: Kind = [
-  (value) => [value].flat().length > 0 && [value].flat().every(name[0]),
-  'a string or a list of strings, not empty',
-];
-
 const FIELDS: Kinds<RunRequest> = {
   version: [(value) => value === 1, '1, the only version that this ts-play reads'],
-  becomeMethod: [(value) => BECOME_METHODS.some((each) => each === value), BECOME_METHODS.join(' or ')],
-  journal: either(name, [(value) => value === false, 'false']),
+  becomeMethod: oneOf(BECOME_METHODS),
+  journal: either(filled, [(value) => value === false, 'false']),
   extraVars: [texts[0], "a list such as ['name=value']; vars takes an object"],
   playbook: text,
   limit: text,
   vars: object,
   forks: count,
-  startAtTask: name,
-  resume: name,
-  user: name,
-  privateKey: name,
-  becomeUser: name,
-  report: name,
-  junit: name,
-  inventory: names,
-  vaultId: names,
-  vaultPasswordFile: names,
+  startAtTask: filled,
+  resume: filled,
+  user: filled,
+  privateKey: filled,
+  becomeUser: filled,
+  report: filled,
+  junit: filled,
+  inventory: someFilled,
+  vaultId: someFilled,
+  vaultPasswordFile: someFilled,
   roles: texts,
   tags: texts,
   skipTags: texts,

@@ -8,6 +8,7 @@ import {
   type Script,
   type Task,
 } from '../index.ts';
+import { globRegex } from '../util/text/glob.ts';
 import { type ContractCase, capture, type OpenConnection } from './contract.ts';
 import { differences, type Snapshot, snapshotOf } from './host-snapshot.ts';
 import { assertNoChanges } from './matchers.ts';
@@ -133,9 +134,7 @@ function assertEnd({ exitCode, tasks }: RunResult, expected: RegExp | undefined,
 }
 
 function assertOnly(allowed: readonly string[], before: Snapshot, after: Snapshot, name: string): void {
-  const patterns = allowed.map(
-    (each) => new RegExp(`^${each.replace(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`, 's'),
-  );
+  const patterns = allowed.map((each) => globRegex(each, 'star'));
   const others = differences(before, after).filter((each) => !patterns.some((pattern) => pattern.test(each)));
   assert.deepEqual(others, [], `${name} changed ${others.join(', ')}`);
 }

@@ -1,16 +1,28 @@
 import { fileURLToPath } from 'node:url';
 import type { Place } from './errors.ts';
 
+/** An error, or another object with a stack. */
+export type Traced = Pick<Error, 'stack'>;
+
+/** A stack with only the caller of a running function. More would keep the objects of a run alive. */
+export function traceCaller(called: (...args: never[]) => unknown): Traced {
+  const { stackTraceLimit } = Error;
+  const trace = {};
+  Error.stackTraceLimit = 1;
+  Error.captureStackTrace(trace, called);
+  Error.stackTraceLimit = stackTraceLimit;
+  return trace;
+}
+
 /**
  * Where a function was called from: file and line. Columns are left out, since a loader that takes types out of a file
  * keeps its lines alone.
  * @param called the function that is running
  */
 export function callerPlace(called: (...args: never[]) => unknown): Place {
-  const trace: { stack?: string } = {};
-  Error.captureStackTrace(trace, called);
   const [, file, line] =
-    /\n\s+at (?:.*? \()?((?:file:\/\/)?\/.*?):(\d+):\d+\)?(?:\n|$)/.exec(trace.stack ?? '') ?? [];
+    /\n\s+at (?:.*? \()?((?:file:\/\/)?\/.*?):(\d+):\d+\)?(?:\n|$)/.exec(traceCaller(called).stack ?? '') ??
+    [];
   if (file === undefined) return {};
   return { file: file.startsWith('file:') ? fileURLToPath(file) : file, line: Number(line) };
 }

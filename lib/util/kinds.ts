@@ -10,6 +10,15 @@ export type Kind = readonly [test: (value: unknown) => boolean, name: string];
 export type Kinds<T> = Readonly<Record<keyof T, Kind>>;
 
 export const text: Kind = [(value) => typeof value === 'string', 'a string'];
+export const filled: Kind = [
+  (value) => typeof value === 'string' && value.trim() !== '',
+  'a string that is not empty',
+];
+// An empty list would stand for a default, such as the project's whole inventory.
+export const someFilled: Kind = [
+  (value) => [value].flat().length > 0 && [value].flat().every(filled[0]),
+  'a string or a list of strings, not empty',
+];
 export const flag: Kind = [(value) => typeof value === 'boolean', 'true or false'];
 export const callback: Kind = [(value) => typeof value === 'function', 'a function'];
 export const hidden: Kind = [(value) => value instanceof Secret, 'a Secret, as from secret(…)'];
@@ -20,15 +29,17 @@ export const count: Kind = [
   'a positive whole number',
 ];
 
+/** Whether a value is an object, and no list. */
+export function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
 export function having(name: string, ...keys: readonly string[]): Kind {
-  return [
-    (value) =>
-      typeof value === 'object' &&
-      value !== null &&
-      !Array.isArray(value) &&
-      keys.every((key) => key in value),
-    name,
-  ];
+  return [(value) => isMap(value) && keys.every((key) => key in value), name];
+}
+
+export function oneOf(choices: readonly string[]): Kind {
+  return [(value) => choices.some((each) => each === value), choices.join(' or ')];
 }
 
 export function listOf([test, name]: Kind): Kind {
@@ -39,8 +50,23 @@ export function either(...kinds: readonly Kind[]): Kind {
   return [(value) => kinds.some(([test]) => test(value)), kinds.map(([, name]) => name).join(', or ')];
 }
 
+/** The keys that don't fit a table, each with what its value must be; an unknown key has nothing. Undefined counts as missing. */
+export function misfitsOf(
+  given: object,
+  kinds: Readonly<Record<string, Kind>>,
+  required: readonly string[] = [],
+): readonly (readonly [name: string, mustBe: string | undefined])[] {
+  return [...new Set([...required, ...Object.keys(given)])].flatMap((name) => {
+    const value: unknown = Reflect.get(given, name);
+    const [test, mustBe] = (Object.hasOwn(kinds, name) && kinds[name]) || [];
+    return (value === undefined && !required.includes(name)) || test?.(value)
+      ? []
+      : [[name, mustBe] as const];
+  });
+}
+
 /**
- * Checks the options that a program passes. An undefined one counts as missing. No error shows a value, which may be secret.
+ * Checks the options that a program passes. No error shows a value, which may be secret.
  * @param owner what has the options, as in `a run`
  * @throws PlayError `input` with all unknown, missing and wrong ones
  */
@@ -54,19 +80,16 @@ export function checkKinds(
     throw inputError(`the options of ${owner} must be an object`);
   const mistakes = new Mistakes();
   const names = Object.keys(kinds);
-  for (const name of new Set([...required, ...Object.keys(given)])) {
-    const value: unknown = Reflect.get(given, name);
-    if (value === undefined && !required.includes(name)) continue;
-    const [test, words] = (names.includes(name) && kinds[name]) || [];
-    if (test === undefined) {
-      const meansCheck = /^(dry|noop|check)/i.test(name) && 'check' in kinds;
-      const next = meansCheck
-        ? 'write check: true'
-        : (didYouMean(name, names) ?? `the options are: ${names.join(', ')}`);
+  for (const [name, mustBe] of misfitsOf(given, kinds, required)) {
+    if (mustBe !== undefined) mistakes.add(inputError(`the option ${name} of ${owner} must be ${mustBe}`));
+    else if (/^(dry|noop|check)/i.test(name) && 'check' in kinds)
       mistakes.add(
-        inputError(`${owner} has no option ${name}${meansCheck ? ', but it has check' : ''}`, { next }),
+        inputError(`${owner} has no option ${name}, but it has check`, { next: 'write check: true' }),
       );
-    } else if (!test(value)) mistakes.add(inputError(`the option ${name} of ${owner} must be ${words}`));
+    else {
+      const next = didYouMean(name, names) ?? `the options are: ${names.join(', ')}`;
+      mistakes.add(inputError(`${owner} has no option ${name}`, { next }));
+    }
   }
   mistakes.refuse();
 }

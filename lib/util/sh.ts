@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { brandClass } from './brand.ts';
+import { type Traced, traceCaller } from './caller.ts';
 import { currentScope } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
 import { asWord, isPlain, type Quoting, quotingBetween } from './shell/quoting.ts';
@@ -17,15 +18,12 @@ interface Hidden {
 
 type ScriptPart = string | Hidden;
 
-interface Template {
+/** What a script was made of: the values stand between the literals. A quoted script has no literals. */
+interface Source {
   readonly literals: readonly string[];
   readonly values: readonly Interpolated[];
-}
-
-/** What a script was made of: the values stand between the literals. A quoted script has no literals. */
-interface Source extends Template {
   /** For a template: its stack names the file in which it stands. */
-  readonly place?: Error;
+  readonly place?: Traced;
 }
 
 /** The parts of a script, for a script of another copy of the library that it is put into. */
@@ -38,21 +36,22 @@ const parts: unique symbol = Symbol.for('ts-play.script.parts');
  */
 export class Script {
   readonly #parts: readonly ScriptPart[];
-  #source: Source | undefined;
+  readonly #source: Source | undefined;
+  /** Whether a value needs quotes: inside the quotes of another script, it needs different ones. */
+  readonly #hasQuotes: boolean;
   #code = '';
   /** The run whose secrets `#code` has. */
   #scope: object | undefined;
 
-  /** Only if a value needs quotes: inside the quotes of another script, it needs different ones. */
-  readonly #template: Template | undefined;
-
-  private constructor(parts: readonly ScriptPart[], template?: Template) {
+  private constructor(parts: readonly ScriptPart[], source?: Source, hasQuotes = false) {
     this.#parts = merged(parts);
-    this.#template = template;
+    this.#source = source;
+    this.#hasQuotes = hasQuotes;
   }
 
-  /** @internal Use the {@link sh} tag. */
-  static fromTemplate(literals: readonly string[], values: readonly Interpolated[]): Script {
+  /** @internal Use the {@link sh} tag. @param template the source, with inner scripts written out where they stand in quotes */
+  static fromTemplate(source: Source, template = source): Script {
+    const { literals, values } = template;
     const all: ScriptPart[] = [];
     let hasQuotes = false;
     for (const [i, literal] of literals.entries()) {
@@ -60,9 +59,9 @@ export class Script {
       if (i >= values.length) break;
       const value = values[i];
       if (value instanceof Script) {
-        const inner = Script.#templateOf(value);
+        const inner = Script.#toQuoteAgain(value);
         if (inner && quotingOf(literals, i) !== asWord)
-          return Script.#inlined({ literals, values }, i, inner);
+          return Script.fromTemplate(source, inlined(template, i, inner));
         hasQuotes ||= inner !== undefined;
         all.push(...value[parts]);
         continue;
@@ -75,41 +74,23 @@ export class Script {
       all.push(...quoteValue(value, quoting));
     }
     // A secret may need quotes in another run.
-    hasQuotes ||= all.some((part) => typeof part !== 'string');
-    return new Script(all, hasQuotes ? { literals, values } : undefined);
+    return new Script(all, source, hasQuotes || all.some((part) => typeof part !== 'string'));
   }
 
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
   static lines(scripts: readonly Script[]): Script {
     const all = scripts.flatMap((script, i) => (i === 0 ? script[parts] : ['\n', ...script[parts]]));
-    const template = { literals: [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''], values: scripts };
-    return new Script(all, scripts.some(Script.#templateOf) ? template : undefined).madeOf(template);
+    const literals = [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''];
+    return new Script(all, { literals, values: scripts }, scripts.some(Script.#toQuoteAgain));
   }
 
-  static #templateOf(script: Script): Template | undefined {
-    return #template in script ? script.#template : undefined;
-  }
-
-  /** The script of a template with the code and the values of another one in place of a hole. */
-  static #inlined({ literals, values }: Template, at: number, inner: Template): Script {
-    const joined = inner.literals.map(
-      (text, i) => (i === 0 ? literals[at] : '') + text + (i === inner.values.length ? literals[at + 1] : ''),
-    );
-    return Script.fromTemplate(
-      literals.toSpliced(at, 2, ...joined),
-      values.toSpliced(at, 1, ...inner.values),
-    );
+  static #toQuoteAgain(script: Script): Source | undefined {
+    return #hasQuotes in script && script.#hasQuotes ? script.#source : undefined;
   }
 
   /** @internal For plans, which tell the user's code from ours. */
   get source(): Source | undefined {
     return this.#source;
-  }
-
-  /** @internal Notes what a new script was made of. */
-  madeOf(source: Source): this {
-    this.#source = source;
-    return this;
   }
 
   /** @internal Its text and its secrets, in order. */
@@ -122,7 +103,7 @@ export class Script {
     const inner = this.#parts.map((part) =>
       typeof part === 'string' ? escapeQuotes(part) : hidden(part.of, () => escapeQuotes(part.code)),
     );
-    return new Script(["'", ...inner, "'"]).madeOf({ literals: [], values: [this] });
+    return new Script(["'", ...inner, "'"], { literals: [], values: [this] });
   }
 
   /** @internal This script with another path in place of one. Neither may need quotes. */
@@ -167,10 +148,18 @@ export class Script {
 
 brandClass(Script, 'script');
 
+/** A template with the code and the values of another one in place of a hole. */
+function inlined({ literals, values }: Source, at: number, inner: Source): Source {
+  const joined = inner.literals.map(
+    (text, i) => (i === 0 ? literals[at] : '') + text + (i === inner.values.length ? literals[at + 1] : ''),
+  );
+  return { literals: literals.toSpliced(at, 2, ...joined), values: values.toSpliced(at, 1, ...inner.values) };
+}
+
 /** The code of each template, which is the same for all hosts. */
 const unescaped = new WeakMap<
   TemplateStringsArray,
-  { readonly code: readonly string[]; readonly place: Error }
+  { readonly code: readonly string[]; readonly place: Traced }
 >();
 
 /** The quoting of each hole of a template, as far as a value has needed one. */
@@ -189,19 +178,12 @@ function quotingOf(literals: readonly string[], hole: number): Quoting {
  * Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
  */
 export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): Script {
-  const known = unescaped.get(literals) ?? { code: literals.raw.map(unescapeTemplate), place: callerOf(sh) };
+  const known = unescaped.get(literals) ?? {
+    code: literals.raw.map(unescapeTemplate),
+    place: traceCaller(sh),
+  };
   unescaped.set(literals, known);
-  return Script.fromTemplate(known.code, values).madeOf({ literals: known.code, values, place: known.place });
-}
-
-/** An error whose stack has only the caller. More would keep the objects of a run alive. */
-function callerOf(called: typeof sh): Error {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 1;
-  const place = new Error();
-  Error.captureStackTrace(place, called);
-  Error.stackTraceLimit = stackTraceLimit;
-  return place;
+  return Script.fromTemplate({ literals: known.code, values, place: known.place });
 }
 
 /** Joins scripts line by line; `undefined` and `false` are left out. */

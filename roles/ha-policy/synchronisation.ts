@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Fact } from '../../lib/index.ts';
+import { type Fact, formatSize } from '../../lib/index.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Compiled } from './definition.ts';
@@ -37,10 +37,6 @@ export function synchronisationWarning(
 ): string | undefined {
   if (found === undefined || !(found.messages > 0)) return undefined;
   const { queues, messages, bytes } = found;
-  const size = `${queues} ${queues === 1 ? 'queue' : 'queues'} with ${messages} messages (${sizeOf(bytes)})`;
+  const size = `${queues} ${queues === 1 ? 'queue' : 'queues'} with ${messages} messages (${formatSize(bytes, 1000)})`;
   return `the policy ${policy.name} makes the brokers copy ${size} to new mirrors at once, and a queue does not answer while it is copied; to decide when each queue is copied, set ha_policy_sync_mode: manual`;
-}
-
-function sizeOf(bytes: number): string {
-  return bytes < 1e6 ? `${Math.ceil(bytes / 1000)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }

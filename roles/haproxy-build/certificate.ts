@@ -1,7 +1,14 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { messageOf, PlayError, type Secret, secret, type ValidateContext } from '../../lib/index.ts';
+import {
+  inputError,
+  messageOf,
+  PlayError,
+  type Secret,
+  secret,
+  type ValidateContext,
+} from '../../lib/index.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 
 /**
@@ -61,8 +68,4 @@ function attempt<T>(make: () => T): T | undefined {
   } catch {
     return undefined;
   }
-}
-
-function inputError(what: string): PlayError {
-  return new PlayError({ kind: 'input', what });
 }

@@ -1,4 +1,4 @@
-import { PlayError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
+import { inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { frontAddresses } from './cluster.ts';
@@ -48,8 +48,4 @@ function portsOf(vars: HaproxyVars): readonly Port[] {
     ['haproxy_metrics_port', vars.haproxy_metrics_port],
   ];
   return all.flatMap(([name, port]) => (port === undefined ? [] : [[name, port] as const]));
-}
-
-function inputError(what: string): PlayError {
-  return new PlayError({ kind: 'input', what });
 }

@@ -1,4 +1,4 @@
-import { PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
+import { inputError, PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
 import { refuseMixedFailover } from '../domain/failover.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
@@ -109,8 +109,4 @@ function validateCheck(vars: HaproxyVars): void {
   if (uri === undefined || uri.startsWith('/api/')) {
     throw inputError('haproxy_check: management needs haproxy_check_user and haproxy_check_password');
   }
-}
-
-function inputError(what: string): PlayError {
-  return new PlayError({ kind: 'input', what });
 }

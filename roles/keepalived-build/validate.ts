@@ -1,4 +1,4 @@
-import { PlayError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
+import { inputError, type RoleHost, type ValidateContext, validateAll } from '../../lib/index.ts';
 import { validateSource } from '../domain/build/source.ts';
 import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { isVip } from '../domain/keepalived/addresses.ts';
@@ -114,8 +114,4 @@ function validateOrder({ playHosts }: Context): void {
     }
     owners.set(priority, name);
   }
-}
-
-function inputError(what: string): PlayError {
-  return new PlayError({ kind: 'input', what });
 }

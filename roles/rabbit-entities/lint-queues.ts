@@ -1,4 +1,5 @@
 import type { Finding, LintUse } from '../../lib/index.ts';
+import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { MIRRORED, unconfirmedDeadLetters } from '../domain/rabbitmq/rules/promise.ts';
 import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
 
@@ -29,17 +30,8 @@ function keysOf(
 ): Readonly<Record<string, unknown>> {
   const [policy] = vars.rabbit_entities_policies
     .filter((each) => each.vhost === vhost && /^(all|queues|quorum_queues)$/.test(each.apply_to))
-    .filter(({ pattern }) => isMatch(pattern, name))
+    .filter(({ pattern }) => patternMatches(pattern, name))
     .sort((one, other) => other.priority - one.priority);
   const own = Object.entries(given).map(([key, value]) => [key.replace(/^x-/, ''), value]);
   return { ...policy?.definition, 'queue-type': type, ...Object.fromEntries(own) };
-}
-
-function isMatch(pattern: string, name: string): boolean {
-  try {
-    return new RegExp(pattern).test(name);
-  } catch {
-    // Erlang has patterns that JavaScript can't read.
-    return false;
-  }
 }

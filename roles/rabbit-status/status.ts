@@ -5,6 +5,7 @@ import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
 import { queueTitle } from '../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { isActive } from '../domain/rabbitmq/facts/snapshot.ts';
+import { patternMatches } from '../domain/rabbitmq/policy-pattern.ts';
 import { kindsOf } from '../domain/rabbitmq/rules/apply-to.ts';
 import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
@@ -225,20 +226,13 @@ function overlaps(policies: readonly Policy[], queues: readonly QueueHealth[]): 
     const kind = type === 'stream' ? 'streams' : `${type}_queues`;
     const matching = policies.filter(
       (policy) =>
-        policy.vhost === vhost && kindsOf(policy.applyTo).includes(kind) && matches(policy.pattern, name),
+        policy.vhost === vhost &&
+        kindsOf(policy.applyTo).includes(kind) &&
+        patternMatches(policy.pattern, name),
     );
     const top = Math.max(...matching.map(({ priority }) => priority));
     const equal = matching.filter(({ priority }) => priority === top).map((policy) => policy.name);
     if (equal.length > 1) pairs.add(equal.sort().join(' and '));
   }
   return [...pairs].map((pair) => `the policies ${pair} match the same queues with the same priority`);
-}
-
-/** Policies use PCRE patterns. One that JavaScript can't parse is ignored. */
-function matches(pattern: string, name: string): boolean {
-  try {
-    return new RegExp(pattern, 'u').test(name);
-  } catch {
-    return false;
-  }
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { leftOut } from '../support/left-out.ts';
 import { FIXTURES, HOST_FILES, Site } from './site.ts';
 
 for (const release of ['53eb2831', 'b3a84e82'])
@@ -77,8 +78,13 @@ for (const release of ['53eb2831', 'b3a84e82'])
       ],
     ] as const;
     for (const [what, name, from, to, reason] of CHANGES) {
-      // That release has hashed these only as a part of its own script for files.
-      if (release === '53eb2831' && /binary source|mode of/.test(what)) continue;
+      if (release === '53eb2831' && /binary source|mode of/.test(what)) {
+        leftOut(
+          `a change of ${what}`,
+          'that release has hashed it only as a part of its own script for files',
+        );
+        continue;
+      }
       it(`a plan is refused after a change of ${what}`, () => {
         site.edit(name, from, to);
         const { code, stdout, stderr } = site.inside('apply plan.json');

@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -113,6 +121,8 @@ for (const shell of shells()) {
     let children: ChildProcess[];
     beforeEach(() => {
       folder = mkdtempSync(join(tmpdir(), 'ts-play-apply-'));
+      // Its `setsid` takes the program from PATH.
+      if (shell.busybox) symlinkSync(shell.busybox, join(folder, 'timeout'));
       children = [];
     });
     afterEach(async () => {
@@ -126,7 +136,10 @@ for (const shell of shells()) {
     /** A shell that reads batches, like the one that a session keeps open on a host. */
     function start(line: string) {
       const [program = '', ...args] = shell.command;
-      const child = spawn(program, args, { env: { PATH: process.env['PATH'] }, detached: true });
+      const child = spawn(program, args, {
+        env: { PATH: `${folder}:${process.env['PATH']}` },
+        detached: true,
+      });
       children.push(child);
       const frames = new FrameReader(MARK, () => {});
       child.stdout.on('data', (chunk: Buffer) => frames.push('stdout', chunk));

@@ -5,6 +5,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -16,6 +17,7 @@ import { dirname, join } from 'node:path';
 import type { Reply } from '../../lib/model/fact.ts';
 import { type Change, type Pending, type Task, uploadedPath } from '../../lib/model/task.ts';
 import { quote, type Script } from '../../lib/util/sh.ts';
+import { leftOut } from './left-out.ts';
 
 /** A POSIX shell found on this machine. */
 export interface Shell {
@@ -45,16 +47,19 @@ const TOOLS =
 /** Real programs that specs may need. */
 const EXTRAS = ['curl', 'wget'];
 
-/** The shells for specs of scripts: dash, bash as a POSIX shell, and busybox if it is installed. */
+/** The shells for specs of scripts: dash, bash as a POSIX shell, and BusyBox. One that this machine lacks is a pending spec. */
 export function shells(): readonly Shell[] {
-  const dash = which('dash');
-  const bash = which('bash');
-  const busybox = which('busybox');
-  const found: Shell[] = [];
-  if (dash) found.push({ name: 'dash', command: [dash] });
-  if (bash) found.push({ name: 'bash --posix', command: [bash, '--posix'] });
-  if (busybox) found.push({ name: 'busybox sh', command: [busybox, 'sh'], busybox });
-  return found.length > 0 ? found : [{ name: 'sh', command: ['/bin/sh'] }];
+  const busybox = process.env['TS_PLAY_BUSYBOX'] ?? which('busybox');
+  const all = [
+    { name: 'dash', program: which('dash'), args: [] },
+    { name: 'bash --posix', program: which('bash'), args: ['--posix'] },
+    { name: 'busybox sh', program: busybox, args: ['sh'], busybox },
+  ];
+  return all.flatMap(({ program, args, ...shell }) => {
+    if (program !== undefined) return { ...shell, command: [program, ...args] };
+    it.skip(`the specs under ${shell.name}: it is not installed`);
+    return [];
+  });
 }
 
 /** A folder that simulates a host, and a shell with fake programs that record their calls. */
@@ -67,7 +72,7 @@ export class Sandbox {
   /** Without the file with the host's name, scripts start `hostname`, which specs can replace. */
   readonly #rebased = ['/var/tmp/ts-play-', '/proc/sys/kernel/hostname'];
 
-  constructor(shell: Shell = shells()[0] ?? { name: 'sh', command: ['/bin/sh'] }) {
+  constructor(shell: Shell = { name: 'sh', command: [which('dash') ?? '/bin/sh'] }) {
     this.#shell = shell;
     this.root = realpathSync(mkdtempSync(join(tmpdir(), 'ts-play-sandbox-')));
     this.#bin = this.path('.sandbox/bin');
@@ -77,7 +82,7 @@ export class Sandbox {
     for (const tool of TOOLS) this.#link(tool, shell.busybox ?? which(tool));
   }
 
-  /** False when the shell has the usual tools built in, so that fakes can't replace them. */
+  /** False under BusyBox: fakes replace its tools only where a script calls them itself, and none can be removed. */
   get canReplaceTools(): boolean {
     return this.#shell.busybox === undefined;
   }
@@ -143,7 +148,7 @@ ${real} "$@" || exit $?
 
   /** Runs a script as on a host: with an empty stdin, LC_ALL=C and umask 022. */
   run(script: Script, { setE = false }: { readonly setE?: boolean } = {}): Promise<Reply> {
-    const code = `umask 022; cd ${quote(this.root)}\n${setE ? 'set -eu\n' : ''}${this.#rebase(script.reveal())}`;
+    const code = `umask 022; cd ${quote(this.root)}\n${this.#overrides()}${setE ? 'set -eu\n' : ''}${this.#rebase(script.reveal())}`;
     const [program = '/bin/sh', ...args] = this.#shell.command;
     return new Promise((resolve, reject) => {
       const child = spawn(program, [...args, '-c', 'eval "$(cat)"'], {
@@ -175,6 +180,12 @@ ${real} "$@" || exit $?
 
   dispose(): void {
     rmSync(this.root, { recursive: true, force: true });
+  }
+
+  /** BusyBox prefers its own tools to those on PATH, but not to functions. */
+  #overrides(): string {
+    const names = this.canReplaceTools ? [] : readdirSync(this.#bin).filter((name) => /^\w+$/.test(name));
+    return names.map((name) => `${name}() { ${join(this.#bin, name)} "$@"; }\n`).join('');
   }
 
   #rebase(code: string): string {
@@ -230,7 +241,10 @@ export function whats(changes: readonly Change[]): readonly string[] {
   return changes.map(({ what }) => what);
 }
 
-/** Runs specs with every shell. In `body`, `box()` returns the new sandbox of each test. Tests that replace tools exist only if `box.canReplaceTools`. */
+/**
+ * Runs specs with every shell. In `body`, `box()` returns the new sandbox of each test. `box.canReplaceTools` is for conditions
+ * around tests: where it is false, it shows them as skipped.
+ */
 export function inEveryShell(
   title: string,
   body: (box: (() => Sandbox) & Pick<Sandbox, 'canReplaceTools'>) => void,
@@ -246,7 +260,11 @@ export function inEveryShell(
         if (!sandbox) throw new Error('there is a sandbox only inside of a test');
         return sandbox;
       };
-      body(Object.assign(box, { canReplaceTools: shell.busybox === undefined }));
+      const get = () => {
+        if (shell.busybox) leftOut(`specs of ${title} that replace tools`, 'BusyBox has them built in');
+        return shell.busybox === undefined;
+      };
+      body(Object.defineProperty(Object.assign(box, { canReplaceTools: true }), 'canReplaceTools', { get }));
     });
   }
 }

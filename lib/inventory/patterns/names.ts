@@ -1,9 +1,10 @@
 import { inputError } from '../../util/errors.ts';
+import { globRegex } from '../../util/text/glob.ts';
 import { pythonRegex } from './python-regex.ts';
 
 /** A test for names: `~regex` matches at the start of the name, anything else is a glob for the whole name. */
 export function nameTest(text: string): (name: string) => boolean {
-  const regex = text.startsWith('~') ? pythonRegex(text.slice(1)) : globRegex(text);
+  const regex = text.startsWith('~') ? pythonRegex(text.slice(1)) : hostGlob(text);
   return (name) => regex.test(name);
 }
 
@@ -13,32 +14,19 @@ export function isWild(text: string): boolean {
 }
 
 /** `*`, `?`, `[abc]`, `[a-c]` and `[!abc]`, as in the shell. */
-function globRegex(glob: string): RegExp {
+function hostGlob(glob: string): RegExp {
   const posix = /\[:\w+:\]/.exec(glob)?.[0];
   if (posix) {
     throw inputError(`"${posix}" in the host pattern "${glob}" is not supported`, {
       next: 'write the characters, as in [a-z0-9]',
     });
   }
-  const source = glob.replace(
-    /\[(!?)(\]?[^\]]*)\]|[\s\S]/g,
-    (token, not: string | undefined, set: string | undefined) => {
-      if (token === '*') return '.*';
-      if (token === '?') return '.';
-      if (set === undefined || set === '') return literal(token);
-      return `[${not === '!' ? '^' : ''}${set.replace(/[\\\]^]/g, '\\$&')}]`;
-    },
-  );
   try {
-    return new RegExp(`^${source}$`, 'su');
+    return globRegex(glob, 'sets');
   } catch {
     throw inputError(`the host pattern "${glob}" is malformed`, {
       why: 'a range in its brackets begins after its end',
       next: 'write the lower end first, as in [a-f]',
     });
   }
-}
-
-function literal(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 }

@@ -1,4 +1,4 @@
-import { compile, translateRegex } from '../../template/python/python-regex.ts';
+import { compile, translateRegex } from '../../util/text/python-regex.ts';
 
 /**
  * The regular expression of a `~regex` in a host pattern: in Python's syntax, as in Ansible, and matching at the start of

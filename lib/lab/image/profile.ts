@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Value } from '../../inventory/inventory.ts';
 import { readYaml } from '../../inventory/yaml/yaml-file.ts';
 import { inputError, type Place } from '../../util/errors.ts';
+import { isMap } from '../../util/kinds.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 
 /** What the hosts of a lab have in addition to what the lab itself needs. */
@@ -108,10 +109,6 @@ function notA(part: Part, value: unknown, where: Place) {
 
 function isPart(key: string): key is Part {
   return Object.hasOwn(SHAPES, key);
-}
-
-function isMap(value: Value): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function partsHelp(): string {

@@ -1,3 +1,4 @@
+import type { Traced } from '../../util/caller.ts';
 import { Script } from '../../util/sh.ts';
 import { isEngineError } from '../../util/stack.ts';
 
@@ -9,10 +10,10 @@ export interface Authors {
   readonly hasOurs: boolean;
 }
 
-const known = new WeakMap<Error, boolean>();
+const known = new WeakMap<Traced, boolean>();
 
 /** Whether the template that made a script stands in ts-play or in one of its roles. */
-function isOurs(place: Error): boolean {
+function isOurs(place: Traced): boolean {
   const found = known.get(place) ?? isEngineError(place);
   known.set(place, found);
   return found;

@@ -1,3 +1,5 @@
+import { withPythonForms } from '../../util/text/python-regex.ts';
+
 /** One edit of a text's lines. Patterns are searched in each line, without its line ending. */
 export interface Edit {
   /** The wanted line; undefined to remove lines only by `match`. */
@@ -112,23 +114,12 @@ export function withGroups(line: string, found: RegExpMatchArray, match: RegExp 
   });
 }
 
-/** A user's pattern. A text may also have Python's `(?i)` and `(?P<name>`, which JavaScript refuses. */
-export function regExpOf(given: string | RegExp): RegExp {
-  if (typeof given !== 'string') return given;
-  const [, flags, source = ''] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(given) ?? [];
-  return new RegExp(
-    source.replace(/\\.|\(\?P</g, (token) => (token === '(?P<' ? '(?<' : token)),
-    flags,
-  );
-}
-
-/** A user's pattern, for searches in single lines. JavaScript would take Python's `\A` and `\Z` for letters. */
+/** A user's pattern, for searches in single lines. */
 export function pattern(given: string | RegExp | undefined): RegExp | undefined {
   if (given === undefined) return undefined;
-  const { source, flags } = regExpOf(given);
-  const anchored = source.replace(/\\./g, (token) => ({ '\\A': '^', '\\Z': '$' })[token] ?? token);
+  const { source, flags } = withPythonForms(given);
   // Never global or sticky: those patterns keep their last position.
-  return new RegExp(anchored, flags.replace(/[gy]/g, ''));
+  return new RegExp(source, flags.replace(/[gy]/g, ''));
 }
 
 /** The arguments `insertAfter` and `insertBefore` as an edit. `BOF` is Ansible's word for `top`. */

@@ -1,8 +1,9 @@
 import { keysOf } from '../../model/keys.ts';
 import { defineTask } from '../../model/task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { withPythonForms } from '../../util/text/python-regex.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { regExpOf, withGroups } from './edit.ts';
+import { withGroups } from './edit.ts';
 import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit } from './edited-file.ts';
 
 /**
@@ -80,17 +81,9 @@ function fileEdit(want: ReplaceWant): FileEdit {
 
 /** A global pattern. JavaScript's own `^` and `$` would also match between CR and LF. */
 function inLines(given: string | RegExp, more = ''): RegExp {
-  const { source, flags } = regExpOf(given);
-  const anchors: Readonly<Record<string, string>> = {
-    '^': '(?<![^\\n])',
-    $: '(?:(?=\\r\\n)|(?<!\\r)(?![^\\n]))',
-    '\\A': '^',
-    '\\Z': '$',
-  };
-  return new RegExp(
-    source.replace(/\\.|\[(?:\\.|[^\]\\])*\]|[$^]/g, (token) => anchors[token] ?? token),
-    [...new Set(`g${more}${flags.replace(/[my]/g, '')}`)].join(''),
-  );
+  const anchors = { '^': '(?<![^\\n])', $: '(?:(?=\\r\\n)|(?<!\\r)(?![^\\n]))' };
+  const { source, flags } = withPythonForms(given, anchors);
+  return new RegExp(source, [...new Set(`g${more}${flags.replace(/[my]/g, '')}`)].join(''));
 }
 
 function rangeOf(text: string, after?: RegExp, before?: RegExp): readonly [number, number] | undefined {

@@ -4,7 +4,7 @@ import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
-import { download, validateUrl } from '../support/download.ts';
+import { downloadTo, validateUrl } from '../support/download.ts';
 import type { PackageState } from './managers/manager.ts';
 import { managerOf } from './managers/managers.ts';
 import { packageType } from './package.ts';
@@ -103,7 +103,7 @@ function apply({ files }: PackageFilesWant, _changes: readonly Change[], { manag
     const target = sh`"$dir"/${`${i}.${format}`}`;
     return file.url === undefined
       ? sh`cp -- ${uploadedPath({ sha256 })} ${target}`
-      : download(file.url, sha256, target, 'give the package as a path');
+      : downloadTo(file.url, sha256, target, 'give the package as a path');
   });
   return {
     script: lines(

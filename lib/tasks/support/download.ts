@@ -19,11 +19,11 @@ export function validateUrl(what: string, url: string): void {
 }
 
 /**
- * Downloads to a file, with a time limit, and checks it there.
+ * Shell code for the `apply` of a task type: it downloads a URL to a file with curl or wget, and checks its sha256 there.
  * @param file the path, as a quoted shell word
  * @param otherwise what to do if the host can't download, as in `give the archive as a path`
  */
-export function download(
+export function downloadTo(
   url: string,
   sha256: string | undefined,
   file: Script,

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
-import { type DownloadOptions, download, validateUrl, verify } from '../support/download.ts';
+import { type DownloadOptions, downloadTo, validateUrl, verify } from '../support/download.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 
@@ -110,7 +110,7 @@ export function obtain(
   }
   const script =
     'url' in source
-      ? lines(download(source.url, sha256, spare, 'give the source as a path', want), sh`from=${spare}`)
+      ? lines(downloadTo(source.url, sha256, spare, 'give the source as a path', want), sh`from=${spare}`)
       : lines(sh`from=${source.onHost}`, sha256 !== undefined && verify(source.onHost, sha256, sh`"$from"`));
   return { script, uploads: [] };
 }

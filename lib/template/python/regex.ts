@@ -1,7 +1,7 @@
 import { inputError } from '../../util/errors.ts';
+import { compile, translateRegex } from '../../util/text/python-regex.ts';
 import { CONTAINER, counted, spend } from '../budget.ts';
 import { decodeEscapes } from '../syntax/escapes.ts';
-import { compile, translateRegex } from './python-regex.ts';
 
 /** Python's `re.sub`. */
 export function replaceAll(value: string, pattern: string, replacement: string, flags: string): string {

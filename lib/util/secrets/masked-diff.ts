@@ -1,5 +1,7 @@
 // Old secrets can't be searched for: only the host knows them. So they are hidden by their place in a diff.
+
 import { type ChangedText, unifiedDiff } from '../text/diff.ts';
+import { escapeRegex } from '../text/glob.ts';
 import { URL_PASSWORD } from './mask.ts';
 
 /** The value of a setting whose name ends like that of a secret, unless it is a switch. */
@@ -41,6 +43,6 @@ export function isMaskOf(text: string, masked: string): boolean {
 
 function fits(line: string, masked: string): boolean {
   if (line === masked) return true;
-  const parts = masked.split(/(?:\*{3})+/).map((part) => part.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  const parts = masked.split(/(?:\*{3})+/).map(escapeRegex);
   return parts.length > 1 && new RegExp(`^${parts.join('.+')}$`, 's').test(line);
 }

@@ -1,4 +1,5 @@
 import { perRun } from '../run-scope.ts';
+import { escapeRegex } from '../text/glob.ts';
 import { spellings } from './spellings.ts';
 
 /** Characters by which values are found. Shorter values would match in ordinary words. */
@@ -76,7 +77,7 @@ export class Redactor {
   #pattern(): RegExp {
     if (this.#shortPattern !== undefined) return this.#shortPattern;
     const words = [...this.#short].sort((a, b) => b.length - a.length);
-    const escaped = words.map((word) => word.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
+    const escaped = words.map(escapeRegex);
     this.#shortPattern = new RegExp(`(?<![\\p{L}\\p{N}_])(?:${escaped.join('|')})(?![\\p{L}\\p{N}_])`, 'gu');
     return this.#shortPattern;
   }

@@ -1,4 +1,12 @@
-import { type Apply, defineTask, type Script, sh, type TaskType, uploadedPath } from '../../../lib/index.ts';
+import {
+  type Apply,
+  defineTask,
+  downloadTo,
+  type Script,
+  sh,
+  type TaskType,
+  uploadedPath,
+} from '../../../lib/index.ts';
 import { artifactPath, folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
 import { artifactFact } from './survey.ts';
 
@@ -28,7 +36,12 @@ function apply({ recipe, print, how }: BuildWant): Script | Apply {
   const artifact = artifactPath(print);
   const { source, sha256 } = recipe;
   const upload = 'path' in source ? { from: source.path, sha256 } : undefined;
-  const make = sh`${upload ? sh`archive=${uploadedPath(upload)}` : download(recipe)}
+  const obtain =
+    'path' in source
+      ? sh`archive=${uploadedPath({ sha256 })}`
+      : sh`archive=$work/source.tar
+${downloadTo(source.url, sha256, sh`"$archive"`, 'set the source to a path on the controller')}`;
+  const make = sh`${obtain}
 ${compile(recipe, `${home}/${name}`, print)}
 from=$work/root${home}`;
   const script = sh`(
@@ -41,7 +54,7 @@ trap 'exit 143' HUP INT TERM
 work=$(mktemp -d /var/tmp/ts-play-build-XXXXXXXX)
 ${how === 'compile' ? make : sh`from=${home}`}
 next=$(mktemp ${`${artifact}.XXXXXX`})
-tar -c -z -f "$next" --owner=0 --group=0 --numeric-owner -C "$from" ${name}
+tar -c -z -f "$next" --numeric-owner -C "$from" ${name}
 sum=$(sha256sum <"$next")
 rm -f -- ${`${artifact}.sha256`}
 sync "$next" 2>/dev/null || :
@@ -55,7 +68,8 @@ printf '%s\n' "\${sum%% *}" >${`${artifact}.sha256`}
 function compile(recipe: Recipe, folder: string, print: string): Script {
   const program = `${folder}/${recipe.program}`;
   return sh`mkdir "$work/source" "$work/root"
-tar -x -o -f "$archive" -C "$work/source" --strip-components=1 </dev/null
+packed=; ! gzip -t <"$archive" 2>/dev/null || packed=-z
+tar -x -o \${packed:+"$packed"} -f "$archive" -C "$work/source" --strip-components=1 </dev/null
 cd "$work/source"
 DESTDIR=$work/root
 jobs=$(nproc 2>/dev/null) || jobs=1
@@ -65,19 +79,4 @@ ${recipe.script(folder)}
 cd /
 strip "$DESTDIR"${program} || :
 printf '%s\n' ${print} >"$DESTDIR"${folder}/${STAMP}`;
-}
-
-/** Downloads the source with a time limit. Nothing is unpacked before the sha256 is checked. */
-function download({ source, sha256 }: Recipe): Script {
-  const url = 'url' in source ? source.url : '';
-  return sh`archive=$work/source.tar
-if command -v curl >/dev/null; then
-  curl -fsSL --retry 3 --connect-timeout 20 --max-time 600 -o "$archive" -- ${url} </dev/null
-elif command -v wget >/dev/null; then
-  wget -q -T 20 -O "$archive" -- ${url} </dev/null
-else echo "the host has neither curl nor wget: install one of them, or set the source to a path on the controller" >&2; exit 1; fi
-got=$(sha256sum <"$archive")
-if [ "\${got%% *}" != ${sha256} ]; then
-  printf 'the sha256 of %s is %s, expected %s\n' ${url} "\${got%% *}" ${sha256} >&2; exit 1
-fi`;
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { messageOf, PlayError, type ValidateContext } from '../../../lib/index.ts';
+import { inputError, messageOf, PlayError, type ValidateContext } from '../../../lib/index.ts';
 
 /** Where a source archive comes from: a file on the controller, or a URL that the building host downloads. */
 export type Source = { readonly path: string } | { readonly url: string; readonly isUpstream?: true };
@@ -57,19 +57,19 @@ export function validateSource(
   if ('url' in source) {
     const url = URL.canParse(source.url) ? new URL(source.url) : undefined;
     if (!url || !/^https?:$/.test(url.protocol)) {
-      throw mistake(`${names.source} is neither a path nor an http(s) URL: ${source.url}`);
+      throw inputError(`${names.source} is neither a path nor an http(s) URL: ${source.url}`);
     }
     if (url.username || url.password) {
-      throw mistake(`${names.source} must not contain a login: every user of the host could read it`);
+      throw inputError(`${names.source} must not contain a login: every user of the host could read it`);
     }
     return;
   }
   if (designOnly) return;
   const actual = localSha256(source.path, names.source);
   if (actual === sha256) return;
-  throw mistake(
+  throw inputError(
     `${source.path} does not match ${names.sha256}: its sha256 is ${actual}, expected ${sha256}`,
-    `check which of the two is right before you change ${names.sha256}`,
+    { next: `check which of the two is right before you change ${names.sha256}` },
   );
 }
 
@@ -92,8 +92,4 @@ function localSha256(path: string, variable: string): string {
       cause,
     });
   }
-}
-
-function mistake(what: string, next?: string): PlayError {
-  return new PlayError({ kind: 'input', what, next });
 }

@@ -1,5 +1,6 @@
 import type { Named } from '../../domain/rabbitmq/facts/entities.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { patternMatches } from '../../domain/rabbitmq/policy-pattern.ts';
 import { kindsOf } from '../../domain/rabbitmq/rules/apply-to.ts';
 import { competing } from '../../domain/rabbitmq/rules/overlap.ts';
 
@@ -53,7 +54,10 @@ function overlap(one: Policy, other: Policy, queues: readonly Named[]): boolean 
   return (
     isSure ||
     one.pattern === other.pattern ||
-    queues.some(({ vhost, name }) => vhost === one.vhost && matches(one, name) && matches(other, name))
+    queues.some(
+      ({ vhost, name }) =>
+        vhost === one.vhost && patternMatches(one.pattern, name) && patternMatches(other.pattern, name),
+    )
   );
 }
 
@@ -63,13 +67,4 @@ function covers(policy: Policy, other: Policy): boolean {
     (policy.pattern === other.pattern || EVERYTHING.test(policy.pattern)) &&
     kindsOf(other.applyTo).every((kind) => kindsOf(policy.applyTo).includes(kind))
   );
-}
-
-function matches({ pattern }: Policy, name: string): boolean {
-  try {
-    return new RegExp(pattern).test(name);
-  } catch {
-    // The broker has some expressions that JavaScript does not have.
-    return false;
-  }
 }

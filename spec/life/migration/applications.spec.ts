@@ -6,6 +6,7 @@ import { parse, stringify } from 'yaml';
 import type { Verdict } from '../../../roles/domain/migration/report/model.ts';
 import { erlangData } from '../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
 import { INVENTORY, lab, type Played } from '../../e2e/support/lab.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { install } from './applications/application.ts';
 import { celery } from './applications/celery.ts';
 import { Deployment } from './applications/deployment.ts';
@@ -96,6 +97,9 @@ describe('applications in a migration', function () {
     rmSync(folder, { recursive: true, force: true });
     await lab('down');
   });
+
+  for (const { name } of KNOWN.filter((each) => !APPLICATIONS.includes(each)))
+    leftOut(name, 'set TS_PLAY_MIGRATION_APPS');
 
   for (const { way, title, from } of WAYS)
     describe(`${way}.ts ${title}`, () => {

@@ -16,6 +16,7 @@ import {
   troubles,
   tsPlay,
 } from '../../e2e/support/lab.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { buildEstate, ESTATE_PLUGIN, removeEstate, untouchedEstate, useEstate } from './support/estate.ts';
 import { FAULTS } from './support/faults.ts';
 import { killedRun } from './support/kills.ts';
@@ -207,7 +208,8 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     assert.deepEqual(tasksWith('changed', await succeeds('blue-green')), []);
   });
 
-  if (FAULTS > 0) {
+  if (!(FAULTS > 0)) leftOut('going back after each fault', 'set TS_PLAY_MIGRATION_FAULTS');
+  else {
     it('goes back after a run that was killed at any change', async function () {
       this.timeout('4h');
       await removeEstate(OLD, 'estate');
@@ -216,7 +218,7 @@ describe('blue-green.ts from RabbitMQ 3.10 to 4.x', function () {
     });
   }
 
-  if (!IS_LARGE) return;
+  if (!IS_LARGE) return leftOut('--back, and the loss of power', 'set TS_PLAY_MIGRATION_RUNS');
 
   it('keeps all messages with --back, and when the new cluster loses power during the move', async () => {
     await beginAgain(SCALE);

@@ -7,6 +7,7 @@ import { progressStored } from '../../../roles/domain/migration/progress/progres
 import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts';
 import { INVENTORY, lab, on, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { ESTATE_PLUGIN } from './support/estate.ts';
 import { guardsOfMessages } from './support/guards.ts';
 import { perform } from './support/jobs.ts';
@@ -175,7 +176,8 @@ describe('migrate-queues.ts on real brokers', function () {
   });
 
   // It takes minutes, so only the large runs have it.
-  if (SCALE === LARGE) {
+  if (SCALE !== LARGE) leftOut('the power failure', 'set TS_PLAY_MIGRATION_RUNS');
+  else {
     it('says how to open a virtual host after a power failure, and opens it', async () => {
       const scale = { vhosts: ['cut'], queues: 2, backlog: 4000, withoutTtl: true };
       await createVhosts(FIRST, scale);

@@ -68,42 +68,39 @@ inEveryShell('user', (box) => {
     box().remove('id');
   });
 
-  if (box.canReplaceTools)
-    it('looks for the new home directory, not for the old one', async () => {
-      box().standIn('getent', 'echo ann:x:5:5::/:/bin/sh');
-      box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
-      const { changes } = await look(box(), user({ name: 'ann', home: box().path('new'), createHome: true }));
-      assert.deepEqual(
-        changes.map(({ what }) => what),
-        ['home', 'home directory'],
-      );
-    });
+  it('looks for the new home directory, not for the old one', async () => {
+    box().standIn('getent', 'echo ann:x:5:5::/:/bin/sh');
+    box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
+    const { changes } = await look(box(), user({ name: 'ann', home: box().path('new'), createHome: true }));
+    assert.deepEqual(
+      changes.map(({ what }) => what),
+      ['home', 'home directory'],
+    );
+  });
 
-  if (box.canReplaceTools)
-    it('passes hostile values unchanged', async () => {
-      const comment = `it's $(touch pwned) "x" \`y\` %s \\n -r`;
-      box().standIn('useradd', `printf '%s\\n' 'ann:x:5:5:'"$5"':@ROOT@/home:/bin/sh' >@ROOT@/passwd`);
-      box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
-      mkdirSync(box().path('group'));
-      await converge(box(), user({ name: 'ann', comment, group: 'ann' }));
-      assert.ok(!existsSync(box().path('pwned')));
-    });
+  it('passes hostile values unchanged', async () => {
+    const comment = `it's $(touch pwned) "x" \`y\` %s \\n -r`;
+    box().standIn('useradd', `printf '%s\\n' 'ann:x:5:5:'"$5"':@ROOT@/home:/bin/sh' >@ROOT@/passwd`);
+    box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
+    mkdirSync(box().path('group'));
+    await converge(box(), user({ name: 'ann', comment, group: 'ann' }));
+    assert.ok(!existsSync(box().path('pwned')));
+  });
 
-  if (box.canReplaceTools)
-    it('never leaves a partial home directory', async () => {
-      box().standIn('getent', `echo 'ann:x:5:5::@ROOT@/home/ann:/bin/sh'`);
-      box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
-      box().standIn('chown');
-      const task = user({ name: 'ann', createHome: true });
-      const { apply } = await look(box(), task);
-      box().crashAt('mv', 'before');
-      await box().run(apply().script, { setE: true });
-      box().remove('mv');
-      assert.ok(!existsSync(box().path('home/ann')));
-      await converge(box(), task);
-      assert.ok(existsSync(box().path('home/ann')));
-      assert.ok(!existsSync(box().path('home/ann.ts-play')));
-    });
+  it('never leaves a partial home directory', async () => {
+    box().standIn('getent', `echo 'ann:x:5:5::@ROOT@/home/ann:/bin/sh'`);
+    box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
+    box().standIn('chown');
+    const task = user({ name: 'ann', createHome: true });
+    const { apply } = await look(box(), task);
+    box().crashAt('mv', 'before');
+    await box().run(apply().script, { setE: true });
+    box().remove('mv');
+    assert.ok(!existsSync(box().path('home/ann')));
+    await converge(box(), task);
+    assert.ok(existsSync(box().path('home/ann')));
+    assert.ok(!existsSync(box().path('home/ann.ts-play')));
+  });
 
   it('returns the error of useradd', async () => {
     box().standIn('useradd', 'echo "useradd: group app does not exist" >&2; exit 6');

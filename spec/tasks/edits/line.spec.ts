@@ -170,18 +170,17 @@ false`,
     assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f', 'g']);
   });
 
-  if (box.canReplaceTools)
-    it('converges after a crash', async () => {
-      const path = box().path('f');
-      writeFileSync(path, 'a\n');
-      const { apply } = await look(box(), line({ path, line: 'b' }));
-      box().crashAt('mv', 'before');
-      await box().run(apply().script, { setE: true });
-      box().remove('mv');
-      assert.equal(readFileSync(path, 'utf8'), 'a\n');
-      await converge(box(), line({ path, line: 'b' }));
-      assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f']);
-    });
+  it('converges after a crash', async () => {
+    const path = box().path('f');
+    writeFileSync(path, 'a\n');
+    const { apply } = await look(box(), line({ path, line: 'b' }));
+    box().crashAt('mv', 'before');
+    await box().run(apply().script, { setE: true });
+    box().remove('mv');
+    assert.equal(readFileSync(path, 'utf8'), 'a\n');
+    await converge(box(), line({ path, line: 'b' }));
+    assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f']);
+  });
 });
 
 inEveryShell('line with the habits of Ansible', (box) => {

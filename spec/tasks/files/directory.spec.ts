@@ -57,13 +57,12 @@ inEveryShell('directory', (box) => {
     assert.ok(!existsSync(box().path('pwned')));
   });
 
-  if (box.canReplaceTools)
-    it('is private until it has its mode', async () => {
-      const path = box().path('d');
-      box().crashAt('chmod', 'before');
-      await applyOnce(box(), directory({ path, mode: '0750' }));
-      assert.equal(statSync(path).mode & 0o7777, 0o700);
-    });
+  it('is private until it has its mode', async () => {
+    const path = box().path('d');
+    box().crashAt('chmod', 'before');
+    await applyOnce(box(), directory({ path, mode: '0750' }));
+    assert.equal(statSync(path).mode & 0o7777, 0o700);
+  });
 
   it('accepts another name of its owner and group, but no other account', async () => {
     const path = box().path('d');

@@ -208,13 +208,12 @@ echo after`;
     assert.equal(readFileSync(path, 'utf8'), 'good, too\n');
   });
 
-  if (box.canReplaceTools)
-    it('never makes a secret readable, not even the temporary file', async () => {
-      box().standIn('chmod', `ls -l @ROOT@/.k* >@ROOT@/seen; exec @ROOT@/.sandbox/tools/chmod "$@"`);
-      await converge(box(), file({ path: box().path('k'), content: secret('x'), mode: '0640' }));
-      assert.match(readFileSync(box().path('seen'), 'utf8'), /^-rw------- /);
-      assert.equal(statSync(box().path('k')).mode & 0o7777, 0o640);
-    });
+  it('never makes a secret readable, not even the temporary file', async () => {
+    box().standIn('chmod', `ls -l @ROOT@/.k* >@ROOT@/seen; exec @ROOT@/.sandbox/tools/chmod "$@"`);
+    await converge(box(), file({ path: box().path('k'), content: secret('x'), mode: '0640' }));
+    assert.match(readFileSync(box().path('seen'), 'utf8'), /^-rw------- /);
+    assert.equal(statSync(box().path('k')).mode & 0o7777, 0o640);
+  });
 
   it('gives a new secret file to its owner alone', async () => {
     await converge(box(), file({ path: box().path('k'), content: secret('x') }));
@@ -293,36 +292,34 @@ echo after`;
     assert.deepEqual((await look(box(), file({ path: box().path('no/f'), state: 'absent' }))).changes, []);
   });
 
-  if (box.canReplaceTools)
-    it('is never partial, and converges after a crash at any step', async () => {
-      const path = box().path('f');
-      for (const step of ['mktemp', 'sha256sum', 'chmod', 'sync', 'mv'] as const) {
-        for (const when of ['before', 'after'] as const) {
-          writeFileSync(path, 'old');
-          const task = file({ path, content: 'new\n', mode: '0640' });
-          const { apply } = await look(box(), task);
-          box().crashAt(step, when);
-          const { code } = await box().run(apply().script, { setE: true });
-          box().remove(step);
-          assert.notEqual(code, 0, `${step} ${when}`);
-          assert.match(readFileSync(path, 'utf8'), /^(old|new\n)$/);
-          await converge(box(), task);
-          await converge(box(), file({ path, content: 'newer' }));
-          assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f'], `${step} ${when}`);
-        }
+  it('is never partial, and converges after a crash at any step', async () => {
+    const path = box().path('f');
+    for (const step of ['mktemp', 'sha256sum', 'chmod', 'sync', 'mv'] as const) {
+      for (const when of ['before', 'after'] as const) {
+        writeFileSync(path, 'old');
+        const task = file({ path, content: 'new\n', mode: '0640' });
+        const { apply } = await look(box(), task);
+        box().crashAt(step, when);
+        const { code } = await box().run(apply().script, { setE: true });
+        box().remove(step);
+        assert.notEqual(code, 0, `${step} ${when}`);
+        assert.match(readFileSync(path, 'utf8'), /^(old|new\n)$/);
+        await converge(box(), task);
+        await converge(box(), file({ path, content: 'newer' }));
+        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'f'], `${step} ${when}`);
       }
-    });
+    }
+  });
 
-  if (box.canReplaceTools)
-    it('fails if the content was not written completely', async () => {
-      const task = file({ path: box().path('f'), content: 'x' });
-      const { apply } = await look(box(), task);
-      box().standIn('sha256sum', 'echo 0000  -');
-      const { code, stderr } = await box().run(apply().script, { setE: true });
-      assert.equal(code, 1);
-      assert.match(stderr, /was not written completely/);
-      assert.deepEqual(readdirSync(box().root), ['.sandbox']);
-    });
+  it('fails if the content was not written completely', async () => {
+    const task = file({ path: box().path('f'), content: 'x' });
+    const { apply } = await look(box(), task);
+    box().standIn('sha256sum', 'echo 0000  -');
+    const { code, stderr } = await box().run(apply().script, { setE: true });
+    assert.equal(code, 1);
+    assert.match(stderr, /was not written completely/);
+    assert.deepEqual(readdirSync(box().root), ['.sandbox']);
+  });
 
   it('keeps the SELinux label, and sets that of a new file', async () => {
     for (const name of ['selinuxenabled', 'chcon', 'restorecon']) box().standIn(name);
@@ -352,20 +349,19 @@ echo after`;
     assert.equal(statSync(path).mode & 0o7777, 0o4755);
   });
 
-  if (box.canReplaceTools)
-    it('starts two programs to read a file, and none if it is missing', async () => {
-      const task = file({ path: box().path('f'), content: 'x' });
-      writeFileSync(box().path('f'), 'x');
-      box().recordTools();
-      const asked = async () => {
-        await look(box(), task);
-        return box()
-          .calls()
-          .map(([name]) => name)
-          .filter((name) => name !== 'cat');
-      };
-      assert.deepEqual(await asked(), ['stat', 'sha256sum']);
-      rmSync(box().path('f'));
-      assert.deepEqual(await asked(), []);
-    });
+  it('starts two programs to read a file, and none if it is missing', async () => {
+    const task = file({ path: box().path('f'), content: 'x' });
+    writeFileSync(box().path('f'), 'x');
+    box().recordTools();
+    const asked = async () => {
+      await look(box(), task);
+      return box()
+        .calls()
+        .map(([name]) => name)
+        .filter((name) => name !== 'cat');
+    };
+    assert.deepEqual(await asked(), ['stat', 'sha256sum']);
+    rmSync(box().path('f'));
+    assert.deepEqual(await asked(), []);
+  });
 });

@@ -66,23 +66,22 @@ inEveryShell('link', (box) => {
       await assert.rejects(look(box(), link({ path: box().path('f'), to, force: true })), /itself/);
   });
 
-  if (box.canReplaceTools)
-    it('is never missing and converges after a crash at any step', async () => {
-      const path = box().path('current');
-      for (const step of ['rm', 'ln', 'mv']) {
-        for (const when of ['before', 'after'] as const) {
-          await converge(box(), link({ path, to: 'old' }));
-          const { apply } = await look(box(), link({ path, to: 'new' }));
-          box().crashAt(step, when);
-          assert.notEqual((await box().run(apply().script, { setE: true })).code, 0);
-          box().remove(step);
-          assert.match(readlinkSync(path), /^(old|new)$/);
-          await converge(box(), link({ path, to: 'new' }));
-          await converge(box(), link({ path, to: 'newer' }));
-          assert.deepEqual(readdirSync(box().root), ['.sandbox', 'current']);
-        }
+  it('is never missing and converges after a crash at any step', async () => {
+    const path = box().path('current');
+    for (const step of ['rm', 'ln', 'mv']) {
+      for (const when of ['before', 'after'] as const) {
+        await converge(box(), link({ path, to: 'old' }));
+        const { apply } = await look(box(), link({ path, to: 'new' }));
+        box().crashAt(step, when);
+        assert.notEqual((await box().run(apply().script, { setE: true })).code, 0);
+        box().remove(step);
+        assert.match(readlinkSync(path), /^(old|new)$/);
+        await converge(box(), link({ path, to: 'new' }));
+        await converge(box(), link({ path, to: 'newer' }));
+        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'current']);
       }
-    });
+    }
+  });
 
   it('replaces links to a directory and dangling links', async () => {
     mkdirSync(box().path('dir'));

@@ -298,44 +298,43 @@ inEveryShell('package with apt', (box) => {
 });
 
 inEveryShell('package with dnf', (box) => {
-  if (box.canReplaceTools)
-    it('reads and installs packages', async () => {
-      box().standIn(
-        'rpm',
-        `[ "$2" != --whatprovides ] || { [ "$3" = mta ]; exit; }
+  it('reads and installs packages', async () => {
+    box().standIn(
+      'rpm',
+      `[ "$2" != --whatprovides ] || { [ "$3" = mta ]; exit; }
 code=0; shift 3; for n do
 if grep -qx "$n" @ROOT@/db 2>/dev/null; then echo "rpm|$n|x86_64|1-1"; else echo "package $n is not installed"; code=1; fi
 done; exit $code`,
-      );
-      box().rebase('/etc/dnf');
-      mkdirSync(box().path('etc/dnf'), { recursive: true });
-      writeFileSync(box().path('etc/dnf/dnf.conf'), '[main]\nexcludepkgs=kernel,\n  mta vim\nbest=True\n');
-      box().standIn(
-        'dnf',
-        'cat; while [ "$1" != install ]; do shift; done; shift; for n do echo "$n" >>@ROOT@/db; done',
-      );
-      await converge(box(), packages({ names: ['curl', 'mta'] }));
-      assert.deepEqual(
-        box()
-          .calls()
-          .filter(([name]) => name === 'dnf'),
-        [['dnf', '-y', 'install', 'curl']],
-      );
-      assert.deepEqual((await look(box(), packages({ names: 'curl', manager: 'dnf' }))).changes, []);
-      const config = () => readFileSync(box().path('etc/dnf/dnf.conf'), 'utf8');
-      assert.deepEqual((await look(box(), packages({ names: 'mta', hold: true }))).changes, []);
-      await converge(box(), packages({ names: ['curl', 'mta'], hold: true }));
-      assert.equal(config(), '[main]\nexcludepkgs=curl kernel,\n  mta vim\nbest=True\n');
-      await converge(box(), packages({ names: ['curl', 'mta'], hold: false }));
-      assert.equal(config(), '[main]\nexcludepkgs= kernel,\n   vim\nbest=True\n');
-      writeFileSync(box().path('etc/dnf/dnf.conf'), '');
-      await converge(box(), packages({ names: 'curl', hold: true }));
-      assert.equal(config(), '[main]\nexcludepkgs=curl\n');
-      await assert.rejects(
-        look(box(), packages({ names: 'curl', manager: 'apt' })),
-        /no package manager: apt is missing/,
-      );
-    });
+    );
+    box().rebase('/etc/dnf');
+    mkdirSync(box().path('etc/dnf'), { recursive: true });
+    writeFileSync(box().path('etc/dnf/dnf.conf'), '[main]\nexcludepkgs=kernel,\n  mta vim\nbest=True\n');
+    box().standIn(
+      'dnf',
+      'cat; while [ "$1" != install ]; do shift; done; shift; for n do echo "$n" >>@ROOT@/db; done',
+    );
+    await converge(box(), packages({ names: ['curl', 'mta'] }));
+    assert.deepEqual(
+      box()
+        .calls()
+        .filter(([name]) => name === 'dnf'),
+      [['dnf', '-y', 'install', 'curl']],
+    );
+    assert.deepEqual((await look(box(), packages({ names: 'curl', manager: 'dnf' }))).changes, []);
+    const config = () => readFileSync(box().path('etc/dnf/dnf.conf'), 'utf8');
+    assert.deepEqual((await look(box(), packages({ names: 'mta', hold: true }))).changes, []);
+    await converge(box(), packages({ names: ['curl', 'mta'], hold: true }));
+    assert.equal(config(), '[main]\nexcludepkgs=curl kernel,\n  mta vim\nbest=True\n');
+    await converge(box(), packages({ names: ['curl', 'mta'], hold: false }));
+    assert.equal(config(), '[main]\nexcludepkgs= kernel,\n   vim\nbest=True\n');
+    writeFileSync(box().path('etc/dnf/dnf.conf'), '');
+    await converge(box(), packages({ names: 'curl', hold: true }));
+    assert.equal(config(), '[main]\nexcludepkgs=curl\n');
+    await assert.rejects(
+      look(box(), packages({ names: 'curl', manager: 'apt' })),
+      /no package manager: apt is missing/,
+    );
+  });
 });
 
 inEveryShell('packages read together', (box) => {
@@ -386,7 +385,6 @@ old|amd64|config-files|ok|1|dpkg
     const three = tasks('curl', 'mta', ['vim', 'curl']);
     const verdicts = await sameVerdicts(box(), three);
     assert.match(JSON.stringify(verdicts[0]), /no package manager: apt-get, dnf or yum is missing/);
-    if (!box.canReplaceTools) return;
     box().standIn('dnf');
     box().standIn(
       'rpm',

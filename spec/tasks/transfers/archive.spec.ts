@@ -112,7 +112,7 @@ inEveryShell('archive', (box) => {
     const modeOf = async (...ids: readonly string[]) => {
       const [path, to] = [`${tree}${ids.join('')}.tar`, box().path(`app${ids.join('')}`)];
       assert.equal(spawnSync('tar', ['-czf', path, ...ids, '-C', tree, 'run']).status, 0);
-      await converge(box(), archive({ source: { path }, to, args: box.canReplaceTools ? ['-p'] : [] }));
+      await converge(box(), archive({ source: { path }, to, args: box().canReplaceTools ? ['-p'] : [] }));
       return statSync(join(to, 'run')).mode & 0o7777;
     };
     const [owner, group] = ['--owner=other:4711', '--group=other:4711'];
@@ -194,42 +194,41 @@ inEveryShell('archive', (box) => {
     assert.equal(readFileSync(join(want.to, 'app-1/bin/run'), 'utf8'), '1');
   });
 
-  if (box.canReplaceTools)
-    it('converges after a crash at any step, and restores the old directory', async () => {
-      const to = box().path('app');
-      const [one, two] = [pack('1'), pack('2')];
-      const points = [
-        ['mktemp', 1],
-        ['tar', 1],
-        ['chmod', 1],
-        ['mv', 1],
-        ['mv', 2],
-        ['rm', 1],
-        ['rm', 2],
-      ] as const;
-      for (const [step, nth] of points) {
-        for (const when of ['before', 'after'] as const) {
-          await converge(box(), archive({ source: one, sha256: one.sha256, to }));
-          const task = archive({ source: two, sha256: two.sha256, to });
-          box().crashAt(step, when, nth);
-          const { reply: result } = await applyOnce(box(), task);
-          box().remove(step);
-          assert.equal(result?.code, 137, `${step} ${nth} ${when}`);
-          await converge(box(), task);
-          assert.ok(existsSync(join(to, 'app-2')), `${step} ${nth} ${when}`);
-          await converge(box(), archive({ source: one, sha256: one.sha256, to }));
-          assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app', 'var'], `${step} ${nth} ${when}`);
-        }
+  it('converges after a crash at any step, and restores the old directory', async () => {
+    const to = box().path('app');
+    const [one, two] = [pack('1'), pack('2')];
+    const points = [
+      ['mktemp', 1],
+      ['tar', 1],
+      ['chmod', 1],
+      ['mv', 1],
+      ['mv', 2],
+      ['rm', 1],
+      ['rm', 2],
+    ] as const;
+    for (const [step, nth] of points) {
+      for (const when of ['before', 'after'] as const) {
+        await converge(box(), archive({ source: one, sha256: one.sha256, to }));
+        const task = archive({ source: two, sha256: two.sha256, to });
+        box().crashAt(step, when, nth);
+        const { reply: result } = await applyOnce(box(), task);
+        box().remove(step);
+        assert.equal(result?.code, 137, `${step} ${nth} ${when}`);
+        await converge(box(), task);
+        assert.ok(existsSync(join(to, 'app-2')), `${step} ${nth} ${when}`);
+        await converge(box(), archive({ source: one, sha256: one.sha256, to }));
+        assert.deepEqual(readdirSync(box().root), ['.sandbox', 'app', 'var'], `${step} ${nth} ${when}`);
       }
-      const interrupted = archive({ source: two, sha256: two.sha256, to });
-      box().crashAt('mv', 'after', 1);
-      await applyOnce(box(), interrupted);
-      box().remove('mv');
-      const { apply } = await look(box(), interrupted);
-      box().standIn('tar', 'exit 2');
-      await box().run(apply().script, { setE: true });
-      assert.ok(existsSync(join(to, 'app-1')), 'the old directory was not restored');
-    });
+    }
+    const interrupted = archive({ source: two, sha256: two.sha256, to });
+    box().crashAt('mv', 'after', 1);
+    await applyOnce(box(), interrupted);
+    box().remove('mv');
+    const { apply } = await look(box(), interrupted);
+    box().standIn('tar', 'exit 2');
+    await box().run(apply().script, { setE: true });
+    assert.ok(existsSync(join(to, 'app-1')), 'the old directory was not restored');
+  });
 });
 
 describe('archive from a URL', () => {
@@ -247,7 +246,7 @@ describe('archive from a URL', () => {
   after(() => server.close());
 
   inEveryShell('downloaded on the host', (box) => {
-    for (const tool of box.canReplaceTools ? ['curl', 'wget'] : ['curl']) {
+    for (const tool of ['curl', 'wget']) {
       it(`with ${tool}`, async function () {
         if (!box().allow(tool)) this.skip();
         const to = box().path('app');

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { Workplace } from '../../cli/command.ts';
 import { missingAnsible, PYTHON } from '../../oracle/ansible.ts';
+import { leftOut } from '../../support/left-out.ts';
 import { FILES, TEMPLATES } from './cases.ts';
 import { compare } from './compare.ts';
 
@@ -40,7 +41,8 @@ describe('template files, compared with Ansible', function () {
     }
   });
 
-  if (roles !== undefined) {
+  if (roles === undefined) leftOut('the templates of real roles', 'set TS_PLAY_ROLES to their folder');
+  else {
     it(`give the same bytes or an error for the roles in ${roles}`, async () => {
       const results = await compared(roles);
       for (const line of results.refused) console.log(`refused: ${line}`);

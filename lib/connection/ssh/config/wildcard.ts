@@ -1,12 +1,9 @@
+import { globRegex } from '../../../util/text/glob.ts';
+
 /** Whether a name matches a pattern of OpenSSH. Only `*` and `?` are wildcards: `[host]:port` contains brackets. */
 export function wildcardMatches(pattern: string, name: string): boolean {
   if (pattern === '*') return true;
-  if (!/[*?]/.test(pattern)) return pattern === name;
-  const source = pattern
-    .replace(/[.+^${}()|[\]\\]/g, '\\$&')
-    .replace(/\*+/g, '.*')
-    .replaceAll('?', '.');
-  return new RegExp(`^${source}$`).test(name);
+  return /[*?]/.test(pattern) ? globRegex(pattern).test(name) : pattern === name;
 }
 
 /** Whether a name matches a list of patterns. A matching pattern with `!` excludes the name, wherever it is. */

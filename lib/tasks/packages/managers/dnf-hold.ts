@@ -1,4 +1,5 @@
 import { lines, type Script, sh } from '../../../util/sh.ts';
+import { globRegex } from '../../../util/text/glob.ts';
 
 /**
  * Packages are held by the list of excluded packages in the manager's configuration. It needs no plugin, and every version
@@ -25,7 +26,7 @@ export function excludedOf(row: string, names: readonly string[]): readonly stri
   const patterns = row
     .split(/[\s,]+/)
     .filter(Boolean)
-    .map(globOf);
+    .map((glob) => globRegex(glob));
   return names.filter((name) => patterns.some((pattern) => pattern.test(name)));
 }
 
@@ -52,12 +53,4 @@ export function ignoreHold(manager: 'dnf' | 'yum'): string {
 
 function quoted(name: string): string {
   return name.replace(/[.*]/g, '\\$&');
-}
-
-function globOf(pattern: string): RegExp {
-  const source = pattern
-    .replace(/[.+^$()|[\]{}\\]/g, '\\$&')
-    .replace(/\*/g, '.*')
-    .replace(/\?/g, '.');
-  return new RegExp(`^${source}$`);
 }

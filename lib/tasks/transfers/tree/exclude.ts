@@ -1,12 +1,7 @@
+import { globSource } from '../../../util/text/glob.ts';
+
 /** Tests a name in a tree, as in `./a/b`. */
 export type IsExcluded = (name: string, isDirectory: boolean) => boolean;
-
-const WILDCARDS: Readonly<Record<string, string>> = {
-  '**/': '(?:.*/)?',
-  '**': '.*',
-  '*': '[^/]*',
-  '?': '[^/]',
-};
 
 /** Compiles patterns of rsync. What is below an excluded directory is excluded, too. Throws for an invalid pattern. */
 export function excluder(given: string | readonly string[] = []): IsExcluded {
@@ -19,10 +14,7 @@ function compile(pattern: string): RegExp {
   const invalid = () =>
     new Error(`exclude: '${pattern}' is not a pattern such as '*.log', 'cache/' or '/tmp'`);
   if (typeof pattern !== 'string' || /^(?:\/*$|!|\.\.?\/)/.test(pattern)) throw invalid();
-  const body = pattern.replace(/^\/|\/$/g, '').replace(/\*\*\/?|\[[^\]/]+\]|\\.|[^\w/]/gsu, (token) => {
-    if (token.length > 2 && token.startsWith('[')) return `(?!/)${token.replace(/^\[!/, '[^')}`;
-    return WILDCARDS[token] ?? `\\u{${[...token].at(-1)?.codePointAt(0)?.toString(16)}}`;
-  });
+  const body = globSource(pattern.replace(/^\/|\/$/g, ''), 'paths');
   try {
     // `a/*` must not match the directory `a/` itself.
     return new RegExp(

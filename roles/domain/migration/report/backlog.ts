@@ -1,5 +1,6 @@
+import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
-import { blocker, difference, type Remark, size, type Target } from './model.ts';
+import { blocker, difference, type Remark, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
 
@@ -86,14 +87,14 @@ function tooLarge(
   );
   const stored = survey.vhosts.find(({ name }) => name === queue.vhost)?.largest ?? 0;
   const remedy = `let consumers take it, or add max_message_size: ${survey.maxMessageSize} to rabbit_config_settings of the new brokers`;
-  const over = `the new cluster takes at most ${size(limit)}`;
+  const over = `the new cluster takes at most ${formatSize(limit)}`;
   if (average > limit)
-    return [blocker('message-size', `it has a message of ${size(average)} or more; ${over}`, remedy)];
+    return [blocker('message-size', `it has a message of ${formatSize(average)} or more; ${over}`, remedy)];
   if (queue.type === 'classic' && stored > limit && queue.bytes + ENVELOPE >= stored)
     return [
       blocker(
         'message-size',
-        `its virtual host has a message of ${size(stored)}, which may be in it; ${over}`,
+        `its virtual host has a message of ${formatSize(stored)}, which may be in it; ${over}`,
         remedy,
       ),
     ];

@@ -1,3 +1,4 @@
+import { formatSize } from '../../../../lib/index.ts';
 import { few } from '../../few.ts';
 import {
   blocker,
@@ -8,7 +9,6 @@ import {
   type PlannedQueue,
   type Remark,
   since,
-  size,
   sum,
   type Target,
 } from './model.ts';
@@ -65,8 +65,8 @@ function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly
     sum(moved, ({ queue }) => queue.bytes + queue.messages * OVERHEAD) * (way === 'in-place' ? 3 : 2);
   const short = disks.filter(({ free, limit }) => free - limit < need);
   if (short.length === 0) return [];
-  const have = short.map(({ node, free, limit }) => `${node} has ${size(Math.max(0, free - limit))}`);
-  const reason = `the backlog needs up to ${size(need)} on each node; above its disk limit, ${have.join(', ')}`;
+  const have = short.map(({ node, free, limit }) => `${node} has ${formatSize(Math.max(0, free - limit))}`);
+  const reason = `the backlog needs up to ${formatSize(need)} on each node; above its disk limit, ${have.join(', ')}`;
   return [
     matter('disk', blocker('disk', reason, 'free or add disk space, or let consumers reduce the backlog')),
   ];
@@ -161,7 +161,7 @@ function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
             'message-size',
             difference(
               'message-size',
-              `publishers can send messages of ${size(target.maxMessageSize)} at most, instead of ${size(survey.maxMessageSize)}`,
+              `publishers can send messages of ${formatSize(target.maxMessageSize)} at most, instead of ${formatSize(survey.maxMessageSize)}`,
               `add max_message_size: ${survey.maxMessageSize} to rabbit_config_settings of the new brokers`,
             ),
           ),

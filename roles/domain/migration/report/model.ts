@@ -133,12 +133,6 @@ export function named<T extends Subject>(subjects: readonly T[], name: string): 
   return loose.length === 1 ? loose : [];
 }
 
-/** As in `1.5 MiB`. */
-export function size(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
-}
-
 export function sum<T>(items: readonly T[], of: (item: T) => number): number {
   return items.reduce((total, item) => total + of(item), 0);
 }

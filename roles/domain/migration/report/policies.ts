@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { can, reaches, takesKey } from '../../rabbitmq/capabilities.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
+import { patternMatches } from '../../rabbitmq/policy-pattern.ts';
 import type { Rewritten, Target } from './model.ts';
 import type { Survey, SurveyedQueue, Table } from './survey.ts';
 
@@ -100,7 +101,7 @@ export function effectiveAfter(
   const matches = ({ vhost, pattern }: Policy) =>
     after.surveyed.some((each) => each.vhost === vhost && each.pattern === pattern)
       ? queue.matches.includes(pattern)
-      : isMatch(pattern, queue.name);
+      : (patternMatches(pattern, queue.name) ?? true);
   const winners = (all: readonly Policy[]) => {
     const fit = all.filter(
       (each) => each.vhost === queue.vhost && canApply(each, type, after.version) && matches(each),
@@ -114,15 +115,6 @@ export function effectiveAfter(
       definition: limited(policy?.definition ?? {}, operator?.definition ?? {}),
     })),
   );
-}
-
-function isMatch(pattern: string, name: string): boolean {
-  try {
-    return new RegExp(pattern.replace(/^\(\?i\)/, ''), pattern.startsWith('(?i)') ? 'i' : '').test(name);
-  } catch {
-    // Syntax that only PCRE has. A match shows the most differences.
-    return true;
-  }
 }
 
 function limited(definition: Table, operator: Table): Table {

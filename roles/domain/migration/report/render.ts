@@ -1,5 +1,5 @@
-import { type Report, sh } from '../../../../lib/index.ts';
-import { type Judgement, type Pause, size, type Target, type Verdict } from './model.ts';
+import { formatSize, type Report, sh } from '../../../../lib/index.ts';
+import { type Judgement, type Pause, type Target, type Verdict } from './model.ts';
 import type { Survey } from './survey.ts';
 
 const OUTCOMES = ['blocks', 'moves with a difference', 'stays classic', 'moves as it is'] as const;
@@ -20,7 +20,7 @@ export function reportOf(survey: Survey, target: Target, { verdicts, pauses }: J
     ...OUTCOMES.flatMap((outcome) => section(outcome, verdicts)),
     count('queue', 'queues'),
     `${count('client', 'clients')}; clients that are not connected now are not checked`,
-    `disk: ${free.length > 0 ? `${size(Math.min(...free))} or more can be used on each node` : 'not known yet'}`,
+    `disk: ${free.length > 0 ? `${formatSize(Math.min(...free))} or more can be used on each node` : 'not known yet'}`,
     'messages that wait in a queue at the pause keep their routing key; consumers see the exchange ts-play.moved.QUEUE',
     ...pauses.map(pauseLine),
   ].join('\n');
@@ -37,7 +37,7 @@ export function reportOf(survey: Survey, target: Target, { verdicts, pauses }: J
 
 function pauseLine({ vhost, seconds, messages, bytes }: Pause): string {
   const whose = vhost === undefined ? '' : ` of the virtual host ${printable(vhost)}`;
-  return `estimated pause${whose}: ${seconds} s, with a backlog of ${messages} messages (${size(bytes)})`;
+  return `estimated pause${whose}: ${seconds} s, with a backlog of ${messages} messages (${formatSize(bytes)})`;
 }
 
 function section(outcome: Verdict['outcome'], verdicts: readonly Verdict[]): readonly string[] {

@@ -1,3 +1,4 @@
+import { formatSize } from '../../../../lib/index.ts';
 import type { Checklist } from '../facts/checklist.ts';
 
 const GB = 1e9;
@@ -65,10 +66,10 @@ function diskNote({ diskLimit, diskFree, memoryLimit }: Checklist): string | und
   if (diskLimit === null || diskLimit >= minimum) return undefined;
   const wanted = Math.ceil(minimum / GB);
   const setting = `add disk_free_limit.absolute: ${wanted}GB to rabbit_config_settings`;
-  return `the disk can fill up before publishers are blocked, which happens at ${size(diskLimit)} of free space; ${
+  return `the disk can fill up before publishers are blocked, which happens at ${formatSize(diskLimit, 1000)} of free space; ${
     // The new limit would block publishers as soon as it is set.
     diskFree !== null && diskFree < wanted * GB
-      ? `first make more space than the ${size(diskFree)} that are free now, then ${setting}`
+      ? `first make more space than the ${formatSize(diskFree, 1000)} that are free now, then ${setting}`
       : setting
   }`;
 }
@@ -90,7 +91,7 @@ function coresNote({ cores }: Checklist): string | undefined {
 
 function smallNote({ memory }: Checklist): string | undefined {
   if (memory === null || memory >= MIN_MEMORY) return undefined;
-  return `the broker has only ${size(memory)} of memory; RabbitMQ recommends at least 4 GB`;
+  return `the broker has only ${formatSize(memory, 1000)} of memory; RabbitMQ recommends at least 4 GB`;
 }
 
 function partitionNote({ partitionHandling }: Checklist): string | undefined {
@@ -117,8 +118,4 @@ function anonymousNote({ anonymous }: Checklist): string | undefined {
 function tlsNote({ oldTls }: Checklist): string | undefined {
   if (oldTls === null || oldTls.length === 0) return undefined;
   return `clients can use ${oldTls.join(', ')}, which are not secure; allow only tlsv1.3 and tlsv1.2, with ssl_options.versions.1 and .2 in rabbit_config_settings`;
-}
-
-function size(bytes: number): string {
-  return bytes < GB ? `${Math.round(bytes / 1e6)} MB` : `${(bytes / GB).toFixed(1)} GB`;
 }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { few } from '../../few.ts';
 import type { Live } from '../facts/snapshot.ts';
 
 /**
@@ -20,7 +21,7 @@ export function divergence(views: readonly Live[]): ReadonlyMap<string, string> 
   return new Map(
     reported.flatMap(({ node, kinds }) => {
       const names = differing(right.kinds, kinds);
-      return names.length === 0 ? [] : [[node, `${shortList(names)} (compared with ${right.node})`] as const];
+      return names.length === 0 ? [] : [[node, `${few(names)} (compared with ${right.node})`] as const];
     }),
   );
 }
@@ -70,10 +71,4 @@ function differing(ones: Kinds, others: Kinds): readonly string[] {
       )
       .map((name) => `${kind} ${name}`);
   });
-}
-
-function shortList(names: readonly string[]): string {
-  return names.length <= 5
-    ? names.join(', ')
-    : `${names.slice(0, 5).join(', ')} and ${names.length - 5} more`;
 }

@@ -107,7 +107,7 @@ inEveryShell('a build', (box) => {
     );
     const { reply } = await applyOnce(box(), tasks(recipe));
     assert.equal(reply?.code, 1);
-    assert.match(reply?.stderr ?? '', /expected f{64}/);
+    assert.match(reply?.stderr ?? '', /has sha256 \w{64}, not f{64}/);
     assert.equal(
       box()
         .calls()

@@ -135,7 +135,6 @@ inEveryShell('files read together', (box) => {
         : holding(box(), `f${i}`, i === 100 ? 'old' : wanted),
     );
     await sameVerdicts(box(), tasks.slice(90, 110));
-    if (!box.canReplaceTools) return;
     box().recordTools();
     const answers = await askJointly(box(), tasks);
     const called = box()
@@ -150,25 +149,24 @@ inEveryShell('files read together', (box) => {
     );
   });
 
-  if (box.canReplaceTools)
-    it('are read separately if one appears or disappears in the meantime', async () => {
-      const tasks = ['a', 'b', 'c'].map((name) => holding(box(), name, `old ${name}`));
-      const late = file({ path: box().path('late'), content: wanted });
-      const real = (name: string) => `exec ${box().path('.sandbox/tools', name)} "$@"`;
-      for (const [tool, meanwhile] of [
-        ['stat', 'rm -f @ROOT@/b'],
-        ['stat', 'mv @ROOT@/b @ROOT@/late'],
-        ['sha256sum', 'rm -f @ROOT@/b'],
-        // Between the two: sha256sum reads more files than stat.
-        ['stat', ': >@ROOT@/late'],
-      ] as const) {
-        rmSync(box().path('late'), { force: true });
-        writeFileSync(box().path('b'), 'old b');
-        box().standIn(tool, `${meanwhile}; ${real(tool)}`);
-        assert.equal(await askJointly(box(), [...tasks, late]), undefined, `${tool}: ${meanwhile}`);
-        box().remove(tool);
-      }
-    });
+  it('are read separately if one appears or disappears in the meantime', async () => {
+    const tasks = ['a', 'b', 'c'].map((name) => holding(box(), name, `old ${name}`));
+    const late = file({ path: box().path('late'), content: wanted });
+    const real = (name: string) => `exec ${box().path('.sandbox/tools', name)} "$@"`;
+    for (const [tool, meanwhile] of [
+      ['stat', 'rm -f @ROOT@/b'],
+      ['stat', 'mv @ROOT@/b @ROOT@/late'],
+      ['sha256sum', 'rm -f @ROOT@/b'],
+      // Between the two: sha256sum reads more files than stat.
+      ['stat', ': >@ROOT@/late'],
+    ] as const) {
+      rmSync(box().path('late'), { force: true });
+      writeFileSync(box().path('b'), 'old b');
+      box().standIn(tool, `${meanwhile}; ${real(tool)}`);
+      assert.equal(await askJointly(box(), [...tasks, late]), undefined, `${tool}: ${meanwhile}`);
+      box().remove(tool);
+    }
+  });
 });
 
 inEveryShell('directories read together', (box) => {
@@ -212,22 +210,21 @@ inEveryShell('directories read together', (box) => {
     assert.deepEqual(found.match(/(?<="before":"old )\d+/g)?.map(Number), differing);
   });
 
-  if (box.canReplaceTools)
-    it('need one stat for 200 directories', async () => {
-      const tasks = Array.from({ length: 200 }, (_, i) => {
-        mkdirSync(box().path(`d${i}`));
-        return directory({ path: box().path(`d${i}`) });
-      });
-      box().recordTools();
-      assert.equal((await askJointly(box(), tasks))?.length, 200);
-      assert.deepEqual(
-        box()
-          .calls()
-          .map(([name]) => name)
-          .filter((name) => name !== 'cat'),
-        ['stat'],
-      );
+  it('need one stat for 200 directories', async () => {
+    const tasks = Array.from({ length: 200 }, (_, i) => {
+      mkdirSync(box().path(`d${i}`));
+      return directory({ path: box().path(`d${i}`) });
     });
+    box().recordTools();
+    assert.equal((await askJointly(box(), tasks))?.length, 200);
+    assert.deepEqual(
+      box()
+        .calls()
+        .map(([name]) => name)
+        .filter((name) => name !== 'cat'),
+      ['stat'],
+    );
+  });
 });
 
 describe('paths read together without permission', () => {

@@ -1,4 +1,4 @@
-import { inputError, messageOf, type PlayError } from '../../util/errors.ts';
+import { inputError, messageOf, type PlayError } from '../errors.ts';
 
 /** A regular expression for JavaScript. */
 export interface Translated {
@@ -38,6 +38,27 @@ export function translateRegex(regex: string, given = '', shown = regex): Transl
     at += found.length;
   }
   return { source, flags: `${flags}u` };
+}
+
+/**
+ * For patterns that are JavaScript's, as those of tasks: translates only what JavaScript would refuse or take for letters, which
+ * is `(?i)`, `(?P<name>`, `\A` and `\Z`.
+ * @param anchors the code for `^` and `$`
+ */
+export function withPythonForms(given: string | RegExp, anchors: Tokens = {}): Translated {
+  const { source, flags } = typeof given === 'string' ? withGroupsAndFlags(given) : given;
+  return { source: replaced(source, { ...anchors, '\\A': '^', '\\Z': '$' }), flags };
+}
+
+type Tokens = Readonly<Record<string, string>>;
+
+function withGroupsAndFlags(text: string): RegExp {
+  const [, flags, source = ''] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) ?? [];
+  return new RegExp(replaced(source, { '(?P<': '(?<' }), flags);
+}
+
+function replaced(source: string, tokens: Tokens): string {
+  return source.replace(/\\.|\[(?:\\.|[^\]\\])*\]|\(\?P<|[$^]/g, (token) => tokens[token] ?? token);
 }
 
 /** A RegExp from a translated expression. @throws PlayError `input` if it is malformed */
