@@ -40,6 +40,39 @@ export class Declarations {
   }
 
   /**
+   * What the module exports, by name, also from other files.
+   * @returns {Map<string, ReturnType<Declarations['find']>>}
+   */
+  get exports() {
+    const found = new Map(
+      this.all.filter((each) => each.isExported).map(({ name }) => [name, this.find(name)]),
+    );
+    for (const node of this.#parsed.program.body) {
+      if (node.type === 'ExportDefaultDeclaration')
+        found.set('default', { file: this, node, doc: this.#doc(node) });
+      if (node.type === 'ExportAllDeclaration')
+        for (const [name, each] of this.#open(node.source.value).exports) found.set(name, each);
+      if (node.type !== 'ExportNamedDeclaration') continue;
+      const from = node.source ? this.#open(node.source.value) : this;
+      for (const { local, exported } of node.specifiers)
+        found.set(this.#code(exported), from.find(this.#code(local)));
+    }
+    return found;
+  }
+
+  /** @param {import('oxc-parser').TSInterfaceDeclaration} node */
+  membersOf({ body, extends: bases }) {
+    return {
+      bases: bases.map((base) => this.#code(base).replace(/\s+/g, ' ')),
+      members: body.body.flatMap((each) =>
+        'key' in each
+          ? { name: this.#code(each.key) + (each.optional ? '?' : ''), doc: this.#doc(each) }
+          : [],
+      ),
+    };
+  }
+
+  /**
    * A declaration of this file, or of the one from which it is imported.
    * @param {string} name
    * @returns {{ file: Declarations, node: Node, doc: string }}
@@ -47,11 +80,22 @@ export class Declarations {
   find(name) {
     const own = this.all.find((each) => each.name === name);
     if (own) return { ...own, file: this };
-    const from = this.#parsed.module.staticImports.find(({ entries }) =>
-      entries.some(({ localName }) => localName.value === name),
-    );
-    if (!from) throw new Error(`${this.#path}: the reference can't describe the type ${name}`);
-    return new Declarations(join(dirname(this.#path), from.moduleRequest.value)).find(name);
+    for (const node of this.#parsed.program.body) {
+      if (node.type !== 'ImportDeclaration' && node.type !== 'ExportNamedDeclaration') continue;
+      const given = node.specifiers.find(
+        (each) => this.#code('exported' in each ? each.exported : each.local) === name,
+      );
+      if (given && node.source)
+        return this.#open(node.source.value).find(
+          this.#code('imported' in given ? given.imported : given.local),
+        );
+    }
+    throw new Error(`${this.#path}: the reference can't describe ${name}`);
+  }
+
+  /** @param {string} specifier */
+  #open(specifier) {
+    return new Declarations(join(dirname(this.#path), specifier));
   }
 
   /**
@@ -120,8 +164,15 @@ export class Declarations {
 
   /** @param {Node} node */
   #doc({ start }) {
-    const comment = this.#parsed.comments.findLast(({ end }) => end <= start);
-    if (!comment?.value.startsWith('*') || this.#text.slice(comment.end, start).trim() !== '') return '';
+    const comment = this.#parsed.comments.findLast(({ end, type }) => end <= start && type === 'Block');
+    if (
+      !comment?.value.startsWith('*') ||
+      this.#text
+        .slice(comment.end, start)
+        .replace(/\/\/.*/g, '')
+        .trim() !== ''
+    )
+      return '';
     return comment.value.replace(/^ *\* ?/gm, '').trim();
   }
 }

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
+import { apiReference } from './api-reference.mjs';
 import { allVariables, roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
 import { taskReference } from './task-reference.mjs';
 
@@ -14,6 +15,7 @@ const stale = [];
 
 put('roles/index.ts', tidy('roles/index.ts', roleIndex(root)));
 putTable('docs/tasks.md', 'tasks', taskReference(root));
+putTable('docs/api.md', 'api', apiReference(root));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });

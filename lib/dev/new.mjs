@@ -34,7 +34,7 @@ node(
   'lib/tasks/index.ts',
   ...Object.keys(files).filter((path) => path.endsWith('.ts')),
 );
-if (kind !== 'playbook') node('lib/dev/generate.mjs', ...(kind === 'task' ? ['--sources'] : []));
+node('lib/dev/generate.mjs', ...(kind === 'role' ? [] : ['--sources']));
 const [spec] = Object.keys(files).filter((path) => path.endsWith('.spec.ts'));
 console.log(`written: ${Object.keys(files).join(', ')}\nrun its spec: npm run spec -- ${spec}`);
 

@@ -90,14 +90,14 @@ function argumentTable(forms) {
  * @param {readonly string[]} head
  * @param {readonly string[][]} rows
  */
-function table(head, rows) {
+export function table(head, rows) {
   return [head, head.map(() => '---'), ...rows]
     .map((cells) => `| ${cells.map((cell) => cell.trim().replaceAll('|', '\\|')).join(' | ')} |`)
     .join('\n');
 }
 
 /** @param {string} doc */
-function prose(doc) {
+export function prose(doc) {
   return doc
     .replace(/\s+/g, ' ')
     .replace(/\]\((\.\.\/)+docs\//g, '](')

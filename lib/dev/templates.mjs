@@ -108,6 +108,7 @@ function role(name) {
   return {
     [`roles/${name}/index.ts`]: `import { defineRole, file, step } from '../../lib/index.ts';
 
+/** A file with one line of text. Replace this sentence: it is the row in the API reference. */
 export const ${fn} = defineRole({
   name: '${name}',
   description: 'A file with one line of text. Replace this sentence: it is the row in README.md.',

@@ -33,6 +33,7 @@ export interface LintContext {
   uses(role: string): readonly LintUse<CheckedVars>[];
 }
 
+/** What {@link defineRole} takes: the name, the variables, the checks and the steps of a role. */
 export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>> extends RoleSettings<S> {
   readonly description: string;
   /**

@@ -34,13 +34,22 @@ export interface RunOptions extends Selection, OmitOptions {
   readonly drift?: boolean;
   /** Stop after all checks that are possible without contacting a host. */
   readonly syntaxCheck?: boolean;
-  /** With `check`: add to each predicted change what it rests on. */
+  /**
+   * @internal With `check`: add to each predicted change what it rests on.
+   * @deprecated Use `savePlan` of `ts-play/project`.
+   */
   readonly basis?: boolean;
-  /** @internal Adds to the hashes of `basis`, or replaces them, for a plan. */
+  /**
+   * @internal Adds to the hashes of `basis`, or replaces them, for a plan.
+   * @deprecated Use `savePlan` of `ts-play/project`.
+   */
   readonly basisOf?: ((change: PredictedChange) => Basis) | undefined;
-  /** @deprecated Steps get it as `earlierPlan`. It has no other effect, and ts-play never sets it. */
+  /** @deprecated Steps get it as `earlierPlan`. It has no other effect, and ts-play never sets it. @internal */
   readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
-  /** Why a host must not be changed. It then fails at the start of each play. */
+  /**
+   * @internal Why a host must not be changed. It then fails at the start of each play.
+   * @deprecated Use `applyPlan` of `ts-play/project`.
+   */
   readonly refuse?: (host: string) => PlayError | undefined;
   /** Called before a task changes a host. If the result is false, the task is skipped. If it throws, the task fails. */
   readonly confirm?: ((proposal: Proposal) => Promise<boolean>) & {
@@ -118,11 +127,20 @@ export interface Selection {
 export interface OmitOptions {
   /** Omit all tasks before the first one with this title. `*` is a wildcard. */
   readonly startAtTask?: string | undefined;
-  /** How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted. */
+  /**
+   * @internal How many uses of a role in a play an earlier run finished on a host. Their tasks are omitted.
+   * @deprecated Use `resumeRun` of `ts-play/project`.
+   */
   readonly finished?: ((play: string, host: string, role: string) => number) | undefined;
-  /** With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes. */
+  /**
+   * @internal With `finished`: the field `made` of that run's `role-end` events. A warning names omitted tasks that need other changes.
+   * @deprecated Use `resumeRun` of `ts-play/project`.
+   */
   readonly made?: ((play: string, host: string, role: string) => ReadonlySet<string> | undefined) | undefined;
-  /** Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events. */
+  /**
+   * @internal Returns the key with which secrets are hashed for `basis` and `made`. Keep it apart from the events.
+   * @deprecated Use `savePlan` or `resumeRun` of `ts-play/project`.
+   */
   readonly hashKey?: (() => string | undefined) | undefined;
 }
 

@@ -9,6 +9,7 @@ export interface MemoryRequest {
   readonly stdin: Buffer;
 }
 
+/** What a command prints on a connection in memory, and its exit code. */
 export interface MemoryAnswer {
   /** Null if a signal ended the command. */
   readonly code: number | null;
@@ -17,6 +18,7 @@ export interface MemoryAnswer {
   readonly stderr?: string | Uint8Array | undefined;
 }
 
+/** A connection without a host: a function answers its commands. */
 export interface MemoryConnection extends Connection {
   /** All commands so far, in order. */
   readonly requests: readonly MemoryRequest[];

@@ -31,7 +31,10 @@ function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
     .map((vhost) => on(vhost, forQuorumQueues(vars)));
 }
 
-/** Tells a migration in place which policies this role sets afterwards, so that the next run of the role changes nothing. */
+/**
+ * Tells a migration in place which policies this role sets afterwards, so that the next run of the role changes nothing.
+ * @deprecated An inner part of `ts-play/playbooks/migrate-queues`: use that.
+ */
 export function policiesAfterMigration(): RoleUse {
   return playSteps('policies of the inventory', [
     step('read the policies', async (context) => {

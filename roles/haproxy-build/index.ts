@@ -60,6 +60,7 @@ export const haproxyUpdate = defineRole({
 /**
  * Only haproxy.cfg, for the operation rabbit-blue-green: it names the group of the backends, and reloads the proxies when all of them
  * have the file.
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
  */
 export const haproxySwitch = defineRole({
   ...haproxySettings,

@@ -150,7 +150,10 @@ const forgotten = (name: string, hosts: string): Play => ({
   tasks: [progressStored({ progress: undefined })],
 });
 
-/** For a run whose inventory describes the new cluster already. */
+/**
+ * For a run whose inventory describes the new cluster already.
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ */
 export const lastPlay = (): Play => forgotten('old cluster', OLD);
 
 /** The old brokers keep the progress until the inventory has changed, so that no run with the old one sends the clients back. */

@@ -40,7 +40,10 @@ const toNew = playSteps('migration-switch', [
   step('choose the new cluster', ({ handOff }) => handOff(switchedTo, NEW)),
 ]);
 
-/** What the playbook contributes to {@link blueGreenPlays}. */
+/**
+ * What the playbook contributes to {@link blueGreenPlays}.
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ */
 export interface SiteRoles {
   /** Build the new cluster, with {@link definitionsCopied} among them. */
   readonly brokers: readonly RoleUse[];
@@ -50,7 +53,10 @@ export interface SiteRoles {
   readonly proxies: readonly RoleUse[];
 }
 
-/** All plays of the migration, for the inventory of the replacement. */
+/**
+ * All plays of the migration, for the inventory of the replacement.
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ */
 export function blueGreenPlays(
   given: Params & { readonly write: boolean },
   { edit }: Replacement,

@@ -15,7 +15,10 @@ export const PROXIES = 'proxies';
 /** Where the operator lists the new brokers. */
 const GIVEN = 'green';
 
-/** The change of the inventory, and the inventory for the run. */
+/**
+ * The change of the inventory, and the inventory for the run.
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ */
 export interface Replacement {
   readonly edit: InventoryEdit;
   readonly inventory: Inventory;
@@ -26,6 +29,7 @@ export interface Replacement {
  * variables from there.
  * @returns undefined if the inventory describes the new cluster already
  * @throws PlayError `input` if the groups don't allow it
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
  */
 export function replaceBrokers(inventory: Inventory): Replacement | undefined {
   const of = (group: string) => inventory.groups.get(group) ?? [];

@@ -73,7 +73,10 @@ export function beginPlay({ classic }: Params): Play {
   };
 }
 
-/** Copies the definitions to the new cluster. For its play, after the role rabbit-join and before the policy of the inventory. */
+/**
+ * Copies the definitions to the new cluster. For its play, after the role rabbit-join and before the policy of the inventory.
+ * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
+ */
 export function definitionsCopied(params: Params): RoleUse {
   return playSteps('migration-definitions', [
     stepBefore('switching', 'enable the plugins of the old cluster', async (context) => {

@@ -23,7 +23,6 @@ export interface Flags {
 
 export const askFlags = brokerReader<[], Flags>('upgrade:flags', { name: 'feature flags', fresh: true });
 
-/** Enables all stable feature flags once all nodes have the same version. The next upgrade needs them. */
 export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined> = {
   name: 'rabbit-feature-flags',
   title: () => 'all stable feature flags enabled',
@@ -38,4 +37,5 @@ export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined>
   apply: (_want, changes) => lines(underLock, ...changes.map(({ what }) => writer.enableFeatureFlag(what))),
 };
 
+/** Enables all stable feature flags once all nodes have the same version. The next upgrade needs them. */
 export const featureFlags = defineTask(featureFlagsType);

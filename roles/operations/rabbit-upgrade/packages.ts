@@ -19,6 +19,7 @@ else
 fi`;
 }
 
+/** Shell code that refreshes the package lists. */
 export const updateLists: Script = withManager({
   apt: sh`apt-get update -q`,
   dnf: sh`dnf -q --refresh makecache`,

@@ -29,7 +29,7 @@ describe('shadowed policies', () => {
   });
 
   it('are found with existing queues if the patterns differ', () => {
-    const both = [policy('start', '^a'), policy('end', 'z$', 1), policy('odd', '(?i)a', 2)];
+    const both = [policy('start', '^a'), policy('end', 'z$', 1), policy('odd', 'a++', 2)];
     assert.deepEqual(shadowedPolicies(both, [{ vhost: '/', name: 'ab' }]), []);
     assert.equal(shadowedPolicies(both, [{ vhost: '/', name: 'az' }]).length, 1);
   });
