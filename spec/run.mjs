@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../lib/launch/setup.mjs';
 import { getAnsible } from './get-ansible.mjs';
 import { getChromium } from './get-chromium.mjs';
+import { getErlang } from './get-erlang.mjs';
 import { getShells } from './get-shells.mjs';
 import { getSshd } from './get-sshd.mjs';
 import { getSudo } from './get-sudo.mjs';
@@ -57,6 +58,7 @@ function getPrograms() {
   getSshd(root);
   getSudo(root);
   getShells(root);
+  getErlang(root);
   getAnsible();
 }
 

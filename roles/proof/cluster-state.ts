@@ -3,7 +3,6 @@ import { askStatsPages, type ProxyHost } from '../domain/haproxy/facts/stats.ts'
 import { askHealth, type Health, type QueueHealth } from '../domain/rabbitmq/facts/health.ts';
 import { splitOf } from '../domain/rabbitmq/rules/partition.ts';
 import { clusterProblems } from '../domain/rabbitmq/rules/safety.ts';
-import { evaluate } from '../domain/rabbitmq/scripts/commands.ts';
 import type { QueueSpec } from './client/spec.ts';
 
 /** The state of the cluster at one moment, as its hosts report it. */
@@ -15,17 +14,6 @@ export interface ClusterState {
   readonly vip: string;
 }
 
-/**
- * Asks only a broker that has started. If RabbitMQ 3.10 is asked for its feature flags while it starts, it never
- * starts: the request holds the lock of the registry and waits for itself.
- */
-const askRunning = defineFact<Health | undefined>({
-  ...askHealth,
-  script: sh`case $( ${evaluate('rabbit:is_running().')} ) in
-  *true*) ${askHealth.script} ;;
-esac`,
-});
-
 /** Asks all hosts again on each call. The result lacks hosts that don't answer. */
 export async function askClusterState(
   { query }: Pick<StepContext<unknown>, 'query'>,
@@ -33,11 +21,8 @@ export async function askClusterState(
   proxies: readonly HostView[],
   vip: string,
 ): Promise<ClusterState> {
-  const [answers, fronts] = await Promise.all([
-    query(brokers, askRunning),
-    askStatsPages({ query }, proxies),
-  ]);
-  const health = [...answers].flatMap(([host, view]) => (view ? [[host, view] as const] : []));
+  const [answers, fronts] = await Promise.all([query(brokers, askHealth), askStatsPages({ query }, proxies)]);
+  const health = [...answers].flatMap(([host, view]) => (view?.running ? [[host, view] as const] : []));
   return { brokers, proxies, vip, health: new Map(health), fronts };
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { file, messageOf, type Script, Secret, sh, type Task } from '../../lib/index.ts';
+import { callOf } from '../domain/rabbitmq/erlang/program.ts';
 import { WRITTEN } from '../domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { ADVANCED, OWNED } from './paths.ts';
@@ -47,21 +48,11 @@ export function withoutStrings(text: string): string {
 }
 
 /**
- * Reads the new file like the broker does, which would not start with a syntax error. Erlang's own messages quote the text in
- * question, so only the line is shown. Without Erlang there is no broker yet that could fail.
+ * Reads the new file like the broker does, which would not start with a syntax error.
+ * Without Erlang there is no broker yet that could fail.
  */
 function consulted(candidate: Script): Script {
   return sh`if command -v erl >/dev/null; then
-  erl -noinput -boot start_clean -eval '
-    IsApp = fun({A, L}) -> is_atom(A) andalso is_list(L); (_) -> false end,
-    Fault = case file:consult(hd(init:get_plain_arguments())) of
-      {ok, [L]} when is_list(L) -> case lists:all(IsApp, L) of true -> none; false -> "each item of the list must be {application, [settings]}" end;
-      {ok, _} -> "it must have exactly one list, which ends with a full stop";
-      {error, {{N, _}, _, _}} -> ["syntax error in line ", integer_to_list(N - 1)];
-      {error, {N, _, _}} when is_integer(N) -> ["syntax error in line ", integer_to_list(N - 1)];
-      {error, _} -> "it can not be read"
-    end,
-    case Fault of none -> halt(0); _ -> io:format(standard_error, "the new advanced.config is not valid: ~s~n", [Fault]), halt(1) end.
-  ' -extra ${candidate} || exit 1
+  erl -noinput -boot start_clean -eval ${callOf('broker_config:check_advanced')} -extra ${candidate} || exit 1
 fi`;
 }

@@ -1,6 +1,6 @@
-import { type Change, defineTask, directory, file, sh, type Task, type TaskType } from '../../lib/index.ts';
+import { type Change, defineTask, directory, file, type Task, type TaskType } from '../../lib/index.ts';
+import { brokerWriter } from '../domain/rabbitmq/erlang/writer.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
-import { ctl, evaluate } from '../domain/rabbitmq/scripts/commands.ts';
 import { FIRST_START } from '../domain/rabbitmq/tasks/restarted.ts';
 import { KEY } from './partition-files.ts';
 import type { Handling, PartitionPlan } from './partitions.ts';
@@ -8,6 +8,8 @@ import { DROP_INS, PARTITIONS } from './paths.ts';
 
 /** The claim of the task that restarts a broker to load its configuration. */
 const CONFIGURATION = 'rabbitmq configuration';
+
+const setHandling = brokerWriter<[Handling]>('broker_config:set_partition_handling', { isPublic: true });
 
 export interface HandlingWant {
   readonly handling: Handling;
@@ -27,10 +29,7 @@ export const handlingType: TaskType<HandlingWant, Snapshot> = {
     if (restarts || live?.running !== true || live.partitionHandling === handling) return [];
     return [{ what: KEY, from: live.partitionHandling ?? 'not set', to: handling }];
   },
-  apply({ handling }) {
-    const set = `application:set_env(rabbit, ${KEY}, ${handling}).`;
-    return sh`{ ${evaluate(set)} || ${ctl('eval', set)}; } >/dev/null`;
-  },
+  apply: ({ handling }) => setHandling(handling),
 };
 
 const runsWith = defineTask(handlingType);

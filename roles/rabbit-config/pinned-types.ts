@@ -1,6 +1,6 @@
-import { defineFact, defineTask, type Fact, lines, type TaskType } from '../../lib/index.ts';
-import { erlangData, erlangProbe, parseAnswer } from '../domain/rabbitmq/erlang/ask-erlang.ts';
-import { HELD, type Held } from '../domain/rabbitmq/erlang/default-queue-type.ts';
+import { defineTask, lines, type TaskType } from '../../lib/index.ts';
+import type { Held } from '../domain/rabbitmq/erlang/default-queue-type.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface PinnedTypesWant {
@@ -11,6 +11,10 @@ export interface PinnedTypesWant {
 /** The queues of virtual hosts without a type of their own that depend on the current default; undefined if no broker runs. */
 type Depending = readonly Held[] | undefined;
 
+const askDepending = brokerReader<[type: string], readonly Held[]>('queue_types:depending', {
+  name: 'queues that depend on the default queue type of the broker',
+});
+
 /**
  * `default_queue_type` in rabbitmq.conf also applies to existing virtual hosts that have no type of their own. If one of them has
  * queues, clients could not declare these again (error 406). So it gets its current type as its own, before the setting changes.
@@ -19,7 +23,7 @@ export const pinnedTypesType: TaskType<PinnedTypesWant, Depending> = {
   name: 'rabbit-pinned-queue-types',
   title: () => 'virtual hosts with queues keep their default queue type',
   claims: () => ({ 'default queue type of virtual hosts with queues': 'pinned' }),
-  fact: dependingOn,
+  fact: ({ type }) => askDepending(type),
   diff: (depending) =>
     (depending ?? [])
       .filter(({ total }) => total > 0)
@@ -33,15 +37,3 @@ export const pinnedTypesType: TaskType<PinnedTypesWant, Depending> = {
 };
 
 export const pinnedTypes = defineTask(pinnedTypesType);
-
-function dependingOn({ type }: PinnedTypesWant): Fact<Depending> {
-  return defineFact({
-    name: 'queues that depend on the default queue type of the broker',
-    ...erlangProbe(`
-#{<<"type">> := Type} = ${erlangData({ type })},
-T = fun(F, D) -> try F() catch _:_ -> D end end,
-${HELD.trim()}
-J = T(fun() -> true = rabbit:is_running(), [Held(V, Type) || V <- rabbit_vhost:list_names(), vhost:get_default_queue_type(rabbit_vhost:lookup(V)) =:= undefined] end, []),`),
-    parse: (reply) => parseAnswer<readonly Held[]>(reply),
-  });
-}

@@ -1,7 +1,8 @@
 import { defineFact, directory, file, type Handler, sh, type Task } from '../../lib/index.ts';
 import { keepForeign } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
-import { BROKER_SERVICE, ctl, evaluate } from '../domain/rabbitmq/scripts/commands.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { accepted } from './accepted.ts';
 import { conf, HAS_SECRETS } from './conf.ts';
@@ -17,7 +18,8 @@ const forgetCertificates: Handler = {
   // minutes.
   script: sh`n=0
 while systemctl is-active -q ${BROKER_SERVICE}; do
-  if ${evaluate('ssl:clear_pem_cache().')} >/dev/null || ${ctl('eval', 'ssl:clear_pem_cache().')} >/dev/null; then break; fi
+  ${brokerWord<[]>('broker_config:forget_certificates')()}
+  if [ "$answer" = ok ]; then break; fi
   n=$((n + 1))
   if [ "$n" -ge 30 ]; then exit 1; fi
   sleep 4

@@ -1,6 +1,5 @@
-import { defineFact } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { erlangProbe, parseAnswer } from '../domain/rabbitmq/erlang/ask-erlang.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 
 /** Why a running broker would refuse a client. */
 export interface Admission {
@@ -13,18 +12,10 @@ export interface Admission {
 }
 
 /** Undefined when the broker does not answer. */
-export const askAdmission = defineFact<Admission | undefined>({
+export const askAdmission = brokerReader<[], Admission>('clients:admission', {
   name: 'whether the broker admits clients',
   fresh: true,
-  ...erlangProbe(`
-Ask = fun(F) -> case rabbit:is_running() andalso rpc:call(node(), erlang, apply, [F, []], 2000) of L when is_list(L) -> L; _ -> [] end end,
-J = #{
-suspended => Ask(fun() -> lists:usort([Port || {{acceptor, _, Port} = Ref, _} <- ranch_server:get_listener_sups(), ranch:get_status(Ref) =:= suspended]) end),
-stopped => Ask(fun() -> [V || V <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(V)] end),
-full => Ask(fun() -> [V || V <- rabbit_vhost:list_names(), {true, _} <- [rabbit_vhost_limit:is_over_connection_limit(V)]] end)
-},`),
-  parse: (reply) => parseAnswer<Admission>(reply),
-});
+})();
 
 /** One sentence for each reason. @param answers by host */
 export function refusals(answers: ReadonlyMap<string, Admission | undefined>): readonly string[] {

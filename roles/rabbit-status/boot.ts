@@ -1,6 +1,7 @@
 import { defineFact, sh } from '../../lib/index.ts';
 import { fieldsOf } from '../domain/fields.ts';
-import { BROKER_SERVICE, evaluate } from '../domain/rabbitmq/scripts/commands.ts';
+import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
+import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import { findBroker } from '../domain/rabbitmq/scripts/process.ts';
 
 /** A broker that must not be asked: a question would wait, or block its boot. */
@@ -21,13 +22,14 @@ pid=\${broker_pid:-\${show##*MainPID=}} pid=\${pid%%[!0-9]*}
 if grep -qs '^State:.T' "/proc/$pid/status"; then echo "frozen=$pid"
 else case $show in
   *ActiveState=activating*) ;;
-  *) echo "booting=$( ${evaluate('rabbit:is_booting().')} )" ;;
+  *) ${brokerWord<[]>('cluster:state')()}
+    echo "application=$answer" ;;
 esac fi`,
   parse({ stdout }) {
     const fields = fieldsOf(stdout);
     const pid = fields.get('frozen');
     if (pid) return { state: 'frozen', text: `is frozen: kill -CONT ${pid} continues it` };
-    if (fields.get('booting')?.includes('true')) return { state: 'starting', text: 'is starting' };
+    if (fields.get('application') === 'booting') return { state: 'starting', text: 'is starting' };
     if (fields.get('ActiveState') !== 'activating') return undefined;
     const restarts = Number(fields.get('NRestarts'));
     const again = restarts > 0 ? ` (attempt ${restarts + 1}: see journalctl -u ${BROKER_SERVICE})` : '';

@@ -6,12 +6,10 @@ import { names, root } from './lab.mjs';
 /** Writes one script for each host. @returns a function that runs all three in parallel and returns the milliseconds */
 export async function prepareFloor(lab, temp) {
   // The same Erlang code as in the roles. It exists because the clone was compiled before the lab was started.
-  const { SNAPSHOT_EXPRESSION } = await import(
-    '../../dist/roles/domain/rabbitmq/erlang/snapshot-expression.js'
-  );
+  const { callOf } = await import('../../dist/roles/domain/rabbitmq/erlang/program.js');
   const checks = await readFile(join(root, 'spec', 'bench', 'floor.sh'), 'utf8');
   for (const host of names) {
-    const settings = `expression=${quote(SNAPSHOT_EXPRESSION)}\nproxy=${host === 'hadoop003' ? '' : 'yes'}\nhosts=${quote(names.join(' '))}\n`;
+    const settings = `expression=${quote(callOf('snapshot:live'))}\nproxy=${host === 'hadoop003' ? '' : 'yes'}\nhosts=${quote(names.join(' '))}\n`;
     await writeFile(join(temp, `floor-${host}.sh`), settings + checks);
   }
   const each = `for h in ${names.join(' ')}; do

@@ -1,10 +1,12 @@
 import { action, type Layout, type NoVars, PlayError, type StepContext } from '../../../lib/index.ts';
-import { runActions } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askEvidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { describeSplit, splitOf, wayOut } from '../../domain/rabbitmq/rules/partition.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
-import { FENCE, RESCUE } from './rescue-program.ts';
+
+const closeToClients = brokerWriter<[]>('clients:close');
+const moveMessages = brokerWriter<[kept: string]>('rescue:messages_to');
 
 /**
  * The step for a cluster that a partition has left split. It refuses, unless `rejoin` names the stale side. That side then gives
@@ -52,11 +54,11 @@ export async function stopStaleSide(
   // One host has all tasks, so that no broker stops after a failure on another.
   const tasks = [
     ...stale.map((on) =>
-      action({ title: 'close the stale broker to clients', run: runActions(FENCE, [on]) }, { on }),
+      action({ title: 'close the stale broker to clients', run: closeToClients() }, { on }),
     ),
     ...stale.map((on) =>
       action(
-        { title: `move the stale broker's messages to ${kept}`, run: runActions(RESCUE, [kept]) },
+        { title: `move the stale broker's messages to ${kept}`, run: moveMessages(kept) },
         { on, timeLimit: 3600 },
       ),
     ),

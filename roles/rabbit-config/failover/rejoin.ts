@@ -1,16 +1,29 @@
+import { createHash } from 'node:crypto';
 import { defineTask, file, line, type RoleHost, type Task, type TaskType } from '../../../lib/index.ts';
 import { FAST, hasFastFailover } from '../../domain/failover.ts';
-import { runActions } from '../../domain/rabbitmq/erlang/ask-erlang.ts';
+import { callOf, definitionsOf } from '../../domain/rabbitmq/erlang/program.ts';
+import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askBroker, type Snapshot } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { configFolder } from '../../domain/rabbitmq/install/tarball.ts';
 import type { Vars } from '../../domain/rabbitmq/settings/config.ts';
 import { FIRST_START } from '../../domain/rabbitmq/tasks/restarted.ts';
 import type { PartitionFiles } from '../partition-files.ts';
 import { ENV, REJOIN } from '../paths.ts';
-import { END_LOOP, LOOP_VERSION, REJOIN_SCRIPT, START_LOOP } from './rejoin-script.ts';
 import { foundInDropIn } from './wanted.ts';
 
-const SWITCH = `Do = fun(true) -> ${START_LOOP}; (false) -> ${END_LOOP} end`;
+/** Tells a running loop from that of another release. */
+export const LOOP_VERSION = createHash('sha256')
+  .update(definitionsOf(['rejoin_loop:watch']))
+  .digest('hex')
+  .slice(0, 12);
+
+const REJOIN_SCRIPT = `%% Managed by ts-play for pause_minority. rabbitmq-env.conf makes the broker run this after its boot.
+%% Restarts the broker's application if a majority has continued without this node, for example while it was frozen.
+${callOf('rejoin_loop:start', `<<"${LOOP_VERSION}">>`)}
+`;
+
+const startLoop = brokerWriter<[version: string]>('rejoin_loop:start');
+const stopLoop = brokerWriter<[]>('rejoin_loop:stop');
 
 /** The loop in a running broker. A stopped broker starts it from its files. */
 export const rejoinLoopType: TaskType<{ readonly runs: boolean }, Snapshot> = {
@@ -24,7 +37,7 @@ export const rejoinLoopType: TaskType<{ readonly runs: boolean }, Snapshot> = {
     // On a side that was left out, the loop would discard messages that can still be moved.
     return from === to || (runs && live.partitions.length > 0) ? [] : [{ what: 'rejoin loop', from, to }];
   },
-  apply: ({ runs }) => runActions(SWITCH, [runs]),
+  apply: ({ runs }) => (runs ? startLoop(LOOP_VERSION) : stopLoop()),
 };
 
 const rejoinLoop = defineTask(rejoinLoopType);

@@ -14,7 +14,7 @@ inEveryShell('a new rabbitmq.conf', (box) => {
 
   it('is checked by the broker, which reads it on stdin', async () => {
     assert.equal((await check('ts_play_accepted')).code, 0);
-    const [, sent = ''] = /decode\("([^"]+)"\)/.exec(readFileSync(box().path('stdin'), 'utf8')) ?? [];
+    const [, sent = ''] = /@check_conf\("([^"]+)"\)/.exec(readFileSync(box().path('stdin'), 'utf8')) ?? [];
     assert.equal(Buffer.from(sent, 'base64').toString('utf8'), 'a = "b"\n');
   });
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { argumentsOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
 import type { Vars } from '../../../roles/domain/rabbitmq/settings/config.ts';
 import { partitionHandlingOf } from '../../../roles/domain/rabbitmq/settings/partition-handling.ts';
 import { FIRST_START, restarted } from '../../../roles/domain/rabbitmq/tasks/restarted.ts';
@@ -185,7 +186,7 @@ describe('the tasks for partition handling', () => {
     assert.deepEqual(changes(down('a')), [], 'a stopped broker reads the file when it starts');
     assert.deepEqual(changes(appStopped('a')), [], 'so does a stopped application');
     const { script } = task?.assess(answer(running('a')), []).apply() ?? {};
-    assert.match(String(script), /application:set_env\(rabbit, cluster_partition_handling, pause_minority\)/);
+    assert.ok(String(script).includes(argumentsOf(['pause_minority']).list));
   });
 
   it('change nothing in a broker that will restart and read the file', () => {

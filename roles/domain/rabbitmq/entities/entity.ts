@@ -5,12 +5,9 @@ import {
   defineTask,
   type Fact,
   type Pending,
-  type Reply,
   type TaskType,
 } from '../../../../lib/index.ts';
-import { erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
-import { entitiesExpression } from '../erlang/entities-expression.ts';
-import type { Entities, EntityQuery } from '../facts/entities.ts';
+import { type Entities, type EntityQuery, readEntities } from '../facts/entities.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
 
@@ -62,11 +59,8 @@ export const entityTask = defineTask(entityType);
 
 /** Reads the state of the cluster, with everything that these entities look up. */
 export function askEntities(entities: readonly Pick<Entity, 'lookups'>[]): Fact<Entities> {
-  return defineFact({
-    name: 'entities of the cluster',
-    ...erlangProbe(entitiesExpression(lookupsOf(entities))),
-    parse: parseEntities,
-  });
+  const fact = readEntities.certain(lookupsOf(entities));
+  return defineFact({ ...fact, parse: (reply) => ofRunning(fact.parse(reply)) });
 }
 
 /** The entities that the fact has to look up by name. */
@@ -80,8 +74,7 @@ export function lookupsOf(entities: readonly Pick<Entity, 'lookups'>[]): EntityQ
 }
 
 /** @throws Error when no broker answers */
-function parseEntities(reply: Reply): Entities {
-  const state = parseAnswer<Entities>(reply);
+function ofRunning(state: Entities | undefined): Entities {
   if (state?.running !== true || state.vhosts === null || state.users === null) {
     throw new Error('the broker is not running');
   }

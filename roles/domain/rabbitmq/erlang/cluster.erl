@@ -1,7 +1,7 @@
 %% The one place that reads a cluster's members, users and policies. Works from RabbitMQ 3.8 on.
 -module(cluster).
 -export([members/0, up/0, ram/0, state/0, users/0, permissions/0, policies/0, operator_policies/0,
-         queues/1]).
+         queues/1, partition_handling/0, connections/0]).
 -import(prelude, [field/2]).
 
 members() ->
@@ -21,9 +21,22 @@ state() ->
         _ -> idle
     end.
 
+partition_handling() ->
+    case application:get_env(rabbit, cluster_partition_handling, null) of
+        Handling when is_tuple(Handling) -> element(1, Handling);
+        Handling -> Handling
+    end.
+
+%% The members, and the nodes that this one is connected to. Null unless the application runs.
+connections() ->
+    case state() of
+        running -> #{members => prelude:within(5000, fun members/0, []), connected => [node() | nodes()]};
+        _ -> null
+    end.
+
 users() ->
     [#{name => element(2, User), tags => prelude:texts(element(4, User)),
-       hash => base64:encode(element(3, User)), algorithm => element(5, User)}
+       hash => base64:encode(element(3, User)), algorithm => prelude:text(element(5, User))}
      || Listed <- rabbit_auth_backend_internal:list_users(),
         {ok, User} <- [rabbit_auth_backend_internal:lookup_user(field(user, Listed))]].
 

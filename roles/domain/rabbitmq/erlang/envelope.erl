@@ -3,10 +3,13 @@
 -module(envelope).
 -export([answer/2, done/2, word/2]).
 
-%% JSON, compressed, in pieces that erl_call prints as text.
+%% JSON, compressed, in pieces that erl_call prints as text. A script can't read that, so the last piece
+%% tells it whether the application runs.
 answer(Fun, Args) ->
     try base64:encode(zlib:gzip(iolist_to_binary(rabbit_json:encode(apply(Fun, Args))))) of
-        Packed -> ["TSPLAY:"] ++ pieces(binary_to_list(Packed)) ++ [":" ++ "END"]
+        Packed ->
+            Runs = case catch rabbit:is_running() of true -> "-RUNNING"; _ -> "" end,
+            ["TSPLAY:"] ++ pieces(binary_to_list(Packed)) ++ [":" ++ "END" ++ Runs]
     catch _:Why -> ["TSPLAY:!", base64:encode_to_string(reason(Why)), ":" ++ "END"]
     end.
 

@@ -24,9 +24,10 @@ answer=$(printf '%s\n' "$query" |
 case $answer in
   ${ANSWERED}) ;;
   *) answer=
-    if ${mayAnswer}; then
+    may_answer() ${mayAnswer}
+    if may_answer; then
       answer=$(printf '%s\n' "$query" | ${tool('rabbitmqctl', 'eval')} 2>&1) || :
-      case $answer in ${ANSWERED}) ;; *) answer="${SILENT} $answer" ;; esac
+      case $answer in ${ANSWERED}) ;; *) if may_answer; then answer="${SILENT} $answer"; else answer=; fi ;; esac
     fi ;;
 esac`;
 }

@@ -1,7 +1,7 @@
 %% What the programs for a broker share.
 -module(prelude).
--export([attempt/2, booted/2, running/2, text/1, texts/1, field/2, as_map/1, printed/1, has_prefix/2,
-         actor/0]).
+-export([attempt/2, booted/2, running/2, within/3, text/1, texts/1, field/2, as_map/1, printed/1,
+         has_prefix/2, actor/0]).
 
 %% The result of Fun, or Default if it fails, as a function does that this version of RabbitMQ lacks.
 attempt(Fun, Default) ->
@@ -18,6 +18,10 @@ booted(Fun, Default) ->
 %% Like attempt/2, but Default unless the application runs.
 running(Fun, Default) ->
     try true = rabbit:is_running(), Fun() catch _:_ -> Default end.
+
+%% Like attempt/2, but also Default if Fun takes longer, as when it asks a process that hangs.
+within(Milliseconds, Fun, Default) ->
+    case rpc:call(node(), erlang, apply, [Fun, []], Milliseconds) of {badrpc, _} -> Default; Result -> Result end.
 
 %% An atom or a string as a string of JSON. Anything else, and null, stays as it is.
 text(null) -> null;

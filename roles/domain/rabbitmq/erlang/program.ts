@@ -21,6 +21,11 @@ export function variableOf(id: string): string {
   return id.charAt(0).toUpperCase() + id.slice(1).replace(':', '@');
 }
 
+/** A call of a function, for `erl -eval` or a file. @param args Erlang, and never a user's text */
+export function callOf(id: ErlangFunction, args = ''): string {
+  return `${definitionsOf([id])}${variableOf(id)}(${args}).`;
+}
+
 /** Arguments as an Erlang list, and the secrets in them. They are encoded, so that none can be read as code. */
 export function argumentsOf(args: readonly unknown[]): { list: string; secrets: readonly Secret[] } {
   const secrets: Secret[] = [];

@@ -83,6 +83,9 @@ const together: JointProbe = {
   },
 };
 
+/** A condition that follows a {@link Reader.script}: the broker has answered, and its application runs. */
+export const saidRunning: Script = sh`case $answer in *:END-RUNNING*) ;; *) false ;; esac`;
+
 /** Many gates, steps and tasks parse the same reply. */
 const unpacked = new WeakMap<Reply, Answer<unknown>>();
 

@@ -1,6 +1,4 @@
-import { defineFact } from '../../../../lib/index.ts';
-import { erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
-import { CHECKLIST_EXPRESSION } from '../erlang/checklist-expression.ts';
+import { brokerReader } from '../erlang/reader.ts';
 
 /** What RabbitMQ's production checklist is about, on one broker. Sizes in bytes; null is unknown. */
 export interface Checklist {
@@ -30,9 +28,7 @@ export interface Checklist {
 }
 
 /** Undefined when the broker does not answer. */
-export const askChecklist = defineFact<Checklist | undefined>({
+export const askChecklist = brokerReader<[], Checklist>('checklist:read', {
   name: 'the production checklist',
   fresh: true,
-  ...erlangProbe(CHECKLIST_EXPRESSION),
-  parse: (reply) => parseAnswer<Checklist>(reply),
-});
+})();

@@ -1,9 +1,30 @@
 import type { Claims } from '../../../../lib/index.ts';
 import type { Held } from '../erlang/default-queue-type.ts';
-import type { Ends, EntityQuery, Named } from '../erlang/entities-expression.ts';
+import { brokerReader } from '../erlang/reader.ts';
 import type { BrokerUser, Permission } from './snapshot.ts';
 
-export type { Ends, EntityQuery, Named };
+/** The name of a queue or an exchange. */
+export interface Named {
+  readonly vhost: string;
+  readonly name: string;
+}
+
+/** All bindings between a source and a destination. */
+export interface Ends {
+  readonly vhost: string;
+  readonly source: string;
+  readonly destination: string;
+  readonly destination_type: 'queue' | 'exchange';
+}
+
+/** Entities to look up by name, because there may be very many. */
+export interface EntityQuery {
+  readonly exchanges: readonly Named[];
+  readonly queues: readonly Named[];
+  readonly bindings: readonly Ends[];
+  /** Wanted default queue types of virtual hosts. */
+  readonly defaultTypes: readonly { readonly vhost: string; readonly type: string }[];
+}
 
 export interface Vhost {
   readonly name: string;
@@ -96,6 +117,10 @@ export interface Entities {
   readonly bindings: readonly Binding[];
   readonly featureFlags: readonly FeatureFlag[];
 }
+
+export const readEntities = brokerReader<[EntityQuery], Entities>('entities:read', {
+  name: 'entities of the cluster',
+});
 
 /** The claim of a task that sets the default queue type of a virtual host. Two roles have such a task. */
 export function defaultTypeClaim(vhost: string, type: string): Claims {

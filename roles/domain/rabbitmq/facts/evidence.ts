@@ -1,8 +1,10 @@
-import { defineFact, type Reply, sh } from '../../../../lib/index.ts';
+import { defineFact, PlayError, type Reply, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
-import { BROKER_SERVICE, evaluate, setNode } from '../scripts/commands.ts';
+import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
+import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { defineDiskMembers, setFolders } from '../scripts/data-folder.ts';
 import { nodeNames } from './node-names.ts';
+import { silenceIn } from './snapshot.ts';
 
 /** What a node's disk shows about its cluster. It can be read while the node is stopped. */
 export interface Evidence {
@@ -34,21 +36,19 @@ export interface Evidence {
  */
 export const FORGOTTEN_FOLDER = '/var/lib/ts-play/rabbitmq/forgotten';
 
+type Connections = Required<Pick<Evidence, 'members' | 'connected'>>;
+
+const askConnections = brokerReader<[], Connections>('cluster:connections', { name: 'connected nodes' });
+
 const script = sh`${setNode}
 ${setFolders}
 ${defineDiskMembers}
 echo "node=$node"
 echo "unit=$(systemctl show -p ActiveState --value ${BROKER_SERVICE} 2>/dev/null)"
-running=$( ${evaluate('rabbit:is_running().')} )
-echo "running=$running"
+${askConnections.script()}
 if on_khepri; then
   echo store=khepri
-  case $running in
-    *true*)
-      echo "members=$( ${evaluate('rabbit_nodes:list_members().')} )"
-      echo "connected=$( ${evaluate('[node() | nodes()].')} )" ;;
-    *) echo "members=$(disk_members)" ;;
-  esac
+  if ! ${saidRunning}; then echo "members=$(disk_members)"; fi
 else
   echo "members=$(disk_members)"
   f=$d/nodes_running_at_shutdown
@@ -59,16 +59,33 @@ else
   if [ -e "$d/force_load" ]; then echo forced=yes; fi
 fi`;
 
-/** Reads it from a host. The broker need not run. */
-export const askEvidence = defineFact<Evidence>({
+/** Reads it from a host. The broker need not run. One that does not answer counts as not running: see {@link askEvidence}. */
+export const askAnyEvidence = defineFact<Evidence>({
   name: "cluster data on the broker's disk",
   fresh: true,
   script,
   parse: parseEvidence,
 });
 
+/** The same for decisions that rest on which brokers are stopped. It fails for one that neither answers, starts nor stops. */
+export const askEvidence = defineFact<Evidence>({
+  ...askAnyEvidence,
+  parse(reply) {
+    const evidence = parseEvidence(reply);
+    const { silent } = silenceIn(reply, evidence.unit);
+    if (silent === undefined) return evidence;
+    throw new PlayError({
+      kind: 'failed',
+      what: `${evidence.node} runs, but does not answer, so it can't be taken for stopped`,
+      why: silent,
+      next: `look at it with playbooks/status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
+    });
+  },
+});
+
 /** @throws Error when even the node's name is missing */
-export function parseEvidence({ stdout, stderr }: Reply): Evidence {
+export function parseEvidence(reply: Reply): Evidence {
+  const { stdout, stderr } = reply;
   const fields = fieldsOf(stdout);
   const node = fields.get('node');
   if (!node?.includes('@'))
@@ -77,17 +94,18 @@ export function parseEvidence({ stdout, stderr }: Reply): Evidence {
   const khepri = fields.get('store') === 'khepri';
   const forgotten = [...stdout.matchAll(/^forgotten=(.*)$/gm)].map(([, name]) => name);
   const withoutForgotten = (names: readonly string[]) => names.filter((name) => !forgotten.includes(name));
-  const members = withoutForgotten(nodeNames(listed));
+  const live = answerIn<Connections | null>(reply).value;
+  const members = khepri && live ? live.members : withoutForgotten(nodeNames(listed));
   const [, term, index] = /\{(\d+),(\d+)\}\}$/.exec(listed ?? '') ?? [];
   return {
     node,
     unit: fields.get('unit') || 'unknown',
-    running: fields.get('running')?.includes('true') ?? false,
+    running: Boolean(live),
     members,
     // As in `{[all],[disc]}.` Khepri has no ram nodes.
     disc: khepri ? members : withoutForgotten(nodeNames(listed?.split('],[')[1])),
     ...(term === undefined ? {} : { changed: [Number(term), Number(index)] as const }),
-    ...(fields.has('connected') ? { connected: nodeNames(fields.get('connected')) } : {}),
+    ...(khepri && live ? { connected: live.connected } : {}),
     lastSeen: withoutForgotten(nodeNames(fields.get('last_seen'))),
     store: khepri ? 'khepri' : 'mnesia',
     forced: fields.get('forced') === 'yes',

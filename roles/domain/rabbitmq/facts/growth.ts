@@ -1,6 +1,5 @@
 import { defineFact, type Fact, type Reply, type Script } from '../../../../lib/index.ts';
-import { askErlang, erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
-import { growthExpression } from '../erlang/growth-expression.ts';
+import { answerIn, brokerReader } from '../erlang/reader.ts';
 import { queueTitle } from './health.ts';
 
 /** A replicated queue, and the node's replica of it. */
@@ -23,24 +22,20 @@ export interface Growth {
   readonly queues: readonly Share[];
 }
 
-export function growthScript(node: string): Script {
-  return askErlang(growthExpression(node));
-}
+const askShares = brokerReader<[node: string], Growth>('growth:of_node', { name: 'replicated queues' });
+
+export const growthScript: (node: string) => Script = askShares.script;
 
 /** @throws Error when the broker did not answer */
 export function parseGrowth(reply: Reply): Growth {
-  const growth = parseAnswer<Growth>(reply);
+  const growth = answerIn<Growth>(reply).value;
   if (growth === undefined) throw new Error('the broker did not report its queues');
   return growth;
 }
 
 /** Reads the replicated queues, and the node's replica of each. */
 export function askGrowth(node: string): Fact<Growth> {
-  return defineFact({
-    name: `queues of ${node}`,
-    ...erlangProbe(growthExpression(node)),
-    parse: parseGrowth,
-  });
+  return defineFact({ ...askShares(node), name: `queues of ${node}`, parse: parseGrowth });
 }
 
 /** True when the node's members of quorum queues and streams are in sync; else the reason, in words. */

@@ -1,6 +1,5 @@
 import { defineFact } from '../../../../lib/index.ts';
-import { erlangProbe, parseAnswer } from '../erlang/ask-erlang.ts';
-import { healthExpression } from '../erlang/health-expression.ts';
+import { brokerReader } from '../erlang/reader.ts';
 
 /** A queue as the cluster's tables describe it. Nodes by name, as in `rabbit@hadoop001`. */
 export interface QueueHealth {
@@ -47,19 +46,13 @@ export interface Health {
 }
 
 /** Reads the cluster's health from a node, never from an earlier answer. Undefined when no broker answers. */
-export const askHealth = defineFact<Health | undefined>({
+export const askHealth = brokerReader<[], Health>('health:all', {
   name: "the cluster's health",
   fresh: true,
-  ...erlangProbe(healthExpression()),
-  parse: (reply) => parseAnswer<Health>(reply),
-});
+})();
 
 /** The same with only quorum queues and streams. An answer of the look ahead is good enough. */
-export const askReplicated = defineFact({
-  ...askHealth,
-  ...erlangProbe(healthExpression('replicated')),
-  fresh: false,
-});
+export const askReplicated = brokerReader<[], Health>('health:replicated', { name: askHealth.name })();
 
 /** The same, for decisions that depend on the queues: fails when they could not be listed. */
 export const askQueues = defineFact<Health>({

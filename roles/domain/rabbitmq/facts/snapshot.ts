@@ -1,9 +1,8 @@
 import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
-import { askErlang, parseAnswer } from '../erlang/ask-erlang.ts';
-import { SNAPSHOT_EXPRESSION } from '../erlang/snapshot-expression.ts';
+import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { defineLastWords, defineLone, defineNeverBooted } from '../scripts/boot.ts';
-import { BROKER_SERVICE, evaluate, setNode } from '../scripts/commands.ts';
+import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { listPasswords } from '../scripts/password-record.ts';
 import { type Foreign, foreignIn, printForeign } from './foreign.ts';
 import { nodeNames } from './node-names.ts';
@@ -103,10 +102,14 @@ export interface Snapshot {
   /** The last errors in its log, if its unit has failed or keeps restarting. */
   readonly failing?: string;
   readonly live: Live | undefined;
+  /** Why there is no answer, if its process runs and neither starts nor stops. */
+  readonly silent?: string;
   readonly disk: Disk;
   /** Hashes of the passwords that ts-play has set through this host: see {@link isSetByUs}. */
   readonly passwordsSet?: readonly string[];
 }
+
+const askLive = brokerReader<[], Live>('snapshot:live', { name: 'state of the broker' });
 
 /**
  * Reads a broker's state, live and on disk, in one round trip. Waits up to 30 s for a broker that is starting, and up
@@ -145,11 +148,9 @@ set -- "$d"/stream/*/; if [ -e "$1" ]; then echo "stream=$#"; fi
 f=$broker_prefix/etc/rabbitmq/enabled_plugins
 if [ -r "$f" ]; then printf plugins=; flat "$f"; echo; fi
 ${listPasswords}
-${askErlang(SNAPSHOT_EXPRESSION)}
+${askLive.script()}
 # A running broker on Khepri lists its members itself. Reading them from its disk takes longer.
-running=
-if on_khepri && [ "$unit" = active ]; then running=$( ${evaluate('rabbit:is_running().')} || : ); fi
-case $running in *true*) ;; *) echo "members=$(disk_members)" ;; esac`;
+if ! { on_khepri && ${saidRunning}; }; then echo "members=$(disk_members)"; fi`;
 
 /** @throws Error when the output is incomplete */
 export function parseSnapshot(reply: Reply): Snapshot {
@@ -162,14 +163,16 @@ export function parseSnapshot(reply: Reply): Snapshot {
   if (!node?.includes('@')) {
     throw new Error(`the broker's state could not be read: ${stderr || 'no node name'}`);
   }
+  const unit = fields.get('unit') || 'unknown';
   return {
     node,
-    unit: fields.get('unit') || 'unknown',
+    unit,
     ...foreignIn(stdout),
     ...(fields.has('failing')
       ? { failing: [...stdout.matchAll(/^said: (.*)$/gm)].map(([, line]) => line).join('\n') }
       : {}),
-    live: parseAnswer<Live>(reply),
+    live: answerIn<Live>(reply).value,
+    ...silenceIn(reply, unit),
     disk: {
       present: fields.has('present'),
       members: nodeNames(fields.get('members')),
@@ -184,14 +187,20 @@ export function parseSnapshot(reply: Reply): Snapshot {
   };
 }
 
+/** @param unit systemd's ActiveState */
+export function silenceIn(reply: Reply, unit: string): Pick<Snapshot, 'silent'> {
+  const answer = answerIn(reply);
+  return answer.state === 'silent' && !unit.endsWith('activating') ? { silent: answer.why } : {};
+}
+
 /** Whether the broker runs: its Erlang VM is up, and its application has started. */
 export function isRunning({ live }: Snapshot): boolean {
   return live?.running === true;
 }
 
 /** Whether the broker's Erlang VM should answer. */
-export function isActive({ unit, foreign }: Pick<Snapshot, 'unit' | 'foreign'>): boolean {
-  return unit === 'active' || foreign !== undefined;
+export function isActive({ unit, foreign, silent }: Pick<Snapshot, 'unit' | 'foreign' | 'silent'>): boolean {
+  return unit === 'active' || foreign !== undefined || silent !== undefined;
 }
 
 /** All members of a node's cluster, itself included, as the node or its disk lists them. */

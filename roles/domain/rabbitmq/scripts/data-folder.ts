@@ -1,5 +1,5 @@
 import { type Script, sh } from '../../../../lib/index.ts';
-import { KHEPRI_MEMBERS_EXPRESSION } from '../erlang/khepri-members.ts';
+import { callOf } from '../erlang/program.ts';
 import { BROKER_HOME, BROKER_SERVICE, setNode } from './commands.ts';
 import { refuseForeign } from './process.ts';
 
@@ -41,7 +41,7 @@ on_khepri() {
 disk_members() {
   if on_khepri; then
     ( cd / && export RA="$d/coordination/$node" ERL_CRASH_DUMP_SECONDS=0 && as_broker \
-      erl -noinput -boot start_clean +S 1 -eval ${KHEPRI_MEMBERS_EXPRESSION} 2>/dev/null 9>&- ) || :
+      erl -noinput -boot start_clean +S 1 -eval ${callOf('khepri_members:print')} 2>/dev/null 9>&- ) || :
   elif [ -r "$d/cluster_nodes.config" ]; then flat "$d/cluster_nodes.config"; fi
 }`;
 

@@ -19,7 +19,7 @@ async function tasksOf(
   }));
   const disk = (name: string): Reply => ({
     code: 0,
-    stdout: `node=rabbit@${name}\nstore=${store}\nunit=active\nrunning={ok, ${name in views}}\nconnected={ok, [${views[name]?.up.join() ?? ''}]}\nmembers={['${a}','${b}','${c}'],['${a}','${b}','${c}']}.`,
+    stdout: `node=rabbit@${name}\nstore=${store}\nunit=active\n${packed(views[name] ? { members: [a, b, c], connected: views[name].up } : null).stdout}\nmembers={['${a}','${b}','${c}'],['${a}','${b}','${c}']}.`,
     stderr: '',
   });
   const query = async <T>(of: readonly { readonly name: string }[], question: Fact<T>) =>

@@ -3,6 +3,7 @@ import type { NoVars, PlayError, Reply } from '../../../../lib/index.ts';
 import { askBroker } from '../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { stopStaleSide } from '../../../../roles/operations/rabbit-start/rejoin.ts';
 import { answer, context, known, running } from '../../domain/rabbitmq/nodes.ts';
+import { packed } from '../../domain/rabbitmq/packed.ts';
 
 const nodesOf = (names: readonly string[]) => names.map((name) => `rabbit@${name}`);
 
@@ -12,7 +13,7 @@ async function stepFor(sides: string, rejoin?: string, stopped = '') {
   const hosts = names.map((name) => ({ ...known(name, '192.0.2.1'), vars: {} }));
   const reply = (name: string, fact: string): Reply => {
     if (fact !== askBroker.name)
-      return { code: 0, stderr: '', stdout: `node=rabbit@${name}\nrunning=${!stopped.includes(name)}` };
+      return packed(stopped.includes(name) ? null : { members: [], connected: [] }, `node=rabbit@${name}\n`);
     const own = [...(sides.split(' ').find((side) => side.includes(name)) ?? '')];
     const partitions = nodesOf(names.filter((other) => !own.includes(other)));
     return answer(running(name, { members: nodesOf(names), up: nodesOf(own), partitions }));

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { growthExpression } from '../../../../../roles/domain/rabbitmq/erlang/growth-expression.ts';
 import {
   type Growth,
   leadsTooLittle,
@@ -57,10 +56,5 @@ describe('the replicas of a new node', () => {
   it('are listed with the first five names', () => {
     const many = ['1', '2', '3', '4', '5', '6', '7'].map((name) => share({ name }));
     assert.equal(listed(many), '1, 2, 3, 4, 5 and 2 more');
-  });
-
-  it('are read by a script that never runs a node name as code', () => {
-    assert.match(growthExpression('rabbit@a-1.example'), /list_to_atom\("rabbit@a-1\.example"\)/);
-    assert.match(growthExpression('x"), halt(). %'), /list_to_atom\("xhalt\."\)/);
   });
 });

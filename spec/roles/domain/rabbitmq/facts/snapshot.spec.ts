@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { parseSnapshot, snapshotScript } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import {
+  isActive,
+  parseSnapshot,
+  snapshotScript,
+} from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { inEveryShell, type Sandbox } from '../../../../support/sandbox.ts';
 import { answer, live, running } from '../nodes.ts';
 import { packed } from '../packed.ts';
@@ -72,7 +76,7 @@ inEveryShell('the query of a broker', (box) => {
       ['erl_call -sname rabbit@mq1 -timeout 10 -e'],
     );
     // Without the newline erl_call answers "Incomplete form", and every query would take a second.
-    assert.match(readFileSync(box().path('asked'), 'utf8'), /":END"\] end\)\(\)\.\n$/);
+    assert.match(readFileSync(box().path('asked'), 'utf8'), /\(Snapshot@live, \[\]\)\.\n$/);
   });
 
   it('uses rabbitmqctl when erl_call is missing, fails, or answers with an error', async () => {
@@ -92,6 +96,16 @@ inEveryShell('the query of a broker', (box) => {
     assert.equal(state.live, undefined);
     assert.equal(state.unit, 'failed');
     assert.ok(!calls().some((call) => call.join(' ').includes('rabbitmqctl')));
+  });
+
+  it('tells a broker that does not answer from one that is stopped', async () => {
+    box().standIn('erl_call', 'exit 1');
+    box().standIn('runuser', 'echo "Error: unable to perform an operation on node" >&2; exit 69');
+    const { live, silent } = await look();
+    assert.deepEqual([live, silent], [undefined, 'Error: unable to perform an operation on node']);
+    assert.ok(isActive({ unit: 'inactive', silent: 'started by hand' }));
+    host(box(), 'inactive');
+    assert.equal((await look()).silent, undefined);
   });
 
   it('finds queues, streams and plugins on the disk', async () => {

@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
-import { type Evidence, parseEvidence } from '../../../../../roles/domain/rabbitmq/facts/evidence.ts';
+import {
+  askAnyEvidence,
+  askEvidence,
+  type Evidence,
+  parseEvidence,
+} from '../../../../../roles/domain/rabbitmq/facts/evidence.ts';
 import {
   blockedBy,
   isForgotten,
@@ -8,6 +13,7 @@ import {
   minorityOf,
 } from '../../../../../roles/domain/rabbitmq/rules/blocked.ts';
 import { blockedError } from '../../../../../roles/operations/rabbit-start/advice.ts';
+import { packed } from '../packed.ts';
 
 const [a, b, c] = ['rabbit@a', 'rabbit@b', 'rabbit@c'];
 const members = [a, b, c];
@@ -125,7 +131,6 @@ describe("the cluster data on a node's disk", () => {
   it('is parsed for a stopped node', () => {
     const stdout = `node=rabbit@a
 unit=inactive
-running=
 members={['rabbit@a','rabbit@b-1','rabbit@c'],['rabbit@a','rabbit@c']}.
 last_seen=['rabbit@a','rabbit@b-1'].
 forced=yes`;
@@ -141,6 +146,21 @@ forced=yes`;
     });
   });
 
+  it('is refused for a broker that runs and does not answer, unless it starts or stops', () => {
+    const silent = (unit: string) => ({
+      code: 0,
+      stdout: `node=rabbit@a\nunit=${unit}\nTSPLAY-SILENT `,
+      stderr: '',
+    });
+    // One that was started by hand has an inactive unit.
+    for (const unit of ['active', 'inactive', 'failed']) {
+      assert.throws(() => askEvidence.parse(silent(unit)), /rabbit@a runs, but does not answer/);
+      assert.equal(askAnyEvidence.parse(silent(unit)).unit, unit);
+    }
+    for (const unit of ['activating', 'deactivating'])
+      assert.equal(askEvidence.parse(silent(unit)).running, false);
+  });
+
   it('leaves out nodes that were forgotten while the node was down', () => {
     const stdout = `node=rabbit@b
 members={[rabbit@a,rabbit@b],[rabbit@a,rabbit@b]}.
@@ -154,13 +174,10 @@ forgotten=rabbit@a`;
     const names = ['rabbit@hadoop001', 'rabbit@hadoop002', 'rabbit@hadoop003'];
     const running = `node=rabbit@hadoop001
 unit=active
-running={ok, true}
 store=khepri
-members={ok, [rabbit@hadoop001, rabbit@hadoop002, rabbit@hadoop003]}
-connected={ok, [rabbit@hadoop001, rabbit@hadoop003]}`;
+${packed({ members: names, connected: ['rabbit@hadoop001', 'rabbit@hadoop003'] }).stdout}`;
     const stopped = `node=rabbit@hadoop001
 unit=inactive
-running=
 store=khepri
 members={[${names.join()}],[${names.join()}],{1,56}}`;
     const common = {

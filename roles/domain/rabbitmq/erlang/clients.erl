@@ -1,0 +1,29 @@
+%% How a broker admits clients.
+-module(clients).
+-export([close/0, listeners/0, admission/0]).
+
+%% Closes the broker's ports, which fails the checks of the proxies, and ends its connections. They are
+%% killed, because an orderly close waits for each one, also for one that hangs. The next start of the
+%% application opens the ports again.
+close() ->
+    catch rabbit_maintenance:suspend_all_client_listeners(),
+    catch [exit(Client, kill) || Client <- rabbit_networking:local_connections()].
+
+%% `Listeners` of rolling/links.ts.
+listeners() ->
+    All = application:get_env(rabbit, tcp_listeners, []) ++ application:get_env(rabbit, ssl_listeners, []),
+    #{proxyProtocol => application:get_env(rabbit, proxy_protocol, false) =:= true,
+      ports => [if is_tuple(Listener) -> element(2, Listener); true -> Listener end || Listener <- All]}.
+
+%% `Admission` of rabbit-status/admission.ts.
+admission() ->
+    #{suspended => ask(fun() ->
+          lists:usort([Port || {{acceptor, _, Port} = Ref, _} <- ranch_server:get_listener_sups(),
+                               ranch:get_status(Ref) =:= suspended])
+      end),
+      stopped => ask(fun() -> [V || V <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(V)] end),
+      full => ask(fun() ->
+          [V || V <- rabbit_vhost:list_names(), {true, _} <- [rabbit_vhost_limit:is_over_connection_limit(V)]]
+      end)}.
+
+ask(Fun) -> [Item || rabbit:is_running(), Item <- prelude:within(2000, Fun, [])].

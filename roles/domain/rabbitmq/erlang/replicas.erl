@@ -1,0 +1,33 @@
+%% Where the replicas of a queue are, by its record. No process is asked, so a queue that hangs blocks nothing.
+-module(replicas).
+-export([type/1, leader/1, members/1, mirrors/1, synchronised/1]).
+
+type(Queue) ->
+    case catch amqqueue:get_type(Queue) of
+        rabbit_quorum_queue -> quorum;
+        rabbit_stream_queue -> stream;
+        _ -> classic
+    end.
+
+%% A node, or null.
+leader(Queue) ->
+    case amqqueue:get_pid(Queue) of
+        {_, Node} -> Node;
+        Pid when is_pid(Pid) -> node(Pid);
+        _ -> null
+    end.
+
+%% Of a quorum queue or a stream.
+members(Queue) ->
+    case catch amqqueue:get_type_state(Queue) of
+        #{nodes := Nodes} when is_map(Nodes) -> maps:keys(Nodes);
+        #{nodes := Nodes} when is_list(Nodes) -> Nodes;
+        _ -> []
+    end.
+
+%% Of a classic queue, without its leader. RabbitMQ 4 has none.
+mirrors(Queue) ->
+    try [node(Pid) || Pid <- amqqueue:get_slave_pids(Queue), is_pid(Pid)] catch _:_ -> [] end.
+
+synchronised(Queue) ->
+    try [node(Pid) || Pid <- amqqueue:get_sync_slave_pids(Queue), is_pid(Pid)] catch _:_ -> [] end.

@@ -1,0 +1,66 @@
+%% The state of a broker: `Live` of snapshot.ts. Null is what a version or a stopped application can't report.
+%% Every run asks for it, so it has few functions: each costs the interpreter more than a query.
+-module(snapshot).
+-export([live/0]).
+-import(prelude, [text/1, texts/1]).
+
+live() ->
+    State = cluster:state(),
+    %% Nothing is asked that could block a boot: see prelude:booted/2.
+    IsUp = State =/= booting,
+    #{node => node(),
+      version => try text(rabbit_misc:version()) catch _:_ -> null end,
+      running => State =:= running,
+      ports => try
+          [Name | _] = string:lexemes(atom_to_list(node()), "@"),
+          {port, Port, _} = erl_epmd:port_please(Name, {127, 0, 0, 1}, 1000),
+          [list_to_integer(os:getenv("ERL_EPMD_PORT", "4369")), Port]
+      catch _:_ -> null end,
+      members => try texts(cluster:members()) catch _:_ -> null end,
+      up => try texts(cluster:up()) catch _:_ -> null end,
+      ram => cluster:ram(),
+      clusterName => try true = IsUp, text(rabbit_nodes:cluster_name()) catch _:_ -> null end,
+      partitions => try true = IsUp, texts(rabbit_node_monitor:partitions()) catch _:_ -> [] end,
+      partitionHandling => cluster:partition_handling(),
+      tickTime => case net_kernel:get_net_ticktime() of
+          {ongoing_change_to, Seconds} -> Seconds;
+          Seconds when is_integer(Seconds) -> Seconds;
+          _ -> null
+      end,
+      rejoinLoop => try
+          {dictionary, Loop} = process_info(whereis(ts_play_rejoin), dictionary),
+          proplists:get_value(version, Loop, <<"first">>)
+      catch _:_ -> null end,
+      vhosts => try true = IsUp, rabbit_vhost:list_names() catch _:_ -> null end,
+      users => try true = IsUp, cluster:users() catch _:_ -> null end,
+      guestConnections => try
+          {ok, _} = IsUp andalso rabbit_auth_backend_internal:lookup_user(<<"guest">>),
+          [text(element(5, Each)) || Each <- rabbit_connection_tracking:list_of_user(<<"guest">>)]
+      catch _:_ -> [] end,
+      permissions => try true = IsUp, cluster:permissions() catch _:_ -> null end,
+      policies => try true = IsUp, cluster:policies() catch _:_ -> null end,
+      operatorPolicies => try true = IsUp, cluster:operator_policies() catch _:_ -> null end,
+      defaultQueueTypes => try
+          true = IsUp,
+          maps:from_list([{Vhost, case vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost)) of
+              undefined -> null;
+              Type -> text(Type)
+          end} || Vhost <- rabbit_vhost:list_names()])
+      catch _:_ -> null end,
+      migrated => try true = IsUp, migrated:vhosts() catch _:_ -> null end,
+      queues => try true = IsUp, length(rabbit_amqqueue:list()) catch _:_ -> null end,
+      exchanges => try
+          true = IsUp,
+          length([Own || Exchange <- rabbit_exchange:list(), {_, _, _, Own} <- [element(2, Exchange)],
+                         Own =/= <<>>, binary:match(Own, <<"amq.">>) =/= {0, 4}])
+      catch _:_ -> null end,
+      parameters => try true = IsUp, length(rabbit_runtime_parameters:list()) catch _:_ -> null end,
+      hashes => try
+          true = IsUp,
+          #{parameters => erlang:phash2(lists:sort(rabbit_runtime_parameters:list())),
+            globalParameters => erlang:phash2(lists:sort(rabbit_runtime_parameters:list_global())),
+            topicPermissions => erlang:phash2(lists:sort(rabbit_auth_backend_internal:list_topic_permissions()))}
+      catch _:_ -> null end,
+      %% Active plugins are among them. A query for plugins opens every archive, which takes 100 ms.
+      applications => try true = IsUp, [App || {App, _, _} <- rabbit_misc:which_applications()]
+      catch _:_ -> [] end}.

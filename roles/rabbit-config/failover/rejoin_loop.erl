@@ -1,0 +1,79 @@
+%% A broker that was frozen reconnects before it notices that it was alone, so pause_minority does not pause
+%% it, and its mirrored queues confirm messages that its next restart discards. This loop does what that
+%% setting does in any other partition.
+-module(rejoin_loop).
+-export([start/1, stop/0, watch/0]).
+
+%% Starts the loop, in place of one that runs.
+start(Version) ->
+    stop(),
+    Caller = self(),
+    Loop = spawn(fun() ->
+        group_leader(whereis(init), self()),
+        process_flag(trap_exit, true),
+        put(version, Version),
+        register(ts_play_rejoin, self()),
+        net_kernel:monitor_nodes(true),
+        Caller ! {self(), started},
+        watch()
+    end),
+    receive {Loop, started} -> ok after 10000 -> error(loop_not_started) end.
+
+%% Ends the loop, of any release. A restart that it has begun goes on.
+stop() ->
+    case whereis(ts_play_rejoin) of
+        undefined -> ok;
+        Old -> Gone = monitor(process, Old), exit(Old, kill), receive {'DOWN', Gone, _, _, _} -> ok end
+    end.
+
+watch() ->
+    receive _ -> ok after 250 -> ok end,
+    try look() catch _:_ -> ok end,
+    watch().
+
+%% It also closes the broker to clients when RabbitMQ pauses the node. In a partial partition, that node would
+%% confirm until it has stopped. The ports are opened afterwards, in case the node had already started again
+%% when they were closed.
+look() ->
+    {ok, pause_minority} = application:get_env(rabbit, cluster_partition_handling),
+    case whereis(rabbit_outside_app_process) of
+        undefined ->
+            true = rabbit:is_running() andalso is_left_out() andalso rabbit:is_running(),
+            rabbit_node_monitor:run_outside_applications(fun rejoin/0, false);
+        Pause ->
+            Ref = monitor(process, Pause),
+            clients:close(),
+            receive {'DOWN', Ref, _, _, _} -> ok end,
+            rabbit:is_running() andalso rabbit_maintenance:resume_all_client_listeners(),
+            {stopped, {started, _}} = {rabbit_boot_state:get(), init:get_status()},
+            start_again()
+    end.
+
+%% Only if a majority runs without this node, so that never all nodes restart. It asks only nodes that are
+%% connected but have left this node's Mnesia: none in a healthy cluster, or with Khepri. Nodes that still
+%% boot don't count: two of them may have met each other before they meet this one.
+is_left_out() ->
+    yes = mnesia:system_info(is_running),
+    Members = mnesia:system_info(db_nodes),
+    Apart = [Node || Node <- Members -- mnesia:system_info(running_db_nodes), lists:member(Node, nodes())],
+    Booted = [Node || Node <- Apart, rpc:call(Node, rabbit, is_running, [], 2000) =:= true],
+    {Views, _} = rpc:multicall(Booted, mnesia, system_info, [running_db_nodes], 2000),
+    [] =/= [View || View <- Views, is_list(View), not lists:member(node(), View), 2 * length(View) > length(Members)].
+
+%% A stop alone would close the broker to clients only after the plugins have stopped.
+rejoin() ->
+    clients:close(),
+    logger:warning("ts-play: the majority has continued without this node, which restarts to join it again"),
+    rabbit:stop(),
+    rabbit:start().
+
+%% After a pause, RabbitMQ tries once to start. If that fails, the application may never start again in this
+%% VM. An orderly stop of such a VM hangs, so it is halted, after a second for the log.
+start_again() ->
+    logger:warning("ts-play: the broker did not start after its pause, and starts again"),
+    Unit = string:lexemes(os:cmd("systemctl show -p Restart,ActiveState rabbitmq-server"), "\n"),
+    Restarts = lists:member("Restart=on-failure", Unit) orelse lists:member("Restart=always", Unit),
+    case Restarts andalso lists:member("ActiveState=active", Unit) of
+        true -> timer:sleep(1000), halt(1);
+        false -> rabbit:start()
+    end.
