@@ -51,6 +51,15 @@ describe('hosts of a run that fail', () => {
     );
   });
 
+  it('in a query that hangs are reported with the time limit of its fact', async () => {
+    const site = new Site((_name, { code }) => (code === 'get slow' ? 'HANG' : undefined));
+    const slow = { name: 'slow', script: sh`get slow`, parse: () => 0, timeLimit: 77 };
+    await site.run([
+      { roles: [playSteps('reading', [async ({ hosts, query }) => void (await query(hosts, slow))])] },
+    ]);
+    assert.match(JSON.stringify(site.of('host-failed')), /timed out after 77 s/);
+  });
+
   it('because they are unreachable are removed, with exit code 4 even if others fail', async () => {
     const site = new Site(failingOn('h3'), ['h1']);
     const result = await site.run([{ tasks: things(1) }]);

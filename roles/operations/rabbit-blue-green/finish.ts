@@ -3,8 +3,7 @@ import { few } from '../../domain/few.ts';
 import { askResults, tally } from '../../domain/migration/move/messages.ts';
 import { progressStored } from '../../domain/migration/progress/progress.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
-import { idOf } from '../../domain/migration/report/model.ts';
-import type { SurveyedQueue } from '../../domain/migration/report/survey.ts';
+import { idOfQueue } from '../../domain/migration/report/model.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import { parameter, parameterAbsent } from '../../domain/rabbitmq/entities/parameter.ts';
@@ -34,9 +33,6 @@ import { linksOf, topologyOf } from './topology.ts';
 /** When the last proxy has let the clients in. Missing if an earlier run did that. */
 export const admittedAt = handoff<number>('end of the pause');
 
-const idsOf = (queues: readonly SurveyedQueue[]) =>
-  queues.map(({ vhost, name }) => idOf({ kind: 'queue', vhost, name }));
-
 /** After the switch: moves what is left, and verifies that nothing is. */
 export function restPlay(params: Params): Play {
   const steps = [
@@ -46,12 +42,11 @@ export function restPlay(params: Params): Play {
       const [read, now] = await Promise.all([readOld(context, source), surveyOf(context, NEW)]);
       const old = { ...read, judgement: judge(read.survey, await targetOf(context, read.survey, params)) };
       // They have expired there, or a client has declared them here while a run was dead.
-      const present = new Set(idsOf(now.queues));
+      const present = new Set(now.queues.map(idOfQueue));
       const missing = movable(read.survey).filter(
-        (each) => each.messages > 0 && !present.has(idsOf([each]).join()),
+        (each) => each.messages > 0 && !present.has(idOfQueue(each)),
       );
-      const isMissing = (queue: SurveyedQueue) => missing.includes(queue);
-      const again = missing.length > 0 ? topologyOf(old, isMissing) : [];
+      const again = missing.length > 0 ? topologyOf(old, (queue) => missing.includes(queue)) : [];
       const copies = [
         ...termsDeclared(again, { title: 'queues that the new cluster lacks' }),
         ...termsDeclared(linksOf(read.terms), { title: 'shovels and federation upstreams' }),
@@ -103,7 +98,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
   const filled = survey.queues.filter(({ messages, exclusive }) => messages > 0 && !exclusive);
   const left = filled.filter((each) => movable(survey).includes(each));
   if (left.length > 0) {
-    const what = `messages still arrive on the old cluster, in ${few(idsOf(left))}`;
+    const what = `messages still arrive on the old cluster, in ${few(left.map(idOfQueue))}`;
     throw new PlayError({
       kind: 'failed',
       what,
@@ -112,7 +107,7 @@ async function verify(context: Context, { shortest_pause }: Params): Promise<voi
   }
   const reasons = [
     ...(filled.length > 0
-      ? [`the messages of these queues stay on the old cluster: ${few(idsOf(filled))}`]
+      ? [`the messages of these queues stay on the old cluster: ${few(filled.map(idOfQueue))}`]
       : []),
     ...(strays.length > 0
       ? [

@@ -1,6 +1,6 @@
 // What an earlier attempt has copied to the new cluster, and was removed from the old one since.
 import { PlayError, sh } from '../../../lib/index.ts';
-import { idOf, type Judgement, type Target } from '../../domain/migration/report/model.ts';
+import { hasNamesake, idOfQueue, type Judgement, type Target } from '../../domain/migration/report/model.ts';
 import type { Survey } from '../../domain/migration/report/survey.ts';
 import type { Entities } from '../../domain/rabbitmq/facts/entities.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
@@ -26,7 +26,7 @@ export function leftovers(fresh: Cluster, old: Cluster): readonly string[] {
     ...entities.topicPermissions.map(
       ({ user, vhost, exchange }) => `permissions of ${user} for ${exchange} on ${vhost}`,
     ),
-    ...survey.queues.map(({ vhost, name }) => `queue ${idOf({ kind: 'queue', vhost, name })}`),
+    ...survey.queues.map((queue) => `queue ${idOfQueue(queue)}`),
     ...survey.bindings.map(
       (each) => `binding of ${each.destination} to ${each.source} by "${each.routing_key}" on ${each.vhost}`,
     ),
@@ -48,7 +48,7 @@ export function refuseStalePolicies(
   const stale = (all: readonly Policy[], wanted: readonly Policy[], command: string) =>
     all
       .filter(({ vhost }) => defaultTypes.some((each) => each.vhost === vhost))
-      .filter(({ vhost, name }) => !wanted.some((each) => each.vhost === vhost && each.name === name))
+      .filter((policy) => !hasNamesake(wanted, policy))
       .filter(({ definition }) => Object.keys(definition).some((key) => !PLACING.includes(key)))
       .map(({ vhost, name }) => String(sh`rabbitmqctl ${command} -p ${vhost} ${name}`));
   const commands = [

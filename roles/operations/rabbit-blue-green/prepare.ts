@@ -5,7 +5,7 @@ import { shovelReady } from '../../domain/migration/move/messages.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
-import type { Target } from '../../domain/migration/report/model.ts';
+import { hasNamesake, type Target } from '../../domain/migration/report/model.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
 import { askSurvey, askTopology } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
@@ -111,9 +111,9 @@ export function definitionsCopied(params: Params): RoleUse {
         context.warn(`the new cluster keeps what the old one does not have: ${few(extra)}`);
       // Before the queues, which get their members from them. The role ha-policy completes them.
       const own = (target.policies ?? []).filter(
-        ({ vhost, name }) =>
-          read.survey.vhosts.some((each) => each.name === vhost) &&
-          !now?.policies.some((each) => each.vhost === vhost && each.name === name),
+        (policy) =>
+          read.survey.vhosts.some(({ name }) => name === policy.vhost) &&
+          !hasNamesake(now?.policies ?? [], policy),
       );
       const all = [...own.map(policyEntity), ...defined.map(({ entity }) => entity)];
       const [present = []] = await answersOf(context, [actor], askTerms);

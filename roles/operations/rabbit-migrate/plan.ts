@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Judgement } from '../../domain/migration/report/model.ts';
+import { hasNamesake, type Judgement } from '../../domain/migration/report/model.ts';
 import type { Survey } from '../../domain/migration/report/survey.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
 
@@ -54,12 +54,10 @@ export function conversionsOf(
 
 /** New policies come first and removals last, so that no queue is without its limits in between. */
 function editsOf(now: readonly Policy[], wanted: readonly Policy[], isOperator: boolean): PolicyEdit[] {
-  const isIn = (list: readonly Policy[], { vhost, name }: Policy) =>
-    list.some((each) => each.vhost === vhost && each.name === name);
   const changed = wanted.filter((policy) => !now.some((each) => isDeepStrictEqual(each, policy)));
   return [
-    ...changed.filter((policy) => !isIn(now, policy)),
-    ...changed.filter((policy) => isIn(now, policy)),
-    ...now.filter((policy) => !isIn(wanted, policy)).map((policy) => ({ ...policy, definition: {} })),
+    ...changed.filter((policy) => !hasNamesake(now, policy)),
+    ...changed.filter((policy) => hasNamesake(now, policy)),
+    ...now.filter((policy) => !hasNamesake(wanted, policy)).map((policy) => ({ ...policy, definition: {} })),
   ].map((policy) => ({ ...policy, isOperator }));
 }

@@ -3,7 +3,7 @@ import { few } from '../../few.ts';
 import {
   blocker,
   difference,
-  idOf,
+  idOfQueue,
   type Judged,
   KEEP,
   type PlannedQueue,
@@ -25,8 +25,7 @@ const DELIVERY_LIMIT = 20;
 
 const SWITCHED_OR_NO_CLIENTS = /^(amqp(\/ssl)?|clustering(\/ssl)?|https?(\/prometheus)?)$/;
 
-const idsOf = (queues: readonly PlannedQueue[]) =>
-  queues.map(({ queue }) => idOf({ kind: 'queue', ...queue }));
+const idsOf = (queues: readonly PlannedQueue[]) => queues.map(({ queue }) => idOfQueue(queue));
 
 const matter = (name: string, remark: Remark): Judged => ({ kind: 'cluster', name, remarks: [remark] });
 

@@ -1,6 +1,6 @@
 import { few } from '../../few.ts';
 import { MAX_NAME } from '../move/names.ts';
-import { blocker, idOf, type PlannedQueue, type Remark, since, type Target } from './model.ts';
+import { blocker, idOfQueue, type PlannedQueue, type Remark, since, type Target } from './model.ts';
 import { settingOf } from './settings.ts';
 import type { Survey, SurveyedQueue } from './survey.ts';
 
@@ -82,7 +82,7 @@ function ofName(queue: SurveyedQueue, namesakes: readonly SurveyedQueue[]): read
     const reason = `its name and that of its virtual host are too long for a quorum queue: ${MAX_NAME - 1} bytes together`;
     return [blocker('name', reason, `give it a shorter name; ${STAYS}`)];
   }
-  const others = namesakes.flatMap((each) => (each === queue ? [] : idOf({ kind: 'queue', ...each })));
+  const others = namesakes.flatMap((each) => (each === queue ? [] : idOfQueue(each)));
   if (others.length === 0) return [];
   const reason = `as a quorum queue it would have the same internal name as ${few(others)}, ${processOf(queue)}, and the broker can run only one of them`;
   return [blocker('name', reason, `keep one of them classic with --classic NAME, or rename it; ${STAYS}`)];

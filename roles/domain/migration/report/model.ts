@@ -125,6 +125,12 @@ export function idOf({ kind, vhost, name }: Subject): string {
   return kind === 'queue' ? path : `${kind}:${path}`;
 }
 
+export const idOfQueue = ({ vhost, name }: SurveyedQueue): string => idOf({ kind: 'queue', vhost, name });
+
+/** Whether the list has one of the same name in the same virtual host. */
+export const hasNamesake = (list: readonly Policy[], { vhost, name }: Policy): boolean =>
+  list.some((each) => each.vhost === vhost && each.name === name);
+
 /** The subjects that a name of the operator means: by their id, or else by a name that only one of them has. */
 export function named<T extends Subject>(subjects: readonly T[], name: string): readonly T[] {
   const exact = subjects.filter((each) => idOf(each) === name);

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { can, reaches, takesKey } from '../../rabbitmq/capabilities.ts';
 import type { Policy } from '../../rabbitmq/facts/snapshot.ts';
 import { patternMatches } from '../../rabbitmq/policy-pattern.ts';
-import type { Rewritten, Target } from './model.ts';
+import { hasNamesake, type Rewritten, type Target } from './model.ts';
 import type { Survey, SurveyedQueue, Table } from './survey.ts';
 
 /** Keys that only tell classic queues where and how to store. */
@@ -30,13 +30,11 @@ export function canApply({ applyTo, definition }: Policy, type: string, version:
 export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' | 'operator'): Rewritten {
   const given = kind === 'policy' ? survey.policies : survey.operatorPolicies;
   const owned = kind === 'policy' ? (target.policies ?? []) : [];
-  const has = (list: readonly Policy[], { vhost, name }: Policy) =>
-    list.some((each) => each.vhost === vhost && each.name === name);
   const parts = given.map((policy): Rewritten => {
     if (!(target.vhosts?.includes(policy.vhost) ?? true)) return { twins: [], final: [policy] };
     const { classic, quorum } = definitionsOf(policy, target.version, kind);
     const forClassic = { ...policy, applyTo: 'classic_queues', definition: classic };
-    if (has(owned, policy)) {
+    if (hasNamesake(owned, policy)) {
       // The inventory's policy is for quorum queues. The queues that stay classic keep the old one.
       const isNeeded = canApply(policy, 'classic', survey.version);
       return { twins: [], final: isNeeded ? [{ ...forClassic, name: `${policy.name}-classic` }] : [] };
@@ -51,7 +49,7 @@ export function rewritePolicies(survey: Survey, target: Target, kind: 'policy' |
       return { twins: [], final: [same] };
     const twin = { ...policy, name: `${policy.name}-quorum`, applyTo: 'quorum_queues', definition: quorum };
     // Of an earlier run, or of the operator.
-    const twins = has(given, twin) ? [] : [twin];
+    const twins = hasNamesake(given, twin) ? [] : [twin];
     return { twins, final: [policy.applyTo === 'all' ? same : forClassic, ...twins] };
   });
   const all = (part: keyof Rewritten) =>
