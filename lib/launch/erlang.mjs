@@ -92,6 +92,11 @@ function translate(/** @type {string} */ id, /** @type {Map<string, Module>} */ 
     calls.add(`${owner}:${name}`);
     return variableOf(`${owner}:${name}`);
   };
+  /** The interpreter knows no imports. @param {string} call @param {string | undefined} from @param {string} name */
+  const qualified = (call, from, name) =>
+    from === undefined && module.imports.has(name)
+      ? call.replace(/^(fun )?/, `$1${module.imports.get(name)}:`)
+      : call;
   // Only the head of a clause is a name with arguments that follows `;`.
   const HEAD = new RegExp(`(^|; ?)${own} ?\\(`, 'g');
   const CALL = /(?<![\w@:#])(?:fun (?:(\w+):)?(\w+)\/\d+|(?:(\w+):)?(\w+)(?= ?\())/g;
@@ -101,7 +106,7 @@ function translate(/** @type {string} */ id, /** @type {Map<string, Module>} */ 
     .map((token) => (/^["'$]/.test(token) ? `"${literals.push(token) - 1}"` : token))
     .join('')
     .replace(HEAD, '$1?(')
-    .replace(CALL, (all, a, b, c, d) => variableFor(a ?? c, b ?? d) ?? all);
+    .replace(CALL, (all, a, b, c, d) => variableFor(a ?? c, b ?? d) ?? qualified(all, a ?? c, b ?? d));
   // A named `fun` costs the interpreter more.
   const clauses = code.replaceAll('?', calls.delete(id) ? variableOf(id) : '');
   const text = clauses.replace(/"(\d+)"/g, (_, at) => literals[at] ?? '');
