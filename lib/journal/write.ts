@@ -1,5 +1,5 @@
-import { createWriteStream, mkdirSync, openSync, readdirSync, type WriteStream } from 'node:fs';
-import { rm, stat } from 'node:fs/promises';
+import { createWriteStream, mkdirSync, openSync, readdirSync, statSync, type WriteStream } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
 import { LIMITS } from '../util/limits.ts';
 import { idsIn, retryFile, runFile } from './folder.ts';
@@ -86,14 +86,7 @@ function createFile(folder: string, id: number): { readonly id: number; readonly
  */
 async function prune(folder: string, ids: readonly number[]): Promise<void> {
   const newest = ids.toReversed();
-  const sizes = await Promise.all(
-    newest.map((id) =>
-      stat(runFile(folder, id)).then(
-        ({ size }) => size,
-        () => 0,
-      ),
-    ),
-  );
+  const sizes = newest.map((id) => statSync(runFile(folder, id), { throwIfNoEntry: false })?.size ?? 0);
   const share = LIMITS.journalsSize / LIMITS.journals;
   const small = sizes.slice(1, LIMITS.journals - 1).filter((size) => size <= share);
   let bytes = small.reduce((sum, size) => sum + size, 0);

@@ -85,11 +85,15 @@ function isInstalled() {
   return modified(join(modules, '.package-lock.json')) >= modified(join(root, 'package-lock.json'));
 }
 
+/** Asks `find`, which takes a third of the time that Node.js needs for a thousand files. */
 function isCompiled(marker, folders) {
-  const settings = ['tsconfig.json', 'package.json', 'package-lock.json'].map((name) =>
-    modified(join(root, name)),
-  );
-  return modified(marker) >= Math.max(newest(folders.map((name) => join(root, name))), ...settings);
+  const sources = [...folders, 'tsconfig.json', 'package.json', 'package-lock.json'];
+  const { stdout, error } = spawnSync('find', [...sources, '-newer', marker], {
+    cwd: root,
+    env: { PATH: `/usr/bin:/bin:${process.env.PATH}` },
+  });
+  if (error) throw error;
+  return existsSync(marker) && stdout.length === 0;
 }
 
 /** Makes several first runs in one clone take turns: they would delete each other's files. */
@@ -142,17 +146,6 @@ function step(what, command, args) {
 
 function modified(path) {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-}
-
-function newest(folders) {
-  let latest = 0;
-  for (const folder of folders) {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = `${folder}/${entry.name}`;
-      latest = Math.max(latest, modified(path), entry.isDirectory() ? newest([path]) : 0);
-    }
-  }
-  return latest;
 }
 
 /** `npm install --global GIT-URL` links its temporary clone instead of installing it, and later fails with ENOENT. */

@@ -6,7 +6,14 @@ import { printable } from './text/printable.ts';
 export function jsonReporter({ stdout }: Pick<ReporterOptions, 'stdout'>): Reporter {
   const sink = new Sink(stdout);
   return {
-    onEvent: (event) => sink.line(printable(JSON.stringify(event))),
+    onEvent(event) {
+      // Converged tasks come by the hundred. One system call writes all that come without a wait between them.
+      if (stdout.writableCorked === 0) {
+        stdout.cork();
+        process.nextTick(() => stdout.uncork());
+      }
+      sink.line(printable(JSON.stringify(event)));
+    },
     end: () => sink.end(),
   };
 }

@@ -24,6 +24,7 @@ export interface Opened {
 /** Before a digit, `<<` is a shift in bash's `(( ))`. */
 const HERE = /<<-?[ \t]*(?!\d)((?:'[^']*'|"[^"]*"|\\.|[^\s;&|<>()'"\\])+)/y;
 const CASE = /(?:case(?=\s+\S.*\sin(?:\s|$))|esac\b)/y;
+const PLAIN = /[\w=/.-]+/y;
 const STARTS: readonly (readonly [string, Opened['kind']])[] = [
   ['$((', 'arithmetic'],
   ['$(', 'code'],
@@ -109,6 +110,8 @@ class Reader {
   }
 
   #expansion(at: number): number {
+    const plain = this.#match(PLAIN, at);
+    if (plain) return at + plain[0].length;
     if (this.#code[at] === '\\' || this.#code.startsWith('$$', at)) return at + 2;
     const start = STARTS.find(([text]) => this.#code.startsWith(text, at));
     return start ? this.#open(start[1], at + start[0].length) : at + 1;
