@@ -19,6 +19,10 @@ import {
 import { itWorksInOperation } from './support/in-operation.ts';
 import { lab, on, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
 import { ProcessWatch } from './support/process-watch.ts';
+import { countedSite, type RunCost } from './support/run-cost.ts';
+
+/** A little more than a converged run needs. Before you raise one, measure: `npm run bench -- --only floor`. */
+const MOST: RunCost = { roundTrips: 6, processes: 200, codeBytes: 1_500_000, calls: 400_000 };
 
 describe('site.ts on real hosts', function () {
   this.timeout('25m');
@@ -167,7 +171,9 @@ describe('site.ts on real hosts', function () {
     assert.equal(queues.find(({ name }) => name === 'e2e.client')?.slave_pids.length, 2);
   });
 
-  it('changes and restarts nothing in the second run, and needs few round trips', async () => {
+  let cost: RunCost;
+
+  it('changes and restarts nothing in the second run', async () => {
     const pids = () =>
       Promise.all([
         mainPids('rabbitmq-server', BROKERS),
@@ -175,14 +181,24 @@ describe('site.ts on real hosts', function () {
         mainPids('keepalived', PROXIES),
       ]);
     const before = await pids();
-    const second = await site();
+    const { played: second, cost: counted } = await countedSite(BROKERS);
+    cost = counted;
     assert.equal(second.code, 0, troubles(second));
     for (const [host, counts] of Object.entries(second.recap.hosts)) {
       assert.equal(counts.changed, 0, host);
       assert.equal(counts.failed + counts.unknown + counts.unreachable, 0, host);
-      assert.ok(counts.roundTrips <= 12, `${host}: ${counts.roundTrips} round trips`);
     }
     assert.deepEqual(await pids(), before);
+  });
+
+  it('needs few round trips, processes and little code for a run without changes', async () => {
+    const excess = () =>
+      (Object.keys(MOST) as (keyof RunCost)[]).flatMap((name) =>
+        cost[name] > MOST[name] ? `${name}: ${cost[name]}, more than ${MOST[name]}` : [],
+      );
+    // On a loaded machine the look-ahead may reach its time limit. Its probes then run again.
+    for (let tries = 0; tries < 5 && excess().length > 0; tries += 1) ({ cost } = await countedSite(BROKERS));
+    assert.deepEqual(excess(), []);
   });
 
   // Plain `npm test` leaves this out by its title.
