@@ -13,7 +13,7 @@ import {
 } from '../../lib/index.ts';
 import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
 import { type Foreign, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
-import { bootOver, defineLastWords, defineLone, defineNeverBooted } from '../domain/rabbitmq/scripts/boot.ts';
+import { bootOver, defineBootChecks, defineLone } from '../domain/rabbitmq/scripts/boot.ts';
 import {
   BROKER_HOME,
   BROKER_SERVICE,
@@ -190,10 +190,7 @@ as_broker env HOME="$t" "$broker_tools"/rabbitmqctl -q eval 'node().' >/dev/null
 /** Starts the broker if it was stopped for the new cookie. A member may wait for the others to start, so it is not waited for. */
 const startAgain = sh`if [ -e ${START_PENDING} ]; then
   if [ "$(systemctl show -p ActiveState --value ${BROKER_SERVICE})" != active ]; then
-    ( ${setNode}
-    ${defineLone}
-    ${defineNeverBooted}
-    ${defineLastWords}
+    ( ${defineBootChecks}
     if ! lone; then systemctl start --no-block ${BROKER_SERVICE}
     # A node that was interrupted in its first boot is repaired by the next step.
     else systemctl start ${BROKER_SERVICE} || never_booted || { cannot_boot; exit 1; }; fi )

@@ -30,6 +30,5 @@ const typeFor = (kind: PolicyKind): TaskType<PolicyWant, Snapshot> => ({
     'absent' in want ? writer.clearPolicy(kind, want.vhost, want.name) : writer.setPolicy(kind, want),
 });
 
-export const policyType = typeFor('policy');
-export const policy = defineTask(policyType);
+export const policy = defineTask(typeFor('policy'));
 export const operatorPolicy = defineTask(typeFor('operator policy'));

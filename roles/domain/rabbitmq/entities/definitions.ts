@@ -40,21 +40,8 @@ const KINDS: Readonly<
     ];
   },
   permissions: permissionOf,
-  topic_permissions: (item) =>
-    topicPermission({
-      user: text(item, 'user'),
-      vhost: text(item, 'vhost'),
-      exchange: text(item, 'exchange'),
-      write: text(item, 'write'),
-      read: text(item, 'read'),
-    }),
-  parameters: (item) =>
-    parameter({
-      vhost: text(item, 'vhost'),
-      component: text(item, 'component'),
-      name: text(item, 'name'),
-      value: item['value'],
-    }),
+  topic_permissions: (item) => topicPermission(texts(item, 'user', 'vhost', 'exchange', 'write', 'read')),
+  parameters: (item) => parameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster must not be copied to this one.
   global_parameters: (item) =>
     item['name'] === 'internal_cluster_id'
@@ -62,9 +49,7 @@ const KINDS: Readonly<
       : exportedParameter({ name: text(item, 'name'), value: item['value'] }),
   policies: (item) =>
     definedPolicy({
-      vhost: text(item, 'vhost'),
-      name: text(item, 'name'),
-      pattern: text(item, 'pattern'),
+      ...texts(item, 'vhost', 'name', 'pattern'),
       'apply-to': String(item['apply-to'] ?? 'all'),
       priority: Number(item['priority'] ?? 0),
       definition: item['definition'],
@@ -74,9 +59,7 @@ const KINDS: Readonly<
     /^(amq\.|$)/.test(text(item, 'name'))
       ? undefined
       : exchange({
-          vhost: text(item, 'vhost'),
-          name: text(item, 'name'),
-          type: text(item, 'type'),
+          ...texts(item, 'vhost', 'name', 'type'),
           durable: item['durable'] !== false,
           auto_delete: item['auto_delete'] === true,
           internal: item['internal'] === true,
@@ -86,8 +69,7 @@ const KINDS: Readonly<
     text(item, 'name').startsWith('amq.')
       ? serverNamed(text(item, 'name'))
       : queue({
-          vhost: text(item, 'vhost'),
-          name: text(item, 'name'),
+          ...texts(item, 'vhost', 'name'),
           type: typeof item['type'] === 'string' ? item['type'] : undefined,
           durable: item['durable'] !== false,
           auto_delete: item['auto_delete'] === true,
@@ -97,9 +79,7 @@ const KINDS: Readonly<
     item['destination_type'] !== 'exchange' && text(item, 'destination').startsWith('amq.')
       ? serverNamed(text(item, 'destination'))
       : binding({
-          vhost: text(item, 'vhost'),
-          source: text(item, 'source'),
-          destination: text(item, 'destination'),
+          ...texts(item, 'vhost', 'source', 'destination'),
           destination_type: item['destination_type'] === 'exchange' ? 'exchange' : 'queue',
           routing_key: String(item['routing_key'] ?? ''),
           arguments: table(item['arguments']),
@@ -107,13 +87,7 @@ const KINDS: Readonly<
 };
 
 function permissionOf(item: Item): Entity {
-  return permission({
-    user: text(item, 'user'),
-    vhost: text(item, 'vhost'),
-    configure: text(item, 'configure'),
-    write: text(item, 'write'),
-    read: text(item, 'read'),
-  });
+  return permission(texts(item, 'user', 'vhost', 'configure', 'write', 'read'));
 }
 
 /** A user with neither a password nor a hash can't log in with a password. */
@@ -221,4 +195,8 @@ function text(item: Item, key: string): string {
   const value = item[key];
   if (typeof value !== 'string') throw new Error(`it has no ${key}`);
   return value;
+}
+
+function texts<K extends string>(item: Item, ...keys: readonly K[]): Readonly<Record<K, string>> {
+  return Object.fromEntries(keys.map((key) => [key, text(item, key)])) as Record<K, string>;
 }

@@ -8,7 +8,7 @@ import {
   type TaskType,
 } from '../../../../lib/index.ts';
 import { type Entities, type EntityQuery, readEntities } from '../facts/entities.ts';
-import type { MetadataEdit } from '../writer/edits.ts';
+import type { MetadataEdit, Removed } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
 
 /** One entity that should exist in the cluster, or should not. Pure functions: they get the state and return edits. */
@@ -93,7 +93,7 @@ export function absent(
   title: string,
   claim: string,
   exists: (state: Entities) => boolean,
-  edit: MetadataEdit,
+  removed: Removed,
   lookups: Partial<EntityQuery> = {},
 ): Entity {
   const kind = /^(?:virtual host|global parameter|topic permissions|\w+)/.exec(title)?.[0] ?? title;
@@ -102,7 +102,7 @@ export function absent(
     claims: { [claim]: 'absent' },
     lookups,
     differences: (state) => (exists(state) ? [{ what: kind, from: 'present', to: 'absent' }] : []),
-    edits: () => [edit],
+    edits: () => [{ do: 'remove', ...removed }],
   };
 }
 

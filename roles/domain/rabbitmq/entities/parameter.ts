@@ -29,7 +29,7 @@ export function parameterAbsent(gone: Omit<Parameter, 'value'>): Entity {
     `parameter ${component} ${name} on ${vhost}`,
     claimOf('parameter', vhost, component, name),
     ({ parameters }) => parameters.some((each) => isThat(each, gone)),
-    { do: 'remove', what: 'parameter', vhost, component, name },
+    { what: 'parameter', vhost, component, name },
   );
 }
 
@@ -70,7 +70,7 @@ export function globalParameterAbsent(name: string): Entity {
     `global parameter ${name}`,
     claimOf('global parameter', name),
     ({ globalParameters }) => globalParameters.some((each) => each.name === name),
-    { do: 'remove', what: 'global_parameter', name },
+    { what: 'global_parameter', name },
   );
 }
 

@@ -25,7 +25,7 @@ export function permissionAbsent({ user, vhost }: { readonly user: string; reado
     `permissions of ${user} on ${vhost}`,
     permissionClaim(user, vhost),
     ({ permissions }) => permissions.some((each) => each.user === user && each.vhost === vhost),
-    { do: 'remove', what: 'permission', user, vhost },
+    { what: 'permission', user, vhost },
   );
 }
 
@@ -56,7 +56,7 @@ export function topicPermissionAbsent(gone: Omit<TopicPermission, 'write' | 'rea
       topicPermissions.some(
         (each) => each.user === user && each.vhost === vhost && each.exchange === exchange,
       ),
-    { do: 'remove', what: 'topic_permission', user, vhost, exchange },
+    { what: 'topic_permission', user, vhost, exchange },
   );
 }
 

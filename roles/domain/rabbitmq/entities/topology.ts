@@ -99,32 +99,26 @@ export function binding(wanted: Binding): Entity {
   };
 }
 
-export function queueAbsent({ vhost, name }: Named): Entity {
-  return absent(
-    `queue ${name} on ${vhost}`,
-    claimOf('queue', vhost, name),
-    ({ queues }) => found(queues, { vhost, name }) !== undefined,
-    { do: 'remove', what: 'queue', vhost, name },
-    { queues: [{ vhost, name }] },
-  );
-}
+const namedAbsent =
+  (what: 'queue' | 'exchange') =>
+  ({ vhost, name }: Named): Entity =>
+    absent(
+      `${what} ${name} on ${vhost}`,
+      claimOf(what, vhost, name),
+      (state) => found<Named>(state[`${what}s`], { vhost, name }) !== undefined,
+      { what, vhost, name },
+      { [`${what}s`]: [{ vhost, name }] },
+    );
 
-export function exchangeAbsent({ vhost, name }: Named): Entity {
-  return absent(
-    `exchange ${name} on ${vhost}`,
-    claimOf('exchange', vhost, name),
-    ({ exchanges }) => found(exchanges, { vhost, name }) !== undefined,
-    { do: 'remove', what: 'exchange', vhost, name },
-    { exchanges: [{ vhost, name }] },
-  );
-}
+export const queueAbsent = namedAbsent('queue');
+export const exchangeAbsent = namedAbsent('exchange');
 
 export function bindingAbsent(gone: Binding): Entity {
   return absent(
     bindingTitle(gone),
     bindingClaim(gone),
     (state) => isBound(state, gone),
-    { ...gone, ...ends(gone), do: 'remove', what: 'binding' },
+    { ...gone, what: 'binding' },
     { bindings: [ends(gone)] },
   );
 }

@@ -36,11 +36,7 @@ export function userAbsent(name: string): Entity {
     `user ${name}`,
     claimOf('user', name),
     ({ users }) => users.some((each) => each.name === name),
-    {
-      do: 'remove',
-      what: 'user',
-      name,
-    },
+    { what: 'user', name },
   );
 }
 

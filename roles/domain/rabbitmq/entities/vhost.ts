@@ -59,7 +59,7 @@ export function vhostAbsent(name: string): Entity {
     `virtual host ${name}`,
     claimOf('virtual host', name),
     ({ vhosts }) => vhosts.some((each) => each.name === name),
-    { do: 'remove', what: 'vhost', name },
+    { what: 'vhost', name },
   );
 }
 

@@ -1,7 +1,7 @@
 import { defineFact, type Reply, type Script, sh } from '../../../../lib/index.ts';
 import { fieldsOf } from '../../fields.ts';
 import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
-import { defineLastWords, defineLone, defineNeverBooted } from '../scripts/boot.ts';
+import { defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { listPasswords } from '../scripts/password-record.ts';
 import { type Foreign, foreignIn, printForeign } from './foreign.ts';
@@ -115,10 +115,7 @@ const askLive = brokerReader<[], Live>('snapshot:live', { name: 'state of the br
  * Reads a broker's state, live and on disk, in one round trip. Waits up to 30 s for a broker that is starting, and up
  * to 45 s for one that doesn't wait for other nodes: by then a broker that can't boot has given up.
  */
-export const snapshotScript: Script = sh`${setNode}
-${defineLone}
-${defineNeverBooted}
-${defineLastWords}
+export const snapshotScript: Script = sh`${defineBootChecks}
 n=0 failing=
 while
   show=$(systemctl show -p ActiveState,SubState,NRestarts ${BROKER_SERVICE} 2>/dev/null)

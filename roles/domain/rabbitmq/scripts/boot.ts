@@ -39,11 +39,15 @@ export const defineNeverBooted: Script = sh`never_booted() {
 }`;
 
 /**
- * Defines three functions. `last_words` prints why `$node` doesn't boot, in at most 8 lines of its log. `cannot_boot`
+ * Sets `$node`. Defines the functions of {@link defineLone} and {@link defineNeverBooted}, and three more.
+ * `last_words` prints why `$node` doesn't boot, in at most 8 lines of its log. `cannot_boot`
  * prints an error with these lines and what to do. `stuck` is true when an incomplete store waits for itself, which
- * Mnesia does for five minutes. Must follow {@link defineLone} and {@link defineNeverBooted}.
+ * Mnesia does for five minutes.
  */
-export const defineLastWords: Script = sh`${defineFindLog}
+export const defineBootChecks: Script = sh`${setNode}
+${defineLone}
+${defineNeverBooted}
+${defineFindLog}
 last_words() {
   find_log
   words=$(tail -n 400 "$log" 2>/dev/null | sed 's/^[0-9][-0-9]* [0-9:.+ Z]*\[\([a-z]*\)\] <[0-9.]*> */\1: /; s/   */ /g')
@@ -83,10 +87,7 @@ export const bootOver: Script = sh`( booting() {
   return 1
 }
 if booting; then
-  ${setNode}
-  ${defineLone}
-  ${defineNeverBooted}
-  ${defineLastWords}
+  ${defineBootChecks}
   if lone; then echo "$node is booting: waiting until it has finished" >&2; fi
   end=$(($(date +%s) + ${BOOT_SECONDS}))
   while booting && lone && ! stuck; do
@@ -111,9 +112,7 @@ fi`;
 /** Starts the broker. If that fails, shows the reason from its log, because systemd knows only the exit code. */
 export const startUnit: Script = sh`systemctl start ${BROKER_SERVICE} || {
   set +e
-  ${setNode}
-  ${defineLone}
-  ${defineLastWords}
+  ${defineBootChecks}
   find_log
   echo "$node did not start. From $log:" >&2
   last_words >&2

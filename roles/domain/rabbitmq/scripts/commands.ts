@@ -55,11 +55,6 @@ export function ctl(...args: readonly string[]): Script {
   return tool('rabbitmqctl', '-q', ...args);
 }
 
-/** What must precede these arguments of a tool, so that none is read as an option. */
-export function literal(...args: readonly string[]): readonly string[] {
-  return args.some((arg) => arg.startsWith('-')) ? ['--'] : [];
-}
-
 /**
  * The start of a script that changes a broker's membership. A run that was killed may leave its last script running on
  * the host. The new script waits until that one has finished, and then does nothing, because the state that it was made

@@ -1,5 +1,6 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { brokerWord } from '../erlang/writer.ts';
+import { compareVersions } from '../rules/versions.ts';
 import { writer } from '../writer/writer.ts';
 
 /** Prints whether the broker is in maintenance mode: `on` or `off`; `none` if it has no such mode or does not answer. */
@@ -13,7 +14,5 @@ fi`;
 
 /** Whether this version has a working maintenance mode: from 3.8.8 on, except 3.11.17. */
 export function hasMaintenance(version: string | null | undefined): boolean {
-  if (!version || version === '3.11.17') return false;
-  const [major = 0, minor = 0, patch = 0] = version.split(/[.+-]/).map(Number);
-  return major > 3 || (major === 3 && (minor > 8 || (minor === 8 && patch >= 8)));
+  return !!version && version !== '3.11.17' && compareVersions(version, '3.8.8') >= 0;
 }

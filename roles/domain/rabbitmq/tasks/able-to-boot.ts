@@ -8,8 +8,8 @@ import {
   type TaskType,
 } from '../../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
-import { bootOver, defineLastWords, defineLone, defineNeverBooted } from '../scripts/boot.ts';
-import { BROKER_SERVICE, setNode, underLock } from '../scripts/commands.ts';
+import { bootOver, defineBootChecks } from '../scripts/boot.ts';
+import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 import { asideAt, moveAside } from '../scripts/data-folder.ts';
 
 /**
@@ -63,10 +63,7 @@ export const bootsType: TaskType<BootsWant, Snapshot> = {
       // The current attempt may be the one that succeeds.
       bootOver,
       sh`if systemctl is-active -q ${BROKER_SERVICE}; then exit 0; fi`,
-      setNode,
-      defineLone,
-      defineNeverBooted,
-      defineLastWords,
+      defineBootChecks,
       sh`systemctl stop ${BROKER_SERVICE}`,
       isHalfMade(state) &&
         sh`aside=${aside}

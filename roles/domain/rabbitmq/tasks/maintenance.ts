@@ -2,11 +2,7 @@ import { defineFact, defineTask, lines, type TaskType } from '../../../../lib/in
 import { underLock } from '../scripts/commands.ts';
 import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
 import { writer } from '../writer/writer.ts';
-
-export interface MaintenanceWant {
-  /** As in `rabbit@hadoop003`. */
-  readonly node: string;
-}
+import type { NodeWant } from './forgotten.ts';
 
 /** Whether the node is in maintenance mode. */
 const inMaintenance = defineFact({
@@ -22,7 +18,7 @@ const inMaintenance = defineFact({
 /**
  * Puts a node into maintenance mode: it accepts no clients, closes their connections and transfers its queue leaders.
  */
-export const maintenanceType: TaskType<MaintenanceWant, boolean> = {
+export const maintenanceType: TaskType<NodeWant, boolean> = {
   name: 'rabbit-maintenance',
   title: ({ node }) => `${node} in maintenance mode`,
   claims: ({ node }) => ({ [`rabbitmq maintenance of ${node}`]: 'on' }),
@@ -34,7 +30,7 @@ export const maintenanceType: TaskType<MaintenanceWant, boolean> = {
 export const maintenance = defineTask(maintenanceType);
 
 /** Ends a node's maintenance mode: it accepts clients again. Without claims, since {@link maintenance} may precede it. */
-const maintenanceEndedType: TaskType<MaintenanceWant, boolean> = {
+const maintenanceEndedType: TaskType<NodeWant, boolean> = {
   name: 'rabbit-maintenance-ended',
   title: ({ node }) => `${node} back in service`,
   fact: () => inMaintenance,

@@ -14,35 +14,17 @@ const QUEUES_A_CALL = 100;
 
 /** Adds members to many queues. Each call of a tool takes a second, so one call adds members to many quorum queues. */
 export function addMembers(planned: readonly NewMember[]): readonly Script[] {
-  const groups = new Map<string, NewMember[]>();
-  for (const member of planned.filter(({ queue }) => queue.type === 'quorum')) {
-    const key = JSON.stringify([member.node, member.queue.vhost]);
-    groups.set(key, [...(groups.get(key) ?? []), member]);
+  const calls: { readonly node: string; readonly vhost: string; readonly names: string[] }[] = [];
+  for (const { queue, node } of planned.filter(({ queue }) => queue.type === 'quorum')) {
+    const last = calls.findLast((call) => call.node === node && call.vhost === queue.vhost);
+    if (last && last.names.length < QUEUES_A_CALL) last.names.push(queue.name);
+    else calls.push({ node, vhost: queue.vhost, names: [queue.name] });
   }
+  const streams = planned.filter(({ queue }) => queue.type === 'stream');
   return [
-    ...[...groups.values()].flatMap((group) =>
-      Array.from({ length: Math.ceil(group.length / QUEUES_A_CALL) }, (_, i) =>
-        growQueues(group.slice(i * QUEUES_A_CALL, (i + 1) * QUEUES_A_CALL)),
-      ),
-    ),
-    ...planned
-      .filter(({ queue }) => queue.type === 'stream')
-      .map(({ queue, node }) => addMember(queue, node)),
+    ...calls.map(({ node, vhost, names }) => retried(writer.grow(node, exactly([vhost]), exactly(names)))),
+    ...streams.map(({ queue, node }) => addMember(queue, node)),
   ];
-}
-
-/** Adds a member on one node to quorum queues of one virtual host. */
-function growQueues(planned: readonly NewMember[]): Script {
-  const [first] = planned;
-  if (first === undefined) return sh`:`;
-  const patterns = {
-    vhost: exactly([first.queue.vhost]),
-    name: exactly(planned.map(({ queue }) => queue.name)),
-  };
-  return retried(sh`{
-  said=$( ${writer.grow(first.node, patterns)} ) &&
-  case $said in *error:*) printf '%s\n' "$said" >&2; false ;; esac
-}`);
 }
 
 /** A regular expression that matches exactly these texts. */

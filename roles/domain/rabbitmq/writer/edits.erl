@@ -20,6 +20,7 @@ set_default_queue_type(Vhost, Type) ->
     check(rabbit_vhost:update_metadata(Vhost, #{default_queue_type => Type}, actor())).
 
 check({error, not_found}) -> ok;
+check({error_string, "Parameter does not exist"}) -> ok;
 check({error, Why}) -> error(Why);
 check({error_string, Why}) -> error(prelude:text(Why));
 check(_) -> ok.

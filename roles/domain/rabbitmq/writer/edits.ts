@@ -1,42 +1,22 @@
+import type { Binding, Named, Parameter, TopicPermission } from '../facts/entities.ts';
+
 /** One change of a cluster's metadata, as plain data. edits.erl makes it. */
 export type MetadataEdit =
   /** A part of a definitions file: the wanted state in the broker's own format. */
   | { readonly do: 'import'; readonly definitions: Definitions }
   | { readonly do: 'tags'; readonly user: string; readonly tags: readonly string[] }
   | { readonly do: 'limits'; readonly user: string; readonly limits: Readonly<Record<string, number>> }
-  | { readonly do: 'remove'; readonly what: 'vhost' | 'user' | 'global_parameter'; readonly name: string }
-  | { readonly do: 'remove'; readonly what: 'permission'; readonly user: string; readonly vhost: string }
-  | {
-      readonly do: 'remove';
-      readonly what: 'topic_permission';
-      readonly user: string;
-      readonly vhost: string;
-      readonly exchange: string;
-    }
-  | {
-      readonly do: 'remove';
-      readonly what: 'parameter';
-      readonly vhost: string;
-      readonly component: string;
-      readonly name: string;
-    }
-  | {
-      readonly do: 'remove';
-      readonly what: 'queue' | 'exchange';
-      readonly vhost: string;
-      readonly name: string;
-    }
-  | {
-      readonly do: 'remove';
-      readonly what: 'binding';
-      readonly vhost: string;
-      readonly source: string;
-      readonly destination: string;
-      readonly destination_type: string;
-      readonly routing_key: string;
-      readonly arguments: Readonly<Record<string, unknown>>;
-    }
-  | { readonly do: 'enable'; readonly flag: string };
+  | { readonly do: 'enable'; readonly flag: string }
+  | ({ readonly do: 'remove' } & Removed);
 
-/** The keys of a definitions file, each with its wanted entries. */
-export type Definitions = Readonly<Record<string, readonly Readonly<Record<string, unknown>>[]>>;
+/** An entity, by its kind and what identifies it. */
+export type Removed =
+  | { readonly what: 'vhost' | 'user' | 'global_parameter'; readonly name: string }
+  | ({ readonly what: 'permission' } & Pick<TopicPermission, 'user' | 'vhost'>)
+  | ({ readonly what: 'topic_permission' } & Omit<TopicPermission, 'write' | 'read'>)
+  | ({ readonly what: 'parameter' } & Omit<Parameter, 'value'>)
+  | ({ readonly what: 'queue' | 'exchange' } & Named)
+  | ({ readonly what: 'binding' } & Binding);
+
+/** The keys of a definitions file, each with its wanted entries. A password is a Secret. */
+type Definitions = Readonly<Record<string, readonly Readonly<Record<string, unknown>>[]>>;

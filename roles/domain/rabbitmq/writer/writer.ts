@@ -77,13 +77,11 @@ export const writer = {
     type === 'stream'
       ? streams('add_replica', [name, node], { vhost })
       : queues('add_member', [name, node], { vhost }),
-  /** Adds a member on this node to the quorum queues that match. It prints their errors, and exits with 0 even then. */
-  grow: (node: string, patterns: Named) =>
-    queues('grow', [node, 'all'], {
-      'vhost-pattern': patterns.vhost,
-      'queue-pattern': patterns.name,
-      'errors-only': true,
-    }),
+  /** Adds a member on this node to the quorum queues that match. The tool exits with 0 even if it reports an error for one. */
+  grow: (node: string, vhosts: string, names: string) => sh`{
+  said=$( ${queues('grow', [node, 'all'], { 'vhost-pattern': vhosts, 'queue-pattern': names, 'errors-only': true })} ) &&
+  case $said in *error:*) printf '%s\n' "$said" >&2; false ;; esac
+}`,
   rebalance: () => queues('rebalance', ['all']),
 
   /**
