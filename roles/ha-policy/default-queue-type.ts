@@ -1,6 +1,6 @@
 import { defineFact, defineTask, type Fact, type TaskType } from '../../lib/index.ts';
-import { erlangData, erlangProbe, parseAnswer } from '../domain/rabbitmq/erlang/ask-erlang.ts';
-import { HELD, type Held, keptFor } from '../domain/rabbitmq/erlang/default-queue-type.ts';
+import { type Held, keptFor } from '../domain/rabbitmq/erlang/default-queue-type.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { defaultTypeClaim, queueType } from '../domain/rabbitmq/facts/entities.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
@@ -19,12 +19,16 @@ export interface DefaultTypeState {
   readonly held: Held | null;
 }
 
+const read = brokerReader<[vhost: string, type: string], DefaultTypeState>('queue_types:state', {
+  name: 'default queue type',
+});
+
 /** The type of queues that are declared without one. The task does not change it while that would break clients. */
 export const defaultQueueTypeType: TaskType<DefaultQueueTypeWant, DefaultTypeState | undefined> = {
   name: 'rabbit-default-queue-type',
   title: ({ vhost, type }) => `default queue type ${type} on ${vhost}`,
   claims: ({ vhost, type }) => defaultTypeClaim(vhost, type),
-  fact: stateOf,
+  fact: ({ vhost, type }) => read.certain(vhost, type),
   diff(state, { vhost, type }) {
     if (state?.running !== true) throw new Error('the broker is not running');
     if (!state.exists) throw new Error(`there is no virtual host ${vhost}`);
@@ -46,29 +50,13 @@ export const defaultQueueType = defineTask(defaultQueueTypeType);
 
 /** Why the task did not change the type; undefined if nothing prevented it. Uses the same script as the task's probe. */
 export function askKept(want: DefaultQueueTypeWant): Fact<string | undefined> {
+  const fact = read(want.vhost, want.type);
   return defineFact({
+    ...fact,
     name: 'what prevents a change of the default queue type',
-    script: stateOf(want).script,
     parse(reply) {
-      const held = stateOf(want).parse(reply)?.held;
+      const held = fact.parse(reply)?.held;
       return held && held.total > 0 ? keptFor(held, want.type) : undefined;
     },
-  });
-}
-
-function stateOf({ vhost, type }: DefaultQueueTypeWant): Fact<DefaultTypeState | undefined> {
-  return defineFact({
-    name: `default queue type of ${vhost}`,
-    ...erlangProbe(`
-#{<<"vhost">> := V, <<"type">> := Type} = ${erlangData({ vhost, type })},
-T = fun(F, D) -> try F() catch _:_ -> D end end,
-${HELD.trim()}
-J = #{
-running => T(fun() -> rabbit:is_running() end, false),
-exists => T(fun() -> rabbit_vhost:exists(V) end, false),
-set => T(fun() -> case vhost:get_default_queue_type(rabbit_vhost:lookup(V)) of undefined -> null; X when is_atom(X) -> atom_to_binary(X, utf8); X -> iolist_to_binary(X) end end, null),
-held => T(fun() -> Held(V, Type) end, null)
-},`),
-    parse: (reply) => parseAnswer<DefaultTypeState>(reply),
   });
 }

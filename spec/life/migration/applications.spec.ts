@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import type { Verdict } from '../../../roles/domain/migration/report/model.ts';
-import { erlangData } from '../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
 import { INVENTORY, lab, type Played } from '../../e2e/support/lab.ts';
 import { leftOut } from '../../support/left-out.ts';
 import { install } from './applications/application.ts';
@@ -15,6 +14,7 @@ import { mqtt } from './applications/mqtt.ts';
 import { durableOslo, oslo } from './applications/oslo.ts';
 import { stomp } from './applications/stomp.ts';
 import { symfony } from './applications/symfony.ts';
+import { erlangData } from './support/erlang-data.ts';
 import { playbooksOn, reports } from './support/playbooks.ts';
 import { createVhosts, inBroker } from './support/workload.ts';
 

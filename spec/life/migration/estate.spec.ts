@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import type { Verdict } from '../../../roles/domain/migration/report/model.ts';
-import { erlangData } from '../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
 import { FRONT_PORT } from '../../e2e/support/cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, tsPlay } from '../../e2e/support/lab.ts';
 import { differences, explanation } from './estate/compare.ts';
 import { generate } from './estate/generator.ts';
 import type { Job, Observation } from './estate/model.ts';
+import { erlangData } from './support/erlang-data.ts';
 import { playbooksOn } from './support/playbooks.ts';
 import { inBroker } from './support/workload.ts';
 

@@ -29,4 +29,5 @@ pieces(Text) when length(Text) > 30000 ->
     [Piece | pieces(Rest)];
 pieces(Text) -> [Text].
 
+reason(Text) when is_binary(Text) -> [max(C, 32) || <<C>> <= Text, C < 127];
 reason(Why) -> [C || C <- lists:sublist(lists:flatten(io_lib:format("~0p", [Why])), 1500), C > 31, C < 127].

@@ -1,6 +1,13 @@
 %% What depends on the default queue type of a virtual host.
 -module(queue_types).
--export([held/2, depending/1]).
+-export([state/2, held/2, depending/1]).
+
+state(Vhost, Wanted) ->
+    Set = fun() -> vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost)) end,
+    #{running => prelude:running(fun() -> true end, false),
+      exists => prelude:attempt(fun() -> rabbit_vhost:exists(Vhost) end, false),
+      set => case prelude:attempt(Set, undefined) of undefined -> null; Type -> prelude:text(Type) end,
+      held => prelude:attempt(fun() -> held(Vhost, Wanted) end, null)}.
 
 %% The queues that clients could not declare again if the default type became Wanted. If a declaration has
 %% no type, the broker adds the default type and compares the result with the existing queue. It does so

@@ -1,4 +1,4 @@
-import { type Script, type Secret, sh } from '../../../../lib/index.ts';
+import { type Script, sh } from '../../../../lib/index.ts';
 import { BROKER_SERVICE, findBroker } from './process.ts';
 
 export { BROKER_HOME, BROKER_SERVICE, BROKER_USER } from './process.ts';
@@ -48,11 +48,6 @@ fi`;
 export function tool(name: string, ...args: readonly string[]): Script {
   return sh`{ ${readUnit}
 as_broker "$broker_tools"/${name} ${args} 9>&-; }`;
-}
-
-/** `rabbitmqctl -q …`; each call starts an Erlang VM, which takes about a second. */
-export function ctl(...args: readonly string[]): Script {
-  return tool('rabbitmqctl', '-q', ...args);
 }
 
 /**
@@ -111,16 +106,3 @@ if [ -z "\${own_node-}" ]; then
   case $own_node in *@*) ;; *) own_node=$own_node@$full ;; esac
 fi
 node=$own_node name=$own_name`;
-
-/**
- * Makes the node evaluate Erlang, and prints `{ok, VALUE}`. This takes about 10 ms; `rabbitmqctl` takes a second. It runs as
- * root unless the broker is foreign, because `runuser` takes as long again, and erl_call writes no files. The expression is sent only to stdin. Fails if erl_call is missing, or if the node rejects the cookie in the file.
- */
-export function evaluate(expression: string | Secret | Script, seconds?: number): Script {
-  // All calls have the same node name by default, so a long one would lock the others out.
-  const options = seconds === undefined ? ['-timeout', '10'] : ['-r', '-timeout', String(seconds)];
-  return sh`( ${setNode}
-  [ -n "$broker_pid" ] || command -v erl_call >/dev/null 2>&1 || exit 1
-  printf '%s\n' ${expression} |
-    HOME=$broker_home \${broker_pid:+as_broker} erl_call $name "$node" ${options} -e 2>/dev/null 9>&- )`;
-}

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { erlangData } from '../../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
+import { erlangData } from './erlang-data.ts';
 import { textOf } from './jobs.ts';
 
 /** The plugin that an estate needs. */

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { sh } from '../../../../lib/index.ts';
 import { packageRoot } from '../../../../lib/util/package.ts';
-import { erlangData } from '../../../../roles/domain/rabbitmq/erlang/ask-erlang.ts';
-import { evaluate } from '../../../../roles/domain/rabbitmq/scripts/commands.ts';
+import { setNode } from '../../../../roles/domain/rabbitmq/scripts/commands.ts';
 import { command, LAB, on, tsPlay } from '../../../e2e/support/lab.ts';
+import { erlangData } from './erlang-data.ts';
 import { LARGE, type Ledger, type Scale, SMALL, type WorkloadSpec } from './model.ts';
 
 /** `TS_PLAY_MIGRATION_RUNS=10` asks for ten large runs. Without it, there is one small run. */
@@ -13,7 +13,9 @@ export const SCALE: Scale = process.env.TS_PLAY_MIGRATION_RUNS ? LARGE : SMALL;
 
 /** Evaluates Erlang in the broker of a host, faster than rabbitmqctl. @returns the printed value */
 export async function inBroker(host: string, erlang: string): Promise<string> {
-  const answer = await on(host, `${sh`${evaluate(erlang, 600)}`}`);
+  const call = sh`${setNode}
+printf '%s\n' ${erlang} | HOME=$broker_home erl_call $name "$node" -r -timeout 600 -e 2>/dev/null`;
+  const answer = await on(host, String(call));
   const [, value] = /^\{ok, (.*)\}$/s.exec(answer) ?? [];
   assert.ok(value !== undefined, answer);
   return value;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lines, sh } from '../../../../../lib/index.ts';
-import { ctl, underLock } from '../../../../../roles/domain/rabbitmq/scripts/commands.ts';
+import { tool, underLock } from '../../../../../roles/domain/rabbitmq/scripts/commands.ts';
 import { inEveryShell } from '../../../../support/sandbox.ts';
 
 inEveryShell("a broker's tool", (box) => {
@@ -11,7 +11,9 @@ inEveryShell("a broker's tool", (box) => {
   it('gets its arguments unchanged, and nothing on descriptor 9', async () => {
     box().standIn('runuser', '{ true >&9; } 2>/dev/null && echo open; true');
     const hostile = ['$(touch pwned)', '`id`', 'a  b', '"', "it's", '-p'];
-    const { stdout } = await box().run(lines(sh`exec 9>held`, ctl('set_policy', ...hostile)));
+    const { stdout } = await box().run(
+      lines(sh`exec 9>held`, tool('rabbitmqctl', '-q', 'set_policy', ...hostile)),
+    );
     assert.equal(stdout, '');
     const [call] = box().calls();
     assert.deepEqual(call?.slice(3), [
@@ -32,8 +34,8 @@ inEveryShell("a broker's tool", (box) => {
     box().standIn('runuser', `read -r line; echo "$line on \${RABBITMQ_NODENAME-the usual node}"`);
     const asked = lines(
       sh`f=kept`,
-      sh`echo hi | ${ctl('eval')}`,
-      sh`echo bye | ${ctl('eval')}`,
+      sh`echo hi | ${tool('rabbitmqctl', '-q', 'eval')}`,
+      sh`echo bye | ${tool('rabbitmqctl', '-q', 'eval')}`,
       sh`echo "$f"`,
     );
     assert.equal(
