@@ -16,6 +16,9 @@ describe('the reasons why a node can’t leave', () => {
     for (const gone of [dead, stopped]) assert.deepEqual(reasonsAgainst([health(without)], gone), []);
   });
 
+  it('are none if the nodes list their members in another order', () =>
+    assert.deepEqual(reasonsAgainst([health(), health({ node: b, members: [c, b, a] })], leavingNode()), []));
+
   it('are none if it has left already, whatever other problems there are', () => {
     const left = leavingNode({ member: false, up: false });
     assert.deepEqual(reasonsAgainst([health({ alarms: [{ what: 'disk', node: a }] })], left), []);

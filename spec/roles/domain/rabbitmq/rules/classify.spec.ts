@@ -67,6 +67,7 @@ const table: readonly (readonly [string, Snapshot, FounderView, Standing, RegExp
   ['forgotten, queues on disk', down('c', [a, c], 2), alone, 'forgotten', /but the cluster does not/],
   ['forgotten, its app stopped', appStopped('c', [a, b, c]), { node: a, members: [a, b] }, 'forgotten', /./],
   ['forgotten, and running', running('c', { members: [a, c], up: [c] }), alone, 'forgotten', /./],
+  ['forgotten with another node', down('c', [a, c, x]), alone, 'forgotten', /./],
   ['in another cluster', running('c', { members: [c, x] }), alone, 'foreign', /a cluster with rabbit@x/],
   ['in another cluster, down', down('c', [c, x]), alone, 'foreign', /a cluster with rabbit@x/],
   ['in another cluster, the founding node down', down('c', [c, x]), silent, 'foreign', /./],
@@ -103,6 +104,7 @@ describe('a node that starts last', () => {
 
   it('is never a disc node, a standalone node or a running one', () => {
     assert.ok(!startsLast(down('c', [a, c]), withC));
+    assert.ok(!startsLast({ ...ramNode, disk: { ...ramNode.disk, disc: [] } }, withC));
     assert.ok(!startsLast(down('c', [c]), alone));
     assert.ok(!startsLast(down('c', [], 0, false), alone));
     assert.ok(!startsLast({ ...ramNode, live: live('c', { members: [a, c], up: [a, c] }) }, withC));

@@ -10,6 +10,18 @@ import { a, b, c, health, queue } from '../views.ts';
 const d = 'rabbit@d';
 
 describe('the risks of a restart', () => {
+  it('include a quorum queue that would lose its majority', () =>
+    assert.match(
+      risksOfRestart(health({ queues: [queue({ online: [a, b] })] })).join(),
+      /1 of 3 members left/,
+    ));
+
+  it('include queues that could not be listed, also with one node', () =>
+    assert.match(
+      risksOfRestart(health({ members: [a], up: [a], queues: null })).join(),
+      /could not be listed/,
+    ));
+
   it('are those of a rolling restart', () => {
     assert.deepEqual(risksOfRestart(health({ queues: [queue()] })), []);
     assert.deepEqual(risksOfRestart(undefined), ['the broker does not answer']);
