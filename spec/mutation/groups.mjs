@@ -85,6 +85,10 @@ export const GROUPS = {
   },
   migration: {
     code: ['roles/operations/rabbit-blue-green/back.ts', 'roles/operations/rabbit-migrate/gates.ts'],
-    specs: ['roles/operations/rabbit-blue-green/back', 'roles/operations/rabbit-migrate/role'],
+    specs: [
+      'roles/operations/rabbit-blue-green/back-steps',
+      'roles/operations/rabbit-blue-green/back',
+      'roles/operations/rabbit-migrate/role',
+    ],
   },
 };

@@ -15,7 +15,7 @@ import {
 } from '../../lib/index.ts';
 import { asRun } from '../../lib/run/as-run.ts';
 import { prepareRun } from '../../lib/run/prepare/prepare.ts';
-import { type Ties, tiesOf } from '../../lib/temporal/worker/ties.ts';
+import { type Ties, tieOf, tiesOf } from '../../lib/temporal/worker/ties.ts';
 
 function tiesOfPlay(play: Partial<Play>, options: Partial<RunOptions> = {}): Promise<Ties> {
   const inventory = parseInventory(
@@ -154,6 +154,9 @@ describe('what ties the hosts of a play to one worker', () => {
       const set = Object.entries(flags).flatMap(([name, isSet]) => (isSet ? [name] : []));
       assert.equal([...set, ...others].join(' '), findings);
     });
+
+  it('is found in a task alone, without the task of its handler', () =>
+    assert.match(tieOf(task({ notify: notify({ oneAtATime: 'x' }) })) ?? '', /oneAtATime/));
 
   it("is an error for a template that the worker can't read", () =>
     assert.rejects(tiesOfPlay({ tasks: ({ vars }) => (vars['broken'] ? [task()] : []) }), /nothing/));

@@ -91,6 +91,9 @@ describe('what user decides', () => {
     ],
     ['takes a home with more slashes', { home: '/home/ann//' }, host('home', '/home/ann/'), ''],
     ['takes a home with fewer slashes', { home: '/home/ann' }, host('home', '/home/ann//'), ''],
+    ['keeps other groups', { groups: ['adm'] }, host(), 'groups sudo,users → adm,sudo,users'],
+    ['takes the primary group among the others', { groups: ['ann'] }, host(), ''],
+    ['leaves a missing home', {}, host('homeless'), ''],
     ['changes the password', { passwordHash }, host('home\npassword other'), 'password'],
     ['creates a missing home', { createHome: true }, host('homeless'), 'home directory absent → present'],
   ]);

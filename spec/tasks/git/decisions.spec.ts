@@ -2,7 +2,7 @@ import { type GitWant, git } from '../../../lib/tasks/git/git.ts';
 import { decides } from '../../support/decisions.ts';
 
 describe('what git decides', () => {
-  const [one, two] = ['1'.repeat(40), '2'.repeat(40)];
+  const [one, two] = ['1'.repeat(12).padEnd(40, 'a'), '2'.repeat(40)];
   const MOVE = 'commit 111111111111 → 222222222222';
   /** A clone at the first commit. Rows of the same kind hide the later defaults. */
   const clone = (remote: string, ...rows: readonly string[]) =>

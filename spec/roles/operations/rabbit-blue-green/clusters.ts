@@ -94,5 +94,5 @@ export function simulation(clusters: Clusters) {
     }
     return tasks.map(({ host, task }) => `${host}: ${task.title}`);
   }
-  return { ...made, reports, run };
+  return { ...made, reports, tasks, run };
 }
