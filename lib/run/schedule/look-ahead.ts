@@ -9,6 +9,8 @@ import { type StepMode, type StepView, stepContext } from '../prepare/steps/step
 
 /** The number of round trips: for a step's facts, for facts that depend on them, and for the states of the tasks. */
 const ROUNDS = 3;
+/** How many answers are given again without a round. A step may repeat a query until its answer changes. */
+const REUSES = 1000;
 
 type QueuedProbe = Probe & { readonly done: (answer: Answer) => void };
 
@@ -40,6 +42,8 @@ class Trial {
   /** Called after each handoff. Each receiver checks whether its value is there. */
   readonly #receivers = new Set<() => void>();
   #queued = new Map<string, QueuedProbe[]>();
+  readonly #answers = new Map<Probe, Map<string, Answer>>();
+  #reuses = 0;
   #over = false;
 
   constructor(ask: Ask, before: Handoffs) {
@@ -104,7 +108,7 @@ class Trial {
     if (fact.fresh) return never();
     const answers = await Promise.all(
       hosts.map(async ({ name }) => {
-        const reply = await this.#enqueue(name, fact);
+        const reply = await this.#answer(name, fact);
         if (reply === undefined || typeof reply === 'string') return never();
         try {
           return [name, fact.parse(reply)] as const;
@@ -114,6 +118,14 @@ class Trial {
       }),
     );
     return new Map(answers);
+  }
+
+  async #answer(host: string, fact: Probe): Promise<Answer> {
+    const known = this.#answers.get(fact) ?? new Map<string, Answer>();
+    this.#answers.set(fact, known);
+    if (known.has(host) && !this.#over && this.#reuses < REUSES) this.#reuses += 1;
+    else known.set(host, await this.#enqueue(host, fact));
+    return known.get(host);
   }
 
   #enqueue(host: string, { script, as, joint }: Probe): Promise<Answer> {

@@ -528,6 +528,28 @@ describe('lookAhead', () => {
     assert.equal(rounds, 4);
   });
 
+  it('needs no round for a fact that it has read already', async () => {
+    const { looks, ask } = answering();
+    const fact = held('a');
+    const twice = step(async ({ query }) => {
+      await query([{ name: 'h1' }], fact);
+      await query([{ name: 'h1' }], fact);
+      return laid(...things(1));
+    });
+    await ahead([twice], ask);
+    assert.deepEqual(looks, ['h1: get a', 'h1: get t1', 'h2: get t1']);
+  });
+
+  it('ends if a step repeats one query for ever', async () => {
+    const { looks, ask } = answering();
+    const fact = held('a');
+    const endless = step(async ({ query }) => {
+      for (;;) await query([{ name: 'h1' }], fact);
+    });
+    await ahead([endless], ask);
+    assert.deepEqual(looks, ['h1: get a', 'h1: get a', 'h1: get a']);
+  });
+
   it('ignores answers that are missing or invalid', async () => {
     for (const answer of ['timeout', 'died', undefined, { code: 1, stdout: '', stderr: '' }] as const) {
       const { looks, ask } = answering((script) =>
