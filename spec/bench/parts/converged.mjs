@@ -40,7 +40,7 @@ export async function againstFloor(bench) {
       against: `three parallel \`ssh HOST sh -s\`: ${times(measurements.floor)}`,
       figure: ratio(measurements.tsPlay, measurements.floor),
       bound: 'most',
-      target: 2,
+      target: 1.7,
       unit: '× the floor',
     }),
   ];
