@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { entriesOf } from '../../util/files/folders.ts';
 
 /** Where playbooks usually are, relative to the project. */
 const FOLDERS = ['.', 'playbooks'];
@@ -20,14 +21,6 @@ export function playbooksIn(project: string, folder: string): readonly string[] 
     .map((name) => join(folder, name))
     .filter((path) => isPlaybookFile(join(project, path)))
     .sort();
-}
-
-function entriesOf(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }
 
 function isPlaybookFile(path: string): boolean {

@@ -1,6 +1,7 @@
-import { readdir, stat } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { inputError } from '../../util/errors.ts';
+import { isFolder } from '../../util/files/folders.ts';
 import { isHostList } from './host-list.ts';
 
 /** What Ansible ignores in a folder of inventories: hidden files and folders of variables. */
@@ -47,12 +48,4 @@ async function filesIn(folder: string, ignored: readonly string[]): Promise<read
     }),
   );
   return found.flat();
-}
-
-/** False for a path that does not exist: reading it gives the better error. */
-function isFolder(path: string): Promise<boolean> {
-  return stat(path).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  );
 }

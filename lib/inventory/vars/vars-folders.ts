@@ -1,6 +1,7 @@
 import { readdir, readlink, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
 import { codeOf, inputError } from '../../util/errors.ts';
+import { isFolder } from '../../util/files/folders.ts';
 import { readAll } from '../../util/mistakes.ts';
 import { type Definition, type Draft, define } from '../draft.ts';
 import { readInput } from '../sources/read-input.ts';
@@ -92,12 +93,7 @@ async function entriesOf(path: string): Promise<readonly string[]> {
 /** A file itself, or the variables files in a folder and its subfolders, by name; hidden files and backups are ignored. */
 async function filesAt(path: string, folder: string, draft: Draft): Promise<readonly string[]> {
   const full = join(folder, path);
-  // Reading it gives the better error.
-  const isFolder = await stat(full).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  );
-  if (!isFolder) return [path];
+  if (!(await isFolder(full))) return [path];
   const names = (await readdir(full)).filter(
     (name) => !/^\.|~$/.test(name) && SUFFIXES.includes(extname(name)),
   );

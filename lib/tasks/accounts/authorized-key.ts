@@ -1,9 +1,9 @@
-import { keysOf } from '../../model/keys.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { linesOf, mapLines, withOnly } from '../edits/edit.ts';
 import { accountsOf } from '../files/support/attributes.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
@@ -34,15 +34,7 @@ export interface AuthorizedKeyWant {
 
 const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
   name: 'authorizedKey',
-  keys: keysOf<AuthorizedKeyWant>({
-    user: true,
-    key: true,
-    options: true,
-    comment: true,
-    exclusive: true,
-    state: true,
-    path: true,
-  }),
+  keys: argumentKeys('AuthorizedKeyWant'),
   title(want) {
     const names = wantedKeys(want).map((key) => key.comment || describeKey(key));
     return `key ${want.state === 'absent' ? 'absent for' : 'of'} ${want.user}: ${names.join(', ')}`;

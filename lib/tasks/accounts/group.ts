@@ -1,9 +1,9 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 
 /** A group of users. */
@@ -27,7 +27,7 @@ export interface GroupState {
 
 export const groupType: TaskType<GroupWant, GroupState> = {
   name: 'group',
-  keys: keysOf<GroupWant>({ name: true, gid: true, system: true, state: true }),
+  keys: argumentKeys('GroupWant'),
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ name, state = 'present', gid = '' }) => ({ [`group ${name}`]: `${state} ${gid}`.trim() }),
   resources: ({ name, state, gid }) => [

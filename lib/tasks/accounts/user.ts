@@ -1,8 +1,8 @@
-import { keysOf } from '../../model/keys.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
@@ -15,21 +15,7 @@ export type { UserWant } from './user-state.ts';
 
 export const userType: TaskType<UserWant, UserState> = {
   name: 'user',
-  keys: keysOf<UserWant>({
-    name: true,
-    uid: true,
-    group: true,
-    groups: true,
-    onlyGroups: true,
-    home: true,
-    createHome: true,
-    shell: true,
-    comment: true,
-    passwordHash: true,
-    system: true,
-    state: true,
-    removeHome: true,
-  }),
+  keys: argumentKeys('UserWant'),
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ name, state, passwordHash, ...rest }) => ({
     [`user ${name}`]:

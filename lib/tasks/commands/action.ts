@@ -1,7 +1,7 @@
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { type Judged, judgeOf } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
@@ -18,15 +18,7 @@ const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null }
 
 export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
-  keys: keysOf<ActionWant>({
-    title: true,
-    run: true,
-    cwd: true,
-    env: true,
-    stdin: true,
-    changedWhen: true,
-    failedWhen: true,
-  }),
+  keys: argumentKeys('ActionWant'),
   judge: judgeOf,
   always: true,
   title: ({ title }) => title,

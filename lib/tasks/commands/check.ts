@@ -1,8 +1,8 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 
 /** A condition that must hold before the next task; never changes anything. */
 export interface CheckWant {
@@ -18,7 +18,7 @@ export interface CheckWant {
 
 export const requirementType: TaskType<CheckWant, Reply> = {
   name: 'requirement',
-  keys: keysOf<CheckWant>({ that: true, probe: true, holds: true, next: true }),
+  keys: argumentKeys('CheckWant'),
   title: ({ that }) => `check that ${that}`,
   fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { that, holds, next }) {

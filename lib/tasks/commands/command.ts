@@ -1,5 +1,4 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import {
   type Change,
   defineTask,
@@ -9,6 +8,7 @@ import {
   type TaskType,
 } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { type Judged, judgeOf } from './judged.ts';
@@ -55,17 +55,7 @@ export interface CommandState {
 
 export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
-  keys: keysOf<CommandWant>({
-    run: true,
-    cwd: true,
-    env: true,
-    stdin: true,
-    unless: true,
-    creates: true,
-    removes: true,
-    changedWhen: true,
-    failedWhen: true,
-  }),
+  keys: argumentKeys('CommandWant'),
   judge: judgeOf,
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {

@@ -1,7 +1,7 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 
 /** A condition that becomes true without our help. */
 export interface UntilWant {
@@ -21,7 +21,7 @@ export interface UntilWant {
 
 export const untilType: TaskType<UntilWant, Reply> = {
   name: 'until',
-  keys: keysOf<UntilWant>({ that: true, probe: true, holds: true, within: true, every: true, next: true }),
+  keys: argumentKeys('UntilWant'),
   title: ({ that }) => `wait until ${that}`,
   validate({ that, within, every = 1 }) {
     if (!(within > 0 && every > 0))

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
@@ -10,6 +9,7 @@ import { accountsOf } from '../files/support/attributes.ts';
 import { bytesOf, textOf } from '../files/support/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { textContent, writeContent } from '../files/support/content.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
@@ -50,16 +50,7 @@ export type CronWant = CronEntry &
 
 const common = {
   name: 'cron',
-  keys: keysOf<CronWant>({
-    name: true,
-    user: true,
-    file: true,
-    disabled: true,
-    state: true,
-    schedule: true,
-    run: true,
-    value: true,
-  }),
+  keys: argumentKeys('CronWant'),
   title: ({ name, user, state }: CronWant) =>
     `cron ${name}${user ? ` of ${user}` : ''}${state === 'absent' ? ' absent' : ''}`,
   validate,

@@ -29,16 +29,6 @@ export interface EditedFile extends Attributes {
   readonly backup?: boolean | undefined;
 }
 
-export const EDITED_FILE_KEYS = {
-  path: true,
-  secret: true,
-  validate: true,
-  backup: true,
-  owner: true,
-  group: true,
-  mode: true,
-} as const;
-
 /** What one task does to a file. */
 export interface FileEdit {
   readonly file: EditedFile;

@@ -1,9 +1,9 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 import { withSetting } from './ini-text.ts';
 
 /**
@@ -35,15 +35,7 @@ export interface IniSettingWant extends EditedFile {
 const iniSettingType = editType<IniSettingWant>(
   {
     name: 'iniSetting',
-    keys: keysOf<IniSettingWant>({
-      ...EDITED_FILE_KEYS,
-      section: true,
-      key: true,
-      value: true,
-      separator: true,
-      state: true,
-      create: true,
-    }),
+    keys: argumentKeys('IniSettingWant'),
     title: (want) =>
       `setting ${want.state === 'absent' ? 'absent from' : 'in'} ${want.path}: ${nameOf(want)}`,
     validate,

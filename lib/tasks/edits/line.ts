@@ -1,9 +1,9 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask } from '../../model/task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { type Edit, expanded, pattern, placeOf, withLine, withoutLine } from './edit.ts';
-import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 
 /** One line of a text file. The rest of the file stays as it is. Patterns are JavaScript regular expressions. */
 export interface LineWant extends EditedFile {
@@ -31,16 +31,7 @@ export interface LineWant extends EditedFile {
 export const lineType = editType<LineWant>(
   {
     name: 'line',
-    keys: keysOf<LineWant>({
-      ...EDITED_FILE_KEYS,
-      line: true,
-      match: true,
-      backrefs: true,
-      state: true,
-      insertAfter: true,
-      insertBefore: true,
-      create: true,
-    }),
+    keys: argumentKeys('LineWant'),
     title: ({ path, line, match, state, secret }) =>
       `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret ? '***' : (line ?? String(match))}`,
     validate,

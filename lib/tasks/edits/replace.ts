@@ -1,10 +1,10 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask } from '../../model/task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { withPythonForms } from '../../util/text/python-regex.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { withGroups } from './edit.ts';
-import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
 
 /**
  * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match at each line. A replacement that a second run
@@ -24,7 +24,7 @@ export interface ReplaceWant extends EditedFile {
 const replaceType = editType<ReplaceWant>(
   {
     name: 'replace',
-    keys: keysOf<ReplaceWant>({ ...EDITED_FILE_KEYS, match: true, with: true, after: true, before: true }),
+    keys: argumentKeys('ReplaceWant'),
     title: ({ path, match, secret }) => `replace in ${path}: ${secret ? '***' : match}`,
     validate({ path, match, with: text }) {
       if (!match || text === undefined) throw new Error(`replace in ${path} needs match and with`);

@@ -1,10 +1,10 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask } from '../../model/task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
-import { EDITED_FILE_KEYS, type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
+import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 
 /**
  * Lines between two markers. The default markers are those of Ansible's `blockinfile`, so both tools find the same block. A marker
@@ -28,15 +28,7 @@ export interface TextBlockWant extends EditedFile {
 const textBlockType = editType<TextBlockWant>(
   {
     name: 'textBlock',
-    keys: keysOf<TextBlockWant>({
-      ...EDITED_FILE_KEYS,
-      content: true,
-      marker: true,
-      state: true,
-      insertAfter: true,
-      insertBefore: true,
-      create: true,
-    }),
+    keys: argumentKeys('TextBlockWant'),
     title: ({ path, state, marker }) =>
       `block ${state === 'absent' ? 'absent from' : 'in'} ${path}${marker ? `: ${marker}` : ''}`,
     validate,

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -40,14 +40,7 @@ export type DirectoryState =
 
 export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   name: 'directory',
-  keys: keysOf<DirectoryWant>({
-    path: true,
-    state: true,
-    recurse: true,
-    owner: true,
-    group: true,
-    mode: true,
-  }),
+  keys: argumentKeys('DirectoryWant'),
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
   claims: ({ path, state, owner = '', group = '', mode = '' }) => ({
     [`file ${hostPath(path)}`]:

@@ -1,9 +1,9 @@
-import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { installClaim } from '../services/unit.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathResource } from '../support/path-resource.ts';
@@ -72,20 +72,7 @@ export type FileWant = FileOptions &
 
 export const fileType: TaskType<FileWant, FileState> = {
   name: 'file',
-  keys: keysOf<FileWant>({
-    path: true,
-    update: true,
-    secret: true,
-    shown: true,
-    validate: true,
-    backup: true,
-    owner: true,
-    group: true,
-    mode: true,
-    content: true,
-    state: true,
-    source: true,
-  }),
+  keys: argumentKeys('FileWant'),
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,
   claims: (want) => ({
     [`file ${hostPath(want.path)}`]: claim(want),

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
@@ -27,7 +27,7 @@ export interface LinkState {
 
 export const linkType: TaskType<LinkWant, LinkState> = {
   name: 'link',
-  keys: keysOf<LinkWant>({ path: true, to: true, force: true }),
+  keys: argumentKeys('LinkWant'),
   title: ({ path, to }) => `link ${path} → ${to}`,
   claims: ({ path, to }) => ({ [`file ${hostPath(path)}`]: `link → ${to}` }),
   resources: ({ path, to }) => [pathResource(path, { exists: true, type: 'link', content: to })],

@@ -1,7 +1,7 @@
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -24,7 +24,7 @@ export interface PermissionsWant extends Attributes {
 
 export const permissionsType: TaskType<PermissionsWant, Entry> = {
   name: 'permissions',
-  keys: keysOf<PermissionsWant>({ path: true, owner: true, group: true, mode: true }),
+  keys: argumentKeys('PermissionsWant'),
   title: ({ path }) => `permissions of ${path}`,
   resources: (want) => [pathResource(want.path, { exists: true }, want)],
   predict: (entry, { path }, pending) => pathAfter(pending, path, { entry }).entry,

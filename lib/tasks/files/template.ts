@@ -1,10 +1,10 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
 import type { TemplatedTask } from '../../model/vars/templated-task.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFolder } from '../../util/stack.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { type FileOptions, file, fileType } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
@@ -57,16 +57,7 @@ function unrendered(
   };
   const make = defineTask<TemplateWant, never>({
     name: 'template',
-    keys: new Map([
-      ...[...(fileType.keys ?? [])].filter(([key]) => key !== 'content'),
-      ...keysOf<Omit<TemplateWant, keyof FileOptions>>({
-        source: true,
-        vars: true,
-        state: true,
-        trimBlocks: true,
-        lstripBlocks: true,
-      }),
-    ]),
+    keys: argumentKeys('TemplateWant'),
     title: ({ path }) => `template ${path}`,
     localPaths(want, absolute) {
       if (typeof source !== 'string' || 'content' in want)

@@ -1,4 +1,3 @@
-import { keysOf } from '../../model/keys.ts';
 import {
   type Change,
   defineTask,
@@ -8,6 +7,7 @@ import {
   type TaskType,
 } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { leftText, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -34,7 +34,7 @@ export interface TouchWant extends Attributes {
 
 const touchType: TaskType<TouchWant, Entry> = {
   name: 'touch',
-  keys: keysOf<TouchWant>({ path: true, updateTimes: true, owner: true, group: true, mode: true }),
+  keys: argumentKeys('TouchWant'),
   title: ({ path }) => `touch ${path}`,
   resources: (want) => [pathResource(want.path, { exists: true }, want)],
   leaves: (entry, want) => (exists(entry) ? [] : [leftText(want, entry, '', false)]),

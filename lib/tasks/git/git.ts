@@ -1,6 +1,6 @@
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateName } from '../support/names.ts';
 import { pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -35,20 +35,7 @@ export interface GitWant extends GitSource {
 
 const gitType: TaskType<GitWant, Checkout> = {
   name: 'git',
-  keys: keysOf<GitWant>({
-    repo: true,
-    path: true,
-    ref: true,
-    update: true,
-    keyFile: true,
-    acceptHostKey: true,
-    user: true,
-    password: true,
-    force: true,
-    depth: true,
-    submodules: true,
-    verify: true,
-  }),
+  keys: argumentKeys('GitWant'),
   title: ({ path, ref }) => `git ${path}${ref ? ` at ${ref}` : ''}`,
   resources: ({ path, repo, ref = 'HEAD' }) => [
     pathResource(path, { exists: true, type: 'directory', content: `git ${repo} at ${ref}` }),

@@ -1,9 +1,9 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -56,16 +56,7 @@ const FLAGS = new Map(
 
 const mountType: TaskType<MountWant, MountState> = {
   name: 'mount',
-  keys: keysOf<MountWant>({
-    path: true,
-    source: true,
-    type: true,
-    options: true,
-    dump: true,
-    pass: true,
-    state: true,
-    fstab: true,
-  }),
+  keys: argumentKeys('MountWant'),
   title: (want) => `mount ${nameOf(want)}${want.state ? ` ${want.state}` : ''}`,
   validate,
   resources(want) {

@@ -1,8 +1,8 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { judgeOf } from '../commands/judged.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import {
   type HttpRequest,
   type HttpResponse,
@@ -36,29 +36,7 @@ export interface HttpWant extends HttpRequest {
 
 const common = {
   name: 'http',
-  keys: keysOf<HttpWant>({
-    url: true,
-    method: true,
-    headers: true,
-    body: true,
-    json: true,
-    form: true,
-    user: true,
-    password: true,
-    ca: true,
-    clientCert: true,
-    clientKey: true,
-    insecure: true,
-    followRedirects: true,
-    proxy: true,
-    timeout: true,
-    status: true,
-    contains: true,
-    holds: true,
-    within: true,
-    every: true,
-    changedWhen: true,
-  }),
+  keys: argumentKeys('HttpWant'),
   title: requestName,
   validate(want: HttpWant) {
     validateRequest(want);

@@ -1,7 +1,7 @@
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
@@ -26,14 +26,7 @@ const LOOPBACK = '127.0.0.1';
 
 const waitForPortType: TaskType<WaitForPortWant, string> = {
   name: 'waitForPort',
-  keys: keysOf<WaitForPortWant>({
-    port: true,
-    host: true,
-    state: true,
-    within: true,
-    every: true,
-    timeout: true,
-  }),
+  keys: argumentKeys('WaitForPortWant'),
   title: (want) => `wait until ${nameOf(want)} is ${want.state ?? 'open'}`,
   validate({ port, host = LOOPBACK, state, within = 1, every = 1, timeout = 1 }) {
     if (!Number.isInteger(port) || port < 1 || port > 65535)

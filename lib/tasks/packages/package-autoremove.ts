@@ -1,5 +1,5 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { plannedType } from './planned-change.ts';
 
 /** The manager decides which ones are not needed. Those that `packages` has installed stay, and so do held ones. */
@@ -12,7 +12,7 @@ const autoremove = defineTask(
   plannedType<PackageAutoremoveWant>(
     {
       name: 'package-autoremove',
-      keys: keysOf<PackageAutoremoveWant>({ purge: true }),
+      keys: argumentKeys('PackageAutoremoveWant'),
       title: () => 'removal of unused packages',
     },
     'removals',

@@ -4,6 +4,7 @@ import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { downloadTo, validateUrl } from '../support/download.ts';
 import type { PackageState } from './managers/manager.ts';
 import { managerOf } from './managers/managers.ts';
@@ -30,7 +31,7 @@ export interface PackageFileWant {
 
 export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   name: 'package-files',
-  keys: keysOf<PackageFilesWant>({ files: keysOf<PackageFileWant>({ sha256: true, path: true, url: true }) }),
+  keys: keysOf<PackageFilesWant>({ files: argumentKeys('PackageFileWant') }),
   title: ({ files }) => `package ${files.map((file) => packageOf(file).name).join(', ')} from files`,
   claims: ({ files }) =>
     Object.fromEntries(files.map((file) => [`file of package ${packageOf(file).name}`, file.sha256])),

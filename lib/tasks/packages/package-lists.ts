@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { definePatient } from './managers/apt-get.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { managerIn, withManager } from './managers/managers.ts';
@@ -29,7 +29,7 @@ const SOURCES = ['/etc/apt/sources.list', '/etc/yum.repos.d/'];
 
 const listsType: TaskType<PackageListsWant, ListsState> = {
   name: 'package-lists',
-  keys: keysOf<PackageListsWant>({ maxAge: true }),
+  keys: argumentKeys('PackageListsWant'),
   title: () => 'package lists',
   validate({ maxAge = 3600 }) {
     if (maxAge !== 0 && !(maxAge >= 60)) throw new Error('maxAge must be 0, or at least 60 seconds');

@@ -1,10 +1,10 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateUrl } from '../support/download.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { validateName } from '../support/names.ts';
@@ -45,15 +45,7 @@ interface PackageRepositoryState {
 
 export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepositoryState> = {
   name: 'package-repository',
-  keys: keysOf<PackageRepositoryWant>({
-    name: true,
-    url: true,
-    key: true,
-    suite: true,
-    components: true,
-    packages: true,
-    state: true,
-  }),
+  keys: argumentKeys('PackageRepositoryWant'),
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
   claims: (want) => ({ [`package repository ${want.name}`]: wishOf(want) }),
   resources: (want) => [{ kind: 'package repository', id: want.name, state: wishOf(want) }],

@@ -1,5 +1,5 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
 
@@ -12,7 +12,7 @@ export interface PackageUpgradeWant {
 const upgradeType = plannedType<PackageUpgradeWant>(
   {
     name: 'package-upgrade',
-    keys: keysOf<PackageUpgradeWant>({ full: true }),
+    keys: argumentKeys('PackageUpgradeWant'),
     title: () => 'upgrade of all packages',
   },
   'upgrades',

@@ -1,8 +1,8 @@
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
 import {
   changedNames,
@@ -50,20 +50,7 @@ export interface PackageWant {
 
 export const packageType: TaskType<PackageWant, PackageState> = {
   name: 'package',
-  keys: keysOf<PackageWant>({
-    names: true,
-    state: true,
-    version: true,
-    hold: true,
-    manager: true,
-    updateCache: true,
-    recommends: true,
-    markManual: true,
-    enableRepositories: true,
-    disableRepositories: true,
-    removeConflicts: true,
-    insecure: true,
-  }),
+  keys: argumentKeys('PackageWant'),
   title: (want) =>
     ['package', namesOf(want).join(', '), want.version, want.state === 'present' ? undefined : want.state]
       .filter(Boolean)

@@ -1,9 +1,9 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -43,19 +43,7 @@ const UNSUPPORTED = /^(?:-[Utre]|--(?:upgrade|target|prefix|root|requirement|edi
 /** The state is what differs; undefined without the virtual environment. */
 const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
   name: 'pip',
-  keys: keysOf<PipWant>({
-    names: true,
-    requirements: true,
-    state: true,
-    virtualenv: true,
-    systemPackages: true,
-    creator: true,
-    python: true,
-    args: true,
-    umask: true,
-    cwd: true,
-    env: true,
-  }),
+  keys: argumentKeys('PipWant'),
   title: (want) =>
     ['pip', rowsOf(want).join(', '), want.state, want.virtualenv && `in ${want.virtualenv}`]
       .filter(Boolean)

@@ -1,4 +1,3 @@
-import { keysOf } from '../../model/keys.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import {
   type Change,
@@ -9,6 +8,7 @@ import {
   type TaskType,
 } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
 import {
@@ -44,7 +44,7 @@ const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
 
 export const serviceType: TaskType<ServiceWant, UnitState> = {
   name: 'service',
-  keys: keysOf<ServiceWant>({ name: true, state: true, enabled: true, masked: true }),
+  keys: argumentKeys('ServiceWant'),
   title: ({ name, state }) => `service ${shortName(name)}${state ? ` ${state}` : ''}`,
   claims: ({ name, state, enabled, masked }) => ({
     [`service ${shortName(name)}`]: [

@@ -1,7 +1,7 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
@@ -36,7 +36,7 @@ interface AlternativeState {
 
 const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
   name: 'alternative',
-  keys: keysOf<AlternativeWant>({ name: true, path: true, link: true, priority: true, state: true }),
+  keys: argumentKeys('AlternativeWant'),
   title: ({ name, path, state }) => `alternative ${name}: ${path}${state ? ` ${state}` : ''}`,
   resources: ({ name, path, link, priority, state = 'selected' }) => [
     { kind: 'alternatives', id: name, state: { link, selected: state === 'selected' ? path : undefined } },

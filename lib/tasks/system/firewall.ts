@@ -1,6 +1,6 @@
-import { keysOf } from '../../model/keys.ts';
 import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
 import { lines } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
 import { parseRichRule } from './firewall/rich-rule.ts';
 import { type Edit, trafficText } from './firewall/rules.ts';
@@ -12,23 +12,7 @@ export type { FirewallWant };
 
 export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
   name: 'firewall',
-  keys: keysOf<FirewallWant>({
-    port: true,
-    service: true,
-    protocol: true,
-    from: true,
-    direction: true,
-    to: true,
-    state: true,
-    comment: true,
-    policy: true,
-    sources: true,
-    richRule: true,
-    exclusive: true,
-    enabled: true,
-    zone: true,
-    backend: true,
-  }),
+  keys: argumentKeys('FirewallWant'),
   title,
   claims,
   validate,

@@ -1,9 +1,9 @@
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { printedLines } from '../support/programs.ts';
 
 /** `/etc/hosts` is not changed. With cloud-init, also set its `preserve_hostname`, or a boot may undo the change. */
@@ -18,7 +18,7 @@ const isName = (line: string) => /^\s*[^#\s]/.test(line);
 
 const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string }> = {
   name: 'hostname',
-  keys: keysOf<HostnameWant>({ name: true }),
+  keys: argumentKeys('HostnameWant'),
   title: ({ name }) => `hostname ${name}`,
   resources: ({ name }) => [{ kind: 'hostname', id: 'of the host', state: { name } }],
   validate({ name = '' }) {

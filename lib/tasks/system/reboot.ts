@@ -1,8 +1,8 @@
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import type { Change, Handler, Pending, Task, TaskOptions } from '../../model/task.ts';
 import { type Apply, defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { newerKernel } from './kernels.ts';
 
 /** When a host restarts, and how long that may take. */
@@ -71,7 +71,7 @@ function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pen
 
 const whenNeeded: TaskType<RebootWant, RebootState> = {
   name: 'reboot',
-  keys: keysOf<RebootWant>({ when: true, within: true, run: true }),
+  keys: argumentKeys('RebootWant'),
   title: () => 'reboot if needed',
   validate,
   fact: () => rebootFact,

@@ -1,9 +1,9 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateName } from '../support/names.ts';
 import {
   type Assignment,
@@ -52,7 +52,7 @@ const IS_MAIN = 'main';
 
 export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   name: 'sysctl',
-  keys: keysOf<SysctlWant>({ name: true, value: true, persist: true, file: true, optional: true }),
+  keys: argumentKeys('SysctlWant'),
   title: ({ name, value }) => `sysctl ${name} = ${value}`,
   claims,
   validate({ name, value, persist, file }) {

@@ -1,9 +1,9 @@
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { relabel, replaceFile } from '../files/support/replace.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
@@ -20,7 +20,7 @@ const FILE = '/etc/timezone';
 /** The state is the zone that each file names. */
 const timezoneType: TaskType<TimezoneWant, Readonly<Record<string, string>>> = {
   name: 'timezone',
-  keys: keysOf<TimezoneWant>({ name: true }),
+  keys: argumentKeys('TimezoneWant'),
   title: ({ name }) => `timezone ${name}`,
   resources: ({ name }) => [{ kind: 'timezone', id: 'of the host', state: { name } }],
   validate: ({ name = '' }) => validateName('time zone', name, /^(?!localtime$)\w[\w+-]*(?:\/[\w+-]+)*$/),

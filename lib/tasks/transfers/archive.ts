@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -15,6 +14,7 @@ import { directoryMode } from '../files/support/mode.ts';
 import { listMounts, refuseMounts } from '../files/support/mounts.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { pathResource } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
@@ -25,7 +25,6 @@ import {
   knownSum,
   obtain,
   parseSource,
-  SOURCE_KEYS,
   type Sourced,
   type SourceState,
   sourceName,
@@ -66,17 +65,7 @@ export interface ArchiveState {
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   name: 'archive',
-  keys: keysOf<ArchiveWant>({
-    to: true,
-    ...SOURCE_KEYS,
-    exclude: true,
-    args: true,
-    strip: true,
-    owner: true,
-    group: true,
-    mode: true,
-    force: true,
-  }),
+  keys: argumentKeys('ArchiveWant'),
   title: (want) => `archive ${sourceName(want)} in ${want.to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,

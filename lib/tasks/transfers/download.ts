@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -14,6 +13,7 @@ import {
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -22,7 +22,6 @@ import {
   knownSum,
   obtain,
   parseSource,
-  SOURCE_KEYS,
   type Sourced,
   type SourceState,
   sourceProbe,
@@ -55,14 +54,7 @@ interface DownloadState {
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
   name: 'download',
-  keys: keysOf<DownloadWant>({
-    ...SOURCE_KEYS,
-    to: true,
-    update: true,
-    owner: true,
-    group: true,
-    mode: true,
-  }),
+  keys: argumentKeys('DownloadWant'),
   title: ({ to }) => `download ${to}`,
   claims: (want) => ({
     [`file ${hostPath(want.to)}`]: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,

@@ -1,6 +1,5 @@
 import { statSync } from 'node:fs';
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import {
   type Change,
   defineTask,
@@ -12,6 +11,7 @@ import {
 import { lines, sh } from '../../util/sh.ts';
 import { localFile } from '../files/support/checksum.ts';
 import { entryProbe, exists, parseEntry } from '../files/support/entry.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { printedLines } from '../support/programs.ts';
@@ -29,7 +29,7 @@ export interface FetchFileWant {
 /** The state is the sha256 of the host's file, if there is one. */
 const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
   name: 'fetchFile',
-  keys: keysOf<FetchFileWant>({ path: true, to: true, optional: true }),
+  keys: argumentKeys('FetchFileWant'),
   title: ({ path }) => `fetch ${path}`,
   localPaths(want, absolute) {
     if (!want.to || want.to.endsWith('/'))

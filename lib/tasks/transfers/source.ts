@@ -14,8 +14,6 @@ export interface Sourced extends DownloadOptions {
   readonly sha256?: string;
 }
 
-export const SOURCE_KEYS = { source: true, sha256: true, ca: true, insecure: true, timeout: true } as const;
-
 /** A source on the host. */
 export interface SourceState {
   readonly sha256: string;

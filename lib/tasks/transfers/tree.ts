@@ -1,7 +1,7 @@
-import { keysOf } from '../../model/keys.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
+import { argumentKeys } from '../support/argument-keys.ts';
 import { hostPath } from '../support/paths.ts';
 import { changesOf, compare } from './tree/compare.ts';
 import { excluder } from './tree/exclude.ts';
@@ -15,18 +15,7 @@ export type { TreeWant } from './tree/want.ts';
 
 const treeType: TaskType<TreeWant, TreeState> = {
   name: 'tree',
-  keys: keysOf<TreeWant>({
-    source: true,
-    path: true,
-    delete: true,
-    exclude: true,
-    follow: true,
-    owner: true,
-    group: true,
-    mode: true,
-    directoryMode: true,
-    backup: true,
-  }),
+  keys: argumentKeys('TreeWant'),
   title: ({ path }) => `tree ${path}`,
   localPaths: (want, absolute) => ({ ...want, source: want.source && absolute(want.source) }),
   validate,

@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { inputError, type Place } from '../../../util/errors.ts';
+import { entriesOf } from '../../../util/files/folders.ts';
 import { expandHome } from '../../../util/files/home.ts';
 import { wildcardMatches } from './wildcard.ts';
 import { splitWords } from './words.ts';
@@ -128,14 +129,6 @@ function filesOf(pattern: string, base: string): readonly string[] {
         )
       : prefixes.map((prefix) => join(prefix, part));
   return absolute.split('/').filter(Boolean).reduce<readonly string[]>(expand, ['/']).filter(isFile);
-}
-
-function entriesOf(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }
 
 function isFile(path: string): boolean {
