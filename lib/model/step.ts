@@ -19,8 +19,8 @@ export interface StepContext<V> extends HandoffContext {
   /** All hosts of a group, also those outside the play. Empty for an unknown group. */
   group(name: string): readonly HostView[];
   /**
-   * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values. If a host
-   * can't be read, it is missing from the result; a host of the play is also removed from the play.
+   * Reads a fact from hosts in parallel, also from those outside the play. The result maps host names to values, in the order of
+   * `hosts`. If a host can't be read, it is missing from the result; a host of the play is also removed from the play.
    */
   query<T>(hosts: readonly { readonly name: string }[], fact: Fact<T>): Promise<ReadonlyMap<string, T>>;
   /** Copies a file from a host to the controller and returns its hex sha256. An interrupted copy leaves no partial file. */

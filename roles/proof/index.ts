@@ -6,7 +6,7 @@ import { runParams } from './params.ts';
 import { begin, cleanUp, warmUp } from './run/begin.ts';
 import { collect } from './run/collect.ts';
 import { awaitFaultEnd, injectFaults } from './run/inject.ts';
-import type { Context } from './run/run.ts';
+import { type Context, type RunStep, runOf, startedRun } from './run/run.ts';
 import { settle, stop } from './run/settle.ts';
 import { scenarioNamed } from './scenarios.ts';
 import { CLIENT } from './site.ts';
@@ -15,17 +15,6 @@ export { proofParams } from './params.ts';
 export { type PlannedRun, proofRuns, withController } from './plan.ts';
 export { proofVerdict } from './verdict.ts';
 
-const STEPS = [
-  ['clean up', cleanUp],
-  ['start the clients', begin],
-  ['wait for confirms', warmUp],
-  ['inject the faults', injectFaults],
-  ['wait until the faults end', awaitFaultEnd],
-  ...settle.map((each) => ['wait for the recovery', each] as const),
-  ['stop the clients', stop],
-  ['write the record', collect],
-] as const;
-
 /** One run of a scenario. It is played on `localhost`. */
 export const proofRun = defineOperation({
   name: 'rabbit-prove',
@@ -33,7 +22,24 @@ export const proofRun = defineOperation({
     'Runs clients under load, injects a fault, and records confirmed messages, lost messages and outages.',
   params: runParams,
   validate: ({ scenario }) => void scenarioNamed(scenario),
-  steps: (params) => STEPS.map(([name, body]) => step(name, (context: Context) => body(context, params))),
+  steps(params) {
+    const ofRun = (name: string, tasksOf: RunStep, find: typeof runOf | typeof startedRun = startedRun) =>
+      step(name, async (context: Context) => {
+        const run = await find(context, params);
+        const tasks = run ? await tasksOf(run, context) : [];
+        return () => tasks;
+      });
+    return [
+      ofRun('clean up', cleanUp, runOf),
+      ofRun('start the clients', begin, runOf),
+      ofRun('wait for confirms', warmUp),
+      ofRun('inject the faults', injectFaults),
+      ofRun('wait until the faults end', awaitFaultEnd),
+      ...settle.map((each) => ofRun('wait for the recovery', each)),
+      ofRun('stop the clients', stop),
+      ofRun('write the record', collect),
+    ];
+  },
 });
 
 /** Tasks that clean up after a failed run. Without them, the timers on the hosts end the faults a little later. */

@@ -1,6 +1,6 @@
 import type { StepContext } from '../../../lib/index.ts';
 import { askBroker, type Snapshot } from './facts/snapshot.ts';
-import { ordered, preferredHosts } from './rules/founding-node.ts';
+import { preferredHosts } from './rules/founding-node.ts';
 
 /**
  * The brokers of all hosts of a play, by host, with the preferred founding host first. Hosts that don't answer are
@@ -11,6 +11,5 @@ export async function brokersOf(
   context: Pick<StepContext<unknown>, 'playHosts' | 'query' | 'received'>,
   fresh = false,
 ): Promise<ReadonlyMap<string, Snapshot>> {
-  const { playHosts, query } = context;
-  return ordered(await preferredHosts(context), await query(playHosts, { ...askBroker, fresh }));
+  return context.query(await preferredHosts(context), { ...askBroker, fresh });
 }

@@ -3,7 +3,6 @@ import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence
 import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
 import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
-import { ordered } from '../../domain/rabbitmq/rules/founding-node.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { forgotten } from '../../domain/rabbitmq/tasks/forgotten.ts';
@@ -19,13 +18,13 @@ export const rabbitForget = defineOperation({
   steps: ({ node: name, offline, queues: withQueues }) => [
     step('forget the node', async (context) => {
       const { hosts, playHosts, query, warn } = context;
-      const disks = ordered(playHosts, await query(playHosts, askEvidence));
+      const disks = await query(playHosts, askEvidence);
       const brokers = [...disks.values()];
       const onKhepri = brokers.some(({ store }) => store === 'khepri');
       // First: without a majority, a broker on Khepri doesn't report its health. A disk that can't be read lists no members.
       if (onKhepri && (minorityOf(disks) || !brokers.some((each) => each.running)))
         throw withoutMajority(findNode(name, disks, []) ?? name);
-      const health = ordered(hosts, await query(hosts, askHealth));
+      const health = await query(hosts, askHealth);
       const node = findNode(name, disks, [...health.values()]);
       if (node === undefined) return;
       const others = [...disks].filter(

@@ -1,16 +1,8 @@
-import {
-  defineOperation,
-  type Layout,
-  type NoVars,
-  PlayError,
-  type StepContext,
-  step,
-  type Task,
-  until,
-} from '../../../lib/index.ts';
+import { defineOperation, PlayError, step, type Task, until } from '../../../lib/index.ts';
 import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
 import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
-import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
+import { type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
+import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
 import {
   type MembersWant,
@@ -34,19 +26,33 @@ export const rabbitGrow = defineOperation({
     }
   },
   steps: ({ node: newHost, within, rebalance }) => [
-    step('give the node its share of the queues', (context) => {
+    step('give the node its share of the queues', async (context) => {
+      const { hosts, check } = context;
       warnAboutOthers(context, 'proxies', `add a server for ${newHost}`);
-      return onOldMember(context, newHost, (node, health) => {
-        // In check mode the node has not joined, and the new members don't exist, so there is nothing to wait for.
-        const predicted = (now: Health) => afterJoining(now, [node]);
-        const members: MembersWant = context.check ? { node, predicted } : { node };
-        const coming = context.check ? newMembers(health, members).map(({ queue }) => queueTitle(queue)) : [];
-        return [
-          membersComplete(members, { timeLimit: 1800 }),
-          ...(context.check ? [] : [waitForAll(node, within)]),
-          ...(rebalance ? [rebalanced({ node, coming })] : []),
-        ];
-      });
+      const running = new Map([...(await healthOf(context))].filter(([, view]) => view.running));
+      const node = running.get(newHost)?.node;
+      // One of the old members acts for the whole cluster.
+      const acting = hosts.find(({ name }) => name !== newHost && running.has(name))?.name;
+      const health = running.get(acting ?? '');
+      if (node === undefined || health === undefined) {
+        if (check) return;
+        throw new PlayError({
+          kind: 'failed',
+          what: node === undefined ? `the broker of ${newHost} does not run` : 'no other broker runs',
+          next: 'systemctl status rabbitmq-server',
+          where: { host: newHost },
+        });
+      }
+      // In check mode the node has not joined, and the new members don't exist, so there is nothing to wait for.
+      const predicted = (now: Health) => afterJoining(now, [node]);
+      const members: MembersWant = check ? { node, predicted } : { node };
+      const coming = check ? newMembers(health, members).map(({ queue }) => queueTitle(queue)) : [];
+      const tasks = [
+        membersComplete(members, { timeLimit: 1800 }),
+        ...(check ? [] : [waitForAll(node, within)]),
+        ...(rebalance ? [rebalanced({ node, coming })] : []),
+      ];
+      return ({ name }) => (name === acting ? tasks : []);
     }),
   ],
 });
@@ -60,28 +66,4 @@ function waitForAll(node: string, within: number): Task {
     every: 2,
     next: `check the listed queues, then run it again with more time: -e within=${within * 4}`,
   });
-}
-
-/** Runs the tasks for the whole cluster on one of the old members. */
-async function onOldMember(
-  { hosts, playHosts, query, check }: StepContext<NoVars>,
-  newHost: string,
-  tasks: (node: string, health: Health) => readonly Task[],
-): Promise<Layout<NoVars>> {
-  const views = await query(playHosts, askHealth);
-  const running = (host: string): Health | undefined =>
-    views.get(host)?.running ? views.get(host) : undefined;
-  const node = running(newHost)?.node;
-  const oldMember = hosts.find(({ name }) => name !== newHost && running(name));
-  const health = oldMember && running(oldMember.name);
-  if (node === undefined || oldMember === undefined || health === undefined) {
-    if (check) return () => [];
-    throw new PlayError({
-      kind: 'failed',
-      what: node === undefined ? `the broker of ${newHost} does not run` : 'no other broker runs',
-      next: 'systemctl status rabbitmq-server',
-      where: { host: newHost },
-    });
-  }
-  return ({ name }) => (name === oldMember.name ? tasks(node, health) : []);
 }

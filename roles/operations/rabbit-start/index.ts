@@ -1,7 +1,6 @@
 import { defineHandoff, defineOperation, step, type Task, until } from '../../../lib/index.ts';
 import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { blockedBy, isForgotten, isRam, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
-import { ordered } from '../../domain/rabbitmq/rules/founding-node.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { blockedError } from './advice.ts';
 import { params } from './params.ts';
@@ -23,7 +22,7 @@ export const rabbitStart = defineOperation({
   steps: ({ within, rejoin }) => [
     step('stop the stale side of a partition', (context) => stopStaleSide(context, rejoin)),
     step('start the disc nodes', async ({ hosts, playHosts, query, warn, report, handOff }) => {
-      const disks = ordered(playHosts, await query(playHosts, askEvidence));
+      const disks = await query(playHosts, askEvidence);
       const stopped = [...disks.values()].filter(({ running }) => !running);
       const members = membersOf(disks);
       const forgotten = [...disks].flatMap(([host, disk]) => (isForgotten(disk, members) ? [host] : []));

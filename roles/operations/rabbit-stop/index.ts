@@ -12,7 +12,6 @@ import { askAnyEvidence, type Evidence } from '../../domain/rabbitmq/facts/evide
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf, runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
-import { ordered } from '../../domain/rabbitmq/rules/founding-node.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { type Placed, splits, stopOrder } from './order.ts';
@@ -64,14 +63,10 @@ function stopTask({ host, node }: Placed) {
 
 /** All nodes in the order to stop them; undefined if none runs. */
 async function orderOf({ hosts, query }: StepContext<NoVars>): Promise<readonly Placed[] | undefined> {
-  const [disks, health] = await Promise.all([query(hosts, askAnyEvidence), query(hosts, askHealth)]);
-  const evidence = ordered<Evidence>(hosts, disks);
+  const [evidence, health] = await Promise.all([query(hosts, askAnyEvidence), query(hosts, askHealth)]);
   if (![...evidence.values()].some(isUp)) return undefined;
   const ram = [...health.values()].find((view) => view?.running)?.ram ?? ramOf([...evidence.values()]);
-  const nodes = hosts.flatMap(({ name }) => {
-    const node = evidence.get(name)?.node;
-    return node === undefined ? [] : [{ host: name, node }];
-  });
+  const nodes = [...evidence].map(([host, { node }]) => ({ host, node }));
   return stopOrder(nodes, ram);
 }
 

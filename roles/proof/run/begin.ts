@@ -1,14 +1,13 @@
 import { join } from 'node:path';
-import { action, directory, type Layout, type NoVars, secret, sh, until } from '../../../lib/index.ts';
+import { action, directory, secret, sh, until } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import type { ClientSpec } from '../client/spec.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import { undoFaults, watch } from '../fault.ts';
-import type { RunParams } from '../params.ts';
 import { CONTROL_VHOST } from '../queues.ts';
 import { CLIENT, entering, labOf } from '../site.ts';
 import { waitForRecovery } from './recovery.ts';
-import { type Context, type Run, runningBroker, runOf, startedRun } from './run.ts';
+import { type Context, type Run, type RunStep, runningBroker } from './run.ts';
 
 /** The clients' time limit in seconds, in addition to the fault and the recovery. */
 const EXTRA_SECONDS = 900;
@@ -18,26 +17,22 @@ const STEADY_SECONDS = 3;
 const HEALTHY_SECONDS = 120;
 
 /** Removes what an earlier run left behind. */
-export function cleanUp(context: Context, params: RunParams): Layout<NoVars> {
-  const { work, hosts } = runOf(context, params);
-  return () => [
-    action({
-      title: 'stop the clients of an earlier run',
-      run: sh`${process.execPath} ${CLIENT} kill ${work}`,
-    }),
-    action({ title: 'remove the files of an earlier run', run: sh`rm -rf ${work} ${`${work}.json`}` }),
-    ...hosts.map(({ name }) =>
-      action({ title: 'end the faults of an earlier run', run: undoFaults }, { on: name }),
-    ),
-  ];
-}
+export const cleanUp: RunStep = ({ work, hosts }) => [
+  action({
+    title: 'stop the clients of an earlier run',
+    run: sh`${process.execPath} ${CLIENT} kill ${work}`,
+  }),
+  action({ title: 'remove the files of an earlier run', run: sh`rm -rf ${work} ${`${work}.json`}` }),
+  ...hosts.map(({ name }) =>
+    action({ title: 'end the faults of an earlier run', run: undoFaults }, { on: name }),
+  ),
+];
 
 /** Waits for a healthy cluster, then starts the clients and the recording of the virtual address. */
-export async function begin(context: Context, params: RunParams): Promise<Layout<NoVars>> {
-  const run = runOf(context, params);
+export const begin: RunStep = async (run, context) => {
   const { own, work, scenario, seconds, brokers, proxies, front } = run;
   const state = context.check ? undefined : await healthyState(context, run);
-  if (state === undefined && !context.check) return () => [];
+  if (state === undefined && !context.check) return [];
   const first = runningBroker(state, brokers);
   const atMost = seconds + 3 * own.settle_seconds + EXTRA_SECONDS;
   const spec: ClientSpec = {
@@ -53,7 +48,7 @@ export async function begin(context: Context, params: RunParams): Promise<Layout
   };
   const input = secret(JSON.stringify(spec));
   const lab = labOf(run.hosts);
-  return () => [
+  return [
     directory({ path: work }),
     ...(scenario.name === 'control' && first !== undefined
       ? [
@@ -71,7 +66,7 @@ export async function begin(context: Context, params: RunParams): Promise<Layout
       run: sh`printf %s ${input} | ${process.execPath} ${CLIENT} start ${work} ${entering(lab)}`,
     }),
   ];
-}
+};
 
 /**
  * Waits for a healthy cluster, because two faults at once would distort the results of both. If the cluster does not
@@ -91,18 +86,13 @@ function controlVhost(user: string) {
 }
 
 /** Waits until all publishers get confirms. */
-export async function warmUp(context: Context, params: RunParams): Promise<Layout<NoVars>> {
-  const run = await startedRun(context, params);
-  if (run === undefined) return () => [];
-  const { work } = run;
-  return () => [
-    until({
-      that: 'every publisher gets confirms',
-      probe: sh`cat ${join(work, 'ready')} && echo ready; tail -n 3 ${join(work, 'log')}`,
-      holds: ({ stdout }) => (/^ready$/m.test(stdout) ? true : stdout || 'not yet'),
-      within: 60,
-      next: `see ${join(work, 'log')}`,
-    }),
-    action({ title: `wait ${STEADY_SECONDS} s before the fault`, run: sh`sleep ${STEADY_SECONDS}` }),
-  ];
-}
+export const warmUp: RunStep = ({ work }) => [
+  until({
+    that: 'every publisher gets confirms',
+    probe: sh`cat ${join(work, 'ready')} && echo ready; tail -n 3 ${join(work, 'log')}`,
+    holds: ({ stdout }) => (/^ready$/m.test(stdout) ? true : stdout || 'not yet'),
+    within: 60,
+    next: `see ${join(work, 'log')}`,
+  }),
+  action({ title: `wait ${STEADY_SECONDS} s before the fault`, run: sh`sleep ${STEADY_SECONDS}` }),
+];

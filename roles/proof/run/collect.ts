@@ -1,19 +1,16 @@
 import { join } from 'node:path';
-import { action, file, type Layout, type NoVars, PlayError, sh } from '../../../lib/index.ts';
+import { action, file, PlayError, sh } from '../../../lib/index.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 import type { Figures } from '../client/figures.ts';
 import { askClock } from '../cluster-state.ts';
 import { askNotes, undoFaults } from '../fault.ts';
 import type { FaultRecord, RunRecord, Settled } from '../ledger/record.ts';
 import { vipFigures } from '../ledger/vip.ts';
-import type { RunParams } from '../params.ts';
 import { CONTROL_VHOST } from '../queues.ts';
-import { type Context, runningBroker, startedRun } from './run.ts';
+import { type RunStep, runningBroker } from './run.ts';
 
 /** Writes the record of the run from the files of clients and hosts, then cleans up the hosts. */
-export async function collect(context: Context, params: RunParams): Promise<Layout<NoVars>> {
-  const run = await startedRun(context, params);
-  if (run === undefined) return () => [];
+export const collect: RunStep = async (run, context) => {
   const { own, work, scenario, controller, brokers, proxies, hosts } = run;
   const queryStart = Date.now();
   const clocks = await context.query(hosts, askClock);
@@ -77,7 +74,7 @@ export async function collect(context: Context, params: RunParams): Promise<Layo
       .map(([, name, , , code]) => `${name} ended with exit code ${code}: see ${join(work, `${name}.log`)}`),
   };
   const first = runningBroker(state, brokers);
-  return () => [
+  return [
     file({ path: `${work}.json`, content: `${JSON.stringify(record)}\n` }),
     ...hosts
       .filter(({ name }) => notes.has(name))
@@ -94,4 +91,4 @@ export async function collect(context: Context, params: RunParams): Promise<Layo
         ]
       : []),
   ];
-}
+};

@@ -1,18 +1,15 @@
 import { join } from 'node:path';
-import { action, file, type Layout, type NoVars, sh } from '../../../lib/index.ts';
+import { action, file, sh } from '../../../lib/index.ts';
 import { inject } from '../fault.ts';
-import type { RunParams } from '../params.ts';
 import { playbook } from './playbook.ts';
-import { type Context, startedRun } from './run.ts';
+import type { RunStep } from './run.ts';
 
 /** Injects the faults of the scenario, or runs its playbooks. */
-export async function injectFaults(context: Context, params: RunParams): Promise<Layout<NoVars>> {
-  const run = await startedRun(context, params);
-  if (run === undefined) return () => [];
+export const injectFaults: RunStep = async (run) => {
   const { scenario, own, work, seconds } = run;
   const playbooks = scenario.playbooks?.(own) ?? [];
   const faults = scenario.faults?.(await run.state(), own) ?? [];
-  return () => [
+  return [
     file({
       path: join(work, 'faults.json'),
       content: JSON.stringify(faults.map(({ on, what }) => ({ on, what }))),
@@ -22,17 +19,16 @@ export async function injectFaults(context: Context, params: RunParams): Promise
     ),
     ...playbooks.map((each) => playbook(run, each, 'playbooks')),
   ];
-}
+};
 
 /** Waits until the fault has ended. */
-export async function awaitFaultEnd(context: Context, params: RunParams): Promise<Layout<NoVars>> {
-  const run = await startedRun(context, params);
-  if (run?.scenario.faults === undefined) return () => [];
+export const awaitFaultEnd: RunStep = (run) => {
+  if (run.scenario.faults === undefined) return [];
   const { seconds } = run;
-  return () => [
+  return [
     action(
       { title: `wait ${seconds} s until the fault ends`, run: sh`sleep ${seconds + 2}` },
       { timeLimit: seconds + 60 },
     ),
   ];
-}
+};

@@ -1,5 +1,12 @@
 import { join } from 'node:path';
-import { type HostView, type NoVars, PlayError, type StepContext, sh } from '../../../lib/index.ts';
+import {
+  type HostView,
+  type NoVars,
+  PlayError,
+  type StepContext,
+  sh,
+  type Task,
+} from '../../../lib/index.ts';
 import type { QueueSpec } from '../client/spec.ts';
 import { askClusterState, type ClusterState } from '../cluster-state.ts';
 import { runName } from '../ledger/record.ts';
@@ -28,6 +35,9 @@ export interface Run {
   state(): Promise<ClusterState>;
   queues(state: ClusterState): readonly QueueSpec[];
 }
+
+/** Returns the tasks of the controller. */
+export type RunStep = (run: Run, context: Context) => readonly Task[] | Promise<readonly Task[]>;
 
 export function runOf(context: Context, own: RunParams): Run {
   const [controller] = context.hosts;

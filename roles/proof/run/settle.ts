@@ -1,13 +1,12 @@
 import { join } from 'node:path';
-import { action, file, type Layout, type NoVars, sh, type Task } from '../../../lib/index.ts';
+import { action, file, sh, type Task } from '../../../lib/index.ts';
 import { BROKER_SERVICE } from '../../domain/rabbitmq/scripts/commands.ts';
 import { type ClusterState, staleHosts, stuckLeaders } from '../cluster-state.ts';
 import type { Settled } from '../ledger/record.ts';
-import type { RunParams } from '../params.ts';
 import { CLIENT } from '../site.ts';
 import { playbook } from './playbook.ts';
 import { waitForRecovery } from './recovery.ts';
-import { type Context, type Run, startedRun } from './run.ts';
+import type { Context, Run, RunStep } from './run.ts';
 
 /** Seconds that the clients continue after the recovery. */
 const STEADY_SECONDS = 3;
@@ -48,19 +47,17 @@ const REPAIRS: readonly ((
  * one repair and waits again.
  */
 export const settle = [0, ...REPAIRS.map((_, turn) => turn + 1)].map(
-  (turn) =>
-    async (context: Context, params: RunParams): Promise<Layout<NoVars>> => {
-      const run = await startedRun(context, params);
-      if (run === undefined) return () => [];
+  (turn): RunStep =>
+    async (run, context) => {
       const { work } = run;
       const notes = await readNotes(context, run);
-      if (notes.settled) return () => [];
+      if (notes.settled) return [];
       const { at, reasons, state } = await waitForRecovery(run, run.own.settle_seconds);
       const repair = at === null ? REPAIRS[turn]?.(run, state) : undefined;
       if (repair === undefined || repair.tasks.length === 0) {
         const settled: Settled = { at, reasons, helped: notes.helped };
         if (at === null) context.warn(`${run.name} did not settle: ${reasons.join('; ')}`);
-        return () => [
+        return [
           file({ path: join(work, SETTLED), content: JSON.stringify(settled) }),
           action({ title: `continue for ${STEADY_SECONDS} s`, run: sh`sleep ${STEADY_SECONDS}` }),
         ];
@@ -68,7 +65,7 @@ export const settle = [0, ...REPAIRS.map((_, turn) => turn + 1)].map(
       const helped = `${reasons.join('; ')}: ${repair.done}`;
       context.warn(`${run.name}: the cluster did not recover by itself: ${helped}`);
       const note = { path: join(work, helpedFile(turn)), content: JSON.stringify(helped) };
-      return () => [file(note), ...repair.tasks];
+      return [file(note), ...repair.tasks];
     },
 );
 
@@ -88,17 +85,12 @@ for f in ${work}/helped-*.json; do if [ -e "$f" ]; then cat "$f"; echo; fi; done
 }
 
 /** Stops the clients. They first consume the remaining messages, then write their figures. */
-export async function stop(context: Context, params: RunParams): Promise<Layout<NoVars>> {
-  const run = await startedRun(context, params);
-  if (run === undefined) return () => [];
-  const { work } = run;
-  return () => [
-    action(
-      {
-        title: 'consume the remaining messages and stop the clients',
-        run: sh`${process.execPath} ${CLIENT} stop ${work}`,
-      },
-      { timeLimit: 150 },
-    ),
-  ];
-}
+export const stop: RunStep = ({ work }) => [
+  action(
+    {
+      title: 'consume the remaining messages and stop the clients',
+      run: sh`${process.execPath} ${CLIENT} stop ${work}`,
+    },
+    { timeLimit: 150 },
+  ),
+];

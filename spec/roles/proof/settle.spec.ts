@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type NoVars, type RoleHost, secret } from '../../../lib/index.ts';
 import type { Health } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import { type RunParams, runParams } from '../../../roles/proof/params.ts';
+import { runOf } from '../../../roles/proof/run/run.ts';
 import { settle } from '../../../roles/proof/run/settle.ts';
 import { context, defaultsOf, known } from '../domain/rabbitmq/nodes.ts';
 import { health, queue } from '../domain/rabbitmq/views.ts';
@@ -30,7 +31,7 @@ async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
       {
         group: (name) => (name === 'brokers' ? brokers : []),
         async query(hosts, fact) {
-          const stdout = fact.name.startsWith('whether the') ? 'yes' : notes.join('\n');
+          const stdout = notes.join('\n');
           const answers = hosts.map(({ name }) => {
             if (fact.name === "the cluster's health")
               return [name, { ...view, node: `rabbit@${name}`, ...(name === 'a' ? ofFirst : {}) }];
@@ -40,7 +41,7 @@ async function recovery(view: Health, ofFirst: Partial<Health> = {}) {
         },
       },
     );
-    const tasks = (await step(own, params))(controller);
+    const tasks = await step(runOf(own, params), own);
     const titles = tasks.map(({ title, options: { on } }) => (on ? `${title} (on ${on})` : title));
     warned.push(...warnings);
     if (titles.some((title) => title.includes('settled.json'))) notes.push('settled');

@@ -31,18 +31,11 @@ ip -o -4 addr show`,
 });
 
 /** The proxies that answer, by name, in the inventory's order. */
-export async function proxyStates<V>(
+export function proxyStates<V>(
   { group, query }: Pick<StepContext<V>, 'group' | 'query'>,
   name: string,
 ): Promise<ReadonlyMap<string, ProxyState>> {
-  const hosts = group(name);
-  const answers = await query(hosts, askProxy);
-  return new Map(
-    hosts.flatMap((host) => {
-      const answer = answers.get(host.name);
-      return answer === undefined ? [] : [[host.name, answer] as const];
-    }),
-  );
+  return query(group(name), askProxy);
 }
 
 /** What happens to the virtual addresses when a host goes out of service. */
