@@ -4,6 +4,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, realpath, rm, symlink, writeFile
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../lib/util/package.ts';
+import { manual } from './support/manual.ts';
 
 interface Ended {
   readonly code: number;
@@ -156,6 +157,36 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', roles: [motd(
     const types = 'node_modules/ts-play/dist/roles/ha-policy/index.d.ts';
     const text = await readFile(join(project, types), 'utf8');
     assert.match(text, /\/\*\* The policy's name\. \*\/\n\s*readonly ha_policy_name: \{/);
+  });
+
+  it('has the sources of the shipped roles, which work as a changed copy', async () => {
+    const [, recipe = 'false'] = /```sh\n(.*?)```/s.exec(manual('roles.md', 'Change a shipped role')) ?? [];
+    const copied = await command(['sh', '-ec', recipe], project);
+    assert.equal(copied.code, 0, copied.stderr);
+    const edit = async (path: string, change: (text: string) => string) =>
+      write(path, change(await readFile(join(project, path), 'utf8')));
+    await edit('own/roles/rabbit-join/index.ts', (text) =>
+      text.replace('join the cluster', 'join my cluster'),
+    );
+    await write('own/roles/mine.erl', '-module(mine).\n-export([answer/0]).\nanswer() -> 42.\n');
+    await write(
+      'own/answer.ts',
+      `import { definitionsOf } from './roles/domain/rabbitmq/erlang/program.ts';
+import site from './playbooks/site.ts';
+console.log(definitionsOf(['mine:answer']));
+export default site;
+`,
+    );
+    await write(
+      'own/hosts.yml',
+      'brokers: { hosts: { one: { rabbit_admin_password: a-long-password } } }\nproxies: { hosts: {} }\n',
+    );
+    const options = ['-i', 'own/hosts.yml', '--list-tasks'];
+    const program = [process.execPath, 'node_modules/ts-play/lib/bin.mjs', 'own/answer.ts', ...options];
+    const { code, stdout, stderr } = await command(['env', 'TS_PLAY_LOAD_SECONDS=170', ...program], project);
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /step: join my cluster/);
+    assert.match(stdout + stderr, /Mine@answer = fun .*42/);
   });
 
   it('has its variables type-checked', async () => {
