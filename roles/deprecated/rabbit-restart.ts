@@ -1,7 +1,6 @@
-import { type Inventory, type NoVars, type Step, step } from '../../lib/index.ts';
-import { putBackAll } from '../domain/rabbitmq/rolling/components.ts';
-import { proxyStates } from '../domain/rabbitmq/rolling/proxies.ts';
+import type { Inventory } from '../../lib/index.ts';
 import * as operation from '../operations/rabbit-restart/index.ts';
+import { rabbitMend as mendWith } from '../operations/rabbit-restart/roll.ts';
 import { asRole } from './as-role.ts';
 
 export type { Roll } from '../operations/rabbit-restart/index.ts';
@@ -18,12 +17,7 @@ const rabbitMend = asRole('restart_', {
   definition: {
     name: 'rabbit-mend',
     description: 'Puts back into service what an interrupted run left out of it.',
-    steps: ({ proxy_group }: { readonly proxy_group: string }): readonly Step<NoVars>[] => [
-      step('put back into service', async (context) => {
-        const seen = await proxyStates(context, proxy_group);
-        return (host) => putBackAll(host, [...seen.keys()]);
-      }),
-    ],
+    steps: ({ proxy_group }: { readonly proxy_group: string }) => mendWith(proxy_group).steps,
   },
 });
 

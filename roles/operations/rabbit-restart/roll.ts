@@ -65,7 +65,7 @@ export function rollOver(
 }
 
 /** Puts back into service what an interrupted run left out of it. */
-function rabbitMend(proxyGroup: string): RoleUse {
+export function rabbitMend(proxyGroup: string): RoleUse {
   return playSteps('rabbit-mend', [
     step('put back into service', async (context) => {
       const seen = await proxyStates(context, proxyGroup);
