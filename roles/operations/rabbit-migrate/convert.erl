@@ -77,11 +77,7 @@ settle(Vhost, #{<<"policies">> := Policies} = Plan, Refused) ->
         (ok = rabbit_vhost:update_metadata(Vhost, Known#{default_queue_type => Type}, actor())).
 
 mark_migrated(Vhost) ->
-    Before = case rabbit_runtime_parameters:value_global('ts-play-migrated') of
-        not_found -> [];
-        Value -> maps:get(<<"vhosts">>, rabbit_data_coercion:to_map(Value), [])
-    end,
-    Mark = #{<<"format">> => 1, <<"vhosts">> => lists:usort([Vhost | Before])},
+    Mark = #{<<"format">> => 1, <<"vhosts">> => lists:usort([Vhost | migrated:vhosts()])},
     ok = rabbit_runtime_parameters:set_global('ts-play-migrated', Mark, actor()).
 
 set_policy(Vhost, #{<<"name">> := Name, <<"pattern">> := Pattern, <<"definition">> := Definition,

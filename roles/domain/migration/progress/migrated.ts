@@ -5,10 +5,7 @@ const FORMAT = 1;
 /** Its value. */
 export const migratedValue = (vhosts: readonly string[]) => ({ format: FORMAT, vhosts: vhosts.toSorted() });
 
-/** An Erlang expression: the names of these virtual hosts. */
-export const MIGRATED = `case rabbit_runtime_parameters:value_global('${MIGRATED_PARAMETER}') of not_found -> []; Migrated -> maps:get(<<"vhosts">>, rabbit_data_coercion:to_map(Migrated), []) end`;
-
-/** The same from the global parameters of a cluster. */
+/** Whether the global parameters of a cluster name this virtual host as migrated. */
 export function isMigrated(
   { globalParameters }: { readonly globalParameters: readonly { name: string; value: unknown }[] },
   vhost: string,

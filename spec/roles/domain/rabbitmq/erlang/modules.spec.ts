@@ -106,8 +106,8 @@ describe('the Erlang of the roles', function () {
       twice(N) when N > 0; N < 0 -> 2 * N; % a comment with "quotes" and twice(1).
       twice(_) -> zero.
       idle() -> unused.`;
-    const main = `-module(main). -export([run/0]). -import(helper, [twice/1]).
-      run() -> {sum([1.5, 2]), lists:map(fun twice/1, [0, 1]), lists:map(fun helper:twice/1, [2]),
+    const main = `-module(main). -export([run/0]). -import(helper, [twice/1]). -import(lists, [map/2]).
+      run() -> {sum([1.5, 2]), map(fun twice/1, [0, 1]), lists:map(fun helper:twice/1, [2]),
                 lists:sum([3]), #{sum => sum}, "100% sum(1). \\"; run(", [$%, $", $., $?], 'sum(?'}.
       sum([]) -> 0;
       sum([First | Rest]) -> helper:twice(First) + sum(Rest).`;
