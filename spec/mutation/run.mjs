@@ -81,6 +81,7 @@ function configOf(/** @type {Group} */ { name, code, specs }) {
     mutate: code.flatMap(rangesOf),
     ignorePatterns: [
       '/.ts-play',
+      '/.setup-lock',
       '/coverage',
       '/docs',
       '*.map',

@@ -7,6 +7,7 @@ import type { Connect } from '../../lib/run/options.ts';
 import { run } from '../../lib/run/run.ts';
 import { runOfPlan } from '../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../lib/saved-plan/versions/origin.ts';
+import { PlayError } from '../../lib/util/errors.ts';
 import { type Override, Site } from '../run/site.ts';
 import { action, thing } from '../run/things.ts';
 
@@ -14,12 +15,18 @@ import { action, thing } from '../run/things.ts';
 async function planned(
   play: Partial<Play>,
   override: Override = () => undefined,
-  between: (site: Site) => unknown = () => undefined,
+  between: (site: Site, failOnce: Map<string, PlayError>) => unknown = () => undefined,
   applyTo = 'h1: , h2: ',
 ) {
   const site = new Site(override);
   const playbook = { plays: [{ name: 'p', hosts: 'all', ...play }] };
-  const connect: Connect = async ({ name }) => site.host(name);
+  /** By host: the error of its next connection. */
+  const failOnce = new Map<string, PlayError>();
+  const connect: Connect = async ({ name }) => {
+    const error = failOnce.get(name);
+    if (failOnce.delete(name)) throw error;
+    return site.host(name);
+  };
   const options = (hosts: string, events: RunEvent[]) => ({
     inventory: parseInventory(`all: {hosts: {${hosts}}}`, 'hosts.yml'),
     connect,
@@ -28,7 +35,7 @@ async function planned(
   });
   const plan: RunEvent[] = [];
   await run(playbook, { ...options('h1: , h2: ', plan), check: true, basis: true, diff: true });
-  between(site);
+  between(site, failOnce);
   const start = { program: '', started: '', folder: '', args: [], playbook: '', inventory: [], check: true };
   const recorded = {
     start: { ...start, build: buildHash() },
@@ -53,6 +60,18 @@ describe('applying a plan', () => {
     assert.equal(moved.result.exitCode, 2);
     assert.deepEqual(moved.failures, ['h2: "t": planned: value old → new; now: value other → new']);
     assert.deepEqual(moved.done, ['a', '']);
+    const [error] = moved.result.errors;
+    assert.equal(error?.kind, 'failed');
+    assert.match(error.what, /when the plan was made$/);
+  });
+
+  it('leaves a host alone that could not be compared with the plan, also if it answers later', async () => {
+    const error = new PlayError({ kind: 'unreachable', what: 'no route', why: 'cable' });
+    const tasks = [action({ name: 'a' })];
+    const { result, failures, done } = await planned({ tasks }, undefined, (_, once) =>
+      once.set('h2', error),
+    );
+    assert.deepEqual([result.exitCode, failures, done], [4, ['h2: cable'], ['a', '']]);
   });
 
   it('refuses another machine with the name of a host', async () => {
@@ -106,6 +125,10 @@ describe('applying a plan', () => {
     );
     assert.equal(result.exitCode, 2);
     assert.deepEqual(done, ['ab', 'a']);
+    assert.deepEqual(
+      result.errors.map(({ kind, what }) => `${kind}: ${what}`),
+      ['failed: the change is not in the plan'],
+    );
     assert.equal(site?.host('h2').values.get('t'), 'broken');
   });
 
