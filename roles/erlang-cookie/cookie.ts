@@ -9,7 +9,6 @@ import {
   type Script,
   type Secret,
   sh,
-  type TaskType,
 } from '../../lib/index.ts';
 import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
 import { type Foreign, privateAccess } from '../domain/rabbitmq/facts/foreign.ts';
@@ -80,16 +79,14 @@ esac`,
 });
 
 /** The broker's Erlang cookie: value, mode 0400 and owner. Only hashes are compared and shown. */
-export const cookieType: TaskType<CookieWant, CookieState> = {
+export const cookie = defineTask<CookieWant, CookieState>({
   name: 'erlang-cookie',
   title: ({ foreign }) => `Erlang cookie ${pathOf(foreign)}`,
   claims: ({ cookie, foreign }) => ({ [`file ${pathOf(foreign)}`]: cookie.fingerprint() }),
   fact: () => cookieFact,
   diff,
   apply,
-};
-
-export const cookie = defineTask(cookieType);
+});
 
 function parse({ stdout }: Reply): CookieState {
   if (/^user=missing$/m.test(stdout))

@@ -1,4 +1,4 @@
-import { atomicWrite, defineFact, defineTask, lines, sh, type TaskType } from '../../lib/index.ts';
+import { atomicWrite, defineFact, defineTask, lines, sh } from '../../lib/index.ts';
 import { BROKER_HOME } from '../domain/rabbitmq/scripts/commands.ts';
 import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange } from './cookie.ts';
 
@@ -20,7 +20,7 @@ const hash = defineFact({
  * Writes the cookie before the package creates the broker's account and home folder. The package keeps the file, gives it
  * to the account and starts the broker with it, so that the broker needs no restart.
  */
-export const earlyCookieType: TaskType<CookieWant, string | undefined> = {
+export const earlyCookie = defineTask<CookieWant, string | undefined>({
   name: 'erlang-cookie-early',
   title: () => 'Erlang cookie, before the broker is installed',
   claims: ({ cookie }) => ({ [`file ${COOKIE_FILE}`]: cookie.fingerprint() }),
@@ -28,6 +28,4 @@ export const earlyCookieType: TaskType<CookieWant, string | undefined> = {
   diff: valueChange,
   apply: ({ cookie }) =>
     lines(sh`mkdir -p ${BROKER_HOME}`, atomicWrite(COOKIE_FILE, cookie, { mode: '0400' })),
-};
-
-export const earlyCookie = defineTask(earlyCookieType);
+});

@@ -1,4 +1,4 @@
-import { defineFact, defineTask, type Fact, type TaskType } from '../../lib/index.ts';
+import { defineFact, defineTask, type Fact } from '../../lib/index.ts';
 import { type Held, keptFor } from '../domain/rabbitmq/erlang/default-queue-type.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { defaultTypeClaim, queueType } from '../domain/rabbitmq/facts/entities.ts';
@@ -24,7 +24,7 @@ const read = brokerReader<[vhost: string, type: string], DefaultTypeState>('queu
 });
 
 /** The type of queues that are declared without one. The task does not change it while that would break clients. */
-export const defaultQueueTypeType: TaskType<DefaultQueueTypeWant, DefaultTypeState | undefined> = {
+export const defaultQueueType = defineTask<DefaultQueueTypeWant, DefaultTypeState | undefined>({
   name: 'rabbit-default-queue-type',
   title: ({ vhost, type }) => `default queue type ${type} on ${vhost}`,
   claims: ({ vhost, type }) => defaultTypeClaim(vhost, type),
@@ -44,9 +44,7 @@ export const defaultQueueTypeType: TaskType<DefaultQueueTypeWant, DefaultTypeSta
     return [{ what: 'default queue type', from: current ?? 'not set', to: type }];
   },
   apply: ({ vhost, type }) => writer.setDefaultQueueType(vhost, type),
-};
-
-export const defaultQueueType = defineTask(defaultQueueTypeType);
+});
 
 /** Why the task did not change the type; undefined if nothing prevented it. Uses the same script as the task's probe. */
 export function askKept(want: DefaultQueueTypeWant): Fact<string | undefined> {

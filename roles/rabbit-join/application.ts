@@ -1,4 +1,4 @@
-import { defineTask, lines, type TaskType } from '../../lib/index.ts';
+import { defineTask, lines } from '../../lib/index.ts';
 import { silentText } from '../domain/rabbitmq/facts/foreign.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { BROKER_HOME, BROKER_SERVICE, underLock } from '../domain/rabbitmq/scripts/commands.ts';
@@ -13,7 +13,7 @@ export interface ApplicationWant {
 /**
  * The broker's application runs in its VM. `rabbitmqctl stop_app` stops it, and so does a join that was interrupted.
  */
-export const applicationType: TaskType<ApplicationWant, Snapshot> = {
+export const application = defineTask<ApplicationWant, Snapshot>({
   name: 'rabbit-application',
   title: () => 'broker application running',
   claims: () => ({ 'rabbitmq application': 'running' }),
@@ -28,6 +28,4 @@ export const applicationType: TaskType<ApplicationWant, Snapshot> = {
     );
   },
   apply: () => lines(underLock, startApplication(), writer.awaitStartup(120)),
-};
-
-export const application = defineTask(applicationType);
+});

@@ -1,9 +1,10 @@
-import { defineTask, type TaskType } from '../../lib/index.ts';
+import { defineTask } from '../../lib/index.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
-export const clusterNameType: TaskType<{ readonly name: string }, Snapshot> = {
+/** The cluster name that clients see. */
+export const clusterName = defineTask<{ readonly name: string }, Snapshot>({
   name: 'rabbit-cluster-name',
   title: ({ name }) => `cluster name ${name}`,
   claims: ({ name }) => ({ 'rabbitmq cluster name': name }),
@@ -13,7 +14,4 @@ export const clusterNameType: TaskType<{ readonly name: string }, Snapshot> = {
     return now === name ? [] : [{ what: 'cluster name', from: now ?? undefined, to: name }];
   },
   apply: ({ name }) => writer.setClusterName(name),
-};
-
-/** The cluster name that clients see. */
-export const clusterName = defineTask(clusterNameType);
+});

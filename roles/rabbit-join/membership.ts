@@ -1,4 +1,4 @@
-import { type Change, defineTask, lines, type Script, type TaskType } from '../../lib/index.ts';
+import { type Change, defineTask, lines, type Script } from '../../lib/index.ts';
 import { askBroker, isRunning, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { classify } from '../domain/rabbitmq/rules/classify.ts';
 import type { FounderView } from '../domain/rabbitmq/rules/founding-node.ts';
@@ -21,16 +21,14 @@ export interface MemberWant {
 }
 
 /** A running member of the founding node's cluster, with the wanted node type. */
-export const memberType: TaskType<MemberWant, Snapshot> = {
+export const member = defineTask<MemberWant, Snapshot>({
   name: 'rabbit-member',
   title: ({ founder }) => `member of the cluster of ${founder.node}`,
   claims: ({ founder, nodeType }) => ({ 'rabbitmq membership': `${founder.node} ${nodeType}` }),
   fact: () => askBroker,
   diff,
   apply: (want, _changes, state) => lines(underLock, apply(want, state)),
-};
-
-export const member = defineTask(memberType);
+});
 
 function diff(state: Snapshot, want: MemberWant): readonly Change[] {
   const { standing, reason } = classify(state, want.founder, want.harmlessUsers);

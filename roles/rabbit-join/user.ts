@@ -1,4 +1,4 @@
-import { type Change, defineTask, lines, type Script, type Secret, type TaskType } from '../../lib/index.ts';
+import { type Change, defineTask, lines, type Script, type Secret } from '../../lib/index.ts';
 import { userEdits } from '../domain/rabbitmq/entities/user.ts';
 import { askBroker, type BrokerUser, type Live, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { hasPassword } from '../domain/rabbitmq/rules/password.ts';
@@ -21,16 +21,14 @@ export type BrokerUserWant =
   | { readonly name: string; readonly state: 'absent' };
 
 /** An administrator with all permissions on every virtual host, or a user who should not exist. */
-export const brokerUserType: TaskType<BrokerUserWant, Snapshot> = {
+export const brokerUser = defineTask<BrokerUserWant, Snapshot>({
   name: 'rabbit-user',
   title: ({ name, state = 'present' }) => `broker user ${name} ${state}`,
   claims: ({ name, state = 'present' }) => ({ [`rabbitmq user ${name}`]: state }),
   fact: () => askBroker,
   diff,
   apply,
-};
-
-export const brokerUser = defineTask(brokerUserType);
+});
 
 /** The tags that a user has, and `administrator`. */
 function tagsOf(user: BrokerUser | undefined): readonly string[] {

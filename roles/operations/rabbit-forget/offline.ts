@@ -1,11 +1,11 @@
-import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
+import { defineTask, lines, sh } from '../../../lib/index.ts';
 import { askEvidence, type Evidence, FORGOTTEN_FOLDER } from '../../domain/rabbitmq/facts/evidence.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import type { NodeWant } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 
 /** Removes a node from the cluster on the disk of a stopped node, which can then start first. The others follow. */
-export const forgottenOfflineType: TaskType<NodeWant, Evidence> = {
+export const forgottenOffline = defineTask<NodeWant, Evidence>({
   name: 'rabbit-forgotten-offline',
   title: ({ node }) => `forget ${node}, offline`,
   fact: () => askEvidence,
@@ -23,6 +23,4 @@ fi`,
       sh`mkdir -p ${FORGOTTEN_FOLDER}`,
       sh`: >${`${FORGOTTEN_FOLDER}/${node}`}`,
     ),
-};
-
-export const forgottenOffline = defineTask(forgottenOfflineType);
+});

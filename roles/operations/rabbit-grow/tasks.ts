@@ -1,4 +1,4 @@
-import { defineTask, lines, sh, type TaskType } from '../../../lib/index.ts';
+import { defineTask, lines, sh } from '../../../lib/index.ts';
 import { askGrowth, type Growth, leadsTooLittle } from '../../domain/rabbitmq/facts/growth.ts';
 import { underLock } from '../../domain/rabbitmq/scripts/commands.ts';
 import { writer } from '../../domain/rabbitmq/writer/writer.ts';
@@ -11,7 +11,7 @@ interface Want {
 }
 
 /** Rebalances the queue leaders if this node leads nothing and another node leads too many. */
-export const rebalancedType: TaskType<Want, Growth> = {
+export const rebalanced = defineTask<Want, Growth>({
   name: 'leaders-rebalanced',
   title: ({ node }) => `${node} leads its share of the queues`,
   claims: ({ node }) => ({ [`leaders on ${node}`]: 'its share' }),
@@ -25,6 +25,4 @@ export const rebalancedType: TaskType<Want, Growth> = {
       // A new leader records its role only after the election.
       sh`sleep 2`,
     ),
-};
-
-export const rebalanced = defineTask(rebalancedType);
+});

@@ -5,7 +5,6 @@ import {
   defineTask,
   type Fact,
   type Pending,
-  type TaskType,
 } from '../../../../lib/index.ts';
 import { type Entities, type EntityQuery, readEntities } from '../facts/entities.ts';
 import type { MetadataEdit, Removed } from '../writer/edits.ts';
@@ -41,7 +40,8 @@ interface EntityWant {
   readonly held: () => Fact<Entities>;
 }
 
-export const entityType: TaskType<EntityWant, Entities> = {
+/** The task for one entity. */
+export const entityTask = defineTask<EntityWant, Entities>({
   name: 'rabbit-entity',
   title: ({ entity }) => entity.title,
   claims: ({ entity }) => entity.claims,
@@ -52,10 +52,7 @@ export const entityType: TaskType<EntityWant, Entities> = {
     return entity.differences(state, pending);
   },
   apply: ({ entity }, changes, state) => writer.edit(entity.edits(state, changes)),
-};
-
-/** The task for one entity. */
-export const entityTask = defineTask(entityType);
+});
 
 /** Reads the state of the cluster, with everything that these entities look up. */
 export function askEntities(entities: readonly Pick<Entity, 'lookups'>[]): Fact<Entities> {

@@ -1,4 +1,4 @@
-import { defineFact, defineTask, lines, sh, type TaskType } from '../../../../lib/index.ts';
+import { defineFact, defineTask, lines, sh } from '../../../../lib/index.ts';
 import { stopUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 
@@ -10,7 +10,7 @@ const unit = defineFact({
 });
 
 /** Stops a broker's unit. The claim names the node, because one host's tasks may stop several nodes. */
-export const brokerStoppedType: TaskType<{ readonly node: string }, string> = {
+export const brokerStopped = defineTask<{ readonly node: string }, string>({
   name: 'rabbit-stopped',
   title: ({ node }) => `stop ${node}`,
   claims: ({ node }) => ({ [`broker ${node}`]: 'stopped' }),
@@ -18,6 +18,4 @@ export const brokerStoppedType: TaskType<{ readonly node: string }, string> = {
   diff: (state) =>
     state === 'inactive' || state === 'failed' ? [] : [{ what: 'broker', from: state, to: 'stopped' }],
   apply: () => lines(underLock, stopUnit),
-};
-
-export const brokerStopped = defineTask(brokerStoppedType);
+});

@@ -7,7 +7,6 @@ import {
   type StepContext,
   sh,
   type Task,
-  type TaskType,
 } from '../../../../lib/index.ts';
 import { brokerWord } from '../erlang/writer.ts';
 import { writer } from '../writer/writer.ts';
@@ -27,7 +26,7 @@ export interface SavedWant {
 }
 
 /** The definitions of the cluster in a file of this run, with the id of the cluster. */
-export const definitionsSavedType: TaskType<SavedWant, boolean> = {
+const definitionsSaved = defineTask<SavedWant, boolean>({
   name: 'rabbit-definitions-saved',
   title: () => 'definitions saved',
   fact: ({ name }) =>
@@ -44,7 +43,7 @@ chmod 700 ${SAVED_FOLDER}`,
       atomicWrite(`${SAVED_FOLDER}/${name}`, printDefinitions(), { mode: '0600' }),
       sh`ls -r ${SAVED_FOLDER} | grep '\.json$' | tail -n +${KEPT + 1} | while read -r old; do rm -f ${SAVED_FOLDER}/"$old"; done`,
     ),
-};
+});
 
 /** The tool may print warnings first. The broker ignores the additional key when it imports the file. */
 function printDefinitions(): Script {
@@ -54,8 +53,6 @@ all=$( ${writer.exportDefinitions()} )
 printf '%s\n' "$all" | sed -n '/^{/,$p' | sed "1s/^{/{\"cluster_id\":\"$id\",/" | grep '' ||
   { echo 'rabbitmqctl export_definitions has printed no definitions' >&2; exit 1; }`;
 }
-
-const definitionsSaved = defineTask(definitionsSavedType);
 
 /**
  * Saves the definitions, for an operation that can lose something. These tasks come before its first change, on the host that makes

@@ -30,12 +30,10 @@ export const maintenanceType: TaskType<NodeWant, boolean> = {
 export const maintenance = defineTask(maintenanceType);
 
 /** Ends a node's maintenance mode: it accepts clients again. Without claims, since {@link maintenance} may precede it. */
-const maintenanceEndedType: TaskType<NodeWant, boolean> = {
+export const maintenanceEnded = defineTask<NodeWant, boolean>({
   name: 'rabbit-maintenance-ended',
   title: ({ node }) => `${node} back in service`,
   fact: () => inMaintenance,
   diff: (on) => (on ? [{ what: 'maintenance mode', from: 'on', to: 'off' }] : []),
   apply: () => lines(underLock, leaveMaintenance),
-};
-
-export const maintenanceEnded = defineTask(maintenanceEndedType);
+});

@@ -1,4 +1,4 @@
-import { defineTask, lines, type Task, type TaskType, until } from '../../../../lib/index.ts';
+import { defineTask, lines, type Task, until } from '../../../../lib/index.ts';
 import { caughtUp, growthScript, parseGrowth } from '../facts/growth.ts';
 import { askQueues, type Health, queueTitle } from '../facts/health.ts';
 import { missingMembers, type NewMember } from '../rules/queue-members.ts';
@@ -13,7 +13,7 @@ export interface MembersWant {
 }
 
 /** Quorum queues and streams have as many members as they should have, as far as there are nodes without one. */
-const membersCompleteType: TaskType<MembersWant, Health> = {
+export const membersComplete = defineTask<MembersWant, Health>({
   name: 'queue-members',
   title: ({ node }) =>
     `quorum queues and streams have their members${node === undefined ? '' : ` on ${node}`}`,
@@ -29,9 +29,7 @@ const membersCompleteType: TaskType<MembersWant, Health> = {
     }));
   },
   apply: (want, _changes, health) => lines(underLock, ...addMembers(newMembers(health, want))),
-};
-
-export const membersComplete = defineTask(membersCompleteType);
+});
 
 /** The members that {@link membersComplete} would add. */
 export function newMembers(health: Health, { node, predicted }: MembersWant): readonly NewMember[] {

@@ -1,8 +1,9 @@
-import { defineTask, sh, type TaskType } from '../../../../lib/index.ts';
+import { defineTask, sh } from '../../../../lib/index.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { writer } from '../writer/writer.ts';
 
-export const pluginsType: TaskType<{ readonly names: readonly string[] }, Snapshot> = {
+/** Enables plugins on this node, and starts them if the broker is running. */
+export const plugins = defineTask<{ readonly names: readonly string[] }, Snapshot>({
   name: 'rabbit-plugins',
   title: ({ names }) => `plugins ${names.join(', ')}`,
   claims: ({ names }) => Object.fromEntries(names.map((name) => [`rabbitmq plugin ${name}`, 'enabled'])),
@@ -15,10 +16,7 @@ export const pluginsType: TaskType<{ readonly names: readonly string[] }, Snapsh
     // The running broker saves the tool's Erlang VM. If it fails, the tool says why.
     return isRunning(state) ? sh`( ${writer.enablePlugins(wanted)} ) 2>/dev/null || ${byTool}` : byTool;
   },
-};
-
-/** Enables plugins on this node, and starts them if the broker is running. */
-export const plugins = defineTask(pluginsType);
+});
 
 function missing(names: readonly string[], state: Snapshot): readonly string[] {
   const active = isRunning(state) ? (state.live?.applications ?? []) : state.disk.plugins;

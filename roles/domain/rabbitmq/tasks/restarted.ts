@@ -6,7 +6,6 @@ import {
   lines,
   type Pending,
   sh,
-  type TaskType,
 } from '../../../../lib/index.ts';
 import { restartUnit } from '../scripts/boot.ts';
 import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
@@ -67,7 +66,7 @@ export function needsRestart(
  * A broker that started after the last change of its files. Both times are read from the host, so if a run ends before
  * the restart, the next run restarts the broker. For members of a cluster, see `rolling/restart-steps.ts`.
  */
-export const restartedType: TaskType<RestartedWant, Times> = {
+const task = defineTask<RestartedWant, Times>({
   name: 'rabbit-restarted',
   title: ({ what }) => `broker runs with its ${what}`,
   claims: ({ what }) => ({ [`rabbitmq ${what}`]: 'loaded' }),
@@ -84,9 +83,7 @@ export const restartedType: TaskType<RestartedWant, Times> = {
       restartUnit,
       writer.awaitStartup(300),
     ),
-};
-
-const task = defineTask(restartedType);
+});
 
 /** Restarts the broker if it has not read its current files, and waits until it is back. */
 export function restarted(want: RestartedWant) {
