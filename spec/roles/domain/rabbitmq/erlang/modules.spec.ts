@@ -77,8 +77,10 @@ describe('the Erlang of the roles', function () {
   });
 
   it('stands in no string of TypeScript, except in advice for people', () => {
-    const ERLANG = /\bfun ?\w*\(.*\) *(?:->|when)|(?<![\w$.-])[a-z][a-z_]+:[a-z_]+\(|<<"/;
-    const found = sources('.ts').flatMap(([file, text]) =>
+    const ERLANG = /\bfun ?\w*\(.*\) *(?:->|when)|(?<![\w$.-])[a-z][a-z_]+:[a-z_]+\(|(?<!<)<<"/;
+    // That file writes the call itself.
+    const others = sources('.ts').filter(([file]) => !file.endsWith('erlang/program.ts'));
+    const found = others.flatMap(([file, text]) =>
       text
         .split('\n')
         .filter(
