@@ -42,7 +42,7 @@ class Trial {
   /** Called after each handoff. Each receiver checks whether its value is there. */
   readonly #receivers = new Set<() => void>();
   #queued = new Map<string, QueuedProbe[]>();
-  readonly #answers = new Map<Probe, Map<string, Answer>>();
+  readonly #answers = new Map<Probe['script'], Map<string, Answer>>();
   #reuses = 0;
   #over = false;
 
@@ -121,11 +121,12 @@ class Trial {
   }
 
   async #answer(host: string, fact: Probe): Promise<Answer> {
-    const known = this.#answers.get(fact) ?? new Map<string, Answer>();
-    this.#answers.set(fact, known);
-    if (known.has(host) && !this.#over && this.#reuses < REUSES) this.#reuses += 1;
-    else known.set(host, await this.#enqueue(host, fact));
-    return known.get(host);
+    const known = this.#answers.get(fact.script) ?? new Map<string, Answer>();
+    this.#answers.set(fact.script, known);
+    const key = `${fact.as ?? ''} ${host}`;
+    if (known.has(key) && !this.#over && this.#reuses < REUSES) this.#reuses += 1;
+    else known.set(key, await this.#enqueue(host, fact));
+    return known.get(key);
   }
 
   #enqueue(host: string, { script, as, joint }: Probe): Promise<Answer> {

@@ -533,7 +533,7 @@ describe('lookAhead', () => {
     const fact = held('a');
     const twice = step(async ({ query }) => {
       await query([{ name: 'h1' }], fact);
-      await query([{ name: 'h1' }], fact);
+      await query([{ name: 'h1' }], { ...fact });
       return laid(...things(1));
     });
     await ahead([twice], ask);
