@@ -22,7 +22,7 @@ import { ProcessWatch } from './support/process-watch.ts';
 import { countedSite, type RunCost } from './support/run-cost.ts';
 
 /** A little more than a converged run needs. Before you raise one, measure: `npm run bench -- --only floor`. */
-const MOST: RunCost = { roundTrips: 6, processes: 160, codeBytes: 1_500_000, calls: 400_000 };
+const MOST: RunCost = { roundTrips: 5, processes: 160, codeBytes: 1_400_000, calls: 360_000 };
 
 describe('site.ts on real hosts', function () {
   this.timeout('25m');
