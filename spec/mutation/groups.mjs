@@ -84,7 +84,11 @@ export const GROUPS = {
     ],
   },
   migration: {
-    code: ['roles/operations/rabbit-blue-green/back.ts', 'roles/operations/rabbit-migrate/gates.ts'],
+    code: [
+      'roles/operations/rabbit-blue-green/back.ts',
+      'roles/operations/rabbit-blue-green/proxies.ts#sidesOf',
+      'roles/operations/rabbit-migrate/gates.ts',
+    ],
     specs: [
       'roles/operations/rabbit-blue-green/back-steps',
       'roles/operations/rabbit-blue-green/back',

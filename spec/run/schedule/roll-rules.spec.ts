@@ -125,6 +125,13 @@ describe('the rules of batches', () => {
 });
 
 describe('the check of gates', () => {
+  /** A second question ends the check, which could otherwise wait for ever. */
+  function askedOnce({ check = () => ['no'], ...rest }: Partial<Gate>): Gate {
+    const checks = [check];
+    const again = () => Promise.reject(new PlayError({ kind: 'aborted', what: 'asked again' }));
+    return { name: 'g', ...rest, check: (context) => (checks.pop() ?? again)(context) };
+  }
+
   async function checked(
     gates: readonly Partial<Gate>[],
     given: Partial<GateContext> = {},
@@ -133,7 +140,7 @@ describe('the check of gates', () => {
     const reasons: (readonly string[])[] = [];
     const holds = await checkGates(
       'p',
-      gates.map((gate) => ({ name: 'g', check: () => ['no'], ...gate })),
+      gates.map(askedOnce),
       { moment: 'before', check: false, ...given } as GateContext,
       {
         emit: (event) => void (event.type === 'gate' && reasons.push(event.reasons)),
@@ -158,8 +165,7 @@ describe('the check of gates', () => {
       [['no'], 0, false],
       [['no'], 60, true],
     ] as const) {
-      const answers = [first, ['again']];
-      const gate = { within, check: () => answers.shift() ?? [] };
+      const gate = { within, check: () => first };
       assert.deepEqual(await checked([gate], { check }), [first.length === 0, [first]]);
     }
   });
