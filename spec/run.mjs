@@ -11,6 +11,7 @@ import { prepareClone } from '../lib/launch/setup.mjs';
 import { getAnsible } from './get-ansible.mjs';
 import { getChromium } from './get-chromium.mjs';
 import { getErlang } from './get-erlang.mjs';
+import { getShellcheck } from './get-shellcheck.mjs';
 import { getShells } from './get-shells.mjs';
 import { getSshd } from './get-sshd.mjs';
 import { getSudo } from './get-sudo.mjs';
@@ -58,6 +59,7 @@ function getPrograms() {
   getSshd(root);
   getSudo(root);
   getShells(root);
+  getShellcheck(root);
   getErlang(root);
   getAnsible();
 }

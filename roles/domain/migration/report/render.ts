@@ -1,5 +1,5 @@
 import { formatSize, type Report, sh } from '../../../../lib/index.ts';
-import { type Judgement, type Pause, type Target, type Verdict } from './model.ts';
+import type { Judgement, Pause, Target, Verdict } from './model.ts';
 import type { Survey } from './survey.ts';
 
 const OUTCOMES = ['blocks', 'moves with a difference', 'stays classic', 'moves as it is'] as const;
