@@ -118,7 +118,7 @@ function endTree(child: ChildProcess): void {
 }
 
 /** Sends a signal to a process group; false when the group has no process any more. */
-function killGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
+export function killGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-pid, signal);
   } catch {

@@ -1,9 +1,9 @@
-import { spawn } from 'node:child_process';
-import { appendFile, open, readFile, rm } from 'node:fs/promises';
+import { appendFile, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hardwareAddress, hostAddress, hostLines, subnetPrefix } from '../connection/lab/names.ts';
 import type { LabPaths } from '../connection/lab/paths.ts';
 import { endCgroup, labCgroup } from './machine/cgroup.ts';
+import { startDetached } from './machine/command.ts';
 import {
   descendantsOf,
   isGone,
@@ -87,19 +87,11 @@ export async function bootHost(lab: LabPaths, host: string, image: string): Prom
   const network = [paths.cut, lab.bridgeNamespace, address, hardwareAddress(host)];
   const args = [paths.pid, boot, await hostCgroup(lab, host), host, ...disk, ...network];
   await rm(paths.pid, { force: true });
-  const log = await open(paths.console, 'a');
-  const child = spawn('sh', ['-euc', supervise, 'sh', ...args], {
-    detached: true,
-    stdio: ['ignore', log.fd, log.fd],
-    cwd: '/',
-    env: hostEnvironment,
-  });
-  await log.close();
-  child.unref();
+  await startDetached('sh', ['-euc', supervise, 'sh', ...args], paths.console, hostEnvironment);
 }
 
 /** The environment of nspawn: nothing of the caller's environment reaches the hosts. */
-const hostEnvironment = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
+export const hostEnvironment = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
 
 /** Whether the host is running. */
 export async function isOn(lab: LabPaths, host: string): Promise<boolean> {

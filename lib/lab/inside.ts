@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
+import { nameOption } from '../connection/lab/names.ts';
 import { inputError, PlayError } from '../util/errors.ts';
 import { existingLab, type Lab } from './description.ts';
-import { initOf } from './host.ts';
-
-const cleanPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+import { hostEnvironment, initOf } from './host.ts';
 
 /**
  * Runs a command inside a host as root, without its network and sshd. The command inherits stdin, stdout and stderr.
@@ -23,12 +22,18 @@ export async function hostCommand(labName: string, host: string, argv: readonly 
     throw new PlayError({
       kind: 'input',
       what: `${host} is switched off`,
-      next: `ts-play lab start ${host}${nameOption(lab)}`,
+      next: `ts-play lab start ${host}${nameOption(labName)}`,
     });
   }
   const namespaces = ['--mount', '--uts', '--ipc', '--net', '--pid', '--cgroup', '--root', '--wd'];
   const terminal = process.env['TERM'] === undefined ? [] : [`TERM=${process.env['TERM']}`];
-  const environment = [`PATH=${cleanPath}`, 'HOME=/root', 'USER=root', 'LANG=C.UTF-8', ...terminal];
+  const environment = [
+    `PATH=${hostEnvironment.PATH}`,
+    'HOME=/root',
+    'USER=root',
+    'LANG=C.UTF-8',
+    ...terminal,
+  ];
   return ['--target', String(init), ...namespaces, '--', 'env', '-i', ...environment, ...argv];
 }
 
@@ -47,11 +52,6 @@ export function checkHost(lab: Lab, host: string): void {
   throw inputError(`lab ${lab.paths.name} has no host ${host}`, {
     next: `its hosts are ${lab.names.join(', ')}`,
   });
-}
-
-/** ` --name NAME`, unless it is the default. */
-function nameOption(lab: Lab): string {
-  return lab.paths.name === 'lab' ? '' : ` --name ${lab.paths.name}`;
 }
 
 function passThrough(program: string, args: readonly string[]): Promise<number> {

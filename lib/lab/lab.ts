@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, open, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { hostNames } from '../connection/lab/names.ts';
@@ -15,6 +14,7 @@ import { bare, type Profile } from './image/profile.ts';
 import type { Release } from './image/recipe.ts';
 import { ensureSources } from './image/sources.ts';
 import { ensureLoginKey } from './keys.ts';
+import { startDetached } from './machine/command.ts';
 import { withLock } from './machine/lock.ts';
 import { allowManyWatches, prepareMachine } from './machine/machine.ts';
 import { until } from './machine/process.ts';
@@ -121,17 +121,10 @@ async function ensureRelay(lab: LabPaths): Promise<void> {
       () => false,
     );
   if (await answers()) return;
-  const log = await open(lab.relayLog, 'a');
   const script = fileURLToPath(new URL('./relay.js', import.meta.url));
   const argv = ['netns', 'exec', lab.controllerNamespace, process.execPath, script];
-  const child = spawn('ip', [...argv, lab.relaySocket, lab.relayPid], {
-    detached: true,
-    stdio: ['ignore', log.fd, log.fd],
-    cwd: '/',
-    // Without the caller's NODE_OPTIONS.
-    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
-  });
-  await log.close();
-  child.unref();
+  // Without the caller's NODE_OPTIONS.
+  const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
+  await startDetached('ip', [...argv, lab.relaySocket, lab.relayPid], lab.relayLog, env);
   await until(answers, 20, "the start of the lab's relay");
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { controllerAddress, hostAddress } from '../connection/lab/names.ts';
+import { controllerAddress, hostAddress, nameOption } from '../connection/lab/names.ts';
 import { relayDelay } from '../connection/lab/relay-client.ts';
 import { existingLab } from './description.ts';
 import { initOf, isOn } from './host.ts';
@@ -57,7 +57,7 @@ export async function labStatus(name: string): Promise<LabStatus> {
 
 /** The status as text for people. */
 export function formatStatus(status: LabStatus): string {
-  const option = status.name === 'lab' ? '' : ` --name ${status.name}`;
+  const option = nameOption(status.name);
   const delay =
     status.delay === undefined
       ? 'the relay does not answer: type ts-play lab up'

@@ -1,6 +1,7 @@
 import type { RunEvent } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import { type RecapEvent, taskError } from './state.ts';
+import { someOf } from '../util/text/some-of.ts';
+import { countTroubled, type RecapEvent, taskError } from './state.ts';
 import type { Paint } from './text/paint.ts';
 import { duration, oneLine, plural, shorten } from './text/text.ts';
 
@@ -23,8 +24,7 @@ export class AdHocSummary {
   lines(recap: RecapEvent, paint: Paint): readonly string[] {
     const hosts = Object.values(recap.hosts);
     const count = (has: (host: (typeof hosts)[number]) => boolean) => hosts.filter(has).length;
-    const unreachable = count((host) => host.unreachable > 0);
-    const failed = count((host) => host.failed > 0 && host.unreachable === 0);
+    const { failed, unreachable } = countTroubled(hosts);
     const changed = count((host) => host.changed > 0 && host.failed === 0 && host.unreachable === 0);
     const ok = count((host) => host.ok > 0 && host.changed + host.failed + host.unreachable === 0);
     const open = hosts.length - unreachable - failed - changed - ok;
@@ -37,7 +37,9 @@ export class AdHocSummary {
       duration(recap.durationMs),
     ];
     const total = `${plural(hosts.length, 'host')}: ${parts.filter((part) => part !== false).join(', ')}`;
-    const errors = [...this.#errors].map(([what, names]) => `  ${paint('red', what)}: ${listed(names)}`);
+    const errors = [...this.#errors].map(
+      ([what, names]) => `  ${paint('red', what)}: ${someOf(names, MAX_NAMES)}`,
+    );
     return [total, ...errors, ...interrupted(recap)];
   }
 
@@ -52,11 +54,6 @@ export class AdHocSummary {
 function interrupted({ interrupted: tasks = [], exitCode }: RecapEvent): readonly string[] {
   if (tasks.length === 0) return [];
   const how = exitCode === EXIT.aborted ? 'interrupted on' : 'running when a host was lost';
-  return [`  ${how}: ${listed(tasks.map(({ host }) => host))}`];
-}
-
-function listed(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  const shown = names.slice(0, MAX_NAMES).join(', ');
-  return more > 0 ? `${shown} and ${more} more` : shown;
+  const hosts = tasks.map(({ host }) => host);
+  return [`  ${how}: ${someOf(hosts, MAX_NAMES)}`];
 }

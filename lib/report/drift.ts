@@ -1,15 +1,13 @@
-import type { EventError, RunEvent } from '../model/results/events.ts';
+import type { EventError } from '../model/results/events.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
-import { type TaskEvent, taskError } from './state.ts';
+import { countTroubled, type RecapEvent, type TaskEvent, taskError } from './state.ts';
 import { Sink } from './stream/sink.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
 import { describeChanges, describeError } from './text/describe.ts';
 import { showDiff } from './text/diff.ts';
 import { type Paint, painter } from './text/paint.ts';
-import { duration, oneLine } from './text/text.ts';
-
-type RecapEvent = Extract<RunEvent, { type: 'recap' }>;
+import { duration, oneLine, plural } from './text/text.ts';
 
 /** Lists what differs on each host when the run has ended. Warnings, and errors that belong to no host, go to stderr. */
 export function driftReporter(options: ReporterOptions): Reporter {
@@ -88,10 +86,9 @@ function errorLines(title: string, error: EventError, paint: Paint): readonly st
 function closingLine({ hosts, durationMs }: RecapEvent, paint: Paint): string {
   const all = Object.values(hosts);
   const drifted = all.filter(({ changed, unknown }) => changed + unknown > 0).length;
-  const failed = all.filter((host) => host.failed > 0 && host.unreachable === 0).length;
-  const unreachable = all.filter((host) => host.unreachable > 0).length;
+  const { failed, unreachable } = countTroubled(all);
   return [
-    `${all.length} ${all.length === 1 ? 'host' : 'hosts'}`,
+    plural(all.length, 'host'),
     drifted > 0 && paint('yellow', `${drifted} with drift`),
     failed > 0 && paint('red', `${failed} failed`),
     unreachable > 0 && paint('red', `${unreachable} unreachable`),

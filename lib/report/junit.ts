@@ -1,4 +1,5 @@
 import type { RecordedRun } from '../model/results/recorded-run.ts';
+import { counted } from '../util/counted.ts';
 import { recordOf } from './html/record.ts';
 import { endOf, type Item, itemsOf } from './html/view/item.ts';
 
@@ -66,9 +67,7 @@ function caseOf(item: Item): Case {
 function withUniqueNames(cases: readonly Case[]): readonly Case[] {
   const seen = new Map<string, number>();
   return cases.map((each) => {
-    const key = `${each.group}\n${each.name}`;
-    const count = (seen.get(key) ?? 0) + 1;
-    seen.set(key, count);
+    const count = counted(seen, `${each.group}\n${each.name}`);
     return count === 1 ? each : { ...each, name: `${each.name} (${count})` };
   });
 }

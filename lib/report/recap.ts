@@ -1,6 +1,6 @@
 import type { HostRecap } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
-import type { FirstError, RecapEvent } from './state.ts';
+import { countTroubled, type FirstError, type RecapEvent } from './state.ts';
 import { groupErrors } from './text/alike.ts';
 import { describeRef } from './text/describe.ts';
 import type { Paint, Style } from './text/paint.ts';
@@ -92,8 +92,7 @@ function nameStyle({ failed, unreachable, changed }: HostRecap): Style {
 function closingLines(recap: RecapEvent, { check, firstErrors, paint }: RecapContext): string[] {
   const entries = Object.entries(recap.hosts);
   const sum = (key: keyof HostRecap) => entries.reduce((total, [, host]) => total + host[key], 0);
-  const failed = entries.filter(([, host]) => host.failed > 0 && host.unreachable === 0).length;
-  const unreachable = entries.filter(([, host]) => host.unreachable > 0).length;
+  const { failed, unreachable } = countTroubled(Object.values(recap.hosts));
   const hasProblems = failed + unreachable + firstErrors.size > 0 || recap.interrupted !== undefined;
   const parts = [
     plural(entries.length, 'host'),

@@ -1,4 +1,4 @@
-import type { EventError, RunEvent, Status, TaskRef } from '../model/results/events.ts';
+import type { EventError, HostRecap, RunEvent, Status, TaskRef } from '../model/results/events.ts';
 
 export type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 export type RecapEvent = Extract<RunEvent, { type: 'recap' }>;
@@ -74,4 +74,12 @@ export function openRole({ roles, applying }: HostState): RoleState | undefined 
   const open = roles.filter(({ ended }) => ended === undefined);
   const [oldest] = applying.values();
   return open.find(({ role }) => role === oldest?.ref.role) ?? open.at(-1);
+}
+
+/** How many hosts have failed, and how many were not reached. A host with both counts as unreachable. */
+export function countTroubled(hosts: readonly HostRecap[]): Record<'failed' | 'unreachable', number> {
+  return {
+    failed: hosts.filter((host) => host.failed > 0 && host.unreachable === 0).length,
+    unreachable: hosts.filter((host) => host.unreachable > 0).length,
+  };
 }

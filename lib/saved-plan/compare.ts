@@ -4,6 +4,7 @@ import type { Change } from '../model/task.ts';
 import type { TaskEvent } from '../report/state.ts';
 import { describeChanges } from '../report/text/describe.ts';
 import type { Proposal } from '../run/options.ts';
+import { groupBy } from '../util/group-by.ts';
 import { isMaskOf } from '../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { unifiedDiff } from '../util/text/diff.ts';
@@ -24,14 +25,11 @@ export type Predicted = ReadonlyMap<string, readonly TaskEvent[]>;
 
 /** Reads the predictions from the events of a run in check mode. */
 export function predictedBy(events: readonly RunEvent[]): Predicted {
-  const hosts = new Map<string, TaskEvent[]>();
-  for (const event of events) {
-    if (event.type !== 'task' || event.status === 'ok' || event.status === 'skipped') continue;
-    const tasks = hosts.get(event.host) ?? [];
-    hosts.set(event.host, tasks);
-    tasks.push(event);
-  }
-  return hosts;
+  const tasks = events.filter((event) => event.type === 'task');
+  return groupBy(
+    tasks.filter(({ status }) => status !== 'ok' && status !== 'skipped'),
+    ({ host }) => host,
+  );
 }
 
 /** How the prediction for a host differs from the planned one; undefined if it is the same. */

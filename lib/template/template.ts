@@ -22,6 +22,12 @@ export function isTemplate(text: string): boolean {
   return /\{[{%]/.test(text) || (comment >= 0 && text.includes('#}', comment + 2));
 }
 
+/** Whether a value contains a template, at any depth. */
+export function templateIn(value: unknown): boolean {
+  if (typeof value === 'string') return isTemplate(value);
+  return typeof value === 'object' && value !== null && Object.values(value).some(templateIn);
+}
+
 /**
  * The value of a text with Jinja templates. A text that is one expression has the type of the expression's value. If it
  * uses a secret, its texts and numbers are Secrets.

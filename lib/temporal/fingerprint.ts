@@ -7,7 +7,9 @@ import { filesOfRun } from '../load/import-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { localSources } from '../model/task.ts';
 import { inputError } from '../util/errors.ts';
+import { groupBy } from '../util/group-by.ts';
 import { packageRoot, version } from '../util/package.ts';
+import { someOf } from '../util/text/some-of.ts';
 import { inProject, varsFiles } from './project-files.ts';
 import type { Fingerprint } from './protocol.ts';
 
@@ -56,7 +58,7 @@ export async function refuseOther({ program, files }: Fingerprint, worker: strin
   const others: string[] = [];
   for (const [path, hash] of Object.entries(files)) if ((await hashOf(path)) !== hash) others.push(path);
   if (others.length === 0) return;
-  const list = others.slice(0, 5).join(', ') + (others.length > 5 ? ` and ${others.length - 5} more` : '');
+  const list = someOf(others, 5);
   throw inputError(`the worker ${worker} refuses the run: the fingerprint of the code differs in ${list}`, {
     next: `give both the same files, for example with git pull in ${process.cwd()} of the worker`,
   });
@@ -70,12 +72,7 @@ function ownPath(path: string): readonly string[] {
 
 /** A source that is missing may be made by the run. */
 function sources(): readonly string[] {
-  const byFolder = new Map<string, string[]>();
-  for (const path of localSources()) {
-    const paths = byFolder.get(dirname(path)) ?? [];
-    byFolder.set(dirname(path), paths);
-    if (existsSync(path)) paths.push(path);
-  }
+  const byFolder = groupBy([...localSources()].filter(existsSync), dirname);
   return [...byFolder].flatMap(([folder, paths]) =>
     paths.length > MOST_SOURCES && folder !== process.cwd() ? folder : paths,
   );

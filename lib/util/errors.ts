@@ -1,6 +1,7 @@
 import { brandClass } from './brand.ts';
 import { ownPlace } from './stack.ts';
 import { CODE, excerpt } from './text/excerpt.ts';
+import { someOf } from './text/some-of.ts';
 
 /** Errors beyond this number are only counted: people correct the first ones first. */
 export const MOST_ERRORS = 20;
@@ -167,13 +168,8 @@ function formatOne(error: PlayError): string {
   if (source !== undefined) lines.push(source.replaceAll(/^/gm, '       '));
   if (error.why) lines.push(`  why: ${indent(error.why)}`);
   if (error.next) lines.push(`  next: ${indent(error.next)}`);
-  if (error.otherHosts) lines.push(`  also for: ${someOf(error.otherHosts)}`);
+  if (error.otherHosts) lines.push(`  also for: ${someOf(error.otherHosts, MOST_HOSTS)}`);
   return lines.join('\n');
-}
-
-function someOf(hosts: readonly string[]): string {
-  const hidden = hosts.length - MOST_HOSTS;
-  return `${hosts.slice(0, MOST_HOSTS).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
 }
 
 function indent(text: string): string {

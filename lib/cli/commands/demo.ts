@@ -7,6 +7,7 @@ import { execute, type RunResult } from '../../run/run.ts';
 import { PlayError } from '../../util/errors.ts';
 import { packageRoot } from '../../util/package.ts';
 import type { CommandContext } from '../context.ts';
+import { print } from '../process/terminal.ts';
 import { reported } from '../reported.ts';
 import type { Demo, Shipped } from '../shipped.ts';
 
@@ -71,8 +72,4 @@ async function runDemo(lab: string, demo: Demo, shipped: Shipped): Promise<numbe
 
 function heading(text: string): void {
   print(`\n${text}\n`);
-}
-
-function print(text: string): void {
-  process.stdout.write(`${text}\n`);
 }

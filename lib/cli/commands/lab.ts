@@ -8,6 +8,7 @@ import {
   readProfile,
 } from '../../lab/image/profile.ts';
 import { type Release, releases } from '../../lab/image/recipe.ts';
+import { print } from '../process/terminal.ts';
 
 /** `ts-play lab …`. Each subcommand loads its own code, so that the others start fast. */
 export function labCommand(): Command {
@@ -152,8 +153,4 @@ async function printStatus(name: string, json?: true): Promise<void> {
   const { formatStatus, labStatus } = await import('../../lab/status.ts');
   const status = await labStatus(name);
   print(json ? JSON.stringify(status) : formatStatus(status));
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
 }

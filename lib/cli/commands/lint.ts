@@ -9,11 +9,11 @@ import { openJob } from '../../request/job.ts';
 import { inputError } from '../../util/errors.ts';
 import { jsonWithoutSecrets, withoutSecrets } from '../../util/secrets/redact.ts';
 import type { CommandContext } from '../context.ts';
-import { collect, oneInventory } from '../options/program.ts';
+import { oneInventory } from '../options/program.ts';
 import { requestFields } from '../options/request.ts';
-import { addVaultOptions } from '../options/vault-options.ts';
+import { addVaultOptions, several } from '../options/vault-options.ts';
 import { failedCommand } from '../process/failed.ts';
-import { writeErr } from '../process/terminal.ts';
+import { print, writeErr } from '../process/terminal.ts';
 import type { FileLinter, Shipped } from '../shipped.ts';
 
 /** The flags, as commander gives them. */
@@ -36,13 +36,13 @@ export function lintCommand({ shipped, exit }: CommandContext): Command {
     .argument('[playbook]', argumentHelp(shipped))
     .option('-i, --inventory <source>', 'inventory, as for a run; repeatable', oneInventory)
     .option('-l, --limit <pattern>', 'check everything, show only the findings of these hosts')
-    .option('-e, --extra-vars <vars>', 'key=value, {json} or @file', collect, [])
+    .option('-e, --extra-vars <vars>', 'key=value, {json} or @file', several, [])
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
     .action(async (playbook: string | undefined, flags: LintFlags) => {
       exit(await lint(playbook, flags, givenFiles(shipped, command)));
     });
   for (const { option, description } of shipped.fileLinters)
-    command.option(`--${option} <file>`, description, collect, []);
+    command.option(`--${option} <file>`, description, several, []);
   return command;
 }
 
@@ -91,8 +91,4 @@ async function ofPlaybook(given: string | undefined, flags: LintFlags): Promise<
   const { playbook, options } = await openJob(request, { usage: `ts-play lint ${given}` });
   for (const text of options.inventory.warnings ?? []) writeErr(`warning: ${text}\n`);
   return findingsOf(playbook, options);
-}
-
-function print(text: string): void {
-  process.stdout.write(`${text}\n`);
 }

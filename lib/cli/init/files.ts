@@ -1,3 +1,5 @@
+import { ownManifest } from '../../util/package.ts';
+
 /** What differs between the kinds of new projects. */
 export interface Project {
   /** By path; one of them is `site.ts`. */
@@ -10,23 +12,17 @@ export interface Project {
   readonly next: readonly string[];
 }
 
-/** The versions that a new project depends on. */
-export interface Versions {
-  /** A git URL, or `file:` and the path of a tarball. */
-  readonly tsPlay: string;
-  readonly typescript: string;
-  readonly nodeTypes: string;
-  readonly jiti: string;
-}
-
-/** The files of a new project, by path. The schemas are added when the project is loaded. */
+/**
+ * The files of a new project, by path. The schemas are added when the project is loaded.
+ * @param tsPlay a git URL, or `file:` and the path of a tarball
+ */
 export function projectFiles(
   name: string,
-  versions: Versions,
+  tsPlay: string,
   { files, privateFiles = {}, scripts }: Project,
 ): Readonly<Record<string, string>> {
   return {
-    'package.json': `${JSON.stringify(manifest(name, versions, scripts), undefined, 2)}\n`,
+    'package.json': `${JSON.stringify(manifest(name, tsPlay, scripts), undefined, 2)}\n`,
     'tsconfig.json': `${JSON.stringify(TSCONFIG, undefined, 2)}\n`,
     '.gitignore': ['node_modules/', ...Object.keys(privateFiles), ''].join('\n'),
     ...files,
@@ -34,11 +30,9 @@ export function projectFiles(
   };
 }
 
-function manifest(
-  name: string,
-  { tsPlay, typescript, nodeTypes, jiti }: Versions,
-  scripts: Project['scripts'],
-): object {
+function manifest(name: string, tsPlay: string, scripts: Project['scripts']): object {
+  // The same versions as those of ts-play itself, so that npm installs each package once.
+  const { '@types/node': nodeTypes = '*', jiti = '*', typescript = '*' } = ownManifest().dependencies;
   return {
     name,
     private: true,

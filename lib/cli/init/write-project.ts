@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { inputError } from '../../util/errors.ts';
 import { packageRoot, version } from '../../util/package.ts';
 import { schemaOfInventory, schemaOfVars } from '../schema/inventory-schema.ts';
 import { usedBy } from '../schema/project-schema.ts';
 import type { Shipped } from '../shipped.ts';
-import { type Project, projectFiles, type Versions } from './files.ts';
+import { type Project, projectFiles } from './files.ts';
 import { ownSource } from './own-source.ts';
 
 const SCHEMAS = ['inventory.schema.json', 'vars.schema.json'] as const;
@@ -23,7 +23,7 @@ export async function writeProject(
 ): Promise<readonly string[]> {
   const folder = resolve(given);
   const own = await ownSource(packageRoot, version());
-  const files = { ...projectFiles(nameFor(folder), await versions(own.dependency), project), ...own.files };
+  const files = { ...projectFiles(nameFor(folder), own.dependency, project), ...own.files };
   const paths = [...Object.keys(files), ...SCHEMAS];
   const existing = paths.filter((path) => existsSync(join(folder, path)));
   if (existing.length > 0) {
@@ -58,17 +58,4 @@ function nameFor(folder: string): string {
     .replaceAll(/[^a-z0-9-]+/g, '-')
     .replaceAll(/^-+|-+$/g, '');
   return name === '' || name === 'ts-play' ? 'site' : name;
-}
-
-/** The same versions as those of ts-play itself, so that npm installs each package once. */
-async function versions(tsPlay: string): Promise<Versions> {
-  const { dependencies } = JSON.parse(await readFile(join(packageRoot, 'package.json'), 'utf8')) as {
-    readonly dependencies: Readonly<Record<string, string>>;
-  };
-  return {
-    tsPlay,
-    typescript: dependencies['typescript'] ?? '*',
-    nodeTypes: dependencies['@types/node'] ?? '*',
-    jiti: dependencies['jiti'] ?? '*',
-  };
 }

@@ -3,6 +3,7 @@ import type { Value } from '../../inventory/inventory.ts';
 import type { ParametricPlaybook } from '../../model/play.ts';
 import type { Schema, VarsSchema } from '../../model/vars/schema.ts';
 import { fromText } from '../../run/prepare/vars/vars.ts';
+import { several } from './vault-options.ts';
 
 type Param = VarsSchema['properties'][string];
 
@@ -87,16 +88,12 @@ function addParam(
   }
   const option = shown(new ParamOption(`--${flag} ${placeholder(schema)}`, '', param));
   const choices = schema.type === 'string' ? schema.enum : undefined;
-  program.addOption(choices === undefined ? option.argParser(collected) : option.choices(choices));
+  program.addOption(choices === undefined ? option.argParser(several) : option.choices(choices));
 }
 
 function truth(value: string): boolean {
   if (value === 'true' || value === 'false') return value === 'true';
   throw new InvalidArgumentError('It must be true or false; without a value it is true.');
-}
-
-function collected(value: string, before: readonly string[] | undefined): readonly string[] {
-  return [...(before ?? []), value];
 }
 
 function placeholder({ type }: Schema): string {

@@ -5,7 +5,7 @@ import { version } from '../../util/package.ts';
 import { nearest } from '../../util/text/nearest.ts';
 import { replacementOf } from './ansible-options.ts';
 import { addTemporalOptions, positive } from './temporal-options.ts';
-import { addVaultOptions } from './vault-options.ts';
+import { addVaultOptions, several } from './vault-options.ts';
 
 /** `ts-play [playbook]` with the options of every run. */
 export function runProgram(args: readonly string[]): Command {
@@ -21,7 +21,7 @@ export function runProgram(args: readonly string[]): Command {
       oneInventory,
     )
     .option('-l, --limit <pattern>', 'only these hosts', oneLimit)
-    .option('--role <name>', 'only this role; repeatable', collect, [])
+    .option('--role <name>', 'only this role; repeatable', several, [])
     .option('-t, --tags <tags>', 'only tasks with these tags, separated by commas', someTags, [])
     .option('--skip-tags <tags>', 'skip tasks with these tags', collectList, [])
     .option('-C, --check', 'predict the changes without making them')
@@ -32,7 +32,7 @@ export function runProgram(args: readonly string[]): Command {
     .option(
       '-e, --extra-vars <vars>',
       'key=value, {json} or @file; overrides all other variables',
-      collect,
+      several,
       [],
     );
   addVaultOptions(program)
@@ -91,11 +91,6 @@ export function refuseOption(program: Command, word: string): never {
 /** For options that count how often they are given. */
 export function counted(_: string, before: number): number {
   return before + 1;
-}
-
-/** For repeatable options. */
-export function collect(value: string, before: readonly string[] = []): string[] {
-  return [...before, value];
 }
 
 function collectList(value: string, before: readonly string[]): string[] {

@@ -9,3 +9,8 @@ export function writeOut(text: string): void {
 export function writeErr(text: string): void {
   process.stderr.write(printable(text));
 }
+
+/** Writes a line to stdout, with its colours. */
+export function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

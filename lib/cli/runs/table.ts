@@ -1,7 +1,8 @@
 import type { RunSummary } from '../../journal/list.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
-import type { RecapEvent } from '../../report/state.ts';
+import { countTroubled, type RecapEvent } from '../../report/state.ts';
 import { duration, oneLine, plural } from '../../report/text/text.ts';
+import { aligned } from '../../util/text/aligned.ts';
 
 /** Reasons for exit codes other than those of hosts. */
 const ENDS: Readonly<Record<number, string>> = {
@@ -20,17 +21,7 @@ export function runsTable(runs: readonly RunSummary[]): string {
     run.last === undefined ? '' : duration(run.last.at),
     resultOf(run),
   ]);
-  const table = [['run', 'started', 'playbook', 'duration', 'result'], ...rows];
-  const widths =
-    table[0]?.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0))) ?? [];
-  return table
-    .map((row) =>
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
+  return aligned([['run', 'started', 'playbook', 'duration', 'result'], ...rows]).join('\n');
 }
 
 /** `ok, 3 changed`, `1 of 3 hosts failed, 2 changed`, `interrupted`. */
@@ -46,8 +37,7 @@ function resultOf({ start: { check }, last }: RunSummary): string {
 function endOf({ exitCode, hosts }: RecapEvent): string {
   if (exitCode === EXIT.ok) return 'ok';
   const all = Object.values(hosts);
-  const unreachable = all.filter((host) => host.unreachable > 0).length;
-  const failed = all.filter((host) => host.failed > 0 && host.unreachable === 0).length;
+  const { failed, unreachable } = countTroubled(all);
   const parts = [
     ...(ENDS[exitCode] === undefined ? [] : [ENDS[exitCode]]),
     ...(failed > 0 ? [`${failed} of ${plural(all.length, 'host')} failed`] : []),

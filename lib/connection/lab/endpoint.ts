@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
-import { labAddress } from './names.ts';
+import { labAddress, nameOption } from './names.ts';
 import { labPaths } from './paths.ts';
 import { askRelay } from './relay-client.ts';
 import { requireMachine } from './require-machine.ts';
@@ -49,7 +49,7 @@ export function labEndpoint(name: string): LabEndpoint {
         kind: 'unreachable',
         what: `can't connect to ${host} (${address}) port ${port} in lab ${name}`,
         why: answer.text,
-        next: `ts-play lab status${name === 'lab' ? '' : ` --name ${name}`}`,
+        next: `ts-play lab status${nameOption(name)}`,
       });
     },
   };
@@ -57,10 +57,9 @@ export function labEndpoint(name: string): LabEndpoint {
 
 /** The error when a lab that is needed is not up. */
 export function notUp(name: string, kind: 'unreachable' | 'input', cause?: Error): PlayError {
-  const option = name === 'lab' ? '' : ` --name ${name}`;
   return new PlayError({
     kind,
-    what: `lab ${name} is not up: type ts-play lab up${option}`,
+    what: `lab ${name} is not up: type ts-play lab up${nameOption(name)}`,
     why: cause?.message,
     cause,
   });

@@ -16,6 +16,11 @@ export function checkLabName(name: string): string {
   });
 }
 
+/** ` --name NAME` for a command in a message, unless it is the default. */
+export function nameOption(name: string): string {
+  return name === 'lab' ? '' : ` --name ${name}`;
+}
+
 /** Parses the number of hosts on the command line. */
 export function parseHostCount(text: string): number {
   const count = /^\d{1,4}$/.test(text) ? Number(text) : 0;

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
+import { killGroup } from '../spawned.ts';
 
 /** How many characters of the command's standard error an error shows. */
 const SHOWN = 2000;
@@ -37,7 +38,8 @@ export async function dialCommand(command: string): Promise<Duplex> {
       child.stdin.end(done);
     },
     destroy: (error, done) => {
-      endGroup(child.pid);
+      // Ends the command and what it started, as ssh does.
+      if (child.pid !== undefined) killGroup(child.pid, 'SIGHUP');
       done(error);
     },
   });
@@ -52,14 +54,4 @@ export async function dialCommand(command: string): Promise<Duplex> {
     else stream.destroy(failure(signal ? `it was ended by ${signal}` : `exit code ${code}`));
   });
   return stream;
-}
-
-/** Ends the command and what it started, as ssh does with SIGHUP. */
-function endGroup(pid: number | undefined): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, 'SIGHUP');
-  } catch {
-    // It has ended already.
-  }
 }

@@ -26,28 +26,30 @@ interface Program {
 }
 
 const option = (name: string, value: string | undefined) => (value === undefined ? [] : [name, value]);
-const inRemote = ({ name, own }: Wanted) => (own('remote') === undefined ? name : `${own('remote')}:${name}`);
+
+/** For Docker and Podman, which have the same command line. */
+function likeDocker(program: string, { name, user, words }: Wanted): Argv {
+  return [program, ...words('extra_args'), 'exec', '-i', '-u', user, name];
+}
+
+/** For LXD and Incus, which have the same command line. */
+function likeLxd(program: string, { name, own }: Wanted): Argv {
+  const inRemote = own('remote') === undefined ? name : `${own('remote')}:${name}`;
+  return [program, ...option('--project', own('project')), 'exec', '-T', inRemote, '--'];
+}
 
 const PROGRAMS: readonly Program[] = [
   {
     names: ['docker', 'community.docker.docker'],
     own: ['user', 'extra_args'],
     hasUsers: true,
-    exec: ({ name, user, words }) => ['docker', ...words('extra_args'), 'exec', '-i', '-u', user, name],
+    exec: (wanted) => likeDocker('docker', wanted),
   },
   {
     names: ['podman', 'containers.podman.podman'],
     own: ['user', 'extra_args', 'executable'],
     hasUsers: true,
-    exec: ({ name, user, own, words }) => [
-      own('executable') ?? 'podman',
-      ...words('extra_args'),
-      'exec',
-      '-i',
-      '-u',
-      user,
-      name,
-    ],
+    exec: (wanted) => likeDocker(wanted.own('executable') ?? 'podman', wanted),
   },
   {
     names: ['kubectl', 'kubernetes.core.kubectl', 'community.kubernetes.kubectl'],
@@ -77,27 +79,13 @@ const PROGRAMS: readonly Program[] = [
     names: ['lxd', 'community.general.lxd'],
     own: ['remote', 'project', 'executable'],
     hasUsers: false,
-    exec: (wanted) => [
-      wanted.own('executable') ?? 'lxc',
-      ...option('--project', wanted.own('project')),
-      'exec',
-      '-T',
-      inRemote(wanted),
-      '--',
-    ],
+    exec: (wanted) => likeLxd(wanted.own('executable') ?? 'lxc', wanted),
   },
   {
     names: ['incus', 'community.general.incus'],
     own: ['remote', 'project'],
     hasUsers: false,
-    exec: (wanted) => [
-      'incus',
-      ...option('--project', wanted.own('project')),
-      'exec',
-      '-T',
-      inRemote(wanted),
-      '--',
-    ],
+    exec: (wanted) => likeLxd('incus', wanted),
   },
   {
     names: ['machinectl', 'nspawn'],

@@ -1,11 +1,11 @@
+import { templateIn } from '../../template/template.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { wasEncrypted } from '../../vault/current.ts';
 import { addChild, type Definition, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
-import type { Value } from '../inventory.ts';
+import { atPlace } from '../mistakes.ts';
 import { noBreakSpace } from '../sources/pasted-text.ts';
-import { templateIn } from '../sources/plain-data.ts';
 import { expandHosts } from '../sources/ranges.ts';
 import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { pythonLiteral } from './python-literal.ts';
@@ -196,7 +196,7 @@ class IniReader {
 
   #definition(text: string, column?: number): Definition {
     const place = this.#place(column);
-    const literal = literalAt(text, place);
+    const literal = atPlace(place, () => pythonLiteral(text));
     const value = literal === undefined ? text : literal;
     // A float such as `2.0` keeps its fraction in templates.
     const isSpecial = typeof value === 'number' && isSpecialNumber(value, text, false);
@@ -209,13 +209,5 @@ class IniReader {
   /** @param column from 0; by default that of the first word */
   #place(column = this.#text.search(/\S/)): Place {
     return { file: this.#file, line: this.#number, column: column + 1 };
-  }
-}
-
-function literalAt(text: string, place: Place): Value | undefined {
-  try {
-    return pythonLiteral(text);
-  } catch (error) {
-    throw error instanceof PlayError ? error.at(place) : error;
   }
 }

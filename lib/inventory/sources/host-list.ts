@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
-import { inputError, PlayError } from '../../util/errors.ts';
+import { inputError } from '../../util/errors.ts';
 import type { Draft } from '../draft.ts';
+import { atPlace } from '../mistakes.ts';
 import type { Part } from './formats.ts';
-import { expandHosts, type NamedHosts } from './ranges.ts';
+import { expandHosts } from './ranges.ts';
 
 /** Whether `-i` was given a list of hosts, as in Ansible: text with a comma that is not the path of a file. */
 export function isHostList(given: string): boolean {
@@ -22,7 +23,7 @@ export function hostListPart(given: string): Part {
   if (written.length === 0) {
     throw inputError('the list of hosts is empty', { where: { file }, next: 'name the hosts: -i web1,web2' });
   }
-  const hosts = written.map((each) => expand(each, file));
+  const hosts = written.map((each) => atPlace({ file }, () => expandHosts(each)));
   const addTo = (draft: Draft) => {
     for (const { names, port } of hosts) {
       // As in Ansible, a host of an earlier source stays as it is.
@@ -31,12 +32,4 @@ export function hostListPart(given: string): Part {
     }
   };
   return { kind: 'hosts', file, isEmpty: false, addTo };
-}
-
-function expand(written: string, file: string): NamedHosts {
-  try {
-    return expandHosts(written);
-  } catch (error) {
-    throw error instanceof PlayError ? error.at({ file }) : error;
-  }
 }

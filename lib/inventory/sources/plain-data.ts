@@ -1,15 +1,9 @@
+import { templateIn } from '../../template/template.ts';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { Value } from '../inventory.ts';
-import { isTemplate } from '../vars/templates.ts';
 import type { YamlFile } from '../yaml/yaml-file.ts';
-
-/** Whether a value contains a template. */
-export function templateIn(value: Value): boolean {
-  if (typeof value === 'string') return isTemplate(value);
-  return typeof value === 'object' && value !== null && Object.values(value).some(templateIn);
-}
 
 /**
  * Data that a program made, as if it were read from a YAML file; all of it has the same place.

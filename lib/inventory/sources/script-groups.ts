@@ -1,7 +1,7 @@
+import { templateIn } from '../../template/template.ts';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { addChild, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
 import type { Value } from '../inventory.ts';
-import { templateIn } from './plain-data.ts';
 
 /** The keys of a group in the output of an inventory script. */
 const KEYS = ['hosts', 'vars', 'children'];

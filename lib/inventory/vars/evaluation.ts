@@ -3,7 +3,7 @@
 import { budgeted } from '../../template/budget.ts';
 import { withPlace } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
-import { evaluateTemplate, isTemplate } from '../../template/template.ts';
+import { evaluateTemplate, templateIn } from '../../template/template.ts';
 import {
   isMap,
   keysOf,
@@ -116,7 +116,7 @@ function readPart(vars: Vars, name: string, raw: unknown, where: Place): unknown
     if (!isTemplateRefusal(thrown)) throw thrown;
     broken().set(vars, (broken().get(vars) ?? new Map()).set(name, version));
   }
-  const places = templatesIn.get(raw) ?? unmarked(raw, where);
+  const places = templatesOf(raw, where);
   return new LazyMap(
     () => keysOf(raw),
     (key) => {
@@ -148,7 +148,7 @@ function evaluated(value: unknown, where: Place, scopeAt: (where: Place) => Scop
     throw thrown instanceof PlayError && !failures.has(thrown) ? withPlace(thrown, where) : thrown;
   }
   if (typeof value !== 'object' || value === null) return value;
-  const places = templatesIn.get(value) ?? unmarked(value, where);
+  const places = templatesOf(value, where);
   const item = (key: string | number, each: unknown) => {
     const place = places.get(key);
     return place === undefined ? each : evaluated(each, place, scopeAt);
@@ -157,16 +157,17 @@ function evaluated(value: unknown, where: Place, scopeAt: (where: Place) => Scop
   return mapFrom(pairsOf(mapOf(value)).map(([key, each]) => [key, item(String(key), each)]));
 }
 
-/** A value that was not read from a file: every text in it can be a template. */
-export function unmarked(value: object, where: Place): ReadonlyMap<string | number, Place> {
-  const hasTemplate = (item: unknown): boolean =>
-    typeof item === 'string'
-      ? isTemplate(item)
-      : typeof item === 'object' && item !== null && Object.values(item).some(hasTemplate);
+/**
+ * The places of the templates directly in a list or a map. If it was not read from a file, every text in it can be a template.
+ * @param where its first template
+ */
+export function templatesOf(value: object, where: Place): ReadonlyMap<string | number, Place> {
+  const marked = templatesIn.get(value);
+  if (marked !== undefined) return marked;
   const entries: [string | number, unknown][] = Array.isArray(value)
     ? [...value.entries()]
     : Object.entries(value);
-  return new Map(entries.flatMap(([key, item]) => (hasTemplate(item) ? [[key, where] as const] : [])));
+  return new Map(entries.flatMap(([key, item]) => (templateIn(item) ? [[key, where] as const] : [])));
 }
 
 /** A template in an encrypted file: its value is a secret, and so is the text of its expressions. */

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { inputError, type Place } from '../../util/errors.ts';
+import { isMap } from '../../util/kinds.ts';
 import { readAll } from '../../util/mistakes.ts';
 import type { Entry } from '../entry.ts';
 import type { HashBehaviour, Inventory, InventoryHost, VarDefinition, Vars } from '../inventory.ts';
@@ -133,12 +134,7 @@ async function structured(text: string, cwd: string): Promise<readonly Assignmen
 /** The variables in the text of a YAML or JSON file. @throws PlayError `input` with all mistakes */
 export function readVars(text: string, file: string): readonly Entry[] {
   const yaml = readYaml(text, file);
-  if (
-    yaml.data === undefined ||
-    yaml.data === null ||
-    typeof yaml.data !== 'object' ||
-    Array.isArray(yaml.data)
-  ) {
+  if (!isMap(yaml.data)) {
     throw inputError('variables must be a map of names to values', {
       where: yaml.place,
       next: 'write each variable as name: value',

@@ -2,7 +2,8 @@ import { Secret } from '../../util/secrets/secret.ts';
 import type { Definition } from '../draft.ts';
 import type { InventoryHost, Value, Vars } from '../inventory.ts';
 import { varsOf, wordsOf } from './boolean-words.ts';
-import { markTemplates, overlay, templatesOf, writtenVar } from './templates.ts';
+import { templatesOf } from './evaluation.ts';
+import { markTemplates, overlay, writtenVar } from './templates.ts';
 
 type Item = Pick<Definition, 'value' | 'template' | 'words'>;
 

@@ -1,7 +1,7 @@
 import { isTemplate } from '../../template/template.ts';
 import type { Place } from '../../util/errors.ts';
 import type { Inventory, InventoryHost, Value, Vars } from '../inventory.ts';
-import { getters, hosts, isTemplateRefusal, read, templatesIn, unmarked } from './evaluation.ts';
+import { getters, hosts, isTemplateRefusal, read, templatesIn } from './evaluation.ts';
 import { numberWarning } from './special-numbers.ts';
 
 export { isTemplate };
@@ -130,9 +130,4 @@ export function writtenVar(vars: Vars, name: string): { readonly value: Value; r
   const { get, value = null } = Object.getOwnPropertyDescriptor(vars, name) ?? {};
   const source = get && getters.get(get);
   return source ? { value: source.raw, template: source.where } : { value };
-}
-
-/** The places of the templates directly in a list or a map. @param where its first template */
-export function templatesOf(container: object, where: Place): ReadonlyMap<string | number, Place> {
-  return templatesIn.get(container) ?? unmarked(container, where);
 }

@@ -21,159 +21,108 @@ type Fixer = (line: string) => Omit<Fix, 'index'> | undefined;
 
 /** Indentation, dashes and a key with its colon; then its value. */
 const PAIR = /^(\s*(?:-\s+)*(?:"[^"]*"|'[^']*'|[^\s"'{[#][^:#]*?)\s*:\s+)(\S.*)$/;
-/** What YAML reserves at the beginning of a value. */
-const RESERVED = /^(?:[@`%*&!|>]|\?(?=\s))/;
-
 /** The fixes for a line on its own, the most specific first. */
 const fixers: readonly Fixer[] = [
-  (line) =>
-    inValue(line, (value) => {
-      if (!/^\{[{%#]/.test(value)) return undefined;
-      const next = 'write the whole value in double quotes: name: "{{ … }}"';
-      return { what: `a value that begins with ${value.slice(0, 2)} is not in quotes`, next, value: 'x' };
-    }),
-  (line) =>
-    inValue(line, (value) => {
-      const [first] = RESERVED.exec(value) ?? [];
-      if (first === undefined) return undefined;
-      const next = `write the whole value in quotes: name: "${first}…"`;
-      return { what: `a value that begins with ${first} is not in quotes`, next, value: 'x' };
-    }),
-  (line) =>
-    inValue(line, (value) => {
-      if (!/^-\s/.test(value)) return undefined;
-      const next = 'write each item on its own line below the key, as in "- item"';
-      return { what: 'a list begins on the line of its key', next, value: 'x' };
-    }),
-  (line) => {
-    const [, before] = /^(.*["'\]}])#/.exec(line) ?? [];
-    if (before === undefined) return undefined;
-    return {
-      column: before.length + 1,
-      what: 'a space is missing before the # of a comment',
-      next: 'write a space before #',
-      line: before,
-    };
-  },
-  (line) =>
-    inValue(line, (value) => {
-      const [quoted] = /^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')(?=\s*[^\s#])/.exec(value) ?? [];
-      if (quoted === undefined) return undefined;
-      const next = `write the whole value in quotes; for a quote within it, use the other kind: '"a" b'`;
-      return { what: 'text follows the closing quote', next, value: 'x', at: quoted.length };
-    }),
-  (line) =>
-    inValue(line, (value) => {
-      const at = /^"(?:[^"\\]|\\[0abtnvfre "/\\N_LPxuU\t])*\\/.exec(value)?.[0].length;
-      if (at === undefined || !/^".*"\s*(?:#.*)?$/.test(value)) return undefined;
-      const next = 'use single quotes, in which a backslash has no meaning, or write \\\\';
-      return {
-        what: 'unknown escape sequence after a backslash in double quotes',
-        next,
-        value: 'x',
-        at: at - 1,
-      };
-    }),
-  (line) =>
-    inValue(line, (value) => {
-      const at = /^[^"'{[#]*?:(?=\s|$)/.exec(value)?.[0].length;
-      if (at === undefined) return undefined;
-      const next = 'write the whole value in quotes, or the second key on a line of its own';
-      return {
-        what: 'a second colon in the line, and the value is not in quotes',
-        next,
-        value: 'x',
-        at: at - 1,
-      };
-    }),
-  (line) =>
-    inValue(line, (value) => {
-      if (!/^(?:\{.*\}|\[.*\])\s*(?:#.*)?$/.test(value)) return undefined;
-      const next = 'separate its entries with commas, as in [a, b] or { a: 1, b: 2 }';
-      return { what: 'a list or map in brackets is malformed', next, value: 'x' };
-    }),
-  (line) =>
-    inValue(line, (value) => {
-      const [bracketed] = /^(?:\{[^{}]*\}|\[[^[\]]*\])(?=\s*[^\s#])/.exec(value) ?? [];
-      if (bracketed === undefined) return undefined;
-      const next = 'write the whole value in quotes, or remove the text';
-      return { what: 'text follows the closing bracket', next, value: 'x', at: bracketed.length };
-    }),
-  (line) => {
-    const [, name] = /^(\s*(?:-\s+)*\w[\w.$-]*):[^\s:]/.exec(line) ?? [];
-    if (name === undefined) return undefined;
-    return {
-      column: name.length + 2,
-      what: 'a space is missing after the colon',
-      next: 'write name: value',
-      line: `${name}: x`,
-    };
-  },
-  (line) => {
-    const [, name] = /^(\s*(?:-\s+)*\w[\w.$-]*)\s*=/.exec(line) ?? [];
-    if (name === undefined) return undefined;
-    return {
-      column: name.length + 1,
-      what: 'found = instead of a colon',
-      next: 'write name: value',
-      line: `${name}: x`,
-    };
-  },
-  (line) => {
-    const [, key] =
-      /^(\s*(?:-\s+)*(?:"[^"]*"|'[^']*'|[^\s"'{}[\]:#-][^\s{}:#]*))\s*(?:#.*)?$/.exec(line) ?? [];
-    if (key === undefined) return undefined;
-    const next = 'write a colon after the name, as in "name:"';
-    return {
-      column: key.length + 1,
-      what: 'a colon is missing at the end of the line',
-      next,
-      line: `${key}:`,
-    };
-  },
-  (line) => {
-    const [, name] = /^(\s*(?:-\s+)*\w[\w.$-]*)\s+[^\s:#]/.exec(line) ?? [];
-    if (name === undefined) return undefined;
-    return {
-      column: name.length + 1,
-      what: 'a colon is missing after the name',
-      next: 'write name: value',
-      line: `${name}: x`,
-    };
-  },
-  (line) => {
-    const [, indent = '', rest] = /^(\s*)-\s+(\S.*)$/.exec(line) ?? [];
-    if (rest === undefined) return undefined;
-    const next = 'remove the "- ", or begin every line of the list with it';
-    return { column: indent.length + 1, what: 'an item of a list is among keys', next, line: indent + rest };
-  },
-  (line) => {
-    const [, indent] = /^(\s*):\s*\S/.exec(line) ?? [];
-    if (indent === undefined) return undefined;
-    return {
-      column: indent.length + 1,
-      what: 'the line begins with a colon',
-      next: 'write a name before the colon, as in "name:"',
-      line: `${indent}x:`,
-    };
-  },
+  inValue(
+    /^(?=(\{[{%#]))/,
+    'a value that begins with $1 is not in quotes',
+    'write the whole value in double quotes: name: "{{ … }}"',
+  ),
+  // What YAML reserves at the beginning of a value.
+  inValue(
+    /^(?=([@`%*&!|>]|\?(?=\s)))/,
+    'a value that begins with $1 is not in quotes',
+    'write the whole value in quotes: name: "$1…"',
+  ),
+  inValue(
+    /^(?=-\s)/,
+    'a list begins on the line of its key',
+    'write each item on its own line below the key, as in "- item"',
+  ),
+  inLine(/^(.*["'\]}])#/, 'a space is missing before the # of a comment', 'write a space before #', ''),
+  inValue(
+    /^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')(?=\s*[^\s#])/,
+    'text follows the closing quote',
+    `write the whole value in quotes; for a quote within it, use the other kind: '"a" b'`,
+  ),
+  inValue(
+    /^(?=".*"\s*(?:#.*)?$)"(?:[^"\\]|\\[0abtnvfre "/\\N_LPxuU\t])*(?=\\)/,
+    'unknown escape sequence after a backslash in double quotes',
+    'use single quotes, in which a backslash has no meaning, or write \\\\',
+  ),
+  inValue(
+    /^[^"'{[#]*?(?=:(?:\s|$))/,
+    'a second colon in the line, and the value is not in quotes',
+    'write the whole value in quotes, or the second key on a line of its own',
+  ),
+  inValue(
+    /^(?=(?:\{.*\}|\[.*\])\s*(?:#.*)?$)/,
+    'a list or map in brackets is malformed',
+    'separate its entries with commas, as in [a, b] or { a: 1, b: 2 }',
+  ),
+  inValue(
+    /^(?:\{[^{}]*\}|\[[^[\]]*\])(?=\s*[^\s#])/,
+    'text follows the closing bracket',
+    'write the whole value in quotes, or remove the text',
+  ),
+  inLine(/^(\s*(?:-\s+)*\w[\w.$-]*:)[^\s:]/, 'a space is missing after the colon', 'write name: value', ' x'),
+  inLine(/^(\s*(?:-\s+)*\w[\w.$-]*)\s*=/, 'found = instead of a colon', 'write name: value', ': x'),
+  inLine(
+    /^(\s*(?:-\s+)*(?:"[^"]*"|'[^']*'|[^\s"'{}[\]:#-][^\s{}:#]*))\s*(?:#.*)?$/,
+    'a colon is missing at the end of the line',
+    'write a colon after the name, as in "name:"',
+    ':',
+  ),
+  inLine(
+    /^(\s*(?:-\s+)*\w[\w.$-]*)\s+[^\s:#]/,
+    'a colon is missing after the name',
+    'write name: value',
+    ': x',
+  ),
+  inLine(
+    /^(\s*)-\s+(\S.*)$/,
+    'an item of a list is among keys',
+    'remove the "- ", or begin every line of the list with it',
+    '',
+  ),
+  inLine(
+    /^(\s*):\s*\S/,
+    'the line begins with a colon',
+    'write a name before the colon, as in "name:"',
+    'x:',
+  ),
 ];
 
-interface ValueFix {
-  readonly what: string;
-  readonly next: string;
-  /** What replaces the value. */
-  readonly value: string;
-  /** Where the mistake is in the value. */
-  readonly at?: number;
+/**
+ * A mistake in the value of a key. The fix has another value.
+ * @param pattern matches the value up to the mistake; its group replaces `$1` in the texts
+ */
+function inValue(pattern: RegExp, what: string, next: string): Fixer {
+  return (line) => {
+    const [, start = '', value] = PAIR.exec(line) ?? [];
+    const [before, group = ''] = (value && pattern.exec(value)) || [];
+    if (before === undefined) return undefined;
+    const filled = (text: string) => text.replace('$1', () => group);
+    return {
+      column: start.length + before.length + 1,
+      what: filled(what),
+      next: filled(next),
+      line: `${start}x`,
+    };
+  };
 }
 
-function inValue(line: string, fix: (value: string) => ValueFix | undefined): ReturnType<Fixer> {
-  const [, start = '', value] = PAIR.exec(line) ?? [];
-  const found = value === undefined ? undefined : fix(value);
-  if (found === undefined) return undefined;
-  const { what, next, at = 0 } = found;
-  return { column: start.length + at + 1, what, next, line: start + found.value };
+/**
+ * A mistake anywhere in a line.
+ * @param pattern its first group is the text before the mistake; a second one is the text after it that the fix keeps
+ * @param instead what the fix has between them
+ */
+function inLine(pattern: RegExp, what: string, next: string, instead: string): Fixer {
+  return (line) => {
+    const [, before, after = ''] = pattern.exec(line) ?? [];
+    if (before === undefined) return undefined;
+    return { column: before.length + 1, what, next, line: before + instead + after };
+  };
 }
 
 /** The possible fixes of a line on its own. */

@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
+import { open } from 'node:fs/promises';
 import { PlayError } from '../../util/errors.ts';
 
 export interface ProcessOptions {
-  /** The text for stdin; default: empty. */
-  readonly input?: string;
   readonly env?: NodeJS.ProcessEnv;
   /** The error's `what` if the command fails: `could not build the image`. */
   readonly failing?: string;
@@ -27,7 +26,7 @@ export function attempt(argv: readonly string[], options: ProcessOptions = {}): 
     child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
     // It is no error when a program does not read its stdin.
     child.stdin.on('error', () => {});
-    child.stdin.end(options.input ?? '');
+    child.stdin.end('');
     child.on('error', (cause) =>
       reject(
         new PlayError({ kind: 'input', what: options.failing ?? `can't run ${program}`, why: cause.message }),
@@ -52,6 +51,18 @@ export async function command(argv: readonly string[], options: ProcessOptions =
     what: options.failing ?? `${argv.slice(0, 3).join(' ')} failed`,
     why: `exit ${code}: ${lastLines(stderr || stdout, 12)}`,
   });
+}
+
+/** Starts a program that outlives this process, and adds its output to a file. */
+export async function startDetached(
+  program: string,
+  args: readonly string[],
+  logFile: string,
+  env: NodeJS.ProcessEnv,
+): Promise<void> {
+  const log = await open(logFile, 'a');
+  spawn(program, args, { detached: true, stdio: ['ignore', log.fd, log.fd], cwd: '/', env }).unref();
+  await log.close();
 }
 
 function lastLines(text: string, count: number): string {

@@ -1,3 +1,4 @@
+import { groupBy } from '../../util/group-by.ts';
 import { plural } from '../text/numbers.ts';
 import { html, type Markup } from './markup.ts';
 import type { Problem } from './record.ts';
@@ -11,7 +12,7 @@ const NAMED_HOSTS = 20;
 export function problemsSection(problems: readonly Problem[]): Markup | undefined {
   const [first] = problems;
   if (first === undefined) return undefined;
-  const [same = [], ...others] = grouped(problems);
+  const [same = [], ...others] = groupBy(problems, ({ place, error }) => `${place}\n${error.what}`).values();
   const more = same.slice(1);
   return html`
 <section class="problem" aria-labelledby="first-problem">
@@ -61,16 +62,4 @@ function hostList(problems: readonly Problem[]): Markup {
 
 function link({ result }: Problem, text: string): Markup {
   return result === undefined ? html`${text}` : html`<a href="#task=${result}">${text}</a>`;
-}
-
-/** Problems with the same place and error together. */
-function grouped(problems: readonly Problem[]): readonly (readonly Problem[])[] {
-  const groups = new Map<string, Problem[]>();
-  for (const problem of problems) {
-    const key = `${problem.place}\n${problem.error.what}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [problem]);
-    else group.push(problem);
-  }
-  return [...groups.values()];
 }

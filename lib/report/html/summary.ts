@@ -1,7 +1,7 @@
 import type { HostRecap } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { recapColumns } from '../recap.ts';
-import type { RecapEvent } from '../state.ts';
+import { countTroubled, type RecapEvent } from '../state.ts';
 import { duration, plural } from '../text/numbers.ts';
 import { clean, oneLine } from '../text/text.ts';
 import { html, type Markup } from './markup.ts';
@@ -15,8 +15,7 @@ export function resultOf({ recap, start: { check }, problems }: RunRecord): {
   if (recap === undefined)
     return { text: 'no end: the run was killed, or its events are incomplete', isGood: false };
   const hosts = Object.values(recap.hosts);
-  const unreachable = hosts.filter((host) => host.unreachable > 0).length;
-  const failed = hosts.filter((host) => host.failed > 0 && host.unreachable === 0).length;
+  const { failed, unreachable } = countTroubled(hosts);
   const parts = [
     ...(recap.exitCode === EXIT.aborted ? ['interrupted'] : []),
     ...(failed > 0 ? [`${plural(failed, 'host')} failed`] : []),

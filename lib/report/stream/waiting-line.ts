@@ -1,4 +1,5 @@
 import type { RunEvent, Transfer } from '../../model/results/events.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import { transferBar } from '../../util/text/transfer-bar.ts';
 import type { Stream } from '../options.ts';
 import { elapsed } from '../text/text.ts';
@@ -54,12 +55,10 @@ export class WaitingLine {
   draw(): void {
     if (this.#hosts.size === 0) return;
     this.#flush();
-    const names = [...this.#hosts].slice(0, MAX_NAMES).join(', ');
-    const more = this.#hosts.size - MAX_NAMES;
     const transfers = [...this.#transfers.values()];
     const sum = (of: keyof Transfer) => transfers.reduce((all, each) => all + each[of], 0);
     const bar = transfers.length > 0 ? `${transferBar({ sent: sum('sent'), total: sum('total') })}, ` : '';
-    const text = `${bar}waiting for ${names}${more > 0 ? ` and ${more} more` : ''} (${elapsed(this.#clock() - this.#started)})`;
+    const text = `${bar}waiting for ${someOf([...this.#hosts], MAX_NAMES)} (${elapsed(this.#clock() - this.#started)})`;
     // A line that wraps could not be removed.
     this.#stream.write(`${ERASE}${text.slice(0, (this.#stream.columns || 80) - 1)}`);
     this.#isDrawn = true;

@@ -8,6 +8,7 @@ import type { RunOptions } from '../../run/options.ts';
 import { hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import { predictedBy } from '../compare.ts';
 import { buildHash, variablesHash } from './origin.ts';
 import { isScriptComparable, scriptHashes } from './script-hashes.ts';
@@ -50,9 +51,8 @@ export class OtherVersion {
   get warnings(): readonly string[] {
     const titles = [...this.#uncompared].map((title) => `"${title}"`);
     if (titles.length === 0) return [];
-    const more = titles.length > MOST_NAMED ? ` and ${titles.length - MOST_NAMED} more` : '';
     return [
-      `the plan is from ${this.name}, so what it does not show of these changes is not compared, such as the mode of a new file, or a secret: ${titles.slice(0, MOST_NAMED).join(', ')}${more}. If variables or source files have changed since, make a new plan`,
+      `the plan is from ${this.name}, so what it does not show of these changes is not compared, such as the mode of a new file, or a secret: ${someOf(titles, MOST_NAMED)}. If variables or source files have changed since, make a new plan`,
     ];
   }
 

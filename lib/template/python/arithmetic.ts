@@ -2,6 +2,7 @@ import { inputError, type PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
 import { reserve, spend } from '../budget.ts';
 import { isFloat, isMap, kindOf, numberOf, plain, text, toFloat, valueAt } from '../values.ts';
+import { isNumeric } from './compare.ts';
 
 /** The result of an arithmetic operator, with Python's rules. @throws PlayError `input` for types that don't fit */
 export function calculate(sign: string, left: unknown, right: unknown): unknown {
@@ -16,18 +17,14 @@ export function calculate(sign: string, left: unknown, right: unknown): unknown 
     if (repeated !== undefined) return repeated;
   }
   if (sign === '%' && typeof a === 'string') return format(a, Array.isArray(b) ? b : [right]);
-  if (!isNumber(a) || !isNumber(b)) throw mismatch(sign, a, b);
+  if (!isNumeric(a) || !isNumeric(b)) throw mismatch(sign, a, b);
   const result = compute(sign, Number(a), Number(b));
   return sign === '/' || isFloat(left) || isFloat(right) ? toFloat(result) : result;
 }
 
-function isNumber(value: unknown): boolean {
-  return typeof value === 'number' || typeof value === 'boolean';
-}
-
 /** Python's `"-" * 3` and `[0] * 3`; undefined if the values are no such pair. */
 function repeat(value: unknown, times: unknown): unknown {
-  if (!isNumber(times) || (typeof value !== 'string' && !Array.isArray(value))) return undefined;
+  if (!isNumeric(times) || (typeof value !== 'string' && !Array.isArray(value))) return undefined;
   const count = value.length === 0 ? 0 : Math.max(0, Number(times));
   if (count * value.length > LIMITS.templateItems)
     throw inputError(

@@ -57,6 +57,6 @@ export function compares(sign: string, left: unknown, right: unknown): boolean {
   return sign === '>' ? difference > 0 : difference >= 0;
 }
 
-function isNumeric(value: unknown): value is number | boolean {
+export function isNumeric(value: unknown): value is number | boolean {
   return typeof value === 'number' || typeof value === 'boolean';
 }

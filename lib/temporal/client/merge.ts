@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import { Tally } from '../../run/tally.ts';
+import { counted } from '../../util/counted.ts';
 import type { Chunk } from '../protocol.ts';
 import { unseal } from '../sealed.ts';
 
@@ -104,7 +105,7 @@ export class Merge {
     else if ('id' in event) this.#showOfTask(event, part, open);
     else {
       const name = JSON.stringify({ ...event, durationMs: 0 });
-      const key = `${name} ${count(open, name)}`;
+      const key = `${name} ${counted(open.counts, name)}`;
       const isElsewhere = event.type === 'warning' && !event.host && (this.#once.get(name) ?? part) !== part;
       if (!open.shown.has(key) && !isElsewhere) this.emit(event);
       if (event.type === 'warning' && !isElsewhere) this.#once.set(name, part);
@@ -114,7 +115,7 @@ export class Merge {
 
   #showOfTask(event: Extract<RunEvent, { id: string }>, part: number, open: Open): void {
     const name = [event.play, event.role, event.host, event.task].join('\n');
-    const key = `${name}\n${event.type === 'task' ? count(open, name) : (open.counts.get(name) ?? 0) + 1}`;
+    const key = `${name}\n${event.type === 'task' ? counted(open.counts, name) : (open.counts.get(name) ?? 0) + 1}`;
     const id = open.ids.get(key) ?? `${event.id}.${part}.${open.attempt}`;
     open.ids.set(key, id);
     const earlier = open.shown.get(key);
@@ -139,11 +140,4 @@ export class Merge {
     open.shown.set(key, event);
     this.emit(event);
   }
-}
-
-/** Counts one more event of this name in the current attempt. */
-function count({ counts }: Open, name: string): number {
-  const number = (counts.get(name) ?? 0) + 1;
-  counts.set(name, number);
-  return number;
 }

@@ -4,10 +4,11 @@ import { hostname } from 'node:os';
 import type { Task } from '../../model/task.ts';
 import type { AroundStep, StepPlace } from '../../run/converge/outcome.ts';
 import { CONTROLLER } from '../../run/prepare/hosts-of.ts';
+import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import type { Attempt } from './attempt.ts';
-import { counted, type Once } from './once.ts';
+import type { Once } from './once.ts';
 
 /** A step or a task has finished without a change; a task has changed something, or is about to. */
 const [OK, CHANGED, BEGUN] = ['o', 'c', 'b'];

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AroundTask, StepPlace } from '../../run/converge/outcome.ts';
+import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import type { Outcomes } from '../protocol.ts';
@@ -75,13 +76,6 @@ export function atMostOnce(
     };
     return { task: around, isBehind: () => Boolean(ahead.get(host)?.size) };
   };
-}
-
-/** Counts one more of this name. */
-export function counted(counts: Map<string, number>, name: string): number {
-  const count = (counts.get(name) ?? 0) + 1;
-  counts.set(name, count);
-  return count;
 }
 
 function repeated(outcome: string, task: string): Awaited<ReturnType<AroundTask>> {

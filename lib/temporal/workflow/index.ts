@@ -8,6 +8,7 @@ import {
 } from '@temporalio/workflow';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { conclude } from '../../run/conclude.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import { EVENTS, FAILURE, LATE, type Outcomes, type Submission, VERSION } from '../protocol.ts';
 import { control, stopped } from './calls.ts';
 import { runPlays } from './plays.ts';
@@ -61,6 +62,5 @@ async function planned(submission: Submission): Promise<Pick<Progress, 'outline'
 
 function named(label: string, hosts: Iterable<string>): readonly string[] {
   const all = [...hosts].sort();
-  const more = all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : '';
-  return all.length === 0 ? [] : [`${label}: ${all.slice(0, MOST_NAMES).join(', ')}${more}`];
+  return all.length === 0 ? [] : [`${label}: ${someOf(all, MOST_NAMES)}`];
 }

@@ -4,10 +4,9 @@ import { pageAt, writeDocument } from '../../../report/documents.ts';
 import { htmlPage } from '../../../report/html/assets.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
 import { inputError } from '../../../util/errors.ts';
-import type { CommandContext } from '../../context.ts';
 
 /** `ts-play report`. */
-export function reportCommand(_context: CommandContext): Command {
+export function reportCommand(): Command {
   return new Command('report')
     .argument('[run]', 'the number of a run or the path of its journal; default: the last run')
     .option('-o, --out <file>', 'where to write the page; default: stdout')

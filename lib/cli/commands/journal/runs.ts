@@ -1,12 +1,11 @@
 import { Command, Option } from 'commander';
 import { listRuns } from '../../../journal/list.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
-import type { CommandContext } from '../../context.ts';
 import { writeErr, writeOut } from '../../process/terminal.ts';
 import { runsTable } from '../../runs/table.ts';
 
 /** `ts-play runs`. */
-export function runsCommand(_: CommandContext): Command {
+export function runsCommand(): Command {
   return new Command('runs')
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
     .addHelpText('after', '\nts-play show RUN shows one of them again.')

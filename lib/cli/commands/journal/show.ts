@@ -3,7 +3,6 @@ import { readRun } from '../../../journal/read.ts';
 import type { Verbosity } from '../../../report/options.ts';
 import { runsFolder } from '../../../request/runs-folder.ts';
 import { quote } from '../../../util/sh.ts';
-import type { CommandContext } from '../../context.ts';
 import { counted } from '../../options/program.ts';
 import { writeOut } from '../../process/terminal.ts';
 import { type ReplayOptions, replay } from '../../runs/replay.ts';
@@ -14,7 +13,7 @@ interface ShowFlags extends Pick<ReplayOptions, 'output'> {
 }
 
 /** `ts-play show`. */
-export function showCommand(_: CommandContext): Command {
+export function showCommand(): Command {
   return new Command('show')
     .argument('[run]', 'the number of a run, or the path of its journal or of a plan; default: the last run')
     .option('-D, --diff', 'show the diffs of a plan; those of a run are shown if it had this option')

@@ -4,7 +4,6 @@ import { EXIT } from '../../../model/results/exit-code.ts';
 import { runWorker } from '../../../temporal/worker/serve.ts';
 import { inputError } from '../../../util/errors.ts';
 import { openVault } from '../../../vault/identities.ts';
-import type { CommandContext } from '../../context.ts';
 import { addServerOptions, positive, type TemporalFlags } from '../../options/temporal-options.ts';
 import { addVaultOptions, type VaultFlags, vaultOptions } from '../../options/vault-options.ts';
 import { writeErr, writeOut } from '../../process/terminal.ts';
@@ -18,7 +17,7 @@ The current folder is the project: the worker runs only its playbooks and invent
 Ctrl-C or SIGTERM lets running changes end, and leaves the rest to other workers.`;
 
 /** `ts-play worker`. */
-export function workerCommand(_: CommandContext): Command {
+export function workerCommand(): Command {
   const command = addServerOptions(new Command('worker'))
     .option('--queue <name>', 'the task queue to serve (default: ts-play)')
     .option('--slots <n>', 'number of slices to work on at the same time (default: 2)', positive);

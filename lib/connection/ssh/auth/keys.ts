@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import ssh2, { type ParsedKey } from 'ssh2';
 import type { Secret } from '../../../util/secrets/secret.ts';
+import { Reader } from './wire.ts';
 
 /** The result of reading a private key file: a usable key, or the problem with it. */
 export type KeyFile = {
@@ -62,18 +63,11 @@ async function publicKeyOf(file: string, text: Buffer): Promise<Buffer | undefin
 /** The public key in OpenSSH's format, where only the private one is encrypted. */
 function publicPart(bytes: Buffer): Buffer | undefined {
   // After the word openssh-key-v1 and a zero byte: cipher, key derivation, its options, the number of keys, the public key.
-  let at = 15;
-  const skip = () => {
-    at += 4 + bytes.readUInt32BE(at);
-  };
+  const reader = new Reader(bytes, 15);
   try {
-    skip();
-    skip();
-    skip();
-    at += 4;
-    const start = at + 4;
-    skip();
-    return at <= bytes.length ? bytes.subarray(start, at) : undefined;
+    for (let part = 0; part < 3; part++) reader.string();
+    reader.uint32();
+    return reader.string();
   } catch {
     return undefined;
   }

@@ -64,12 +64,58 @@ const AUTHENTICATIONS: Readonly<Record<string, string>> = {
   challengeresponseauthentication: 'keyboard-interactive',
 };
 
-const SUPPORTED = new Set([
-  ...Object.keys(AUTHENTICATIONS),
-  ...'hostname port user identityfile certificatefile identitiesonly identityagent userknownhostsfile globalknownhostsfile stricthostkeychecking hostkeyalias hashknownhosts connecttimeout serveraliveinterval serveralivecountmax addressfamily proxyjump proxycommand preferredauthentications'.split(
-    ' ',
+type Setter = (found: Found, value: string, name: string, words: readonly string[]) => void;
+
+/** An option whose first value counts. If `read` returns undefined, the option stays unset. */
+function first<Key extends keyof Found>(
+  key: Key,
+  read: (value: string, name: string, words: readonly string[]) => Found[Key] | undefined,
+): Setter {
+  return (found, ...given) => {
+    const value = found[key] ?? read(...given);
+    if (value !== undefined) found[key] = value;
+  };
+}
+
+/** An option of which all values count. */
+function all(key: 'identityFiles' | 'certificateFiles'): Setter {
+  return (found, value) => {
+    found[key] = [...(found[key] ?? []), value];
+  };
+}
+
+const isYes = (value: string) => /^(yes|true)$/i.test(value);
+
+/** The options other than those for proxies and authentication methods. */
+const PLAIN: Readonly<Record<string, Setter>> = {
+  hostname: first('hostName', String),
+  port: first('port', (value, name) => wholeNumber(name, value, 1, 65535)),
+  user: first('user', String),
+  identityfile: all('identityFiles'),
+  certificatefile: all('certificateFiles'),
+  identitiesonly: first('identitiesOnly', isYes),
+  identityagent: first('identityAgent', String),
+  userknownhostsfile: first('userKnownHostsFiles', (_value, _name, words) => words),
+  globalknownhostsfile: first('globalKnownHostsFiles', (_value, _name, words) => words),
+  stricthostkeychecking: first('hostKeyChecking', hostKeyChecking),
+  hostkeyalias: first('hostKeyAlias', String),
+  preferredauthentications: first('preferredAuthentications', (value) => value.split(',')),
+  hashknownhosts: first('hashKnownHosts', isYes),
+  // `none` means the system's own limit, which is minutes; the default limit is more useful.
+  connecttimeout: first('connectTimeoutMs', (value, name) =>
+    value.toLowerCase() === 'none' ? undefined : wholeNumber(name, seconds(value), 1, 86_400) * 1000,
   ),
-]);
+  serveraliveinterval: first(
+    'keepaliveIntervalMs',
+    (value, name) => wholeNumber(name, seconds(value), 0, 86_400) * 1000,
+  ),
+  serveralivecountmax: first('keepaliveCountMax', (value, name) => wholeNumber(name, value, 1, 1000)),
+  addressfamily: first('addressFamily', (value) =>
+    /^inet6?$/i.test(value) ? (value.endsWith('6') ? 6 : 4) : undefined,
+  ),
+};
+
+const SUPPORTED = new Set([...Object.keys({ ...AUTHENTICATIONS, ...PLAIN }), 'proxyjump', 'proxycommand']);
 
 /** Whether {@link setOption} knows the option. */
 export function isSupported(name: string): boolean {
@@ -99,7 +145,7 @@ export function setOption(found: Found, name: string, value: string, from?: stri
     return true;
   }
   const words = splitWords(value);
-  setPlain(found, option, name, words.join(' '), words);
+  PLAIN[option]?.(found, words.join(' '), name, words);
   return true;
 }
 
@@ -111,63 +157,6 @@ function proxyOf(isJump: boolean, value: string, from: string | undefined): Prox
     ...(from === undefined ? {} : { from }),
     ...(isNone && isJump ? { isOnlyJump: true } : {}),
   };
-}
-
-function setPlain(found: Found, option: string, name: string, value: string, words: readonly string[]): void {
-  switch (option) {
-    case 'hostname':
-      found.hostName ??= value;
-      break;
-    case 'port':
-      found.port ??= wholeNumber(name, value, 1, 65535);
-      break;
-    case 'user':
-      found.user ??= value;
-      break;
-    case 'identityfile':
-      found.identityFiles = [...(found.identityFiles ?? []), value];
-      break;
-    case 'certificatefile':
-      found.certificateFiles = [...(found.certificateFiles ?? []), value];
-      break;
-    case 'identitiesonly':
-      found.identitiesOnly ??= /^(yes|true)$/i.test(value);
-      break;
-    case 'identityagent':
-      found.identityAgent ??= value;
-      break;
-    case 'userknownhostsfile':
-      found.userKnownHostsFiles ??= words;
-      break;
-    case 'globalknownhostsfile':
-      found.globalKnownHostsFiles ??= words;
-      break;
-    case 'stricthostkeychecking':
-      found.hostKeyChecking ??= hostKeyChecking(value);
-      break;
-    case 'hostkeyalias':
-      found.hostKeyAlias ??= value;
-      break;
-    case 'preferredauthentications':
-      found.preferredAuthentications ??= value.split(',');
-      break;
-    case 'hashknownhosts':
-      found.hashKnownHosts ??= /^(yes|true)$/i.test(value);
-      break;
-    case 'connecttimeout':
-      // `none` means the system's own limit, which is minutes; the default limit is more useful.
-      if (value.toLowerCase() !== 'none')
-        found.connectTimeoutMs ??= wholeNumber(name, seconds(value), 1, 86_400) * 1000;
-      break;
-    case 'serveraliveinterval':
-      found.keepaliveIntervalMs ??= wholeNumber(name, seconds(value), 0, 86_400) * 1000;
-      break;
-    case 'serveralivecountmax':
-      found.keepaliveCountMax ??= wholeNumber(name, value, 1, 1000);
-      break;
-    case 'addressfamily':
-      if (/^inet6?$/i.test(value)) found.addressFamily ??= value.endsWith('6') ? 6 : 4;
-  }
 }
 
 function hostKeyChecking(value: string): HostKeyChecking {

@@ -14,6 +14,24 @@ export interface Tokens {
   readonly hostKeyAlias?: string | undefined;
 }
 
+/** By the letter after `%`. */
+const VALUES: Readonly<Record<string, (tokens: Tokens) => string>> = {
+  '%': () => '%',
+  h: ({ address }) => address,
+  n: ({ name }) => name,
+  p: ({ port }) => String(port),
+  r: ({ user }) => user,
+  k: ({ name, hostKeyAlias }) => hostKeyAlias ?? name,
+  d: () => homedir(),
+  u: () => userInfo().username,
+  i: () => String(process.getuid?.() ?? ''),
+  l: () => hostname(),
+  L: () => hostname().replace(/\..*$/s, ''),
+  j: () => '',
+  C: ({ address, port, user }) =>
+    createHash('sha1').update(`${hostname()}${address}${port}${user}`).digest('hex'),
+};
+
 /** Makes a path absolute: `~` is the home folder, and a relative path starts in the current folder. */
 export function absolute(path: string): string {
   return resolve(path.replace(/^(?:~|%d)(?=\/|$)/, homedir()));
@@ -22,7 +40,7 @@ export function absolute(path: string): string {
 /** Replaces OpenSSH's tokens. @throws Error with one sentence for an unknown one */
 export function expandTokens(text: string, tokens: Tokens): string {
   return text.replace(/%(.?)/gs, (token, letter: string) => {
-    const value = tokenValue(letter, tokens);
+    const value = VALUES[letter]?.(tokens);
     if (value === undefined) throw new Error(`the token ${token} is unknown: ${text}`);
     return value;
   });
@@ -36,36 +54,4 @@ export function expandPath(path: string, tokens: Tokens): string {
     return value;
   });
   return absolute(expanded);
-}
-
-function tokenValue(letter: string, { name, address, port, user, hostKeyAlias }: Tokens): string | undefined {
-  switch (letter) {
-    case '%':
-      return '%';
-    case 'h':
-      return address;
-    case 'n':
-      return name;
-    case 'p':
-      return String(port);
-    case 'r':
-      return user;
-    case 'k':
-      return hostKeyAlias ?? name;
-    case 'd':
-      return homedir();
-    case 'u':
-      return userInfo().username;
-    case 'i':
-      return String(process.getuid?.() ?? '');
-    case 'l':
-      return hostname();
-    case 'L':
-      return hostname().replace(/\..*$/s, '');
-    case 'j':
-      return '';
-    case 'C':
-      return createHash('sha1').update(`${hostname()}${address}${port}${user}`).digest('hex');
-  }
-  return undefined;
 }

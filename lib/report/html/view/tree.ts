@@ -1,3 +1,4 @@
+import { groupBy } from '../../../util/group-by.ts';
 import type { Item } from './item.ts';
 
 export const GROUPINGS = ['host', 'role'] as const;
@@ -62,14 +63,7 @@ export function rowsOf(
 }
 
 function groupsOf(items: readonly Item[], label: (item: Item) => string, prefix: string): readonly Group[] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const name = label(item);
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [item]);
-    else group.push(item);
-  }
-  return [...groups].map(([name, members]) => ({
+  return [...groupBy(items, label)].map(([name, members]) => ({
     key: `${prefix}${name}`,
     label: name,
     items: members,
