@@ -1,5 +1,4 @@
 import { fileURLToPath } from 'node:url';
-import type { Place } from './errors.ts';
 
 /** An error, or another object with a stack. */
 export type Traced = Pick<Error, 'stack'>;
@@ -19,7 +18,7 @@ export function traceCaller(called: (...args: never[]) => unknown): Traced {
  * keeps its lines alone.
  * @param called the function that is running
  */
-export function callerPlace(called: (...args: never[]) => unknown): Place {
+export function callerPlace(called: (...args: never[]) => unknown): { file?: string; line?: number } {
   const [, file, line] =
     /\n\s+at (?:.*? \()?((?:file:\/\/)?\/.*?):(\d+):\d+\)?(?:\n|$)/.exec(traceCaller(called).stack ?? '') ??
     [];
