@@ -3,7 +3,6 @@ import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
-import type { Traced } from './caller.ts';
 import { packageRoot } from './package.ts';
 
 /** A line of an error's stack that names a file. Lines and columns count from 1. */
@@ -36,19 +35,19 @@ export function ownPlace(error: Error): Frame | undefined {
 }
 
 /** Whether an error was made by ts-play itself: its nearest file, other than those of Node, is one of ours. */
-export function isEngineError(error: Traced): boolean {
+export function isEngineError(error: Pick<Error, 'stack'>): boolean {
   const [nearest] = framesOf(error);
   return nearest !== undefined && isEngine(nearest.file);
 }
 
 /** The lines of a stack alone, without the message. */
-export function stackLines(error: Traced): string {
+export function stackLines(error: Pick<Error, 'stack'>): string {
   const { stack } = error;
   const lines = typeof stack === 'string' ? stack.split('\n') : [];
   return lines.filter((line) => /^\s+at /.test(line)).join('\n');
 }
 
-function framesOf(error: Traced): readonly Frame[] {
+function framesOf(error: Pick<Error, 'stack'>): readonly Frame[] {
   return stackLines(error)
     .split('\n')
     .flatMap((text) => {
