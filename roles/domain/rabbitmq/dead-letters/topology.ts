@@ -1,9 +1,8 @@
 import { brokerReader } from '../erlang/reader.ts';
+import type { Named } from '../facts/entities.ts';
 
 /** A durable queue that dead-letters at most once: it forgets a message without waiting for the queue that gets it. */
-export interface Source {
-  readonly vhost: string;
-  readonly name: string;
+export interface Source extends Named {
   readonly exchange: string;
   /** Null if dead letters keep their own routing keys. */
   readonly key: string | null;
@@ -14,9 +13,7 @@ export interface Source {
 }
 
 /** An exchange that dead letters can reach. */
-export interface Exchange {
-  readonly vhost: string;
-  readonly name: string;
+export interface Exchange extends Named {
   readonly type: string;
   readonly alternate: string | null;
   readonly bindings: readonly { readonly kind: string; readonly to: string; readonly key: string }[];
@@ -27,7 +24,7 @@ export interface DeadLetters {
   readonly sources: readonly Source[];
   readonly exchanges: readonly Exchange[];
   /** The quorum queues that this node leads and that can elect another leader without it. Empty without sources. */
-  readonly led: readonly { readonly vhost: string; readonly name: string }[];
+  readonly led: readonly Named[];
 }
 
 /** Undefined if the broker does not run or answer. */

@@ -13,7 +13,9 @@ up() ->
 ram() ->
     try rabbit_mnesia:cluster_nodes(ram) catch _:_ -> [] end.
 
-%% Of this node's application. `idle`: only its Erlang VM runs, as after stop_app.
+%% Of this node's application. `idle`: only its Erlang VM runs, as after stop_app. Ask a node that
+%% boots for no queues and users: they need the feature flags, and up to 3.10 a query of those can wait for
+%% the boot while the boot waits for the query.
 state() ->
     case {catch rabbit:is_booting(), catch rabbit:is_running()} of
         {true, _} -> booting;

@@ -1,19 +1,10 @@
 %% What the programs for a broker share.
 -module(prelude).
--export([attempt/2, booted/2, running/2, within/3, text/1, texts/1, field/2, as_map/1, printed/1,
-         has_prefix/2, actor/0]).
+-export([attempt/2, running/2, within/3, text/1, texts/1, field/2, as_map/1, has_prefix/2, actor/0]).
 
 %% The result of Fun, or Default if it fails, as a function does that this version of RabbitMQ lacks.
 attempt(Fun, Default) ->
     try Fun() catch _:_ -> Default end.
-
-%% Like attempt/2, but Default while the broker boots. Lists of queues and users need the feature flags,
-%% and up to 3.10 a query of those can wait for the boot while the boot waits for the query.
-booted(Fun, Default) ->
-    case catch rabbit:is_booting() of
-        true -> Default;
-        _ -> try Fun() catch _:_ -> Default end
-    end.
 
 %% Like attempt/2, but Default unless the application runs.
 running(Fun, Default) ->
@@ -37,9 +28,6 @@ field(Key, Pairs) -> proplists:get_value(Key, Pairs, null).
 %% A list of pairs as an object of JSON, also if it is empty.
 as_map(Pairs) when is_list(Pairs) -> maps:from_list(Pairs);
 as_map(Other) -> Other.
-
-%% Any term as text on one line.
-printed(Term) -> unicode:characters_to_binary(io_lib:format("~0tp", [Term])).
 
 has_prefix(Text, Prefix) -> binary:longest_common_prefix([Text, Prefix]) =:= byte_size(Prefix).
 

@@ -46,10 +46,8 @@ export interface TopicPermission {
   readonly read: string;
 }
 
-export interface Parameter {
-  readonly vhost: string;
+export interface Parameter extends Named {
   readonly component: string;
-  readonly name: string;
   readonly value: unknown;
 }
 

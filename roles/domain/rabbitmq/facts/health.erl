@@ -20,7 +20,6 @@ replicated() ->
 
 with_queues(List) ->
     State = cluster:state(),
-    %% Nothing is asked that could block a boot: see prelude:booted/2.
     {IsUp, Runs} = {State =/= booting, State =:= running},
     Up = try cluster:up() catch _:_ -> [] end,
     #{node => node(),

@@ -1,10 +1,10 @@
 import { defineFact } from '../../../../lib/index.ts';
 import { brokerReader } from '../erlang/reader.ts';
+import type { Named } from './entities.ts';
+import type { Live } from './snapshot.ts';
 
 /** A queue as the cluster's tables describe it. Nodes by name, as in `rabbit@hadoop001`. */
-export interface QueueHealth {
-  readonly vhost: string;
-  readonly name: string;
+export interface QueueHealth extends Named {
   readonly type: 'classic' | 'quorum' | 'stream';
   /** The node that serves it; null when none does. */
   readonly leader: string | null;
@@ -22,18 +22,13 @@ export interface QueueHealth {
 }
 
 /** The health of a cluster, as one of its nodes sees it. */
-export interface Health {
-  readonly node: string;
-  readonly version: string | null;
+export interface Health
+  extends Pick<Live, 'node' | 'version' | 'running' | 'clusterName' | 'ram' | 'partitions'> {
   /** Release of Erlang/OTP, as in `25`. */
   readonly erlang: string | null;
-  readonly running: boolean;
-  readonly clusterName: string | null;
   readonly members: readonly string[];
   readonly up: readonly string[];
-  readonly ram: readonly string[];
   readonly store: 'mnesia' | 'khepri';
-  readonly partitions: readonly string[];
   /** As in `memory` on a node. The node is null for an alarm of the whole cluster. */
   readonly alarms: readonly { readonly what: string; readonly node: string | null }[];
   /** Nodes in maintenance mode. */
@@ -65,6 +60,6 @@ export const askQueues = defineFact<Health>({
 });
 
 /** A queue's name for messages: with its virtual host unless that is `/`. */
-export function queueTitle({ vhost, name }: Pick<QueueHealth, 'vhost' | 'name'>): string {
+export function queueTitle({ vhost, name }: Named): string {
   return vhost === '/' ? name : `${name} (vhost ${vhost})`;
 }

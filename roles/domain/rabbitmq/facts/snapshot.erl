@@ -6,7 +6,6 @@
 
 live() ->
     State = cluster:state(),
-    %% Nothing is asked that could block a boot: see prelude:booted/2.
     IsUp = State =/= booting,
     #{node => node(),
       version => try text(rabbit_misc:version()) catch _:_ -> null end,
