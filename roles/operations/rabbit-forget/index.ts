@@ -1,5 +1,5 @@
 import { defineOperation, PlayError, service, step } from '../../../lib/index.ts';
-import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
+import { askEvidence, type Evidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth, type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { hostOfNode, isOnHost } from '../../domain/rabbitmq/facts/node-names.ts';
 import { lastStopped, membersOf, minorityOf } from '../../domain/rabbitmq/rules/blocked.ts';
@@ -19,6 +19,7 @@ export const rabbitForget = defineOperation({
     step('forget the node', async (context) => {
       const { hosts, playHosts, query, warn } = context;
       const disks = await query(playHosts, askEvidence);
+      refuseSilent(disks);
       const brokers = [...disks.values()];
       const onKhepri = brokers.some(({ store }) => store === 'khepri');
       // First: without a majority, a broker on Khepri doesn't report its health. A disk that can't be read lists no members.

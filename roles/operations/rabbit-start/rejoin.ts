@@ -1,6 +1,6 @@
 import { action, type Layout, type NoVars, PlayError, type StepContext } from '../../../lib/index.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
-import { askEvidence } from '../../domain/rabbitmq/facts/evidence.ts';
+import { askEvidence, refuseSilent } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { describeSplit, splitOf, wayOut } from '../../domain/rabbitmq/rules/partition.ts';
 import { brokerStopped } from '../../domain/rabbitmq/tasks/broker-stopped.ts';
@@ -26,6 +26,7 @@ export async function stopStaleSide(
       next: `name hosts among ${hosts.map(({ name }) => name).join(', ')}; status.ts shows the stale side`,
     });
   const disks = await query(playHosts, askEvidence);
+  refuseSilent(disks);
   const running = playHosts.filter(({ name }) => disks.get(name)?.running);
   const answers = await query(running, askBroker);
   const views = running.flatMap(({ name }) => answers.get(name)?.live ?? []);

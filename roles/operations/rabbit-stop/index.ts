@@ -8,7 +8,7 @@ import {
   type StepContext,
   step,
 } from '../../../lib/index.ts';
-import { askAnyEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
+import { askEvidence, type Evidence } from '../../domain/rabbitmq/facts/evidence.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf, runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
@@ -63,7 +63,7 @@ function stopTask({ host, node }: Placed) {
 
 /** All nodes in the order to stop them; undefined if none runs. */
 async function orderOf({ hosts, query }: StepContext<NoVars>): Promise<readonly Placed[] | undefined> {
-  const [evidence, health] = await Promise.all([query(hosts, askAnyEvidence), query(hosts, askHealth)]);
+  const [evidence, health] = await Promise.all([query(hosts, askEvidence), query(hosts, askHealth)]);
   if (![...evidence.values()].some(isUp)) return undefined;
   const ram = [...health.values()].find((view) => view?.running)?.ram ?? ramOf([...evidence.values()]);
   const nodes = [...evidence].map(([host, { node }]) => ({ host, node }));

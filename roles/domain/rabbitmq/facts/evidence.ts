@@ -4,10 +4,10 @@ import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { defineDiskMembers, setFolders } from '../scripts/data-folder.ts';
 import { nodeNames } from './node-names.ts';
-import { silenceIn } from './snapshot.ts';
+import { type Snapshot, silenceIn } from './snapshot.ts';
 
 /** What a node's disk shows about its cluster. It can be read while the node is stopped. */
-export interface Evidence {
+export interface Evidence extends Pick<Snapshot, 'silent'> {
   readonly node: string;
   /** systemd's ActiveState of the broker's unit. */
   readonly unit: string;
@@ -59,29 +59,26 @@ else
   if [ -e "$d/force_load" ]; then echo forced=yes; fi
 fi`;
 
-/** Reads it from a host. The broker need not run. One that does not answer counts as not running: see {@link askEvidence}. */
-export const askAnyEvidence = defineFact<Evidence>({
+/** Reads it from a host. The broker need not run. */
+export const askEvidence = defineFact<Evidence>({
   name: "cluster data on the broker's disk",
   fresh: true,
   script,
   parse: parseEvidence,
 });
 
-/** The same for decisions that rest on which brokers are stopped. It fails for one that neither answers, starts nor stops. */
-export const askEvidence = defineFact<Evidence>({
-  ...askAnyEvidence,
-  parse(reply) {
-    const evidence = parseEvidence(reply);
-    const { silent } = silenceIn(reply, evidence.unit);
-    if (silent === undefined) return evidence;
+/** For a step that decides by which brokers are stopped. @throws PlayError for all hosts, if one broker is silent */
+export function refuseSilent(disks: ReadonlyMap<string, Evidence>): void {
+  for (const { node, silent } of disks.values()) {
+    if (silent === undefined) continue;
     throw new PlayError({
       kind: 'failed',
-      what: `${evidence.node} runs, but does not answer, so it can't be taken for stopped`,
+      what: `${node} runs, but does not answer, so it can't be taken for stopped`,
       why: silent,
       next: `look at it with playbooks/status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
     });
-  },
-});
+  }
+}
 
 /** @throws Error when even the node's name is missing */
 export function parseEvidence(reply: Reply): Evidence {
@@ -97,9 +94,11 @@ export function parseEvidence(reply: Reply): Evidence {
   const live = answerIn<Connections | null>(reply).value;
   const members = khepri && live ? live.members : withoutForgotten(nodeNames(listed));
   const [, term, index] = /\{(\d+),(\d+)\}\}$/.exec(listed ?? '') ?? [];
+  const unit = fields.get('unit') || 'unknown';
   return {
     node,
-    unit: fields.get('unit') || 'unknown',
+    unit,
+    ...silenceIn(reply, unit),
     running: Boolean(live),
     members,
     // As in `{[all],[disc]}.` Khepri has no ram nodes.

@@ -12,6 +12,7 @@ async function tasksOf(
   views: Readonly<Record<string, Health>>,
   given: Partial<Params> = {},
   store = 'mnesia',
+  silent = '',
 ) {
   const hosts: readonly RoleHost<NoVars>[] = ['a', 'b'].map((name) => ({
     ...known(name, '192.0.2.1'),
@@ -19,7 +20,7 @@ async function tasksOf(
   }));
   const disk = (name: string): Reply => ({
     code: 0,
-    stdout: `node=rabbit@${name}\nstore=${store}\nunit=active\n${packed(views[name] ? { members: [a, b, c], connected: views[name].up } : null).stdout}\nmembers={['${a}','${b}','${c}'],['${a}','${b}','${c}']}.`,
+    stdout: `node=rabbit@${name}\nstore=${store}\nunit=active\n${name === silent ? 'TSPLAY-SILENT' : packed(views[name] ? { members: [a, b, c], connected: views[name].up } : null).stdout}\nmembers={['${a}','${b}','${c}'],['${a}','${b}','${c}']}.`,
     stderr: '',
   });
   const query = async <T>(of: readonly { readonly name: string }[], question: Fact<T>) =>
@@ -42,6 +43,10 @@ const SAVED = 'rabbit-definitions-saved';
 
 describe('the operation rabbit-forget', () => {
   const lost = { up: [a, b] };
+
+  it('acts on no host while another broker runs and does not answer', async () => {
+    await assert.rejects(tasksOf({}, { offline: true }, 'mnesia', 'b'), /rabbit@b runs, but does not answer/);
+  });
 
   it('saves the definitions, removes the queue members of a lost node, then forgets it, on one running broker', async () => {
     const views = { a: health(lost), b: health({ node: b, ...lost }) };

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import {
-  askAnyEvidence,
-  askEvidence,
   type Evidence,
   parseEvidence,
+  refuseSilent,
 } from '../../../../../roles/domain/rabbitmq/facts/evidence.ts';
 import {
   blockedBy,
@@ -147,18 +146,14 @@ forced=yes`;
   });
 
   it('is refused for a broker that runs and does not answer, unless it starts or stops', () => {
-    const silent = (unit: string) => ({
-      code: 0,
-      stdout: `node=rabbit@a\nunit=${unit}\nTSPLAY-SILENT `,
-      stderr: '',
-    });
+    const check = (unit: string) => {
+      const stdout = `node=rabbit@a\nunit=${unit}\nTSPLAY-SILENT `;
+      refuseSilent(new Map([['a', parseEvidence({ code: 0, stdout, stderr: '' })]]));
+    };
     // One that was started by hand has an inactive unit.
-    for (const unit of ['active', 'inactive', 'failed']) {
-      assert.throws(() => askEvidence.parse(silent(unit)), /rabbit@a runs, but does not answer/);
-      assert.equal(askAnyEvidence.parse(silent(unit)).unit, unit);
-    }
-    for (const unit of ['activating', 'deactivating'])
-      assert.equal(askEvidence.parse(silent(unit)).running, false);
+    for (const unit of ['active', 'inactive', 'failed'])
+      assert.throws(() => check(unit), /rabbit@a runs, but does not answer/);
+    for (const unit of ['activating', 'deactivating']) assert.doesNotThrow(() => check(unit));
   });
 
   it('leaves out nodes that were forgotten while the node was down', () => {
