@@ -93,6 +93,7 @@ chmod 755 rabbitmqctl /usr/local/bin/erl_call`;
     await Promise.all(BROKERS.map((host) => on(host, restore)));
     assert.equal(code, 2, text);
     assert.match(text, /got: .*"name":"admin".*"password":"\*\*\*"/);
+    assert.doesNotMatch(text, /got: [A-Za-z0-9+/]{20}/);
     assert.deepEqual(leaks(text, ALL), []);
     assert.deepEqual(found, []);
     assert.ok(rounds > 20, `${rounds} rounds`);

@@ -35,6 +35,9 @@ export function argumentsOf(args: readonly unknown[]): { list: string; secrets: 
     secrets.push(given);
     return given.reveal();
   });
-  const list = `rabbit_json:decode(base64:decode("${Buffer.from(json).toString('base64')}"))`;
+  const encoded = Buffer.from(json).toString('base64');
+  // An error may quote only this text, in which the search for the secrets themselves may not find them.
+  if (secrets.length > 0) secrets.push(new Secret(encoded));
+  const list = `rabbit_json:decode(base64:decode("${encoded}"))`;
   return { list: args.length === 0 ? '[]' : list, secrets };
 }
