@@ -136,6 +136,7 @@ fi`,
 describe('the code that stops a broker', () => {
   /** Files that wait for a boot by other means, can't interrupt one, or only tell a person what to type. */
   const EXCEPTIONS = [
+    'roles/domain/rabbitmq/facts/evidence.ts',
     'roles/domain/rabbitmq/rolling/turn.ts',
     'roles/domain/rabbitmq/rules/cluster-faults.ts',
     'roles/domain/rabbitmq/rules/partition.ts',
