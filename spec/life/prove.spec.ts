@@ -9,7 +9,7 @@ import { INVENTORY, LAB, lab, on, type Played, play, site, troubles } from '../e
 
 const PROVE = join(packageRoot, 'playbooks', 'prove.ts');
 
-/** A short proof: the control, and one fault for the brokers and one for the proxies. */
+/** A short proof: the control, one fault for the brokers, one for the proxies, and a scenario with a playbook. */
 describe('prove.ts on real hosts', function () {
   this.timeout('10m');
 
@@ -52,7 +52,12 @@ describe('prove.ts on real hosts', function () {
   });
 
   it('reports no lost message, and a control that fails', async () => {
-    const args = ['scenarios=kill-leader,kill-haproxy', 'repeats=1', 'seconds=10', `ledger=${folder}/proof`];
+    const args = [
+      'scenarios=kill-leader,kill-haproxy,rolling-restart',
+      'repeats=1',
+      'seconds=10',
+      `ledger=${folder}/proof`,
+    ];
     proof = await play(
       PROVE,
       args.flatMap((arg) => ['-e', arg]),
@@ -63,7 +68,11 @@ describe('prove.ts on real hosts', function () {
     assert.deepEqual(ledger.against, []);
     assert.deepEqual(
       ledger.rows.map(({ scenario, lost, unexpected }) => ({ scenario, lost, unexpected })),
-      ['control', 'kill-leader', 'kill-haproxy'].map((scenario) => ({ scenario, lost: 0, unexpected: 0 })),
+      ['control', 'kill-leader', 'kill-haproxy', 'rolling-restart'].map((scenario) => ({
+        scenario,
+        lost: 0,
+        unexpected: 0,
+      })),
     );
   });
 

@@ -54,7 +54,7 @@ const VERSION = 2;
 /** The most characters of a task's title; people read command lines. */
 const MAX_TITLE = 200;
 
-/** The name of applies in command lines. Test runs that share a machine use different names. */
+/** The name of applies in command lines. Runs with different names don't see each other's leases: specs, and the proof's playbooks. */
 export const applyName = () => process.env['TS_PLAY_APPLY_NAME'] ?? 'ts-play-apply';
 
 export function makeAuthor(playbook = 'a playbook', lock?: string): Author {

@@ -33,7 +33,7 @@ async function start(work: string): Promise<void> {
   stdin.end(readFileSync(0));
   await new Promise((resolve) => stdin.once('close', resolve));
   child.unref();
-  for (let i = 0; i < 100 && pidOf(work) === undefined && child.exitCode === null; i += 1) await sleep(100);
+  for (let i = 0; i < 600 && pidOf(work) === undefined && child.exitCode === null; i += 1) await sleep(100);
   if (pidOf(work) !== undefined) process.exit(0);
   console.error(readFileSync(join(work, 'log'), 'utf8') || 'the clients did not start');
   process.exit(1);
