@@ -1,7 +1,6 @@
 import type { Claims } from '../../../../lib/index.ts';
 import type { Held } from '../erlang/default-queue-type.ts';
 import { brokerReader } from '../erlang/reader.ts';
-import type { BrokerUser, Permission } from './snapshot.ts';
 
 /** The name of a queue or an exchange. */
 export interface Named {
@@ -24,6 +23,32 @@ export interface EntityQuery {
   readonly bindings: readonly Ends[];
   /** Wanted default queue types of virtual hosts. */
   readonly defaultTypes: readonly { readonly vhost: string; readonly type: string }[];
+}
+
+export interface BrokerUser {
+  readonly name: string;
+  readonly tags: readonly string[];
+  /** Base64 of salt and hash. */
+  readonly hash: string;
+  /** As in `rabbit_password_hashing_sha256`. */
+  readonly algorithm: string;
+}
+
+export interface Permission {
+  readonly user: string;
+  readonly vhost: string;
+  readonly configure: string;
+  readonly write: string;
+  readonly read: string;
+}
+
+export interface Policy {
+  readonly vhost: string;
+  readonly name: string;
+  readonly pattern: string;
+  readonly applyTo: string;
+  readonly priority: number;
+  readonly definition: Readonly<Record<string, unknown>>;
 }
 
 export interface Vhost {

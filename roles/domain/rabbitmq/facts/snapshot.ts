@@ -4,34 +4,11 @@ import { answerIn, brokerReader, saidRunning } from '../erlang/reader.ts';
 import { defineBootChecks, defineLone } from '../scripts/boot.ts';
 import { BROKER_SERVICE, setNode } from '../scripts/commands.ts';
 import { listPasswords } from '../scripts/password-record.ts';
+import type { BrokerUser, Permission, Policy } from './entities.ts';
 import { type Foreign, foreignIn, printForeign } from './foreign.ts';
 import { nodeNames } from './node-names.ts';
 
-export interface BrokerUser {
-  readonly name: string;
-  readonly tags: readonly string[];
-  /** Base64 of salt and hash. */
-  readonly hash: string;
-  /** As in `rabbit_password_hashing_sha256`. */
-  readonly algorithm: string;
-}
-
-export interface Permission {
-  readonly user: string;
-  readonly vhost: string;
-  readonly configure: string;
-  readonly write: string;
-  readonly read: string;
-}
-
-export interface Policy {
-  readonly vhost: string;
-  readonly name: string;
-  readonly pattern: string;
-  readonly applyTo: string;
-  readonly priority: number;
-  readonly definition: Readonly<Record<string, unknown>>;
-}
+export type { BrokerUser, Permission, Policy };
 
 /**
  * What a broker reports about itself and its cluster. Null is unknown, for example while its application is stopped.

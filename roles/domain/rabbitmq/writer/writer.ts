@@ -1,7 +1,6 @@
 import { type Script, sh } from '../../../../lib/index.ts';
 import { brokerWriter } from '../erlang/writer.ts';
-import type { Named } from '../facts/entities.ts';
-import type { Policy } from '../facts/snapshot.ts';
+import type { Named, Policy } from '../facts/entities.ts';
 import { tool } from '../scripts/commands.ts';
 import type { MetadataEdit } from './edits.ts';
 
