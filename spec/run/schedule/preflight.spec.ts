@@ -27,7 +27,8 @@ function roleWith(gate: Gate, name = 'guarded') {
 describe('the preflight of a run', () => {
   it('refuses the run before its first change, if a gate of a later play does not hold', async () => {
     const site = new Site();
-    const result = await site.run([{ tasks }, { gates: [preflightGate(() => ['no'])], tasks }]);
+    const gates = [{ name: 'later', check: () => [] }, preflightGate(() => ['no'])];
+    const result = await site.run([{ tasks }, { gates, tasks }]);
     assert.equal(result.exitCode, 2);
     assert.deepEqual(result.tasks, []);
     assert.deepEqual(site.of('play'), []);
