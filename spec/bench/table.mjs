@@ -16,7 +16,7 @@ export function times(values) {
 
 /**
  * @param {{ what: string, measured: string, against: string, figure: number, bound: 'least' | 'most', target: number,
- *   unit: string, rounds?: number, repeats?: 'measured' | 'against' }} given `bound` says which side of the target is
+ *   unit: string, rounds?: number, repeats?: 'measured' | 'against' | undefined }} given `bound` says which side of the target is
  *   good. `repeats` names the side whose job has its time in another row, so that the table has one time for each job
  * @returns a row; `figure` and `target` are in `unit`
  */

@@ -1,11 +1,4 @@
-import {
-  defineFact,
-  type Gate,
-  type HostView,
-  type Play,
-  playSteps,
-  sh,
-} from '../../../lib/index.ts';
+import { defineFact, type Gate, type HostView, type Play, playSteps, sh } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { answerOf } from '../../domain/migration/answer.ts';
