@@ -59,12 +59,19 @@ function parse(/** @type {string} */ file, /** @type {string} */ source) {
   for (const [token] of source.matchAll(TOKEN)) {
     if (/^[\s%]/.test(token)) {
       if (form.length > 0) form.push(' ');
-    } else if (token === '?' || /[^ -~]/.test(token)) {
-      throw new Error(`${file}: a broker can't evaluate macros or characters beyond ASCII: ${token}`);
+    } else if (
+      token === '?' ||
+      /[^ -~]/.test(token) ||
+      (form.at(-1) === '#' && /^[a-z]/.test(token) && !/^\d+$/.test(form.at(-2) ?? ''))
+    ) {
+      throw new Error(
+        `${file}: a broker can't evaluate macros, records or characters beyond ASCII: ${token}`,
+      );
     } else if (token !== '.') form.push(token);
     else {
       const [first = '', attribute, , from = ''] = form.filter((each) => each !== ' ');
       const listed = form.filter((_, at) => form[at + 1] === '/');
+      if (!isBalanced(form)) throw new Error(`${file}: the brackets of ${first} don't match`);
       if (module.functions.has(first)) throw new Error(`${file}: two functions have the name ${first}`);
       if (first !== '-') module.functions.set(first, form);
       else if (attribute === 'export') module.exports.push(...listed);
@@ -72,7 +79,14 @@ function parse(/** @type {string} */ file, /** @type {string} */ source) {
       form = [];
     }
   }
+  if (form.length > 0) throw new Error(`${file}: ${form[0]} has no full stop at its end`);
   return module;
+}
+
+/** @param {readonly string[]} tokens */
+function isBalanced(tokens) {
+  const count = (/** @type {string} */ bracket) => tokens.filter((token) => token === bracket).length;
+  return count('(') === count(')') && count('[') === count(']') && count('{') === count('}');
 }
 
 /** A function as `Variable = fun … end`, and the other functions of these modules that it calls. */

@@ -138,6 +138,9 @@ describe('the Erlang of the roles', function () {
     refused('f() -> g(). g() -> f().', /a:f calls a:g calls a:f/);
     refused('f() -> 1. f(X) -> X.', /two functions have the name f/);
     refused('f() -> ?MODULE.', /macros/);
+    refused('f() -> (#r{a = 1})#r.a.', /records/);
+    refused('f() -> (((1.', /a\.erl: the brackets of f don't match/);
+    refused('f() -> 1', /a\.erl: f has no full stop/);
     refused('f() -> "é".', /beyond ASCII/);
     refused('f() -> b:own().', /b.erl does not export own/);
     refused('g() -> 1.', /a.erl has no function f/);
