@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Change } from '../../../../lib/index.ts';
+import { type Change, Secret, secret } from '../../../../lib/index.ts';
 
 /** Whether two JSON values are equal. Brokers return an empty object as an empty list, so these two are equal too. */
 export function same(a: unknown, b: unknown): boolean {
@@ -28,10 +28,13 @@ export function partsThatDiffer<T extends object>(
   );
 }
 
+const URI_PASSWORD = /(:\/\/[^\s/@:"]*:)[^\s@"]*@/g;
+const SECRET_KEY = /passw|secret|token|credential/i;
+
 /** A value as text, with the passwords in URIs and settings hidden. */
 export function shown(value: unknown): string {
   const text = typeof value === 'string' ? value : JSON.stringify(hidden(value));
-  return text.replaceAll(/(:\/\/[^\s/@:"]*:)[^\s@"]*@/g, '$1***@');
+  return text.replaceAll(URI_PASSWORD, '$1***@');
 }
 
 function hidden(value: unknown): unknown {
@@ -40,9 +43,21 @@ function hidden(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [
       key,
-      /passw|secret|token|credential/i.test(key) && item !== null ? '***' : hidden(item),
+      SECRET_KEY.test(key) && item !== null ? '***' : hidden(item),
     ]),
   );
+}
+
+/** A value in which these passwords are Secrets, because a broker that refuses it quotes it. */
+export function withSecrets(value: unknown, key = ''): unknown {
+  if (typeof value === 'string') {
+    const [, before, password = '', after = ''] = /^(.*?:\/\/[^/@:]*:)(.+)(@.*)$/.exec(value) ?? [];
+    if (before !== undefined) return secret`${before}${secret(password)}${after}`;
+    return SECRET_KEY.test(key) ? secret(value) : value;
+  }
+  if (Array.isArray(value)) return value.map((item) => withSecrets(item, key));
+  if (typeof value !== 'object' || value === null || value instanceof Secret) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, withSecrets(item, name)]));
 }
 
 /** Sorted and without duplicates, for lists whose order has no meaning. */

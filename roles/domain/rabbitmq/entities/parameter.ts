@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isMigrated } from '../../migration/progress/migrated.ts';
 import type { DefinedPolicy, Entities, GlobalParameter, Parameter } from '../facts/entities.ts';
 import { claimOf } from './claim.ts';
-import { partsThatDiffer, same, shown } from './compare.ts';
+import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
 /** A runtime parameter, such as a shovel or a federation upstream. */
@@ -19,7 +19,9 @@ export function parameter(wanted: Parameter): Entity {
     },
     kept: (state) => (isOutdated(state) ? [outdated(`operator policy ${wanted.name}`, wanted.vhost)] : []),
     differences: (state) => (isOutdated(state) ? [] : valueChange('parameter', now(state), wanted.value)),
-    edits: () => [{ do: 'import', definitions: { parameters: [{ ...wanted }] } }],
+    edits: () => [
+      { do: 'import', definitions: { parameters: [{ ...wanted, value: withSecrets(wanted.value) }] } },
+    ],
   };
 }
 
@@ -43,7 +45,9 @@ export function globalParameter(wanted: GlobalParameter): Entity {
         globalParameters.find(({ name }) => name === wanted.name),
         wanted.value,
       ),
-    edits: () => [{ do: 'import', definitions: { global_parameters: [{ ...wanted }] } }],
+    edits: () => [
+      { do: 'import', definitions: { global_parameters: [{ ...wanted, value: withSecrets(wanted.value) }] } },
+    ],
   };
 }
 

@@ -44,7 +44,18 @@ esac`;
 /** A line that does nothing, but hides these secrets in the output of its script: for those that arguments have as plain text. */
 export function hiding(secrets: readonly Secret[]): Script | false {
   // `:` is a builtin. Its arguments appear in no process list.
-  return secrets.length > 0 && sh`: ${secrets}`;
+  return secrets.length > 0 && sh`: ${[...secrets, ...secrets.flatMap(mangled)]}`;
+}
+
+/** What is left of a secret in a broker's error, which drops or escapes some characters, or prints the text as numbers. */
+function mangled(secret: Secret): readonly Secret[] {
+  const text = secret.reveal();
+  const pieces = text.split(/[^ -~]|["'\\<>&]/);
+  if (pieces.length === 1) return [];
+  const numbers = [Buffer.from(text).join(), [...text].map((each) => each.codePointAt(0)).join()];
+  return [...new Set([...pieces.filter(({ length }) => length >= 4), ...numbers])].map(
+    (each) => new Secret(each),
+  );
 }
 
 function call(

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { type Fact, lines, secret, sh } from '../../../../../lib/index.ts';
+import { Redactor } from '../../../../../lib/util/secrets/redact.ts';
+import { parameter } from '../../../../../roles/domain/rabbitmq/entities/parameter.ts';
 import { answerIn, brokerReader, saidRunning } from '../../../../../roles/domain/rabbitmq/erlang/reader.ts';
 import { brokerWord, brokerWriter, hiding } from '../../../../../roles/domain/rabbitmq/erlang/writer.ts';
 import { HOSTILE, inEveryShell } from '../../../../support/sandbox.ts';
@@ -147,5 +149,33 @@ inEveryShell('a call of a broker', (box) => {
       assert.equal(code, 1);
       assert.match(stderr, pattern);
     }
+  });
+});
+
+describe('a secret in the error of a broker', () => {
+  const password = 'first-é"second<third';
+  const script = write({ password: secret(password) });
+  const errors = {
+    'escaped for HTML, without what is not ASCII': 'first-\\\\\\"second&lt;third',
+    'as bytes': Buffer.from(password).join(),
+    'as characters': [...password].map((each) => each.codePointAt(0)).join(),
+    'in the encoded arguments': Buffer.from(JSON.stringify([{ password }])).toString('base64'),
+  };
+  for (const [how, error] of Object.entries(errors))
+    it(`is hidden ${how}`, () => {
+      const redactor = new Redactor();
+      redactor.add(...script.secrets);
+      assert.match(redactor.clean(`refused: ${error}.`), /^refused: \*\*\*([\\"]+\*\*\*&lt;\*\*\*)?\.$/);
+    });
+
+  it('includes the passwords of a runtime parameter, which the broker still gets', () => {
+    const value = { uri: ['amqp://u:in-the-uri@host/x'], password: 'a-property', queue: 'orders' };
+    const wanted = { vhost: '/', component: 'shovel', name: 's', value };
+    const { secrets } = write(parameter(wanted).edits({} as never, []));
+    const redactor = new Redactor();
+    redactor.add(...secrets);
+    assert.equal(redactor.clean(JSON.stringify(value)), '{"uri":["***"],"password":"***","queue":"orders"}');
+    const sent = secrets.map((each) => Buffer.from(each.reveal(), 'base64').toString());
+    assert.ok(sent.some((json) => json.includes(JSON.stringify(wanted))));
   });
 });
