@@ -6,7 +6,7 @@ const DEFAULT = ['lint', 'types', 'core', 'site'];
 /** The tests of these parts that it leaves to `npm test -- all`. */
 export const NOT_DEFAULT = /^site\.ts on real hosts in operation /;
 const ALL = ['lint', 'types', 'package', 'api', 'coverage', 'e2e', 'life'];
-/** Specs on real hosts for other platforms and rare faults. Each boots a lab of its own, and they don't fit into the hour of CI. */
+/** Specs on real hosts for other platforms, options and rare faults. Each boots a lab of its own, and they don't fit into the hour of CI. */
 export const RARE = [
   'first-boot',
   'broker-sources',
@@ -16,6 +16,10 @@ export const RARE = [
   'khepri',
   'prove',
   'tarball',
+  'proxy-options',
+  'existing-cluster',
+  'broker-life',
+  'trixie',
 ];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = { all: ALL, ci: ['ci', ...ALL], rare: RARE };
