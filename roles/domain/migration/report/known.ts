@@ -42,7 +42,7 @@ export const KNOWN = {
   },
   exchangeArgument: {
     'alternate-exchange': SAME,
-    'hash-header': SAME,
+    'hash-header': [exchange.hashedHeader],
     'hash-property': SAME,
     'x-delayed-type': SAME,
   },

@@ -1,5 +1,5 @@
 import { KNOWN, remarksOf } from './known.ts';
-import { type Judged, keyOf, type PlannedQueue, type Target } from './model.ts';
+import { type Judged, keyOf, type PlannedQueue, since, type Target } from './model.ts';
 import type { Survey, SurveyedBinding } from './survey.ts';
 
 /** The exchanges with a remark. In place, only those are judged whose bindings are made again. */
@@ -9,6 +9,7 @@ export function judgeExchanges(
   target: Target,
 ): readonly Judged[] {
   const isNew = target.way === 'blue-green';
+  const isNewOn4 = since(target, '4.0') && !since(survey, '4.0');
   const converted = new Set(
     queues.flatMap(({ queue, converts }) => (converts ? keyOf(queue.vhost, queue.name) : [])),
   );
@@ -36,7 +37,7 @@ export function judgeExchanges(
     const keys = bindings
       .flatMap((each) => Object.keys(each.arguments))
       .filter((key) => type !== 'headers' && key.startsWith('x-'));
-    const use = { target, hasPassingQueue: passing.has(keyOf(vhost, name)) };
+    const use = { target, isNewOn4, hasPassingQueue: passing.has(keyOf(vhost, name)) };
     const remarks = [
       ...remarksOf(KNOWN.exchangeType, 'the type', [type], use),
       ...remarksOf(KNOWN.exchangeArgument, 'the argument', Object.keys(table), use),

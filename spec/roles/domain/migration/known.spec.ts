@@ -145,6 +145,16 @@ describe('what a migration understands', () => {
     assert.deepEqual(converted({ ...IN_PLACE, vhosts: ['shop_eu'] }, later), [1, false]);
   });
 
+  it('names an exchange that hashes a header when it moves from RabbitMQ 3 to 4', () => {
+    const exchanges = [exchange('hash', 'x-consistent-hash', { 'hash-header': 'shard' })];
+    const rules = (version: string) =>
+      judged(
+        { version, queues: [queue('q')], exchanges, bindings: [binding('hash')] },
+        { way: 'blue-green', version: '4.0.5' },
+      ).verdicts.flatMap(({ name, remarks }) => (name === 'hash' ? remarks.map(({ rule }) => rule) : []));
+    assert.deepEqual([rules('3.10.8'), rules('4.0.5')], [['hash-header'], []]);
+  });
+
   it('judges exchanges and bindings; in place only those of converted queues', () => {
     const exchanges = [
       ...[
