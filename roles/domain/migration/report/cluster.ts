@@ -4,6 +4,7 @@ import {
   blocker,
   difference,
   idOfQueue,
+  isMoveTo4,
   type Judged,
   KEEP,
   type PlannedQueue,
@@ -105,7 +106,7 @@ function deliveryLimit(
 
 /** Differences that depend on what clients put into their messages, which no survey shows. */
 function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Target): readonly Judged[] {
-  const isNewOn4 = since(target, '4.0') && !since(survey, '4.0');
+  const isNewOn4 = isMoveTo4(survey, target);
   const about = (remark: Remark, concerns: (planned: PlannedQueue) => boolean) => {
     const ids = idsOf(queues.filter(concerns));
     const reason = `${remark.reason}: ${few(ids)}`;

@@ -142,3 +142,8 @@ export function named<T extends Subject>(subjects: readonly T[], name: string): 
 export function sum<T>(items: readonly T[], of: (item: T) => number): number {
   return items.reduce((total, item) => total + of(item), 0);
 }
+
+/** Whether the migration leads from RabbitMQ 3 to 4. */
+export function isMoveTo4(survey: Survey, target: Target): boolean {
+  return since(target, '4.0') && !since(survey, '4.0');
+}

@@ -1,5 +1,5 @@
 import { KNOWN, remarksOf } from './known.ts';
-import { type Judged, keyOf, type PlannedQueue, since, type Target } from './model.ts';
+import { isMoveTo4, type Judged, keyOf, type PlannedQueue, type Target } from './model.ts';
 import type { Survey, SurveyedBinding } from './survey.ts';
 
 /** The exchanges with a remark. In place, only those are judged whose bindings are made again. */
@@ -9,7 +9,7 @@ export function judgeExchanges(
   target: Target,
 ): readonly Judged[] {
   const isNew = target.way === 'blue-green';
-  const isNewOn4 = since(target, '4.0') && !since(survey, '4.0');
+  const isNewOn4 = isMoveTo4(survey, target);
   const converted = new Set(
     queues.flatMap(({ queue, converts }) => (converts ? keyOf(queue.vhost, queue.name) : [])),
   );
