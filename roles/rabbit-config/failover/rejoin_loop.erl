@@ -2,7 +2,7 @@
 %% it, and its mirrored queues confirm messages that its next restart discards. This loop does what that
 %% setting does in any other partition.
 -module(rejoin_loop).
--export([start/1, stop/0, watch/0]).
+-export([start/1, stop/0, watch/0, has_majority/3]).
 
 %% Starts the loop, in place of one that runs.
 start(Version) ->
@@ -55,10 +55,16 @@ look() ->
 is_left_out() ->
     yes = mnesia:system_info(is_running),
     Members = mnesia:system_info(db_nodes),
-    Apart = [Node || Node <- Members -- mnesia:system_info(running_db_nodes), lists:member(Node, nodes())],
+    Running = mnesia:system_info(running_db_nodes),
+    Apart = [Node || Node <- Members -- Running, lists:member(Node, nodes())],
     Booted = [Node || Node <- Apart, rpc:call(Node, rabbit, is_running, [], 2000) =:= true],
     {Views, _} = rpc:multicall(Booted, mnesia, system_info, [running_db_nodes], 2000),
-    [] =/= [View || View <- Views, is_list(View), not lists:member(node(), View), 2 * length(View) > length(Members)].
+    [] =/= [View || View <- Views, is_list(View), has_majority(View, Running, Members)].
+
+%% Whether the nodes that another node sees are a majority apart from those that this one sees. A node that
+%% thaws drops its peers one by one, so for a moment it still counts a peer that is on this node's side.
+has_majority(View, Running, Members) ->
+    not lists:member(node(), View) andalso 2 * length(View -- Running) > length(Members).
 
 %% A stop alone would close the broker to clients only after the plugins have stopped.
 rejoin() ->

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../../lib/inventory/load.ts';
 import { layOut } from '../../../lib/testing/index.ts';
+import { definitionsOf, variableOf } from '../../../roles/domain/rabbitmq/erlang/program.ts';
 import { askBroker, type Live } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { LOOP_VERSION, rejoinLoopType } from '../../../roles/rabbit-config/failover/rejoin.ts';
 import { rabbitConfig, rabbitPartitions } from '../../../roles/rabbit-config/index.ts';
 import { askPartitionFiles } from '../../../roles/rabbit-config/partition-files.ts';
 import { CONF, FAILOVER } from '../../../roles/rabbit-config/paths.ts';
+import { erl } from '../domain/rabbitmq/erlang/erl.ts';
 import { answer, down, running } from '../domain/rabbitmq/nodes.ts';
 
 interface Cluster {
@@ -75,5 +77,22 @@ describe('the rejoin loop', () => {
 
   it('is not started in a split cluster, whose messages it would discard', () => {
     assert.deepEqual(changes({ rejoinLoop: null, partitions: ['rabbit@b'] }, true), []);
+  });
+
+  it('restarts only a node that a majority has left, and not one whose peer a thawing node still counts', () => {
+    const id = 'rejoin_loop:has_majority';
+    // What another node sees, what this node sees, and the members.
+    const cases = {
+      '[b, c], [Me], [Me, b, c]': true,
+      '[c, d, e], [Me, b], [Me, b, c, d, e]': true,
+      '[c], [Me, b], [Me, b, c]': false,
+      '[b, c], [Me, b], [Me, b, c]': false,
+      '[b, c, d, e], [Me, b, c], [Me, b, c, d, e]': false,
+      '[Me, b, c], [Me], [Me, b, c]': false,
+      '[c, d], [Me, b], [Me, b, c, d]': false,
+    };
+    const calls = Object.keys(cases).map((args) => `${variableOf(id)}(${args})`);
+    const said = erl('-eval', `${definitionsOf([id])}Me = node(), io:format("~0p", [[${calls}]]), halt().`);
+    assert.deepEqual(JSON.parse(said), Object.values(cases));
   });
 });

@@ -1,24 +1,14 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { packageRoot } from '../../../../../lib/util/package.ts';
 import { callOf, definitionsOf } from '../../../../../roles/domain/rabbitmq/erlang/program.ts';
+import { erl } from './erl.ts';
 
 type Link = (files: readonly (readonly [string, string])[]) => Map<string, Record<string, string[]>>;
 
 const LINT = join(packageRoot, 'spec/roles/domain/rabbitmq/erlang/lint.escript');
-
-const erl = (...args: readonly string[]) =>
-  execFileSync(
-    process.env['TS_PLAY_ERL'] ?? 'erl',
-    ['+S', '1', '-noinput', '-boot', 'no_dot_erlang', ...args],
-    {
-      encoding: 'utf8',
-      env: { ...process.env, ERL_CRASH_DUMP_SECONDS: '0' },
-    },
-  );
 
 const lint = (files: readonly string[]) => erl('-run', 'escript', 'start', '-extra', LINT, ...files);
 
