@@ -1,10 +1,8 @@
 import { defineParametricPlaybook, moveHost } from 'ts-play';
 import { inventoryPlay, rabbitGrow, readyToGrow } from 'ts-play/operations/rabbit-grow';
-import { erlangCookie } from 'ts-play/roles/erlang-cookie';
-import { haPolicy } from 'ts-play/roles/ha-policy';
+import { brokerRoles } from 'ts-play/playbooks/site';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
-import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
-import { rabbitJoin } from 'ts-play/roles/rabbit-join';
+import { rabbitLastRestarts } from 'ts-play/roles/rabbit-config';
 
 /**
  * Adds a spare host as a broker: `ts-play playbooks/scale-out.ts -i INVENTORY --node HOST`. Changes the inventory file
@@ -24,12 +22,7 @@ export default defineParametricPlaybook({
       plays: [
         { name: 'before', hosts: 'brokers', ...all, gates: [readyToGrow(node)] },
         { ...inventoryPlay(edit, { write }), anyErrorsFatal: true },
-        {
-          name: 'brokers',
-          hosts: 'brokers',
-          ...all,
-          roles: [erlangCookie(), rabbitConfig(), rabbitJoin(), haPolicy(), rabbitRestarts()],
-        },
+        { name: 'brokers', hosts: 'brokers', ...all, roles: brokerRoles() },
         { name: 'queues', hosts: 'brokers', ...all, roles: [rabbitGrow(params)] },
         // Last, so that the node gets clients only after it has its queue members.
         { name: 'proxies', hosts: 'proxies', ...all, roles: [haproxyUpdate()] },

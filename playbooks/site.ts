@@ -1,4 +1,4 @@
-import { defineParametricPlaybook, parallel } from 'ts-play';
+import { defineParametricPlaybook, parallel, type RoleUse } from 'ts-play';
 import { erlangCookie } from 'ts-play/roles/erlang-cookie';
 import { haPolicy } from 'ts-play/roles/ha-policy';
 import { haproxyBuild, haproxySource } from 'ts-play/roles/haproxy-build';
@@ -6,6 +6,22 @@ import { keepalivedBuild, keepalivedSource } from 'ts-play/roles/keepalived-buil
 import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitEntities, rabbitVhosts } from 'ts-play/roles/rabbit-entities';
 import { rabbitJoin } from 'ts-play/roles/rabbit-join';
+
+/** The roles that make a host a broker, in their order. Every playbook that adds a broker uses them, so that all brokers are alike. */
+export function brokerRoles({ allowPartial = false } = {}): readonly RoleUse[] {
+  return [
+    erlangCookie(),
+    // Changes rabbitmq.conf only if the inventory sets something in it.
+    rabbitConfig(),
+    rabbitJoin(allowPartial ? { rabbit_allow_partial: true } : {}),
+    // The policy needs its virtual host, and applies to queues that are declared after it.
+    rabbitVhosts(),
+    haPolicy(),
+    // Only now are members back that were stopped or had lost their disk.
+    rabbitRestarts(),
+    rabbitEntities(),
+  ];
+}
 
 /**
  * A highly available RabbitMQ: brokers in one cluster, proxies in front, and a virtual IP. All brokers are checked before anything
@@ -36,18 +52,7 @@ export default defineParametricPlaybook({
           become: true,
           // The proxies need the result.
           anyErrorsFatal: true,
-          roles: [
-            erlangCookie(),
-            // Changes rabbitmq.conf only if the inventory sets something in it.
-            rabbitConfig(),
-            rabbitJoin(params.allow_partial ? { rabbit_allow_partial: true } : {}),
-            // The policy needs its virtual host, and applies to queues that are declared after it.
-            rabbitVhosts(),
-            haPolicy(),
-            // Only now are members back that were stopped or had lost their disk.
-            rabbitRestarts(),
-            rabbitEntities(),
-          ],
+          roles: brokerRoles({ allowPartial: params.allow_partial }),
         },
         { name: 'haproxy source', hosts: 'proxies', become: true, roles: [haproxySource()] },
         { name: 'keepalived source', hosts: 'proxies', become: true, roles: [keepalivedSource()] },

@@ -75,6 +75,20 @@ describe('the shipped playbooks that build a cluster', () => {
     }
   });
 
+  it('scale-out.ts gives the brokers every role of site.ts, in the same order', async () => {
+    const onBrokers = async (name: string, ...given: readonly string[]) =>
+      (await planned(name, given, []))
+        .filter(({ play }) => play.hosts === 'brokers')
+        .flatMap(({ roles }) => roles.map(({ use }) => use.name));
+    const ofSite = await onBrokers('site.ts');
+    assert.ok(ofSite.includes('rabbit-entities'), ofSite.join());
+    const added = await onBrokers('scale-out.ts', 'node=hadoop004');
+    assert.deepEqual(
+      added.filter((role) => role !== 'rabbit-grow'),
+      ofSite,
+    );
+  });
+
   it('site.ts compiles each source side by side with the brokers, and configures the proxies after them', async () => {
     const branches = (await planned('site.ts', [], [])).map(
       ({ name, play }) => [name, play.branches?.map(({ branch }) => branch)] as const,
