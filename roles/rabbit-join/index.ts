@@ -14,6 +14,7 @@ import { canConnect } from './connected.ts';
 import { limitFile } from './limit.ts';
 import { lintCluster } from './lint.ts';
 import { resolveHostNames } from './names.ts';
+import { spreadRecord } from './record.ts';
 import { enablePlugins, install, join, nameAndUsers, openPorts, start } from './steps.ts';
 import { validate } from './validate.ts';
 
@@ -39,6 +40,7 @@ export const rabbitJoin = defineRole({
     ...restartSteps(limitFile),
     step('join the cluster', join),
     step('set up the cluster', together(enablePlugins, nameAndUsers)),
+    step('record the password on every member', spreadRecord),
   ],
 });
 

@@ -194,7 +194,11 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
   it('succeeds after the suggested command, and sets the password on every member', async () => {
     const played = await site([...JOINED, ...ROTATED]);
     assert.equal(played.code, 0, troubles(played));
-    assert.deepEqual(tasksWith('changed', played), ['hadoop001 | rabbit-join | broker user admin present']);
+    assert.deepEqual(tasksWith('changed', played), [
+      'hadoop001 | rabbit-join | broker user admin present',
+      'hadoop002 | rabbit-join | record of the password of admin',
+      'hadoop003 | rabbit-join | record of the password of admin',
+    ]);
     assert.ok(played.events.some((event) => event.type === 'gate' && event.moment === 'after'));
     assert.deepEqual(await Promise.all(BROKERS.map((host) => logsIn(host, NEW))), [true, true, true]);
     assert.equal((await status()).code, 0);

@@ -82,7 +82,7 @@ export interface Snapshot {
   /** Why there is no answer, if its process runs and neither starts nor stops. */
   readonly silent?: string;
   readonly disk: Disk;
-  /** Hashes of the passwords that ts-play has set through this host: see {@link isSetByUs}. */
+  /** Hashes of the passwords that ts-play has set, as this host has recorded them: see {@link isSetByUs}. */
   readonly passwordsSet?: readonly string[];
 }
 
