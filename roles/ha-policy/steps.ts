@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { HostView, Task } from '../../lib/index.ts';
-import type { ClusterBody } from '../domain/rabbitmq/cluster-step.ts';
+import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
@@ -20,7 +20,8 @@ import { startsToSynchronise, synchronisation, synchronisationWarning } from './
 const UNKNOWN_VERSION = '3.8';
 
 /** Sets the policy that the brokers' version needs, and removes those that should be absent. */
-export const setPolicy: ClusterBody<Vars> = async ({ host, live, nodes }, context) => {
+export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
+  const { host, live, nodes } = cluster;
   const { playHosts, query, warn } = context;
   const own = withExistingLimit(asMigrated(host.vars, live), live, context);
   if (live?.version) refuse(own, playHosts.length, live.version);
@@ -36,7 +37,10 @@ export const setPolicy: ClusterBody<Vars> = async ({ host, live, nodes }, contex
     const text = synchronisationWarning(wanted, copied);
     if (text !== undefined) warn(text);
   }
-  const saved = live?.running && removesPolicy(own, live) ? definitionsFirst(context, [host.name]) : [];
+  const saved =
+    live?.running && removesPolicy(own, live)
+      ? definitionsFirst(context, runningMembers(cluster, context.hosts))
+      : [];
   return [...saved, ...(await withOtherVhosts(context, host, live, tasks(own, wanted)))];
 };
 

@@ -8,7 +8,13 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
-import { type ClusterBody, clusterOf, clusterStep, firstHostOr } from '../domain/rabbitmq/cluster-step.ts';
+import {
+  type ClusterBody,
+  clusterOf,
+  clusterStep,
+  firstHostOr,
+  runningMembers,
+} from '../domain/rabbitmq/cluster-step.ts';
 import { askEntities, type Entity, entityTask, removesAny } from '../domain/rabbitmq/entities/entity.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
@@ -57,7 +63,8 @@ function entitiesStep(
   name: string,
   wanted: (own: Vars, run: Circumstances) => readonly Entity[],
 ): Step<Vars> {
-  const setEntities: ClusterBody<Vars> = async ({ host, live }, context) => {
+  const setEntities: ClusterBody<Vars> = async (cluster, context) => {
+    const { host, live } = cluster;
     const { query, check, warn } = context;
     const claimed = new Set((await context.received(replication, () => undefined))?.claimed);
     const byJoin = takenByJoin(host);
@@ -70,7 +77,9 @@ function entitiesStep(
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
     const all = [...entities, ...administrators(host, state, check)];
     return [
-      ...(state && removesAny(entities, state) ? definitionsFirst(context, [host.name]) : []),
+      ...(state && removesAny(entities, state)
+        ? definitionsFirst(context, runningMembers(cluster, context.hosts))
+        : []),
       ...all.map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
     ];
   };

@@ -1,6 +1,6 @@
 import { type RoleHost, type Step, type StepContext, step, type Task } from '../../../lib/index.ts';
 import { brokersOf } from './brokers.ts';
-import type { Live, Snapshot } from './facts/snapshot.ts';
+import { isRunning, type Live, type Snapshot } from './facts/snapshot.ts';
 import { foundingOf } from './rules/founding.ts';
 import { actingHost } from './rules/founding-node.ts';
 
@@ -30,6 +30,18 @@ export async function clusterOf<H extends { readonly name: string }>(
   const acting = actingHost(nodes, names, foundingOf(context.playHosts));
   const host = among.find(({ name }) => name === acting) ?? ifNoneRuns?.();
   return host && { host, live: nodes.get(host.name)?.live, nodes };
+}
+
+/** The acting host, then those of these hosts whose brokers run in its cluster. */
+export function runningMembers(
+  { host: acting, live, nodes }: Cluster<{ readonly name: string }>,
+  hosts: readonly { readonly name: string }[],
+): readonly string[] {
+  const others = hosts.filter(({ name }) => {
+    const node = nodes.get(name);
+    return name !== acting.name && node !== undefined && isRunning(node) && live?.up?.includes(node.node);
+  });
+  return [acting, ...others].map(({ name }) => name);
 }
 
 interface ClusterStepOptions<V> {

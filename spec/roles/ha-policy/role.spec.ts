@@ -42,6 +42,8 @@ describe('the role ha-policy', () => {
       await first(holding({ policies: [old] }), { ha_policy_absent: ['old'] }),
       'definitions saved',
     );
+    const twice = await run(holding({ policies: [old] }), { ha_policy_absent: ['old'] });
+    assert.equal(twice.titles[0]?.[1], 'definitions saved', 'on a second host');
     const operator = { ha_policy_operator_absent: ['old'] };
     assert.equal(await first(holding({ operatorPolicies: [old] }), operator), 'definitions saved');
     const elsewhere = holding({ policies: [{ ...old, vhost: 'v' }] });

@@ -102,11 +102,11 @@ describe('the role rabbit-entities', () => {
     assert.deepEqual(lookupsOf([file]).defaultTypes, [{ vhost: '/', type: 'quorum' }]);
   });
 
-  it('saves the definitions before it removes something, and only then', async () => {
+  it('saves the definitions on two hosts before it removes something, and only then', async () => {
     const vars = { rabbit_entities_vhosts_absent: ['old'] };
     const vhosts = [{ name: 'old', description: '', tags: [], defaultQueueType: null }];
     assert.deepEqual((await titles(vars, { vhosts })).titles, [
-      ['definitions saved', 'virtual host old absent'],
+      ['definitions saved', 'definitions saved', 'virtual host old absent'],
       [],
     ]);
     assert.deepEqual((await titles(vars)).titles, [['virtual host old absent'], []]);
