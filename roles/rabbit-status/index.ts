@@ -25,6 +25,7 @@ import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
 import { type Status, statusOf } from './status.ts';
+import { wantedPlugins } from './unlike.ts';
 import { vars } from './vars.ts';
 
 /** Shows the cluster, its proxies and its virtual addresses on one screen. Changes nothing. */
@@ -80,6 +81,7 @@ export const rabbitStatus = defineRole({
         connections: peerFaults(connections, peers),
         forgotten: forgottenOf(ordered(context.playHosts, snapshots)),
         checklists,
+        plugins: wantedPlugins(playHosts),
         fronts,
         policies: [...snapshots.values()].find(({ live }) => live?.policies)?.live?.policies ?? [],
         live: membersOf(ordered(context.playHosts, snapshots)),

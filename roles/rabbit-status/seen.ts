@@ -25,6 +25,8 @@ export interface Seen {
   /** Hosts whose stopped node the cluster has forgotten. */
   readonly forgotten: readonly string[];
   readonly checklists: ReadonlyMap<string, Checklist | undefined>;
+  /** The plugins that the inventory names for each broker. */
+  readonly plugins?: ReadonlyMap<string, readonly string[]>;
   readonly fronts: ReadonlyMap<string, ProxyHost>;
   /** The stats page of each proxy: its URL and user. */
   readonly pages: ReadonlyMap<string, string>;

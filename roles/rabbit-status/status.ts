@@ -17,6 +17,7 @@ import { clocks, cookies, fileSystems } from './hosts.ts';
 import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
 import { partitionOf, partitionRisks } from './partitions.ts';
 import type { Seen } from './seen.ts';
+import { unlikeBrokers } from './unlike.ts';
 
 /** The status of the cluster as plain data. */
 export interface Status {
@@ -79,6 +80,7 @@ export function statusOf(seen: Seen): Status {
     .map((queue) => describeDegraded(queue, nodeCount));
   const single = queues.filter((queue) => isUnreplicated(queue) && !queue.exclusive).map(queueTitle);
   const disabledFlags = (view?.flags ?? []).filter(({ enabled }) => !enabled).map(({ name }) => name);
+  const unlike = unlikeBrokers(seen.checklists, seen.plugins);
   return {
     cluster: view?.clusterName ?? null,
     store: view?.store ?? null,
@@ -111,6 +113,7 @@ export function statusOf(seen: Seen): Status {
       ...refusals(seen.admissions),
       ...unknownMembers(seen, views),
       ...cookies(seen.hosts),
+      ...unlike.problems,
       ...degraded.slice(0, MAX_QUEUES),
       ...(degraded.length > MAX_QUEUES
         ? [`${degraded.length - MAX_QUEUES} more queues have missing replicas`]
@@ -125,6 +128,7 @@ export function statusOf(seen: Seen): Status {
     remarks: [
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
+      ...unlike.notes,
       ...(single.length > 0 ? [`${single.length} queues are on one node only: ${few(single)}`] : []),
       ...(seen.wantsLimits ? unlimited(queues) : []),
       ...overlaps(seen.policies, queues),

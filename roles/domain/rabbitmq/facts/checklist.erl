@@ -21,6 +21,7 @@ read() ->
       prometheus => ask_if(Runs, fun() ->
           lists:keymember(rabbitmq_prometheus, 1, rabbit_misc:which_applications())
       end),
+      setup => ask_if(Runs, fun() -> setup:read() end),
       deprecated => ask_if(Runs, fun() -> maps:keys(rabbit_deprecated_features:list(used)) end)}.
 
 %% Most answers come from processes of the broker, which may hang.

@@ -23,6 +23,15 @@ export interface Checklist {
   readonly partitionHandling: string | null;
   /** Whether the plugin with metrics for Prometheus runs. */
   readonly prometheus: boolean | null;
+  /** What should be alike on all members. */
+  readonly setup?: {
+    /** The plugins in its `enabled_plugins`, without those that they depend on. */
+    readonly enabled: readonly string[];
+    /** Its running applications. */
+    readonly running: readonly string[];
+    /** Settings in effect, as Erlang terms. */
+    readonly settings: Readonly<Record<string, string>>;
+  } | null;
   /** Names of the deprecated features in use, on all nodes. RabbitMQ 3.13 and later. */
   readonly deprecated: readonly string[] | null;
 }

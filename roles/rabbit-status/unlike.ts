@@ -1,0 +1,53 @@
+import type { HostView } from '../../lib/index.ts';
+import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
+import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
+import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+
+type Checklists = ReadonlyMap<string, Checklist | undefined>;
+
+/** The plugins that the inventory names for each host. */
+export function wantedPlugins(hosts: readonly HostView[]): ReadonlyMap<string, readonly string[]> {
+  return new Map(
+    hosts.map((host) => [
+      host.name,
+      [
+        ...host.setting(joinSettings, 'rabbit_plugins'),
+        ...host.setting(entitiesSettings, 'rabbit_entities_plugins'),
+      ],
+    ]),
+  );
+}
+
+/**
+ * How the running brokers differ from each other, one sentence each: a client notices that when it connects to another one. A plugin
+ * that a broker lacks is a problem if the inventory names it for that broker. The rest may be intended.
+ */
+export function unlikeBrokers(
+  checklists: Checklists,
+  wanted: ReadonlyMap<string, readonly string[]> = new Map(),
+): { readonly problems: readonly string[]; readonly notes: readonly string[] } {
+  const setups = [...checklists]
+    .flatMap(([host, checklist]) => (checklist?.setup ? [{ host, ...checklist.setup }] : []))
+    .sort((a, b) => a.host.localeCompare(b.host));
+  const problems: string[] = [];
+  const notes: string[] = [];
+  for (const plugin of new Set(setups.flatMap(({ enabled }) => enabled))) {
+    const having = setups.filter(({ running }) => running.includes(plugin)).map(({ host }) => host);
+    if (having.length === 0) continue;
+    for (const { host } of setups.filter((each) => !having.includes(each.host))) {
+      const text = `the plugin ${plugin} runs on ${having.join(', ')}, but not on ${host}`;
+      if (wanted.get(host)?.includes(plugin)) problems.push(text);
+      else notes.push(`${text}: add it to rabbit_entities_plugins, or to rabbit_entities_plugins_absent`);
+    }
+  }
+  for (const key of new Set(setups.flatMap(({ settings }) => Object.keys(settings)))) {
+    const hostsByValue = new Map<string, readonly string[]>();
+    for (const { host, settings } of setups) {
+      const value = settings[key] ?? 'unset';
+      hostsByValue.set(value, [...(hostsByValue.get(value) ?? []), host]);
+    }
+    const each = [...hostsByValue].map(([value, hosts]) => `${value} on ${hosts.join(', ')}`);
+    if (each.length > 1) notes.push(`the brokers differ in ${key}: ${each.join('; ')}`);
+  }
+  return { problems, notes };
+}
