@@ -11,7 +11,7 @@ export interface View {
 }
 
 /**
- * The sides of a network partition, the largest first; of equal sides the one with the first node. Two nodes are on the
+ * The sides of a network partition, the largest first; of equal sides the one with the first name. Two nodes are on the
  * same side if neither was cut off from the other. Empty when there is no partition.
  * @param all the answers of running nodes
  */
@@ -19,7 +19,14 @@ export function sidesOf(all: readonly View[]): readonly (readonly string[])[] {
   const reporter = all.find(({ partitions }) => partitions.length > 0);
   if (reporter === undefined) return [];
   const views = all.filter(({ node }) => reporter.members?.includes(node) ?? true);
-  const nodes = [...new Set(views.flatMap(({ node, partitions }) => [node, ...partitions]))];
+  const order = [...new Set(views.flatMap(({ node, partitions }) => [node, ...partitions]))];
+  // A node that reports a partition from a peer that runs with it again forgets that only with its own restart. It is
+  // placed last, so it is the stale side of the two.
+  const remembers = (name: string) =>
+    views.some(
+      ({ node, partitions, up }) => node === name && partitions.some((other) => up?.includes(other)),
+    );
+  const nodes = order.toSorted((a, b) => Number(remembers(a)) - Number(remembers(b)) || a.localeCompare(b));
   // A node reports a partition only after it has connected again to the other one.
   const isMissed = (other: string, { up }: View) =>
     up?.includes(other) === false && views.some(({ node }) => node === other);

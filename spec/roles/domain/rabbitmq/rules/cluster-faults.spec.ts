@@ -182,6 +182,12 @@ describe('the sides of a partition', () => {
     assert.deepEqual(sidesOf(views), [[a, b], [c]]);
   });
 
+  it('put a node apart that only remembers a partition, in whatever order the nodes answer', () => {
+    const views = [view(a), view(b, c), view(c)].map((each) => ({ ...each, up: [a, b, c] }));
+    for (const order of [views, views.toReversed()]) assert.deepEqual(sidesOf(order), [[a, c], [b]]);
+    assert.deepEqual(sidesOf([view(b, a), view(a, b)]), [[a], [b]]);
+  });
+
   it('leave out a broker that is no member', () => {
     assert.deepEqual(sidesOf([view(x), { ...view(a, b), members: [a, b] }, view(b, a)]), [[a], [b]]);
   });
