@@ -6,7 +6,7 @@ import { startApplication } from '../domain/rabbitmq/scripts/start-application.t
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
 
 export interface ApplicationWant {
-  /** Check mode: a broker that doesn't answer may be one that an earlier task would have started. */
+  /** Check mode: a broker that doesn't answer may be one that an earlier task would have started, or given its cookie. */
   readonly predicting: boolean;
 }
 
@@ -18,13 +18,14 @@ export const application = defineTask<ApplicationWant, Snapshot>({
   title: () => 'broker application running',
   claims: () => ({ 'rabbitmq application': 'running' }),
   fact: () => askBroker,
-  diff(state, { predicting }) {
+  diff(state, { predicting }, pending) {
     if (isRunning(state)) return [];
     if (state.live) return [{ what: 'application', from: 'stopped', to: 'running' }];
     if (state.foreign) throw new Error(`${state.node} ${silentText(state.foreign)}`);
-    if (predicting) return [];
+    const getsCookie = pending.some(({ type }) => type === 'erlang-cookie');
+    if (predicting && (state.silent === undefined || getsCookie)) return [];
     throw new Error(
-      `${state.node} does not answer, although its unit is ${state.unit}: if it was started with a different cookie than the one in ${BROKER_HOME}/.erlang.cookie, run this on every host with this error, without waiting in between: systemctl restart --no-block ${BROKER_SERVICE}`,
+      `${state.node} does not answer, although its unit is ${state.unit}: if it is frozen or overloaded, wait, or run on its host: systemctl stop ${BROKER_SERVICE}. If it was started with a different cookie than the one in ${BROKER_HOME}/.erlang.cookie, run this on every host with this error, without waiting in between: systemctl restart --no-block ${BROKER_SERVICE}`,
     );
   },
   apply: () => lines(underLock, startApplication(), writer.awaitStartup(120)),

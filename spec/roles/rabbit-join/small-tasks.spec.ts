@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { SILENT } from '../../../roles/domain/rabbitmq/erlang/evaluate.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import { plugins } from '../../../roles/domain/rabbitmq/tasks/plugins.ts';
 import { application } from '../../../roles/rabbit-join/application.ts';
@@ -22,13 +23,22 @@ describe("the broker's application", () => {
     assert.match(String(script), /start_app [\s\S]*await_startup/);
   });
 
-  it('causes an error if it does not answer, except in check mode', () => {
+  it('causes an error if it does not answer, except in check mode, which may not have started it', () => {
     const unresponsive = { ...down('a', ['rabbit@a']), unit: 'active' };
     assert.throws(
       () => changes(unresponsive),
       /rabbit@a does not answer, although its unit is active.*cookie/,
     );
     assert.deepEqual(changes(unresponsive, true), []);
+  });
+
+  it('causes that error in check mode too if its process runs, unless the run would change its cookie', () => {
+    const frozen = { ...down('a', ['rabbit@a']), unit: 'active' };
+    const silent = reply(`${answer(frozen).stdout}\n${SILENT} Error: timeout`);
+    const given = (type: string) =>
+      application({ predicting: true }).assess(silent, [{ task: type, type, claims: {} }]).changes;
+    assert.throws(() => given('file'), /rabbit@a does not answer.*frozen/);
+    assert.deepEqual(given('erlang-cookie'), []);
   });
 });
 
