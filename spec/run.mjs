@@ -11,6 +11,7 @@ import { prepareClone } from '../lib/launch/setup.mjs';
 import { getAnsible } from './get-ansible.mjs';
 import { getChromium } from './get-chromium.mjs';
 import { getErlang } from './get-erlang.mjs';
+import { getPrometheus } from './get-prometheus.mjs';
 import { getShellcheck } from './get-shellcheck.mjs';
 import { getShells } from './get-shells.mjs';
 import { getSshd } from './get-sshd.mjs';
@@ -67,6 +68,7 @@ function getPrograms() {
 async function specs(name, files, jobs) {
   console.log(`\n== ${name}`);
   if (files.some((file) => file.endsWith('/browser.spec.js'))) getChromium(root);
+  if (files.some((file) => /\/(alerts|fronts)\.spec\.js$/.test(file))) getPrometheus(root);
   const { default: Mocha } = await import('mocha');
   const parallel = jobs > 1 && files.length > 1;
   const mocha = new Mocha({
