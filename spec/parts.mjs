@@ -17,6 +17,7 @@ export const RARE = [
   'prove',
   'tarball',
   'proxy-options',
+  'fronts',
   'existing-cluster',
   'broker-life',
   'trixie',

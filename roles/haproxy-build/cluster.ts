@@ -1,26 +1,25 @@
 import type { HostView } from '../../lib/index.ts';
 import { haproxyWord } from '../domain/formats.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
+import { type Front, frontsIn } from '../domain/haproxy/fronts.ts';
 import { bracketed, serverName } from '../domain/haproxy/names.ts';
 import { PEM } from '../domain/haproxy/paths.ts';
+import type { ServiceLink } from '../domain/haproxy/services.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { hasFeature } from '../domain/haproxy/versions.ts';
 import { checkLines } from './check.ts';
 
 /** The lines for the client side: addresses, ports, connection limit, balancing and TCP keepalive. */
-export function frontLines(vars: HaproxyVars): readonly string[] {
+export function frontLines(vars: HaproxyVars, protocol: Front['protocol'] = 'amqp'): readonly string[] {
   const addresses = frontAddresses(vars).map((address) =>
     bracketed(haproxyWord(address, 'haproxy_front_bind')),
   );
-  const tls = `ssl crt ${PEM} ssl-min-ver ${vars.haproxy_tls_min_version}`;
+  const ssl = ` ssl crt ${PEM} ssl-min-ver ${vars.haproxy_tls_min_version}`;
   const idle = vars.haproxy_keepalive_idle;
   return [
-    ...(vars.haproxy_tls_only
-      ? []
-      : addresses.map((address) => `bind ${address}:${vars.haproxy_front_port}`)),
-    ...(vars.haproxy_tls_port === undefined
-      ? []
-      : addresses.map((address) => `bind ${address}:${vars.haproxy_tls_port} ${tls}`)),
+    ...frontsIn(vars)
+      .filter((front) => front.protocol === protocol)
+      .flatMap(({ port, tls }) => addresses.map((address) => `bind ${address}:${port}${tls ? ssl : ''}`)),
     `maxconn ${vars.haproxy_maxconn}`,
     `balance ${vars.haproxy_balance}`,
     // The kernel's default is two hours of idle time before the first probe.
@@ -41,20 +40,25 @@ export function frontAddresses(vars: HaproxyVars): readonly string[] {
 
 /** The lines for the brokers and their health checks. */
 export function backendLines(vars: HaproxyVars, backends: readonly HostView[]): readonly string[] {
+  const link = { port: vars.haproxy_backend_port, proxyProtocol: vars.haproxy_proxy_protocol };
+  return [...checkLines(vars), ...serverLines(vars, backends, link)];
+}
+
+export function serverLines(
+  vars: HaproxyVars,
+  backends: readonly HostView[],
+  { port, proxyProtocol }: ServiceLink,
+): readonly string[] {
   const { haproxy_check_inter: inter, haproxy_check_rise: rise, haproxy_check_fall: fall } = vars;
   const options = [
     `check inter ${inter} fastinter ${Math.min(inter, 1000)} rise ${rise} fall ${fall}`,
     `weight ${vars.haproxy_weight}`,
     'on-marked-down shutdown-sessions',
     // With an explicit `port`, HAProxy's checks don't use the PROXY protocol.
-    ...(vars.haproxy_proxy_protocol ? [`port ${vars.haproxy_backend_port} send-proxy-v2`] : []),
+    ...(proxyProtocol ? [`port ${port} send-proxy-v2`] : []),
   ].join(' ');
   const addressOf = (broker: HostView) => haproxyWord(clientAddress(broker), `the address of ${broker.name}`);
-  return [
-    ...checkLines(vars),
-    ...backends.map(
-      (broker) =>
-        `server ${serverName(broker.name)} ${bracketed(addressOf(broker))}:${vars.haproxy_backend_port} ${options}`,
-    ),
-  ];
+  return backends.map(
+    (broker) => `server ${serverName(broker.name)} ${bracketed(addressOf(broker))}:${port} ${options}`,
+  );
 }

@@ -7,6 +7,7 @@ import { hasFeature } from '../domain/haproxy/versions.ts';
 import { backendLines, frontLines } from './cluster.ts';
 import { hardStopAfter } from './hard-stop.ts';
 import { monitorSections } from './monitor.ts';
+import { serviceSections } from './services.ts';
 
 /** Connections reserved for the stats page and health checks, so that a full proxy still answers them. */
 const RESERVED_CONNECTIONS = 100;
@@ -18,10 +19,11 @@ const RESERVED_CONNECTIONS = 100;
 export function haproxyConfig(vars: HaproxyVars, backends: readonly HostView[], position = 0): string {
   const group = haproxyWord(vars.haproxy_group, 'haproxy_group');
   const hasWeakTls = vars.haproxy_tls_port !== undefined && !hasFeature(vars, 'strong DH parameters');
+  const services = serviceSections(vars, backends);
   return `# Written by ts-play (role haproxy-build): changes made here are lost.
 global
     log stdout format short local0 info
-    maxconn ${vars.haproxy_maxconn + RESERVED_CONNECTIONS}
+    maxconn ${vars.haproxy_maxconn * (1 + services.length) + RESERVED_CONNECTIONS}
     user ${haproxyWord(vars.haproxy_user, 'haproxy_user')}
     group ${group}
     chroot ${CHROOT}
@@ -46,7 +48,7 @@ defaults
 
 listen ${BACKEND}
 ${[...frontLines(vars), ...backendLines(vars, backends)].map((line) => `    ${line}\n`).join('')}
-${monitorSections(vars).join('\n')}${extra(vars)}`;
+${[...services, ...monitorSections(vars)].join('\n')}${extra(vars)}`;
 }
 
 /** On further proxies, a comment has the value of the variable, so that it can be read from the file. */

@@ -1,10 +1,11 @@
 import { inputError, type RoleHost, type ValidateContext } from '../../lib/index.ts';
 import { clientAddress } from '../domain/haproxy/client-address.ts';
+import { frontsIn } from '../domain/haproxy/fronts.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { frontAddresses } from './cluster.ts';
 
 /** Bind addresses that mean all addresses of the host. */
-const ALL = ['*', '0.0.0.0', '::', ''];
+export const ALL_ADDRESSES = ['*', '0.0.0.0', '::', ''];
 
 /** Throws when two listeners would use the same port. */
 export function validatePorts(host: RoleHost<HaproxyVars>, context: Pick<ValidateContext, 'group'>): void {
@@ -25,11 +26,11 @@ export function validatePorts(host: RoleHost<HaproxyVars>, context: Pick<Validat
 function validateBrokerPort(host: RoleHost<HaproxyVars>, ports: readonly Port[]): void {
   const { name, vars } = host;
   const taken = frontAddresses(vars).find(
-    (each) => ALL.includes(each) || each === host.address || each === clientAddress(host),
+    (each) => ALL_ADDRESSES.includes(each) || each === host.address || each === clientAddress(host),
   );
   const [clash] = ports.find(([of, port]) => FRONT.has(of) && port === vars.haproxy_backend_port) ?? [];
   if (taken === undefined || clash === undefined) return;
-  const where = ALL.includes(taken) ? 'all addresses' : taken;
+  const where = ALL_ADDRESSES.includes(taken) ? 'all addresses' : taken;
   throw inputError(
     `${clash} can't be ${vars.haproxy_backend_port} on ${where} of ${name}: the broker on that host uses the port`,
   );
@@ -39,10 +40,9 @@ type Port = readonly [name: string, port: number];
 
 const FRONT: ReadonlySet<string> = new Set(['haproxy_front_port', 'haproxy_tls_port']);
 
-function portsOf(vars: HaproxyVars): readonly Port[] {
+export function portsOf(vars: HaproxyVars): readonly Port[] {
   const all: readonly (readonly [string, number | undefined])[] = [
-    ['haproxy_front_port', vars.haproxy_tls_only ? undefined : vars.haproxy_front_port],
-    ['haproxy_tls_port', vars.haproxy_tls_port],
+    ...frontsIn(vars).map(({ variable, port }) => [variable, port] as const),
     ['haproxy_stats_port', vars.haproxy_stats_port],
     ['haproxy_health_port', vars.haproxy_health_port],
     ['haproxy_metrics_port', vars.haproxy_metrics_port],

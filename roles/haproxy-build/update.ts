@@ -1,5 +1,5 @@
 import { type Script, sh } from '../../lib/index.ts';
-import { BACKEND } from '../domain/haproxy/names.ts';
+import { OWN_BACKENDS } from '../domain/haproxy/names.ts';
 import { CONFIG, LOADED, PEM, PID_FILE, SOCKET } from '../domain/haproxy/paths.ts';
 import { askFunction } from '../domain/haproxy/socket.ts';
 
@@ -14,12 +14,12 @@ else rm -f -- ${LOADED}; fi`;
 
 /**
  * Shell functions about two configurations: `same WHAT` is true if the loaded one and the new one agree. Servers are only those of
- * our own section; all other lines are settings. A new `hard-stop-after` is only for later reloads: the running worker keeps its own even
- * if HAProxy reloads now.
+ * our own sections, one `$backend` at a time; all other lines are settings. A new `hard-stop-after` is only for later reloads: the
+ * running worker keeps its own even if HAProxy reloads now.
  */
-const compare = sh`settings() { sed -e '/^listen ${BACKEND}$/,/^[a-z]/{/^    server /d;}' -e '/^ *#/d' -e '/^ *hard-stop-after /d' -e '/^ *$/d' "$1"; }
-servers() { sed -n '/^listen ${BACKEND}$/,/^[a-z]/s/^    server \([^ ]* [^ ]*\) .*/\1/p' "$1"; }
-options() { sed -n '/^listen ${BACKEND}$/,/^[a-z]/s/^    server [^ ]* [^ ]* //p' "$1" | sort -u; }
+const compare = sh`settings() { sed -E -e '/^listen '${OWN_BACKENDS}'$/,/^$/{/^    server /d;}' -e '/^ *#/d' -e '/^ *hard-stop-after /d' -e '/^ *$/d' "$1"; }
+servers() { sed -n '/^listen '"$backend"'$/,/^$/s/^    server \([^ ]* [^ ]*\) .*/\1/p' "$1"; }
+options() { sed -n '/^listen '"$backend"'$/,/^$/s/^    server [^ ]* [^ ]* //p' "$1" | sort -u; }
 same() { [ "$("$1" ${LOADED})" = "$("$1" ${CONFIG})" ]; }`;
 
 /** `join NAME ADDRESS OPTION…` adds a server, or changes the address of an existing one. */
@@ -34,21 +34,21 @@ const join = sh`join() {
     *" $name "*)
       ip=\${address%:*}
       ip=\${ip#\[}
-      ask set server ${BACKEND}/"$name" addr "\${ip%\]}" port "\${address##*:}" >/dev/null || return ;;
+      ask set server "$backend/$name" addr "\${ip%\]}" port "\${address##*:}" >/dev/null || return ;;
     *)
-      answer=$(ask add server ${BACKEND}/"$name" "$address" "$@") || return
+      answer=$(ask add server "$backend/$name" "$address" "$@") || return
       case $answer in *registered*) ;; *) why="HAProxy can't add a server: $answer"; return 1 ;; esac ;;
   esac
-  tell enable health ${BACKEND}/"$name" && tell set server ${BACKEND}/"$name" state ready
+  tell enable health "$backend/$name" && tell set server "$backend/$name" state ready
 }`;
 
 /** `leave NAME` removes a server. One that has connections only gets no new ones, and is removed with a later change. */
 const leave = sh`leave() {
-  tell set server ${BACKEND}/"$1" state drain || return
-  open=$(ask show stat ${BACKEND} 4 -1 | sed -n "s/^${BACKEND},$1,[0-9]*,[0-9]*,\([0-9]*\),.*/\1/p")
+  tell set server "$backend/$1" state drain || return
+  open=$(ask show stat "$backend" 4 -1 | sed -n "s/^$backend,$1,[0-9]*,[0-9]*,\([0-9]*\),.*/\1/p")
   if [ "$open" = 0 ]; then
-    tell set server ${BACKEND}/"$1" state maint || return
-    ask del server ${BACKEND}/"$1" >/dev/null
+    tell set server "$backend/$1" state maint || return
+    ask del server "$backend/$1" >/dev/null
   else printf '%s keeps its %s connections and gets no new ones\n' "$1" "$open"; fi
 }`;
 
@@ -60,11 +60,17 @@ update_servers() {
     why='it is not known which configuration HAProxy runs with'
     return 1
   fi
-  if ! same settings || ! same options; then why='more than the list of servers changed'; return 1; fi
+  backends=$(sed -nE 's/^listen ('${OWN_BACKENDS}')$/\1/p' ${CONFIG})
+  for backend in $backends; do
+    if ! same settings || ! same options; then why='more than the list of servers changed'; return 1; fi
+  done
+  for backend in $backends; do update_backend || return; done
+}
+update_backend() {
   options=$(options ${CONFIG})
   case $options in *'
 '*) why='its servers have different options'; return 1 ;; esac
-  running=$(ask show servers state ${BACKEND} | sed -n 's/^[0-9]* ${BACKEND} [0-9]* \([^ ]*\) .*/\1/p')
+  running=$(ask show servers state "$backend" | sed -n 's/^[0-9]* '"$backend"' [0-9]* \([^ ]*\) .*/\1/p')
   [ -n "$running" ] || return
   running=$(printf '%s ' $running)
   loaded=$(servers ${LOADED}) wanted=$(servers ${CONFIG})

@@ -10,6 +10,7 @@ import { certificateOf } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
 import { validatePorts } from './ports.ts';
 import { haproxyRecipe } from './recipe.ts';
+import { validateServices } from './validate-services.ts';
 
 type Context = Pick<ValidateContext, 'group' | 'designOnly'>;
 
@@ -24,6 +25,7 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
       () => validateCheck(host.vars),
       () => certificateOf(host.vars, context),
       () => validatePorts(host, context),
+      () => validateServices(host, hosts, context),
       // Refuses the values that can't be written.
       () => haproxyConfig(host.vars, context.group(host.vars.haproxy_backend_group)),
     ]),

@@ -11,6 +11,7 @@ import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts
 import { varsOf } from '../domain/vars-of.ts';
 import { isConfWritten } from './emptied.ts';
 import { askPartitionFiles } from './partition-files.ts';
+import { servicesCutOff } from './services-reached.ts';
 
 /** Refuses new listeners that the proxies would not follow. */
 export const reachedByProxies: Gate = {
@@ -37,6 +38,7 @@ export const reachedByProxies: Gate = {
     );
     return [
       ...new Set(ports),
+      ...(await servicesCutOff(context, behind, behind.flatMap(proxiesOf))),
       ...(others.size > 0 && switching.length > 1 ? [oneByOne([...others], switching)] : []),
     ];
   },

@@ -1,4 +1,5 @@
 import { type Step, type StepBody, service } from '../../lib/index.ts';
+import { servicePlugins } from '../domain/haproxy/services.ts';
 import { brokerNeeds } from '../domain/protection/broker.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
@@ -119,7 +120,9 @@ function losesData(node: Snapshot, founder: Snapshot, host: string, founding: Fo
   return standing === 'data' && isRunning(node) && founding.givenUp.includes(host);
 }
 
-export const enablePlugins: Step<Vars> = () => (host) => [plugins({ names: host.vars.rabbit_plugins })];
+export const enablePlugins: Step<Vars> = (context) => (host) => [
+  plugins({ names: [...new Set([...host.vars.rabbit_plugins, ...servicePlugins(host, context)])] }),
+];
 
 /** The name of the cluster and its administrator. The user guest is removed. */
 export const nameAndUsers = clusterStep<Vars>(

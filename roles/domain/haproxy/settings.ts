@@ -5,13 +5,14 @@ import { frontVars } from './settings/front.ts';
 import { installVars } from './settings/install.ts';
 import { monitorVars } from './settings/monitor.ts';
 import { othersVars } from './settings/others.ts';
+import { serviceVars } from './settings/services.ts';
 
 /** The variables of haproxy-build. */
 export const haproxyVars = {
   type: 'object',
   additionalProperties: false,
   required: ['haproxy_stats_password'],
-  properties: { ...installVars, ...frontVars, ...backendVars, ...monitorVars, ...othersVars },
+  properties: { ...installVars, ...frontVars, ...serviceVars, ...backendVars, ...monitorVars, ...othersVars },
 } as const satisfies VarsSchema;
 
 export type HaproxyVars = VarsOf<typeof haproxyVars>;

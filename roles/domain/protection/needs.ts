@@ -65,8 +65,3 @@ export function forAdmins(
   const networks = host.setting(joinSettings, 'rabbit_firewall_admins');
   return port.length === 0 ? [] : [{ port, senders, ...(networks && { networks, exclusive: true }) }];
 }
-
-/** @param address with or without a port */
-export function isLocal(address: string): boolean {
-  return /^(127\.|localhost|\[?::1\b)/.test(address);
-}

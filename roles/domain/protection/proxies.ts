@@ -1,25 +1,27 @@
+import { frontsIn } from '../haproxy/fronts.ts';
 import { type HaproxyVars, haproxySettings } from '../haproxy/settings.ts';
+import { isLocal } from '../rabbitmq/settings/listeners.ts';
 import { varsOf } from '../vars-of.ts';
-import { forAdmins, forClients, isLocal, type NeedsOf, othersOf } from './needs.ts';
+import { forAdmins, forClients, type NeedsOf, othersOf } from './needs.ts';
 
 export const haproxyNeeds: NeedsOf = (host, { playHosts, group }) => {
   const vars = varsOf<HaproxyVars>(host, haproxySettings);
   const ports = (bind: string, ...all: readonly (number | undefined)[]) =>
     isLocal(bind) ? [] : all.flatMap((port) => port ?? []);
-  const front = ports(
-    vars.haproxy_front_bind,
-    vars.haproxy_tls_only ? undefined : vars.haproxy_front_port,
-    vars.haproxy_tls_port,
-  );
+  const fronts = isLocal(vars.haproxy_front_bind) ? [] : frontsIn(vars);
+  const front = fronts.flatMap(({ protocol, port }) => (protocol === 'management' ? [] : port));
+  const management = fronts.flatMap(({ protocol, port }) => (protocol === 'management' ? port : []));
+  const monitor = [
+    ...ports(vars.haproxy_stats_bind, vars.haproxy_stats_port),
+    ...ports(vars.haproxy_metrics_bind, vars.haproxy_metrics_port),
+  ];
   // The playbooks test the path of clients from these hosts.
   const cluster = othersOf(host, [...playHosts, ...group(vars.haproxy_backend_group)]);
   return {
     openings: [
       ...forClients(host, front, cluster).map((each) => ({ ...each, neededBy: 'clients' })),
-      ...forAdmins(host, [
-        ...ports(vars.haproxy_stats_bind, vars.haproxy_stats_port),
-        ...ports(vars.haproxy_metrics_bind, vars.haproxy_metrics_port),
-      ]),
+      ...forAdmins(host, management, cluster),
+      ...forAdmins(host, monitor),
     ],
     // No label would do: a port has only one, and the brokers' port needs theirs.
     selinux: { booleans: ['haproxy_connect_any'] },

@@ -46,7 +46,7 @@ async function straysNow(context: Context): Promise<readonly string[]> {
   const isHeld = hasReached(progress, 'holding');
   if (!isHeld && blockers.length > 0) throw blocked(blockers);
   const earlier = (isHeld && progress?.details.strays) || [];
-  return [...new Set([...earlier, ...straysAmong(survey.clients, target.proxies)])];
+  return [...new Set([...earlier, ...straysAmong(survey.clients, target.proxies, target.services)])];
 }
 
 /** Keeps clients out, and brings the new cluster up to date. A run that fails here goes back. */

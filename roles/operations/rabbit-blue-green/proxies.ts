@@ -1,10 +1,17 @@
 import { action, defineFact, type HostView, lines, PlayError, sh, type Task } from '../../../lib/index.ts';
 import { clientAddress } from '../../domain/haproxy/client-address.ts';
-import { askGreetings, missingGreeting } from '../../domain/haproxy/facts/greeting.ts';
-import { BACKEND, serverName } from '../../domain/haproxy/names.ts';
+import { askGreetings, type Endpoint, missingGreeting } from '../../domain/haproxy/facts/greeting.ts';
+import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
+import { serverName } from '../../domain/haproxy/names.ts';
+import { serviceLink } from '../../domain/haproxy/services.ts';
 import { haproxySettings } from '../../domain/haproxy/settings.ts';
 import { askFunction } from '../../domain/haproxy/socket.ts';
-import { type Admission, askAdmission, clientsHeld } from '../../domain/haproxy/tasks/held.ts';
+import {
+  type Admission,
+  askAdmission,
+  clientsHeld,
+  runningBackends,
+} from '../../domain/haproxy/tasks/held.ts';
 import { NEW, PROXIES } from './inventory.ts';
 import { CONTINUE_OR_BACK, type Reading } from './stage.ts';
 
@@ -33,9 +40,11 @@ export async function sidesOf({ query, group }: Reading): Promise<ReadonlyMap<st
 /** Ends the sessions to these brokers, as a failover would. New connections wait. */
 export function holdClients(brokers: readonly HostView[]): readonly Task[] {
   const ends = brokers.map(
-    ({ name }) => sh`ask shutdown sessions server ${`${BACKEND}/${serverName(name)}`} >/dev/null`,
+    ({ name }) =>
+      sh`for each in $backends; do ask shutdown sessions server "$each"/${serverName(name)} >/dev/null; done`,
   );
-  return [clientsHeld({}), action({ title: 'end the sessions', run: lines(askFunction, ...ends) })];
+  const run = lines(askFunction, sh`backends=${runningBackends}`, ...ends);
+  return [clientsHeld({}), action({ title: 'end the sessions', run })];
 }
 
 /** @throws PlayError unless each proxy gets an AMQP greeting from each new broker */
@@ -43,14 +52,17 @@ export async function refuseUnreachable({ query, group }: Reading): Promise<void
   const found = await Promise.all(
     group(PROXIES).map(async (proxy) => {
       const port = proxy.setting(haproxySettings, 'haproxy_backend_port');
-      const endpoints = group(NEW).map((broker) => ({
-        address: clientAddress(broker),
-        port,
-        speaks: 'amqp' as const,
-      }));
+      const endpoints = group(NEW).flatMap((broker): readonly Endpoint[] => {
+        const address = clientAddress(broker);
+        const links = servicesOf(frontsOf(proxy)).flatMap((service) => serviceLink(service, broker) ?? []);
+        return [
+          { address, port, speaks: 'amqp' },
+          ...links.map((link) => ({ address, port: link.port, speaks: 'tcp' as const })),
+        ];
+      });
       const answers = await query([proxy], { ...askGreetings(endpoints), fresh: true });
       return endpoints.flatMap((endpoint) =>
-        missingGreeting(endpoint, answers) ? `${proxy.name} to ${endpoint.address}:${port}` : [],
+        missingGreeting(endpoint, answers) ? `${proxy.name} to ${endpoint.address}:${endpoint.port}` : [],
       );
     }),
   );

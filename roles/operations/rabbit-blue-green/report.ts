@@ -1,5 +1,6 @@
 import { defineFact, type Gate, type HostView, type Play, playSteps, sh } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
+import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { answerOf } from '../../domain/migration/answer.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
@@ -176,6 +177,7 @@ export async function targetOf(context: Context, old: Survey, params: Params): P
     proxies: hidesProxies
       ? undefined
       : [...[...addresses.values()].flat(), ...group(PROXIES).map(({ address }) => address)],
+    services: servicesOf(group(PROXIES).flatMap(frontsOf)),
     classic: [...new Set([...params.classic, ...(progress?.details.classic ?? [])])],
     accept: params.accept,
   };

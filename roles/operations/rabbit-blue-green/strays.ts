@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { action, PlayError, type Task } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
+import { isOffered } from '../../domain/migration/report/rules/clients.ts';
 import type { SurveyedClient } from '../../domain/migration/report/survey.ts';
 import { brokerWriter } from '../../domain/rabbitmq/erlang/writer.ts';
 import { CONTINUE } from './stage.ts';
@@ -19,14 +20,19 @@ export const namesOfClients = (clients: readonly SurveyedClient[]): readonly str
 ];
 
 /**
- * The clients that the switch does not reach. The proxies switch only AMQP, and shovels and federation move with their definitions.
+ * The clients that the switch does not reach. The proxies switch only what they have a port for, and shovels and federation move with their definitions.
  * @param proxies their addresses; undefined if brokers don't see them
+ * @param services what they offer besides AMQP
  */
-export function straysAmong(clients: readonly SurveyedClient[], proxies: readonly string[] | undefined) {
+export function straysAmong(
+  clients: readonly SurveyedClient[],
+  proxies: readonly string[] | undefined,
+  services?: readonly string[],
+) {
   return namesOfClients(
     clients.filter(
       ({ peer, protocol = 'AMQP' }) =>
-        protocol !== 'Direct' && (!protocol.startsWith('AMQP') || proxies?.includes(peer) === false),
+        protocol !== 'Direct' && (!isOffered(protocol, services) || proxies?.includes(peer) === false),
     ),
   );
 }

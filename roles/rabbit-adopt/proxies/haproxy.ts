@@ -1,4 +1,4 @@
-import { BACKEND } from '../../domain/haproxy/names.ts';
+import { BACKEND, backendOf, SERVICES } from '../../domain/haproxy/names.ts';
 import { haproxyVars } from '../../domain/haproxy/settings.ts';
 import type { Line } from '../render.ts';
 import { linesOf, sectionsOf, valuesIn, type Written } from './values.ts';
@@ -27,6 +27,10 @@ const WRITTEN: readonly Written[] = [
   ['haproxy_weight', LISTEN, / weight (\d+) /],
   ['haproxy_check_port', LISTEN, /tcp-check connect port \d+\n +tcp-check connect port (\d+)$/m],
   ['haproxy_check_uri', LISTEN, /"GET (\S+) HTTP/],
+  ...SERVICES.flatMap((service): readonly Written[] => [
+    [`haproxy_${service}_port`, `listen ${backendOf(service)}`, /^ +bind \S+:(\d+)$/m],
+    [`haproxy_${service}_tls_port`, `listen ${backendOf(service)}`, /^ +bind \S+:(\d+) ssl/m],
+  ]),
   ['haproxy_stats_bind', 'listen monitor', /^ +bind (\S+):\d+$/m],
   ['haproxy_stats_port', 'listen monitor', /^ +bind \S+:(\d+)$/m],
   ['haproxy_stats_uri', 'listen monitor', /stats uri (.+)$/m],

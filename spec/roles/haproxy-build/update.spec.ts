@@ -27,9 +27,10 @@ inEveryShell('an update of the running HAProxy', (box) => {
     for (const folder of ['run/haproxy', 'etc/haproxy']) mkdirSync(box().path(folder), { recursive: true });
     commands = [];
     const answer = (command: string) => {
+      const backend = /rabbitmq_\S+/.exec(command)?.[0];
       if (command.startsWith('show servers'))
-        return '1\n# be_id\n2 rabbitmq_cluster 1 hadoop001 192.0.2.11 2 0\n2 rabbitmq_cluster 2 hadoop002 192.0.2.12 2 0\n';
-      if (command.startsWith('show stat')) return `# pxname\nrabbitmq_cluster,hadoop002,0,0,${open},9,\n`;
+        return `1\n# be_id\n2 ${backend} 1 hadoop001 192.0.2.11 2 0\n2 ${backend} 2 hadoop002 192.0.2.12 2 0\n`;
+      if (command.startsWith('show stat')) return `# pxname\n${backend},hadoop002,0,0,${open},9,\n`;
       if (command.startsWith('add')) return 'New server registered.\n';
       return command.startsWith('commit') ? 'Committing\nSuccess!\n' : '\n';
     };
@@ -83,6 +84,27 @@ find ${CONFIG} -newer /run/haproxy/haproxy.pid`);
       'set server rabbitmq_cluster/hadoop002 state maint',
       'del server rabbitmq_cluster/hadoop002',
     ]);
+  });
+
+  it('does the same for each protocol', async () => {
+    await running();
+    const ports = { haproxy_mqtt_port: 1884, haproxy_stomp_port: 61615 };
+    const { stdout, stderr } = await update(
+      ports,
+      [one, three].flatMap((host) => host ?? []),
+      [],
+      ports,
+    );
+    assert.equal(stdout, 'updated', stderr);
+    assert.deepEqual(
+      commands.filter((command) => /^(add|del).*-(mqtt|stomp)/.test(command)),
+      [
+        `add server rabbitmq_cluster-mqtt/hadoop003 192.0.2.13:1883 ${OPTIONS}`,
+        'del server rabbitmq_cluster-mqtt/hadoop002',
+        `add server rabbitmq_cluster-stomp/hadoop003 192.0.2.13:61613 ${OPTIONS}`,
+        'del server rabbitmq_cluster-stomp/hadoop002',
+      ],
+    );
   });
 
   it('ignores the servers of other sections, and is refused if these change', async () => {

@@ -1,12 +1,16 @@
 import { defineFact, type Fact, sh } from '../../../../lib/index.ts';
-import { BACKEND } from '../names.ts';
+import { OWN_BACKENDS } from '../names.ts';
 import { askFunction } from '../socket.ts';
 
 /** Describes the last reload or restart that ended connections or will end them. */
 const NOTE = '/run/haproxy/interruption';
 
 const connections = sh`connections() {
-  ask show stat ${BACKEND} 1 -1 2>/dev/null | sed -n 's/^${BACKEND},FRONTEND,[^,]*,[^,]*,\([0-9]*\),.*/\1/p'
+  sum=
+  for each in $(ask show stat -1 1 -1 2>/dev/null | sed -nE 's/^'${OWN_BACKENDS}',FRONTEND,[^,]*,[^,]*,([0-9]+),.*/\3/p'); do
+    sum=$((\${sum:-0} + each))
+  done
+  printf '%s' "$sum"
 }`;
 
 /** The number of open client connections. Undefined while HAProxy does not run. */

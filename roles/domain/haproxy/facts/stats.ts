@@ -8,7 +8,7 @@ import {
   secret,
   sh,
 } from '../../../../lib/index.ts';
-import { bracketed } from '../names.ts';
+import { BACKEND, bracketed, isServiceBackend } from '../names.ts';
 import { haproxySettings, managesHaproxy } from '../settings.ts';
 import { socketCommand } from '../socket.ts';
 
@@ -48,6 +48,8 @@ function parseState(stdout: string, isWanted?: (address: string) => boolean): Pr
   const table = rows('csv').map((row) => row.split(','));
   const columns = table.find(([first]) => first === '# pxname');
   const cell = (row: readonly string[], name: string) => row[columns?.indexOf(name) ?? -1];
+  const isUp = (server: string) =>
+    table.some((row) => row[0] === BACKEND && row[1] === server && cell(row, 'status') === 'UP');
   const servers = table
     .filter(([proxy, name]) => proxy && name && !/^(# pxname|FRONTEND|BACKEND|svname)$/.test(name))
     .filter((row) => row.length > 20 && (isWanted?.(cell(row, 'addr') ?? '') ?? true))
@@ -55,6 +57,9 @@ function parseState(stdout: string, isWanted?: (address: string) => boolean): Pr
       const [proxy, server] = row;
       const state = cell(row, 'status');
       if (server === undefined || state === undefined) return [];
+      // A server for another protocol is listed only with a problem of its own.
+      if (isServiceBackend(proxy ?? ''))
+        return state.startsWith('UP') || !isUp(server) ? [] : [[`${proxy}/${server}`, state] as const];
       return [[isWanted ? `${proxy}/${server}` : server, state] as const];
     });
   return {

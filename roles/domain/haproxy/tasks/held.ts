@@ -1,6 +1,13 @@
-import { defineFact, defineHandoff, defineTask, sh, type TaskType } from '../../../../lib/index.ts';
+import {
+  defineFact,
+  defineHandoff,
+  defineTask,
+  type Script,
+  sh,
+  type TaskType,
+} from '../../../../lib/index.ts';
 import { askServers, parseServers } from '../facts/servers.ts';
-import { BACKEND, serverName } from '../names.ts';
+import { BACKEND, isServiceBackend, OWN_BACKENDS, serverName } from '../names.ts';
 import { CONFIG } from '../paths.ts';
 import { answerOf, askFunction } from '../socket.ts';
 
@@ -13,7 +20,10 @@ export const switchedTo = defineHandoff<string | undefined>({
 
 /** What the running HAProxy does with new clients. */
 export interface Admission {
+  /** Whether those of any protocol wait. */
   readonly held: boolean;
+  /** Only set while those of another one don't. */
+  readonly isPartial?: true;
   /** The servers that get them, sorted. */
   readonly servers: readonly string[];
 }
@@ -21,24 +31,31 @@ export interface Admission {
 export const askAdmission = defineFact<Admission>({
   name: 'whether HAProxy admits clients',
   script: sh`${askServers(BACKEND)} || exit
-ask show stat ${BACKEND} 1 -1`,
+ask show stat -1 1 -1`,
   parse(reply) {
     const [servers = '', stats = ''] = answerOf(reply).split(/^(?=# pxname)/m);
-    const [head = [], row = []] = stats.split('\n').map((line) => line.split(','));
-    const limit = row[head.indexOf('slim')];
-    if (limit === undefined) throw new Error(`HAProxy has no frontend ${BACKEND}`);
+    const [head = [], ...rows] = stats.split('\n').map((line) => line.split(','));
+    if (!rows.some(([name]) => name === BACKEND)) throw new Error(`HAProxy has no frontend ${BACKEND}`);
+    const limits = rows
+      .filter(([name = '']) => name === BACKEND || isServiceBackend(name))
+      .map((row) => Number(row[head.indexOf('slim')]));
+    const held = limits.includes(0);
     const ready = parseServers({ ...reply, stdout: servers }).filter(({ state }) => state === 'ready');
-    return { held: Number(limit) === 0, servers: ready.map(({ name }) => name).sort() };
+    const isPartial = held && limits.some((limit) => limit !== 0);
+    return { held, ...(isPartial && { isPartial }), servers: ready.map(({ name }) => name).sort() };
   },
 });
+
+/** The names of our sections in the running HAProxy, as words. Needs {@link askFunction}. */
+export const runningBackends: Script = sh`$(ask show stat -1 1 -1 | sed -nE 's/^('${OWN_BACKENDS}'),FRONTEND,.*/\1/p')`;
 
 export const clientsHeldType: TaskType<Record<never, never>, Admission> = {
   name: 'haproxy-clients-held',
   title: () => 'new clients wait',
   fact: () => askAdmission,
-  diff: ({ held }) => (held ? [] : [{ what: 'connection limit', to: '0' }]),
+  diff: ({ held, isPartial }) => (held && !isPartial ? [] : [{ what: 'connection limit', to: '0' }]),
   apply: () => sh`${askFunction}
-tell set maxconn frontend ${BACKEND} 0`,
+for each in ${runningBackends}; do tell set maxconn frontend "$each" 0 || exit; done`,
 };
 
 /** New connections wait in the kernel's queue. The servers stay up, so Keepalived keeps the virtual address. */

@@ -11,6 +11,7 @@ import {
   since,
   type Target,
 } from './model.ts';
+import { isOffered } from './rules/clients.ts';
 import type { Survey, SurveyedClient, SurveyedConsumer } from './survey.ts';
 
 /** The smallest frame_max that RabbitMQ takes from 4.1 on. */
@@ -118,7 +119,7 @@ function ofArguments(consumers: readonly Consumer[], target: Target): readonly R
 function ofConnections(own: readonly SurveyedClient[], target: Target): readonly Remark[] {
   const small = own.find(({ frameMax }) => frameMax > 0 && frameMax < FRAME_MIN);
   const direct = own
-    .flatMap(({ peer, protocol = AMQP }) => (protocol.startsWith('AMQP') ? peer : []))
+    .flatMap(({ peer, protocol = AMQP }) => (isOffered(protocol, target.services) ? peer : []))
     .filter((peer) => !(target.proxies?.includes(peer) ?? true));
   const frames = since(target, '4.1') ? blocker : difference;
   return [

@@ -153,7 +153,10 @@ function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
   const missing = survey.plugins.enabled.filter(
     (name) => !(target.plugins?.available.includes(name) ?? true),
   );
-  const unswitched = (survey.listeners ?? []).filter((name) => !SWITCHED_OR_NO_CLIENTS.test(name));
+  const unswitched = (survey.listeners ?? []).filter(
+    (name) => !SWITCHED_OR_NO_CLIENTS.test(name) && !target.services?.includes(name),
+  );
+  const mayRetain = survey.listeners?.includes('mqtt') && !unswitched.includes('mqtt');
   return [
     ...(target.maxMessageSize < survey.maxMessageSize
       ? [
@@ -189,6 +192,18 @@ function ofNewCluster(survey: Survey, target: Target): readonly Judged[] {
               'listeners',
               `the old brokers listen for ${unswitched.join(', ')}, which the proxies do not switch: a client that connects later would publish to the old cluster; retained messages of MQTT do not move`,
               'disable the plugins that nobody uses; if you accept this, stop their clients before the run, and give them the addresses of the new brokers',
+            ),
+          ),
+        ]
+      : []),
+    ...(mayRetain
+      ? [
+          matter(
+            'retained',
+            blocker(
+              'retained',
+              'retained messages of MQTT do not move',
+              'accept this, and publish them again afterwards',
             ),
           ),
         ]

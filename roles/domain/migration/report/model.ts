@@ -15,6 +15,8 @@ export interface Target extends Pick<Survey, 'version' | 'maxMessageSize' | 'per
   readonly shortestPause?: boolean | undefined;
   /** The addresses of the proxies. Clients from other addresses are not switched. */
   readonly proxies?: readonly string[] | undefined;
+  /** What they offer besides AMQP, as in `mqtt`. */
+  readonly services?: readonly string[] | undefined;
   /** The virtual hosts whose default queue type the inventory does not make `quorum`. */
   readonly keptDefaultTypes?: readonly string[] | undefined;
   /** Names of the queues that stay classic, or of whole virtual hosts, as in `vhost:shop`. */

@@ -7,7 +7,7 @@ import {
   serverClaim,
   setServersOf,
 } from '../../haproxy/facts/servers.ts';
-import { serverName } from '../../haproxy/names.ts';
+import { isServiceBackend, serverName } from '../../haproxy/names.ts';
 import type { Component } from './out-of-service.ts';
 
 // A HAProxy that doesn't run sends no clients to the broker, and forgets the state of its servers.
@@ -39,7 +39,10 @@ export function seenUp(broker: Broker, proxy: string): Task {
       that: `the HAProxy of ${proxy} sees ${broker.name} up`,
       probe: probeOf(broker),
       holds({ stdout }) {
-        const waiting = serversIn(stdout).find(({ up, state }) => !up || state !== 'ready');
+        // The plugin of a service may be gone with its port. If not, `othersServe` waits for it before the next broker.
+        const waiting = serversIn(stdout).find(
+          ({ backend, up, state }) => !(up || isServiceBackend(backend)) || state !== 'ready',
+        );
         return !waiting || `it is ${waiting.up ? 'up' : 'down'}, and its state is ${waiting.state}`;
       },
       within: 120,

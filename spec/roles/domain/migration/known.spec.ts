@@ -202,6 +202,21 @@ describe('what a migration understands', () => {
       assert.equal(judged(survey, IN_PLACE).of('client:app'), inPlace);
     });
 
+  it('lets the proxies switch the protocols that they have ports for', () => {
+    const services = ['mqtt', 'stomp', 'stream'];
+    const verdict = (protocol: string, proxy = '192.0.2.1') =>
+      judged({ clients: [client({ protocol })] }, { proxies: [proxy], services }).of('client:app');
+    assert.deepEqual(
+      [verdict('MQTT'), verdict('STOMP'), verdict('STOMP', '192.0.2.9'), verdict('stream')],
+      ['moves as it is', 'moves as it is', 'blocks past-proxies', 'blocks protocol'],
+    );
+    const { verdicts } = judged({ listeners: services }, { services });
+    assert.deepEqual(
+      verdicts.filter(({ outcome }) => outcome === 'blocks').map(({ id }) => id),
+      ['cluster:retained'],
+    );
+  });
+
   it('blocks oslo.messaging where its login would be refused', () => {
     const label = 'nova-api:71:0b0f6c1e-6f0a-4c55-9d0e-3f1b2a4c5d6e';
     const survey = { queues: [queue('q')], clients: [client({ label })] };

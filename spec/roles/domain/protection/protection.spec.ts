@@ -69,6 +69,27 @@ describe('the firewall of a cluster', () => {
     ]);
   });
 
+  it('opens the ports of other protocols on the proxies, and their plugins to the proxies', async () => {
+    const ports = { haproxy_mqtt_port: 1884, haproxy_stream_port: 5553, haproxy_management_port: 15673 };
+    const { titles } = world({ ...manage, ...ports, rabbit_firewall_admins: ['10.2.0.0/16'] });
+    assert.deepEqual(
+      [...(await titles(brokerNeeds)).slice(3), ...(await titles(haproxyNeeds))],
+      [
+        'firewall 1883/tcp open to 192.0.2.2',
+        'firewall 5552/tcp open',
+        'firewall 15672/tcp open only to 10.2.0.0/16, 192.0.2.2',
+        'firewall 5673/tcp, 1884/tcp, 5553/tcp open',
+        'firewall 15673/tcp open only to 10.2.0.0/16, 192.0.2.2',
+        'firewall 8100/tcp open only to 10.2.0.0/16',
+      ],
+    );
+    const closed = { 'rules of the firewall': '== ufw\nrunning\n== IPv4' };
+    assert.match(
+      (await world(ports, closed).reasons(brokerNeeds)).join(),
+      /blocks 1883\/tcp from 192.0.2.2, which the proxies/,
+    );
+  });
+
   it('changes nothing unless it is managed, and warns if it is off', async () => {
     assert.deepEqual(await world({}).titles(brokerNeeds), []);
     const off = world(manage, { 'whether a firewall or SELinux is on': '' });

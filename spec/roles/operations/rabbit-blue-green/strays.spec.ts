@@ -20,6 +20,7 @@ describe('clients that the switch does not reach', () => {
   it('are those past the proxies and those of other protocols, but no shovels', () => {
     const clients = [client('p1'), client('far'), client('p1', 'STOMP'), client('unknown', 'Direct')];
     assert.deepEqual(straysAmong(clients, ['p1']), ['app from far (AMQP 0-9-1)', 'app from p1 (STOMP)']);
+    assert.deepEqual(straysAmong(clients, ['p1'], ['stomp']), ['app from far (AMQP 0-9-1)']);
     assert.deepEqual(straysAmong(clients, undefined), ['app from p1 (STOMP)']);
   });
 

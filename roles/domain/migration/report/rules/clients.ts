@@ -12,11 +12,18 @@ interface Consumers {
   readonly target: Target;
 }
 
+/** Whether the proxies have a port for a protocol, and so switch its clients. */
+export function isOffered(protocol: string, services: Target['services']): boolean {
+  return protocol.startsWith('AMQP') || (services?.includes(protocol.toLowerCase()) ?? false);
+}
+
 export function notSwitched({ protocol, target }: Connection): Remark | undefined {
   if (target.way !== 'blue-green') return undefined;
+  if (isOffered(protocol, target.services))
+    return protocol === 'stream' ? untried({ protocol, target }) : undefined;
   return blocker(
     'protocol',
-    `it speaks ${protocol}, and the proxies switch only AMQP, so it would return to the old cluster`,
+    `it speaks ${protocol}, and the proxies have no port for that, so it would return to the old cluster`,
     'stop it before the migration, and start it afterwards with the addresses of the new brokers',
   );
 }

@@ -1,0 +1,30 @@
+import { defineFact, sh } from '../../../../lib/index.ts';
+import { BACKEND, backendOf, SERVICES, type Service } from '../names.ts';
+import { CONFIG } from '../paths.ts';
+import type { ServiceLink } from '../services.ts';
+
+/** What haproxy.cfg has for another protocol than AMQP. */
+export interface Section {
+  readonly service: Service;
+  /** Those for clients. */
+  readonly ports: readonly number[];
+  /** By the name of the server. */
+  readonly links: ReadonlyMap<string, ServiceLink>;
+}
+
+/** Until a run writes the file, they tell what an earlier inventory had. */
+export const askSections = defineFact<readonly Section[]>({
+  name: 'sections of HAProxy for other protocols',
+  script: sh`sed -n '/^listen ${BACKEND}-/,/^$/p' ${CONFIG} 2>/dev/null || :`,
+  parse: ({ stdout }) =>
+    SERVICES.flatMap((service) => {
+      const text = stdout.split(/^listen /m).find((each) => each.startsWith(`${backendOf(service)}\n`));
+      if (text === undefined) return [];
+      const ports = [...text.matchAll(/^ +bind \S+:(\d+)/gm)].map(([, port]) => Number(port));
+      const links = [...text.matchAll(/^ +server (\S+) \S+:(\d+) .*/gm)].map(
+        ([line, name, port]) =>
+          [String(name), { port: Number(port), proxyProtocol: line.includes(' send-proxy') }] as const,
+      );
+      return { service, ports: [...new Set(ports)], links: new Map(links) };
+    }),
+});

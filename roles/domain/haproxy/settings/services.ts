@@ -1,0 +1,41 @@
+import type { VarsSchema } from '../../../../lib/index.ts';
+
+const port = { type: 'integer', minimum: 1, maximum: 65535 } as const;
+
+/** Ports for other protocols than AMQP. Each one also enables its plugin on the brokers. */
+export const serviceVars = {
+  haproxy_mqtt_port: {
+    ...port,
+    description: 'A port for MQTT: 1883, or 1884 on hosts that are also brokers. Default: none',
+  },
+  haproxy_mqtt_tls_port: {
+    ...port,
+    description: 'A port for MQTT with the certificate of haproxy_tls_port, usually 8883. Default: none',
+  },
+  haproxy_stomp_port: {
+    ...port,
+    description: 'A port for STOMP: 61613, or 61615 on hosts that are also brokers. Default: none',
+  },
+  haproxy_stomp_tls_port: {
+    ...port,
+    description: 'A port for STOMP with that certificate, usually 61614. Default: none',
+  },
+  haproxy_stream_port: {
+    ...port,
+    description:
+      'A port for the stream protocol: 5552, or 5553 on hosts that are also brokers. Default: none',
+  },
+  haproxy_stream_tls_port: {
+    ...port,
+    description: 'A port for the stream protocol with that certificate, usually 5551. Default: none',
+  },
+  haproxy_management_port: {
+    ...port,
+    description:
+      'A port for the management page and its API: 15672, or 15673 on hosts that are also brokers. Default: none',
+  },
+  haproxy_management_tls_port: {
+    ...port,
+    description: 'A port for the management page with that certificate, usually 15671. Default: none',
+  },
+} as const satisfies VarsSchema['properties'];
