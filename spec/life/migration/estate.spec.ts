@@ -17,6 +17,7 @@ const [OLD, NEW] = ['hadoop001', 'hadoop002'];
 /** `TS_PLAY_ESTATES=50` asks for so many estates, and `SEED=7` for the first one. */
 const FIRST = Number(process.env.SEED ?? 1);
 const SEEDS = Array.from({ length: Number(process.env.TS_PLAY_ESTATES ?? 1) }, (_, index) => FIRST + index);
+const SHOWN = 20;
 const FRONT = { hostname: '192.0.2.11', port: FRONT_PORT, username: 'admin', password: 'lab-admin-password' };
 
 /** One old broker that is also the proxy, and one new broker. */
@@ -75,9 +76,23 @@ function verdictsOf({ events }: Played): readonly Verdict[] {
   return all;
 }
 
+/** Fails with the first differences, and writes all of them to a file if there are more. */
+function assertNone(unexplained: readonly string[]): void {
+  if (unexplained.length === 0) return;
+  const lines = [
+    `the report does not explain ${unexplained.length} differences`,
+    ...unexplained.slice(0, SHOWN),
+  ];
+  if (unexplained.length > SHOWN) {
+    const file = join(mkdtempSync(join(tmpdir(), 'ts-play-differences-')), 'unexplained.txt');
+    writeFileSync(file, `${unexplained.join('\n')}\n`);
+    lines.push(`all of them are in ${file}`);
+  }
+  assert.fail(lines.join('\n'));
+}
+
 describe('a migrated estate and its twin on the old cluster', function () {
   this.timeout('60m');
-  this.bail(true);
 
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-estate-'));
   const inventory = join(folder, 'inventory.yml');
@@ -109,8 +124,8 @@ describe('a migrated estate and its twin on the old cluster', function () {
 
     const found = estates.flatMap(({ name, seed }) => {
       const estate = generate(seed, version);
-      return differences(before[`twin-${seed}`] ?? [], after[name] ?? []).map((each) => ({
-        rule: explanation(each, estate, name, verdicts),
+      return differences(before[`twin-${seed}`] ?? [], after[name] ?? []).map((each, _at, all) => ({
+        rule: explanation(each, all, estate, name, verdicts),
         text: `seed ${seed}: ${JSON.stringify(each)}`,
       }));
     });
@@ -120,10 +135,7 @@ describe('a migrated estate and its twin on the old cluster', function () {
     console.log(
       `      ${Object.values(before).flat().length} observations; differences by rule: ${counts.join(', ')}`,
     );
-    assert.deepEqual(
-      found.flatMap(({ rule, text }) => (rule === undefined ? text : [])),
-      [],
-    );
+    assertNone(found.flatMap(({ rule, text }) => (rule === undefined ? text : [])));
     assert.ok(
       found.some(({ rule }) => rule === 'exchange'),
       'the clients have read moved messages',

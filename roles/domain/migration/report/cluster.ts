@@ -9,11 +9,11 @@ import {
   KEEP,
   type PlannedQueue,
   type Remark,
-  since,
   sum,
   type Target,
 } from './model.ts';
-import { effectiveAfter, type Policies } from './policies.ts';
+import type { Policies } from './policies.ts';
+import { judgeReturns } from './returns.ts';
 import { settingOf } from './settings.ts';
 import type { Survey } from './survey.ts';
 
@@ -21,8 +21,6 @@ import type { Survey } from './survey.ts';
 const OVERHEAD = 300;
 /** RabbitMQ advises a review of the design above this number of quorum queues. */
 const MANY_QUEUES = 5000;
-/** The default of RabbitMQ 4. */
-const DELIVERY_LIMIT = 20;
 
 const SWITCHED_OR_NO_CLIENTS = /^(amqp(\/ssl)?|clustering(\/ssl)?|https?(\/prometheus)?)$/;
 
@@ -40,7 +38,7 @@ export function judgeCluster(
   const quorum = queues.filter((each) => each.arguments['x-queue-type'] === 'quorum').length;
   return [
     ...disk(queues, target),
-    ...deliveryLimit(survey, queues, target, after),
+    ...judgeReturns(survey, queues, after),
     ...ofMessages(survey, queues, target),
     ...(quorum > MANY_QUEUES
       ? [
@@ -69,38 +67,6 @@ function disk(queues: readonly PlannedQueue[], { way, disks }: Target): readonly
   const reason = `the backlog needs up to ${formatSize(need)} on each node; above its disk limit, ${have.join(', ')}`;
   return [
     matter('disk', blocker('disk', reason, 'free or add disk space, or let consumers reduce the backlog')),
-  ];
-}
-
-function deliveryLimit(
-  survey: Survey,
-  queues: readonly PlannedQueue[],
-  target: Target,
-  after: Policies,
-): readonly Judged[] {
-  const limited = queues.filter(({ queue, converts }) => {
-    const isNew = converts || (queue.type === 'quorum' && !since(survey, '4.0'));
-    if (!isNew || (!converts && settingOf(queue, 'delivery-limit', survey) !== undefined)) return false;
-    return effectiveAfter(queue, 'quorum', after).some(
-      ({ definition }) =>
-        Number(definition['delivery-limit'] ?? (since(target, '4.0') ? DELIVERY_LIMIT : -1)) >= 0,
-    );
-  });
-  if (limited.length === 0) return [];
-  const dropping = idsOf(
-    limited.filter(({ queue }) => settingOf(queue, 'dead-letter-exchange', survey) === undefined),
-  );
-  const drops =
-    dropping.length > 0 ? `; these have no dead-letter exchange, and drop it: ${few(dropping)}` : '';
-  return [
-    matter('delivery-limit', {
-      queues: idsOf(limited),
-      ...difference(
-        'delivery-limit',
-        `quorum queues count returns in the header x-delivery-count, and give up a message that consumers return more often than their delivery-limit (default: ${DELIVERY_LIMIT})${drops}`,
-        'give them a dead-letter exchange, or from 4.0 on a policy with delivery-limit -1 (ha_policy_delivery_limit)',
-      ),
-    }),
   ];
 }
 

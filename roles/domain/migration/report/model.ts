@@ -32,7 +32,7 @@ export interface Remark {
   readonly blocks: boolean;
   readonly reason: string;
   readonly remedy: string;
-  /** For a matter of the cluster: the queues that it concerns, by their names in the report. */
+  /** For an exchange or a matter of the cluster: the queues that it concerns, by their names in the report. */
   readonly queues?: readonly string[];
 }
 

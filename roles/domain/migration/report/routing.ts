@@ -1,5 +1,5 @@
 import { KNOWN, remarksOf } from './known.ts';
-import { isMoveTo4, type Judged, keyOf, type PlannedQueue, type Target } from './model.ts';
+import { idOf, type Judged, keyOf, type PlannedQueue, type Target } from './model.ts';
 import type { Survey, SurveyedBinding } from './survey.ts';
 
 /** The exchanges with a remark. In place, only those are judged whose bindings are made again. */
@@ -9,7 +9,6 @@ export function judgeExchanges(
   target: Target,
 ): readonly Judged[] {
   const isNew = target.way === 'blue-green';
-  const isNewOn4 = isMoveTo4(survey, target);
   const converted = new Set(
     queues.flatMap(({ queue, converts }) => (converts ? keyOf(queue.vhost, queue.name) : [])),
   );
@@ -37,7 +36,15 @@ export function judgeExchanges(
     const keys = bindings
       .flatMap((each) => Object.keys(each.arguments))
       .filter((key) => type !== 'headers' && key.startsWith('x-'));
-    const use = { target, isNewOn4, hasPassingQueue: passing.has(keyOf(vhost, name)) };
+    const bound = bindings.flatMap(({ destination_type: kind, destination }) =>
+      kind === 'queue' ? idOf({ kind, vhost, name: destination }) : [],
+    );
+    const use = {
+      target,
+      from: survey,
+      queues: [...new Set(bound)],
+      hasPassingQueue: passing.has(keyOf(vhost, name)),
+    };
     const remarks = [
       ...remarksOf(KNOWN.exchangeType, 'the type', [type], use),
       ...remarksOf(KNOWN.exchangeArgument, 'the argument', Object.keys(table), use),

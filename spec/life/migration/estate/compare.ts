@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { idOf, type Verdict } from '../../../../roles/domain/migration/report/model.ts';
+import { idOf, type Remark, type Verdict } from '../../../../roles/domain/migration/report/model.ts';
 import type { Aspect, Estate, Observation } from './model.ts';
 
 /** One thing that clients saw differently. */
@@ -28,8 +28,14 @@ interface Case extends Difference {
   priorityOf(value: string): number;
   /** Whether an argument or a policy may limit the length of the queue. */
   readonly hasLimit: boolean;
+  /** Whether the reader of the queue requeues the message that a value names. */
+  isRequeued(value: string): boolean;
   /** The text of the remark. */
   readonly reason: string;
+  /** The queues that the remark names. */
+  readonly queues: readonly string[];
+  /** All differences of the estate. */
+  readonly all: readonly Difference[];
 }
 
 const FLOW: readonly Aspect[] = ['taken', 'dead', 'refused'];
@@ -55,7 +61,7 @@ function isByPriority({ aspect, before, after, priorityOf, hasLimit }: Case): bo
   );
 }
 
-/** What each rule of the report can explain. A rule that is not here explains nothing. */
+/** What each rule of the report can explain. A rule that is neither here nor in {@link TAKES_OUT} explains nothing. */
 const EXPLAINS: Readonly<Record<string, (found: Case) => boolean>> = {
   exchange: (found) =>
     isMoved(found) &&
@@ -82,34 +88,89 @@ const EXPLAINS: Readonly<Record<string, (found: Case) => boolean>> = {
   limit: ({ aspect }) => FLOW.includes(aspect),
 };
 
-/** The rule of the report that explains a difference in this virtual host; undefined if there is none. */
-export function explanation(
-  difference: Difference,
-  estate: Estate,
-  vhost: string,
-  verdicts: readonly Verdict[],
-): string | undefined {
-  const { subject, aspect } = difference;
-  const remarksOn = (name: string) => {
-    const id = idOf({ kind: 'queue', vhost, name });
-    return verdicts.flatMap((each) =>
-      each.remarks.filter(({ queues }) => each.id === id || queues?.includes(id)),
-    );
-  };
-  // Dead letters have also waited in the queue `dead`.
-  const passed = aspect === 'dead' ? remarksOn('dead').filter(({ rule }) => rule === 'priority') : [];
-  const priorities = new Map(
-    [...estate.backlog, ...estate.later].map(({ id, options }) => [id, options.priority]),
+/** Whether a new message has left one of the remark's queues, and has arrived in another one instead. */
+function isRerouted(value: string, { all, queues }: Case): boolean {
+  const own = all.filter(({ subject, aspect }) => aspect === 'taken' && queues.includes(subject));
+  const [one, other] = (['before', 'after'] as const).map((side) =>
+    own.flatMap((each) => each[side].flatMap((taken) => (taken === value ? each.subject : []))),
   );
-  const priorityOf = (value: string) => priorities.get(value.slice(0, 4)) ?? 0;
+  return value.startsWith('n') && one?.length === 1 && other?.length === 1 && one[0] !== other[0];
+}
+
+/** Rules that can meet others in one difference. Each takes its own part out of both sides, and the rest must be equal or explained. */
+const TAKES_OUT: Readonly<Record<string, (values: readonly string[], found: Case) => readonly string[]>> = {
+  'hash-header': (values, found) => {
+    if (found.aspect === 'reply')
+      return values.map((value) => (found.queues.includes(value) ? 'any' : value));
+    return found.aspect === 'taken' ? values.filter((value) => !isRerouted(value, found)) : values;
+  },
+  // Requeued messages keep their order among themselves, and so do the others.
+  requeue: (values, { aspect, isRequeued }) =>
+    aspect === 'taken' ? values.toSorted((a, b) => Number(isRequeued(a)) - Number(isRequeued(b))) : values,
+};
+
+/** What the estate says about the queue and the messages of a difference. */
+function factsOf(
+  { subject }: Difference,
+  estate: Estate,
+): Pick<Case, 'priorityOf' | 'hasLimit' | 'isRequeued'> {
+  const messages = new Map([...estate.backlog, ...estate.later].map((each) => [each.id, each]));
+  const queue = estate.queues.find(({ name }) => name === subject);
   const tables = [
-    ...estate.queues.flatMap(({ name, options }) => (name === subject ? options.arguments : [])),
+    queue?.options.arguments ?? {},
     ...estate.policies.flatMap(({ pattern, definition }) =>
       new RegExp(pattern).test(subject) ? definition : [],
     ),
   ];
-  const hasLimit = tables.some((table) => Object.keys(table).some((key) => key.includes('max-length')));
-  return [...remarksOn(subject), ...passed].find(({ rule, reason }) =>
-    EXPLAINS[rule]?.({ ...difference, priorityOf, hasLimit, reason }),
-  )?.rule;
+  return {
+    priorityOf: (value) => messages.get(value.slice(0, 4))?.options.priority ?? 0,
+    hasLimit: tables.some((table) => Object.keys(table).some((key) => key.includes('max-length'))),
+    isRequeued: (value) => queue?.consumer === undefined && messages.get(value)?.fate === 'requeue',
+  };
+}
+
+/**
+ * The rules of the report that explain a difference in this virtual host, as in `requeue + priority`; undefined if there are none.
+ * @param all the differences of the estate
+ */
+export function explanation(
+  difference: Difference,
+  all: readonly Difference[],
+  estate: Estate,
+  vhost: string,
+  verdicts: readonly Verdict[],
+): string | undefined {
+  const { subject, aspect, after } = difference;
+  const idOfQueue = (name: string) => idOf({ kind: 'queue', vhost, name });
+  const remarksOn = (name: string, only?: string) =>
+    verdicts
+      .flatMap(({ id, remarks }) =>
+        remarks.filter(({ queues }) => id === idOfQueue(name) || queues?.includes(idOfQueue(name))),
+      )
+      .filter(({ rule }) => rule === (only ?? rule));
+  const remarks = [
+    ...remarksOn(subject),
+    // Dead letters have also waited in the queue `dead`, and the values of a reply are the queues that it has reached.
+    ...(aspect === 'dead' ? remarksOn('dead', 'priority') : []),
+    ...(aspect === 'reply' ? after.flatMap((name) => remarksOn(name, 'hash-header')) : []),
+  ];
+  const facts = factsOf(difference, estate);
+  const caseOf = (rest: Difference, { reason, queues: ids = [] }: Remark): Case => {
+    const queues = estate.queues.flatMap(({ name }) => (ids.includes(idOfQueue(name)) ? name : []));
+    return { ...rest, ...facts, reason, queues, all };
+  };
+  const explain = (rest: Difference, [next, ...later]: readonly Remark[]): readonly string[] | undefined => {
+    if (isDeepStrictEqual(rest.before, rest.after)) return [];
+    const whole = remarks.find((each) => EXPLAINS[each.rule]?.(caseOf(rest, each)));
+    if (whole !== undefined) return [whole.rule];
+    if (next === undefined) return undefined;
+    const without = (values: readonly string[]) =>
+      TAKES_OUT[next.rule]?.(values, caseOf(rest, next)) ?? values;
+    const others = explain({ ...rest, before: without(rest.before), after: without(rest.after) }, later);
+    return explain(rest, later) ?? (others && [next.rule, ...others]);
+  };
+  return explain(
+    difference,
+    remarks.filter(({ rule }) => rule in TAKES_OUT),
+  )?.join(' + ');
 }

@@ -34,6 +34,19 @@ const deadLettersTo = (queue: string) => ({
   'x-dead-letter-routing-key': queue,
 });
 
+const isHashingHeader = (exchange: Exchange) => 'hash-header' in exchange.arguments;
+/**
+ * The queues of an exchange that hashes a header. They have no limit and no other source, so that each message that it routes otherwise
+ * can be followed. In a full queue it would displace others, and its remark would have to excuse any loss there.
+ */
+const SHARDS = ['classic', 'classic', 'quorum'].map(
+  (type, index): Queue => ({
+    name: `shard.${index}`,
+    family: 'work',
+    options: { arguments: { 'x-queue-type': type } },
+  }),
+);
+
 /** The same estate for the same seed and major version of the broker. */
 export function generate(seed: number, version: string): Estate {
   const dice = { random: seeded(seed), major: Number.parseInt(version, 10) };
@@ -45,6 +58,7 @@ export function generate(seed: number, version: string): Estate {
     ...Array.from({ length: WORK_QUEUES }, (_, index) => workQueue(dice, index)),
     ...timed.queues,
   ];
+  const shards = exchanges.some(isHashingHeader) ? SHARDS : [];
   const stream = queueOf(dice, 'log', 'stream');
   const hasPriorities = chance(dice.random, 0.5);
   const messages = (prefix: string, count: number, to: readonly Queue[]) =>
@@ -58,11 +72,14 @@ export function generate(seed: number, version: string): Estate {
     exchanges: [...exchanges, ...['dead', 'spare'].map((name) => ({ name, type: 'fanout', arguments: {} }))],
     queues: [
       ...queues,
+      ...shards,
       stream,
       ...[fixed('dead'), fixed('ping', deadLettersTo('pong')), fixed('pong', deadLettersTo('ping'))],
     ],
     bindings: [
-      ...exchanges.flatMap((each, index) => bindings(dice, each, queues, exchanges.slice(index + 1))),
+      ...exchanges.flatMap((each, index) =>
+        bindings(dice, each, isHashingHeader(each) ? shards : queues, exchanges.slice(index + 1)),
+      ),
       ...[toQueue('dead', 'dead'), toQueue('spare', 'work.0')],
     ],
     policies: [...policies(dice), ...timed.policies],
@@ -145,6 +162,13 @@ function policies(dice: Dice): readonly Policy[] {
     ...[
       ...forQueues,
       { ...other, name: 'mirrors', pattern: '.*', definition: mirrors() },
+      {
+        ...other,
+        name: 'unlimited',
+        pattern: '^work.[1357]$',
+        applyTo: 'quorum_queues',
+        definition: major === 3 ? {} : { 'delivery-limit': -1 },
+      },
       {
         ...other,
         name: 'log',

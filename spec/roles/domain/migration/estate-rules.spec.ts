@@ -45,7 +45,7 @@ describe('the random estates of a migration', () => {
         [{ subject, aspect, values: ['b000', 'b001', 'b002'] }],
         [{ subject, aspect, values }],
       );
-      return found.map((each) => explanation(each, estate, '/', [verdict]));
+      return found.map((each) => explanation(each, found, estate, '/', [verdict]));
     };
     assert.deepEqual(ruleFor(['b000', 'b001', 'b002']), []);
     assert.deepEqual(ruleFor(['b002', 'b000', 'b001']), ['priority']);

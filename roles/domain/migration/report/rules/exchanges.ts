@@ -1,12 +1,14 @@
-import { blocker, difference, type Remark, type Target } from '../model.ts';
+import { blocker, difference, type Remark, since, type Target } from '../model.ts';
 
 /** An exchange whose bindings are made again. */
 interface Rebound {
   readonly target: Target;
   /** A queue that ends with its client is bound to it. */
   readonly hasPassingQueue: boolean;
-  /** It moves from RabbitMQ 3 to 4. */
-  readonly isNewOn4: boolean;
+  /** The cluster that has it now. */
+  readonly from: Pick<Target, 'version'>;
+  /** The queues that are bound to it again, by their names in the report. */
+  readonly queues: readonly string[];
 }
 
 export function ring({ hasPassingQueue }: Rebound): Remark | undefined {
@@ -18,13 +20,15 @@ export function ring({ hasPassingQueue }: Rebound): Remark | undefined {
   );
 }
 
-export function hashedHeader({ isNewOn4 }: Rebound): Remark | undefined {
-  if (!isNewOn4) return undefined;
-  return difference(
+/** Up to 3.12 the plugin hashes the type of the header with its value, and later only the value. */
+export function hashedHeader({ from, target, queues }: Rebound): Remark | undefined {
+  if (since(from, '3.13') || !since(target, '3.13')) return undefined;
+  const remark = difference(
     'hash-header',
-    'RabbitMQ 4 hashes a header differently from 3.10: the same value can go to another queue than before, away from its waiting messages',
+    'from 3.13 on, RabbitMQ hashes a header differently: the same value can go to another queue than before, away from its waiting messages',
     'if the order of each value matters, stop its publishers until its queues are empty, and migrate then',
   );
+  return { ...remark, queues };
 }
 
 export function delayed({ target: { way } }: Rebound): Remark | undefined {
