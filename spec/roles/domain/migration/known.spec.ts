@@ -145,14 +145,42 @@ describe('what a migration understands', () => {
     assert.deepEqual(converted({ ...IN_PLACE, vhosts: ['shop_eu'] }, later), [1, false]);
   });
 
-  it('names an exchange that hashes a header when it moves from RabbitMQ 3 to 4', () => {
+  it('names an exchange that hashes a header, and its queues, when it comes from before 3.13', () => {
     const exchanges = [exchange('hash', 'x-consistent-hash', { 'hash-header': 'shard' })];
-    const rules = (version: string) =>
-      judged(
-        { version, queues: [queue('q')], exchanges, bindings: [binding('hash')] },
-        { way: 'blue-green', version: '4.0.5' },
-      ).verdicts.flatMap(({ name, remarks }) => (name === 'hash' ? remarks.map(({ rule }) => rule) : []));
-    assert.deepEqual([rules('3.10.8'), rules('4.0.5')], [['hash-header'], []]);
+    const survey = { queues: [queue('q'), queue('other')], exchanges, bindings: [binding('hash')] };
+    const named = (version: string, target: Partial<Target> = {}) =>
+      judged({ ...survey, version }, target)
+        .verdicts.flatMap(({ id, remarks }) => (id === 'exchange:hash' ? remarks : []))
+        .map(({ rule, queues }) => `${rule} ${queues}`);
+    assert.deepEqual(named('3.12.14'), ['hash-header q']);
+    assert.deepEqual(named('3.13.0'), []);
+    assert.deepEqual(named('3.12.14', { way: 'in-place', version: '3.12.14' }), []);
+  });
+
+  it('names the queues that put a requeued message elsewhere', () => {
+    const named = (version: string, to: string, given: Partial<SurveyedQueue>, limit?: number) => {
+      const definition = { 'delivery-limit': limit };
+      const policies = limit === undefined ? [] : [policy('own', definition, { applyTo: 'quorum_queues' })];
+      return judged({ version, queues: [queue('q', given)] }, { version: to, policies })
+        .verdicts.flatMap(({ id, remarks }) => (id === 'cluster:requeue' ? remarks : []))
+        .map(({ reason, queues }) => `${queues} ${/get a limit|no limit/.exec(reason)}`)
+        .join();
+    };
+    const quorum = { type: 'quorum' };
+    const limited = { ...quorum, arguments: { 'x-delivery-limit': 3 } };
+    assert.equal(named('3.10.8', '4.0.5', quorum), 'q get a limit');
+    assert.equal(named('3.10.8', '4.0.5', quorum, -1), '');
+    assert.equal(named('3.10.8', '4.0.5', limited, -1), '');
+    assert.equal(
+      named('3.10.8', '4.0.5', { ...quorum, effective: { 'delivery-limit': 3 } }, -1),
+      'q no limit',
+    );
+    assert.equal(named('4.0.5', '4.1.3', quorum), '');
+    assert.equal(named('3.10.8', '4.0.5', {}), '');
+    assert.equal(named('3.10.8', '4.0.5', {}, -1), 'q no limit');
+    assert.equal(named('3.10.8', '4.0.5', { autoDelete: true }, -1), '');
+    assert.equal(named('3.13.7', '3.13.7', {}), 'q no limit');
+    assert.equal(named('3.13.7', '3.13.7', {}, 5), '');
   });
 
   it('judges exchanges and bindings; in place only those of converted queues', () => {
