@@ -81,7 +81,7 @@ export const rabbitStatus = defineRole({
         connections: peerFaults(connections, peers),
         forgotten: forgottenOf(ordered(context.playHosts, snapshots)),
         checklists,
-        plugins: wantedPlugins(playHosts),
+        plugins: wantedPlugins(context),
         fronts,
         policies: [...snapshots.values()].find(({ live }) => live?.policies)?.live?.policies ?? [],
         live: membersOf(ordered(context.playHosts, snapshots)),

@@ -1,18 +1,22 @@
-import type { HostView } from '../../lib/index.ts';
+import type { StepContext } from '../../lib/index.ts';
+import { servicePlugins } from '../domain/haproxy/services.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
 import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
 
 type Checklists = ReadonlyMap<string, Checklist | undefined>;
 
-/** The plugins that the inventory names for each host. */
-export function wantedPlugins(hosts: readonly HostView[]): ReadonlyMap<string, readonly string[]> {
+/** The plugins that the inventory wants on each broker. */
+export function wantedPlugins(
+  context: Pick<StepContext<unknown>, 'playHosts' | 'group'>,
+): ReadonlyMap<string, readonly string[]> {
   return new Map(
-    hosts.map((host) => [
+    context.playHosts.map((host) => [
       host.name,
       [
         ...host.setting(joinSettings, 'rabbit_plugins'),
         ...host.setting(entitiesSettings, 'rabbit_entities_plugins'),
+        ...servicePlugins(host, context),
       ],
     ]),
   );

@@ -8,7 +8,10 @@ const broker = (plugins: readonly string[], settings: Readonly<Record<string, st
 const compared = (brokers: Readonly<Record<string, Checklist | undefined>>, vars: object = {}) =>
   unlikeBrokers(
     new Map(Object.entries(brokers)),
-    wantedPlugins(Object.keys(brokers).map((name) => known(name, '192.0.2.11', vars))),
+    wantedPlugins({
+      playHosts: Object.keys(brokers).map((name) => known(name, '192.0.2.11', vars)),
+      group: () => [],
+    }),
   );
 
 describe('brokers that differ from each other', () => {
