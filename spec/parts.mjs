@@ -21,6 +21,7 @@ export const RARE = [
   'existing-cluster',
   'broker-life',
   'trixie',
+  'new-hosts',
 ];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = { all: ALL, ci: ['ci', ...ALL], rare: RARE };
