@@ -16,6 +16,7 @@ import {
   troubles,
   until,
 } from '../../e2e/support/lab.ts';
+import { erlang } from '../../e2e/support/sabotages.ts';
 import { install } from '../migration/applications/application.ts';
 import { mqtt } from '../migration/applications/mqtt.ts';
 import { stomp } from '../migration/applications/stomp.ts';
@@ -128,6 +129,10 @@ export function describeProtocols(): void {
       await succeeds('scale-in.ts', '--node', SPARE);
       await allAreUp(BROKERS);
       assert.equal(await workers(), before);
+      assert.doesNotMatch(
+        await on(PROXY, erlang('catch ra:members({mqtt_node, node()})')),
+        new RegExp(SPARE),
+      );
       for (const _ of BROKERS) assert.equal(await answerOf('mqtt', false), 'mqtt');
     });
 

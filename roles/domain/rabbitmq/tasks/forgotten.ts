@@ -28,7 +28,7 @@ export const forgottenType: TaskType<NodeWant, Health> = {
   diff: ({ members }, { node }) =>
     members.includes(node) ? [{ what: 'membership', from: `one of ${members.length}`, to: 'none' }] : [],
   // The cluster may still consider a node as running that has just stopped.
-  apply: ({ node }) => lines(underLock, retried(writer.forget(node))),
+  apply: ({ node }) => lines(underLock, writer.removeMqttMember(node), retried(writer.forget(node))),
 };
 
 /**

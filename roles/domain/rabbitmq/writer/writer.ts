@@ -54,6 +54,7 @@ export const writer = {
   disablePlugins: brokerWriter<[names: readonly string[]]>('plugins:disable'),
   /** Waits until the queues work without their members on this node, which may be down. */
   removeMembers: brokerWriter<[queues: readonly Replicated[], node: string]>('queue_members:remove'),
+  removeMqttMember: brokerWriter<[node: string]>('mqtt_members:remove', PUBLIC),
 
   startApp: () => ctl('start_app'),
   stopApp: () => ctl('stop_app'),
