@@ -134,7 +134,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The proxy {{ $labels.instance }} uses more than 80 % of haproxy_maxconn in {{ $labels.proxy }}. At the limit, new clients wait.
+          summary: The proxy {{ $labels.instance }} uses more than 80 % of the connection limit of {{ $labels.proxy }}. At the limit, new clients wait.
 
   - name: probes
     rules:

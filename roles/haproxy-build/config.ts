@@ -23,7 +23,7 @@ export function haproxyConfig(vars: HaproxyVars, backends: readonly HostView[], 
   return `# Written by ts-play (role haproxy-build): changes made here are lost.
 global
     log stdout format short local0 info
-    maxconn ${vars.haproxy_maxconn * (1 + services.length) + RESERVED_CONNECTIONS}
+    maxconn ${vars.haproxy_maxconn + services.length * vars.haproxy_service_maxconn + RESERVED_CONNECTIONS}
     user ${haproxyWord(vars.haproxy_user, 'haproxy_user')}
     group ${group}
     chroot ${CHROOT}

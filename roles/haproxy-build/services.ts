@@ -11,9 +11,13 @@ export function serviceSections(vars: HaproxyVars, backends: readonly HostView[]
   return servicesOf(frontsIn(vars)).flatMap((service) => {
     const link = commonLink(service, backends);
     if (link === undefined) return [];
+    // A client of streams connects again until it has the broker that it wants, so each must have its turn.
+    const balance = service === 'stream' ? 'roundrobin' : vars.haproxy_balance;
     const lines = [
-      // A client of streams connects again until it has the broker that it wants, so each must have its turn.
-      ...frontLines(service === 'stream' ? { ...vars, haproxy_balance: 'roundrobin' } : vars, service),
+      ...frontLines(
+        { ...vars, haproxy_balance: balance, haproxy_maxconn: vars.haproxy_service_maxconn },
+        service,
+      ),
       ...withPort(checkLines(vars), link.port),
       ...serverLines(vars, backends, link),
     ];

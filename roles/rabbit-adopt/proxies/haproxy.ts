@@ -70,6 +70,7 @@ export function haproxyLines(
       : { haproxy_front_addresses: addresses }),
     haproxy_tls_only: hasTls && !/^ +bind \S+$/m.test(listen),
     haproxy_proxy_protocol: / send-proxy-v2/.test(listen),
+    haproxy_service_maxconn: new RegExp(`^listen ${BACKEND}-[^]*?maxconn (\\d+)`, 'm').exec(main)?.[1],
     haproxy_check: check,
     haproxy_stats_user: statsUser,
     haproxy_extra_config: extra?.trimEnd(),

@@ -53,7 +53,7 @@ describe('the ports of HAProxy for other protocols', () => {
   it('keep connections in reserve for the health check', () =>
     assert.match(
       haproxyConfig(haproxyWith({ haproxy_mqtt_port: 1, haproxy_stomp_port: 2 }), brokers),
-      /maxconn 12388\n/,
+      /maxconn 6244\n[\s\S]*:1\n +maxconn 1024\n/,
     ));
 
   it('give clients of streams each broker in turn', () =>

@@ -67,7 +67,7 @@ export const frontVars = {
     minimum: 1,
     default: 4096,
     description:
-      'Maximum number of client connections for each protocol; the stats page and the health check have a limit of their own',
+      'Maximum number of client connections with AMQP; the stats page and the health check have a limit of their own',
   },
   haproxy_hard_stop_after: {
     type: 'string',

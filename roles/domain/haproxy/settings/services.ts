@@ -38,4 +38,10 @@ export const serviceVars = {
     ...port,
     description: 'A port for the management page with that certificate, usually 15671. Default: none',
   },
+  haproxy_service_maxconn: {
+    type: 'integer',
+    minimum: 1,
+    default: 1024,
+    description: 'Maximum number of connections for each of MQTT, STOMP, streams and the management page',
+  },
 } as const satisfies VarsSchema['properties'];
