@@ -52,7 +52,7 @@ class PlainLines {
   readonly #paint: Paint;
   /** The play of the last title. */
   #titled: string | undefined;
-  /** The heading of the last task that was printed; empty if its step has no name. */
+  /** The last heading of a step below that title; empty if there is none. */
   #heading = '';
   readonly #alike = new AlikeErrors();
   /** The errors of unreachable hosts that were printed. */
@@ -157,11 +157,15 @@ class PlainLines {
     ];
   }
 
-  /** Names a step above the first of its tasks that is printed, so a step without changes has no line. */
+  /**
+   * Names a step above the first of its tasks that is printed, so a step without changes has no line. A step without a name has
+   * one only below another heading, to which its tasks would seem to belong.
+   */
   #stepHeading({ play, role, step }: TaskRef): string[] {
     const before = this.#heading;
-    this.#heading = step === undefined ? '' : `STEP ${this.#playOf({ play })}${role}: ${oneLine(step)}`;
-    return this.#heading === '' || this.#heading === before ? [] : [this.#paint('bold', this.#heading)];
+    if (step === undefined && before === '') return [];
+    this.#heading = `STEP ${this.#playOf({ play })}${role}${step === undefined ? '' : `: ${oneLine(step)}`}`;
+    return this.#heading === before ? [] : [this.#paint('bold', this.#heading)];
   }
 
   /** Each play that needs the host reports it, but the error is the same. */

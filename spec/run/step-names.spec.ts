@@ -46,10 +46,20 @@ describe('the name of a step', () => {
   });
 
   it('is printed once above its changes, and in a converged run only with -v', async () => {
-    assert.deepEqual(await headings(first), ['STEP r: install', 'STEP r: start']);
+    assert.deepEqual(await headings(first), ['STEP r: install', 'STEP r', 'STEP r: start']);
     await site.run(plays);
     assert.deepEqual(await headings(site.events), []);
-    assert.deepEqual(await headings(site.events, 1), ['STEP r: install', 'STEP r: start']);
+    assert.deepEqual(await headings(site.events, 1), ['STEP r: install', 'STEP r', 'STEP r: start']);
+  });
+
+  it('has no line for tasks without one, unless they follow a heading', async () => {
+    const other = new Site();
+    const roles = [role('p', sets('a'))(), role('q', step('install', sets('b')))(), role('r', sets('c'))()];
+    await other.run([
+      { hosts: 'h1', roles },
+      { hosts: 'h1', roles: [role('s', sets('d'))()] },
+    ]);
+    assert.deepEqual(await headings(other.events), ['STEP q: install', 'STEP r']);
   });
 
   it('is in the live view until its tasks have ended', () => {
