@@ -1,5 +1,4 @@
 import type { Step, StepContext } from '../../lib/index.ts';
-import { unitFirst } from '../domain/build/own-unit.ts';
 import { provide } from '../domain/build/provide.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
 import { UNIT } from '../domain/haproxy/paths.ts';
@@ -20,17 +19,7 @@ export const openPorts: Step<HaproxyVars> = (context) => protectionTasks(context
 export const addAccount: Step<HaproxyVars> = () => (host) => accountTasks(host.vars);
 
 /** The program and its unit. */
-export const install: Step<HaproxyVars> = async (context) => {
-  const [installed, isUnitFirst] = await Promise.all([
-    build.install(context),
-    unitFirst(context, UNIT, (vars) => vars.haproxy_install === 'package'),
-  ]);
-  return (host) => {
-    const program = installed(host, { notify: handlers(host.vars).reload });
-    const unit = unitTasks(host.vars);
-    return isUnitFirst(host) ? [...unit, ...program] : [...program, ...unit];
-  };
-};
+export const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).reload);
 
 /** The environment variables, the load balancing and the service. */
 export const configureAndStart: Step<HaproxyVars> = async (context) => {

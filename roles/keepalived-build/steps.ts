@@ -1,5 +1,4 @@
 import type { Step, StepContext } from '../../lib/index.ts';
-import { unitFirst } from '../domain/build/own-unit.ts';
 import { provide } from '../domain/build/provide.ts';
 import { allVips } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
@@ -19,17 +18,7 @@ export const openPorts: Step<KeepalivedVars> = (context) => protectionTasks(cont
 export const addAccount: Step<KeepalivedVars> = () => (host) => accountTasks(host.vars);
 
 /** The program and its unit. */
-export const install: Step<KeepalivedVars> = async (context) => {
-  const [installed, isUnitFirst] = await Promise.all([
-    build.install(context),
-    unitFirst(context, UNIT, (vars) => vars.keepalived_install === 'package'),
-  ]);
-  return (host) => {
-    const program = installed(host, { notify: handlers(host.vars).restart });
-    const unit = unitTasks(host.vars);
-    return isUnitFirst(host) ? [...unit, ...program] : [...program, ...unit];
-  };
-};
+export const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).restart);
 
 /** The check of HAProxy, keepalived.conf and the service. */
 export const configureAndStart: Step<KeepalivedVars> = async (context) => {

@@ -1,6 +1,7 @@
-import { packages } from '../../../lib/index.ts';
+import { type Handler, packages, type Step, type Task } from '../../../lib/index.ts';
 import type { Place } from './builder.ts';
 import { installedTasks, listInstalled } from './installed.ts';
+import { unitFirst } from './own-unit.ts';
 import type { Recipe } from './recipe.ts';
 import { type SharedBuild, sharedBuild } from './shared-build.ts';
 
@@ -12,6 +13,12 @@ export type ProgramOrigin =
   /** The distribution's packages. */
   | { readonly kind: 'package'; readonly names: readonly string[] };
 
+/** The steps that provide a program. */
+export interface Provision<V> extends SharedBuild<V> {
+  /** The step that installs the program and the unit at this path. A new program notifies the handler. */
+  withUnit(path: string, unitTasks: (vars: V) => readonly Task[], handlerOf: (vars: V) => Handler): Step<V>;
+}
+
 /**
  * Provides a program as a build from source, an installed build or packages.
  * @param program its name, as in `haproxy`
@@ -22,13 +29,13 @@ export function provide<V>(
   program: string,
   originOf: (vars: V) => ProgramOrigin,
   place?: Place,
-): SharedBuild<V> {
+): Provision<V> {
   const recipeOf = (vars: V) => {
     const origin = originOf(vars);
     return origin.kind === 'source' ? origin.recipe : undefined;
   };
   const built = sharedBuild(program, recipeOf, place);
-  return {
+  const provision: Provision<V> = {
     make: (context) => built.make(context),
     async install(context) {
       const [fromSource, folders] = await Promise.all([
@@ -46,5 +53,17 @@ export function provide<V>(
         return installedTasks(origin, folders.get(host.name) ?? [], { ...options, tags });
       };
     },
+    withUnit: (path, unitTasks, handlerOf) => async (context) => {
+      const [installed, isUnitFirst] = await Promise.all([
+        provision.install(context),
+        unitFirst(context, path, (vars) => originOf(vars).kind === 'package'),
+      ]);
+      return (host) => {
+        const tasks = installed(host, { notify: handlerOf(host.vars) });
+        const unit = unitTasks(host.vars);
+        return isUnitFirst(host) ? [...unit, ...tasks] : [...tasks, ...unit];
+      };
+    },
   };
+  return provision;
 }
