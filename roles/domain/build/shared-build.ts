@@ -13,6 +13,7 @@ import {
 import { build } from './build.ts';
 import { type Builder, chooseBuilder, type Place } from './builder.ts';
 import { type Artifact, cachePath, keep } from './cache.ts';
+import { refusal, type Trial, trialFact } from './download.ts';
 import { install } from './install.ts';
 import { cachedBuild, type HostPlan, missingBuilds, survey } from './plan.ts';
 import { isRedHat, platformLabel } from './platform.ts';
@@ -60,9 +61,15 @@ export function sharedBuild<V>(
       const plans = await survey(context, recipeOf);
       const builders = await chooseBuilders(context, plans, place);
       context.handOff(findings, { plans, builders });
+      const trials = await tryDownloads(context, plans, builders);
       return ({ name }) => {
         const plan = plans.get(name);
-        return plan ? buildTasks(plan, builders.get(plan.print)) : [];
+        if (plan === undefined) return [];
+        const { recipe } = plan;
+        const trial = trials.get(name);
+        return trial?.trouble !== undefined && 'url' in recipe.source
+          ? [refusal(name, recipe, recipe.source.url, trial.trouble, context.check)]
+          : buildTasks(plan, builders.get(plan.print), trial);
       };
     },
     async install(context) {
@@ -107,8 +114,22 @@ async function chooseBuilders<V>(
   return builders;
 }
 
+/** Only hosts that are about to compile a source from a URL try to download it. */
+async function tryDownloads<V>(
+  context: StepContext<V>,
+  plans: ReadonlyMap<string, HostPlan>,
+  builders: ReadonlyMap<string, Builder>,
+): Promise<ReadonlyMap<string, Trial>> {
+  const trials = [...builders.values()].map(async ({ host, how }) => {
+    const recipe = plans.get(host)?.recipe;
+    if (how !== 'compile' || recipe === undefined || !('url' in recipe.source)) return [];
+    return [...(await context.query([{ name: host }], trialFact(recipe, recipe.source.url)))];
+  });
+  return new Map((await Promise.all(trials)).flat());
+}
+
 /** The tasks of the host that makes the build. Other hosts have none. */
-function buildTasks(plan: HostPlan, builder: Builder | undefined): readonly Task[] {
+function buildTasks(plan: HostPlan, builder: Builder | undefined, trial: Trial | undefined): readonly Task[] {
   const { host, recipe, platform, print } = plan;
   if (builder === undefined || builder.host !== host || builder.how === 'ready') return [];
   const { how } = builder;
@@ -117,7 +138,7 @@ function buildTasks(plan: HostPlan, builder: Builder | undefined): readonly Task
   const { build: tools, runtime } = recipe.needs(platform);
   // The build packages would install the runtime packages anyway, as dependencies. The next step skips them on this
   // host.
-  const names = [...new Set([...tools, ...runtime, ...downloadTools(plan)])];
+  const names = [...new Set([...tools, ...runtime, ...downloadTools(plan, trial)])];
   return [
     packages({ names, markManual: false }, { title: `packages to build ${recipe.name}`, tags: ['build'] }),
     make,
@@ -125,8 +146,9 @@ function buildTasks(plan: HostPlan, builder: Builder | undefined): readonly Task
 }
 
 /** A minimal Debian can't download by HTTPS. Red Hat's systems always have curl. */
-function downloadTools({ recipe, platform }: HostPlan): readonly string[] {
-  return 'isUpstream' in recipe.source && !isRedHat(platform.id) ? ['curl', 'ca-certificates'] : [];
+function downloadTools({ recipe, platform }: HostPlan, trial: Trial | undefined): readonly string[] {
+  const isFromUpstream = 'isUpstream' in recipe.source && !isRedHat(platform.id);
+  return isFromUpstream || trial?.hasTool === false ? ['curl', 'ca-certificates'] : [];
 }
 
 /**

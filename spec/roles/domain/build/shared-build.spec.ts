@@ -26,6 +26,8 @@ interface FakeHost {
   installed?: boolean;
   /** The content of its archive. */
   archive?: string;
+  /** How its trial of a download ends: messages, then the program and its exit code. */
+  trial?: string;
 }
 
 /** A play on hosts that only answer queries. */
@@ -63,7 +65,14 @@ class FakePlay {
         new Map(
           hosts.map(({ name }) => {
             this.asked.push(`${name}: ${question.name}`);
-            return [name, question.parse({ code: 0, stderr: '', stdout: this.#answer(name, question.name) })];
+            return [
+              name,
+              question.parse({
+                code: 0,
+                stderr: this.hosts[name]?.trial ?? '',
+                stdout: this.#answer(name, question.name),
+              }),
+            ];
           }),
         ),
       download: async ({ name }, path, to) => {
@@ -104,8 +113,8 @@ describe('a shared build', () => {
   }
 
   /** Titles by host: of the first step, and of the second after `between`. */
-  async function run(between: () => void = () => {}) {
-    const shared = sharedBuild<null>('tool', () => recipe);
+  async function run(between: () => void = () => {}, wanted = recipe) {
+    const shared = sharedBuild<null>('tool', () => wanted);
     const make = await shared.make(play.context);
     const first = Object.fromEntries(play.context.hosts.map((host) => [host.name, titles(make(host))]));
     between();
@@ -188,6 +197,46 @@ describe('a shared build', () => {
     playOn({ a: {}, b: { archive: 'built before' } });
     assert.deepEqual((await run()).first, { a: [], b: [] });
     assert.deepEqual(play.downloads, ['b']);
+  });
+
+  describe('from a URL', () => {
+    const url = 'http://mirror.invalid/tool.tar.gz';
+    const fromUrl = toolRecipe({ source: { url } });
+    const trial = 'curl: (7) refused\n\ncurl 7';
+    const firstTasks = async () => {
+      const make = await sharedBuild<null>('tool', () => fromUrl).make(play.context);
+      return play.context.hosts.flatMap(make);
+    };
+    const namesAlternatives = ({ why, next = '' }: PlayError) =>
+      why === 'curl: (7) refused' && /tool_install: package.*tool_source/s.test(next);
+
+    it('fails before any package if the download does not work', async () => {
+      playOn({ a: { trial }, b: {} });
+      const tasks = await firstTasks();
+      assert.deepEqual(titles(tasks), [`check that a can download ${url}`]);
+      assert.throws(() => tasks[0]?.assess({ code: 0, stdout: '', stderr: '' }, []), namesAlternatives);
+    });
+
+    it('fails the host in check mode, where a failed task could count as unknown', async () => {
+      playOn({ a: { trial }, b: {} });
+      play.check = true;
+      await assert.rejects(firstTasks(), namesAlternatives);
+    });
+
+    it('gets curl with the compilers on a host that can not download yet', async () => {
+      playOn({ a: { trial: 'bash 0' } });
+      const [packages] = await firstTasks();
+      assert.match(Object.keys(packages?.claims ?? {}).join(), /gcc.*curl/);
+    });
+
+    it('is not tried if a host or the cache has the build', async () => {
+      for (const b of [{ installed: true }, { archive: 'built before' }, undefined]) {
+        playOn({ a: { trial }, b: b ?? {} });
+        if (b === undefined) await play.inCache('kept');
+        await run(() => {}, fromUrl);
+        assert.doesNotMatch(play.asked.join(), /download/);
+      }
+    });
   });
 
   it('does not block other hosts when it failed, and names the host that failed', async () => {
