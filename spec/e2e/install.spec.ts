@@ -102,7 +102,7 @@ describe('an installation outside the checkout', function () {
     assert.match(stderr, /Cannot find package 'yaml'/);
   });
 
-  it('from a git URL is built, also with a type error in a spec, and init names the commit', async () => {
+  it('from a git URL is built, also with a type error in a spec, and init packs that build and names the commit', async () => {
     await mkdir(join(home, 'repo/spec'), { recursive: true });
     await writeFile(join(home, 'repo/spec/wrong.spec.ts'), 'export const text: string = 1;\n');
     await ok('repo', 'git', 'init');
@@ -127,6 +127,8 @@ describe('an installation outside the checkout', function () {
     await ok('', 'cloned/node_modules/.bin/ts-play', 'init', 'next');
     const commit = (await ok('repo', 'git', 'rev-parse', 'HEAD')).trim();
     const manifest = await readFile(join(home, 'next/package.json'), 'utf8');
-    assert.ok(manifest.includes(`"ts-play": "${url}#${commit}"`), manifest);
+    assert.ok(manifest.includes(`"ts-play": "file:vendor/ts-play-${version()}.tgz"`), manifest);
+    const origin = await readFile(join(home, 'next/vendor/README.md'), 'utf8');
+    assert.ok(origin.includes(`${url}#${commit}`), origin);
   });
 });

@@ -21,17 +21,25 @@ export interface OwnSource {
 }
 
 /**
- * How a project gets the ts-play that is running: from the commit that npm has installed, or else from a tarball in the
- * project. A version would name a registry, which does not have ts-play; a path outside the project would break when it moves.
+ * How a project gets the ts-play that is running: from a tarball in the project. A version would name a registry, which does not
+ * have ts-play; a path outside the project would break when it moves; from a git URL, each installation would build it again.
  * @param root the folder of the package
  */
 export async function ownSource(root: string, version: string): Promise<OwnSource> {
   const source = await installedFrom(join(dirname(root), '.package-lock.json'));
-  if (source?.startsWith('git')) return { dependency: source, files: {} };
   const name = `ts-play-${version}.tgz`;
   const isPnpm = `${root} ${process.env['npm_config_user_agent']}`.includes('pnpm');
-  const files = { [`vendor/${name}`]: await packed(root, name), ...(isPnpm ? FOR_PNPM : {}) };
+  const files = {
+    [`vendor/${name}`]: await packed(root, name),
+    ...(isPnpm ? FOR_PNPM : {}),
+    ...(source?.startsWith('git') ? { 'vendor/README.md': originOf(name, source) } : {}),
+  };
   return { dependency: `file:vendor/${name}`, files };
+}
+
+/** Names the commit, without a login that the URL may have. */
+function originOf(name: string, url: string): string {
+  return `${name} was built from ${url.replace(/(?<=https?:\/\/)[^/]*@/, '')}\n`;
 }
 
 /** npm's record of a local installation. Global ones and those of other package managers have none. */

@@ -37,8 +37,14 @@ describe('the dependency of a new project on ts-play', () => {
     }
   });
 
-  it('is the commit from which npm has installed ts-play', async () => {
-    const url = 'git+ssh://git@example.com/ts-play.git#1f';
-    assert.deepEqual(await installedFrom(url), { dependency: url, files: {} });
-  });
+  for (const [url, shown] of [
+    ['git+ssh://git@example.com/ts-play.git#1f', 'git+ssh://git@example.com/ts-play.git#1f'],
+    ['git+https://me:token@example.com/ts-play.git#1f', 'git+https://example.com/ts-play.git#1f'],
+  ] as const) {
+    it(`is a tarball after an installation from ${url}, with a note of the commit`, async () => {
+      const { dependency, files } = await installedFrom(url);
+      assert.equal(dependency, 'file:vendor/ts-play-1.2.3.tgz');
+      assert.equal(files['vendor/README.md'], `ts-play-1.2.3.tgz was built from ${shown}\n`);
+    });
+  }
 });
