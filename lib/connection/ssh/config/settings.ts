@@ -43,6 +43,7 @@ export function targetOf(
   const ssh = join(homedir(), '.ssh');
   const paths = (files: readonly string[]) =>
     files.filter((file) => file !== 'none').map((file) => expandPath(file, tokens));
+  const ownKnownHosts = paths(options.userKnownHostsFiles ?? [join(ssh, 'known_hosts')]);
   return {
     host,
     address,
@@ -59,10 +60,11 @@ export function targetOf(
     authentications: authenticationsOf(options),
     identitiesOnly: options.identitiesOnly,
     agent: agentSocket(options.identityAgent, tokens),
-    knownHostsFiles: paths([
-      ...(options.userKnownHostsFiles ?? [join(ssh, 'known_hosts')]),
-      ...(options.globalKnownHostsFiles ?? ['/etc/ssh/ssh_known_hosts']),
-    ]),
+    knownHostsFiles: [
+      // New keys go to the first file, which must never be the system's.
+      ...(ownKnownHosts.length === 0 ? ['/dev/null'] : ownKnownHosts),
+      ...paths(options.globalKnownHostsFiles ?? ['/etc/ssh/ssh_known_hosts']),
+    ],
     hostKeyAlias: options.hostKeyAlias,
     hashesNames: options.hashKnownHosts,
     hostKeyChecking: options.hostKeyChecking ?? 'strict',
