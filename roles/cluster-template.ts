@@ -39,6 +39,10 @@ function mistakeIn(option: string, answers: Answers): string | undefined {
   const text = answers[option] ?? '';
   if (option === 'user')
     return /^\w[\w.@\\$-]*$/.test(text) ? undefined : `${JSON.stringify(text)} is not the name of a user`;
+  if (option === 'install')
+    return ['source', 'package'].includes(text)
+      ? undefined
+      : `${JSON.stringify(text)} is neither source nor package`;
   if (option === 'vip') {
     if (!isVip(text)) return `${JSON.stringify(text)} is not an IPv4 address with an optional prefix`;
     return ownedVip(allHosts(answers), text);
@@ -91,7 +95,7 @@ function contentOf(answers: Answers): TemplateContent {
 }
 
 function inventoryOf(answers: Answers): string {
-  const { user, vip = '' } = answers;
+  const { user, vip = '', install = 'source' } = answers;
   const scalar = (text: string) => stringify(text, { version: '1.1', directives: false }).trimEnd();
   const members = (group: string) =>
     hostsIn(answers[group])
@@ -124,8 +128,8 @@ proxies:
     # Clients connect to this address, on port 5673. One proxy has it at a time.
     keepalived_vips: [${vip}]
     # source: download from upstream and compile. package: take the distribution's.
-    haproxy_install: source
-    keepalived_install: source
+    haproxy_install: ${install}
+    keepalived_install: ${install}
   hosts:${members('proxies')}
 
 # Unused, until \`ts-play scale-out.ts --node HOST\` makes one a broker.

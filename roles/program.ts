@@ -51,6 +51,14 @@ export const shipped: Shipped = {
           value: 'name',
           description: 'the SSH login: root, or a user with sudo',
           example: 'ops',
+          ifEmpty: 'the login that ssh would use',
+        },
+        {
+          name: 'install',
+          value: 'source|package',
+          description:
+            "HAProxy and Keepalived: compiled from upstream's source (default), or the distribution's",
+          example: 'package',
         },
       ],
       load: async () => (await import('./cluster-template.ts')).clusterTemplate,

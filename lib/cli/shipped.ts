@@ -40,6 +40,8 @@ export interface TemplateOption {
   readonly example: string;
   /** If it is missing, `init` asks for it. */
   readonly required?: boolean;
+  /** For an option that is not required, but asked for on a terminal: what an empty answer means. */
+  readonly ifEmpty?: string;
 }
 
 /** The values of a template's options, by name. */

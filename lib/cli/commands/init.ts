@@ -1,16 +1,28 @@
 import { Command, Option } from 'commander';
+import { parseInventory } from '../../inventory/load.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
 import { inputError } from '../../util/errors.ts';
 import { quote } from '../../util/sh.ts';
 import type { CommandContext } from '../context.ts';
-import { answersTo } from '../init/answers.ts';
+import { answersTo, canAsk } from '../init/answers.ts';
 import type { Project } from '../init/files.ts';
 import { templateProject } from '../init/from-template.ts';
 import { greetingProject } from '../init/greeting.ts';
 import { writeProject } from '../init/write-project.ts';
+import { ask } from '../process/ask.ts';
+import { writeErr } from '../process/terminal.ts';
 import type { Answers, ProjectTemplate } from '../shipped.ts';
 
+const TRUST = `Compare them with what each host prints for: ssh-keygen -lf /etc/ssh/ssh_host_TYPE_key.pub
+Trust these keys? (y)es, (N)o: `;
+
+interface KeyFlags {
+  readonly acceptNew?: true;
+  readonly hostKeys: boolean;
+}
+
 /** `ts-play init`. */
-export function initCommand({ shipped }: CommandContext): Command {
+export function initCommand({ shipped, exit }: CommandContext): Command {
   const { templates = [] } = shipped;
   const command = new Command('init')
     .argument('[folder]', 'where to create it; existing files are never overwritten', '.')
@@ -22,19 +34,38 @@ export function initCommand({ shipped }: CommandContext): Command {
   for (const template of templates)
     for (const { name, value, description } of template.options)
       command.option(`--${name} <${value}>`, `${template.name}: ${description}`);
-  return command.action(async (folder: string, flags: Answers) => {
-    const project = await projectFor(flags, templates);
+  command
+    .option('--accept-new', "save the keys of a template's new hosts without a question")
+    .option('--no-host-keys', "don't contact a template's hosts to offer their keys");
+  return command.action(async (folder: string, flags: Answers & KeyFlags) => {
+    const { acceptNew, hostKeys, ...answers } = flags;
+    if (acceptNew && !hostKeys)
+      throw inputError('--accept-new and --no-host-keys contradict each other', { next: 'use one of them' });
+    if (acceptNew && answers['template'] === undefined)
+      throw inputError('--accept-new needs the hosts of a template', {
+        next: 'add --template, or leave it out',
+      });
+    const project = await projectFor(answers, templates);
     const files = await writeProject(folder, project, shipped);
+    const prefix = folder === '.' ? '' : `${folder.replace(/\/$/, '')}/`;
+    process.stdout.write(files.map((file) => `created ${prefix}${file}\n`).join(''));
+    if (project.inventory !== undefined && hostKeys && (acceptNew || canAsk())) {
+      const isComplete = await offerKeys(project.inventory, acceptNew === true);
+      if (acceptNew && !isComplete) exit(EXIT.unreachable);
+    }
     const enter = folder === '.' ? [] : [`  cd ${quote(folder)}`];
-    const lines = [
-      ...files.map((file) => `created ${folder === '.' ? '' : `${folder.replace(/\/$/, '')}/`}${file}`),
-      '',
-      'Next:',
-      ...enter,
-      '  npm install',
-      ...project.next,
-    ];
-    process.stdout.write(`${lines.join('\n')}\n`);
+    process.stdout.write(`${['', 'Next:', ...enter, '  npm install', ...project.next].join('\n')}\n`);
+  });
+}
+
+/** @returns whether the keys of all hosts are known now */
+async function offerKeys(inventory: string, isAccepted: boolean): Promise<boolean> {
+  // Imported late, because it loads the SSH library.
+  const { offerHostKeys } = await import('../init/host-keys.ts');
+  writeErr('\nReading the host keys …\n');
+  return offerHostKeys(parseInventory(inventory, 'inventory.yml'), {
+    say: (text) => writeErr(`${text}\n`),
+    isTrusted: async () => isAccepted || /^y(es)?$/i.test((await ask(TRUST)).trim()),
   });
 }
 

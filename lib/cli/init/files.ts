@@ -6,6 +6,8 @@ export interface Project {
   readonly files: Readonly<Record<string, string>>;
   /** Files that git ignores and only their owner can read. */
   readonly privateFiles?: Readonly<Record<string, string>>;
+  /** The text of its inventory, if the user has named the hosts. */
+  readonly inventory?: string;
   /** More scripts for package.json. */
   readonly scripts: Readonly<Record<string, string>>;
   /** What to do after `npm install`, in lines. */
@@ -14,7 +16,7 @@ export interface Project {
 
 /**
  * The files of a new project, by path. The schemas are added when the project is loaded.
- * @param tsPlay a git URL, or `file:` and the path of a tarball
+ * @param tsPlay `file:` and the path of a tarball
  */
 export function projectFiles(
   name: string,

@@ -19,14 +19,16 @@ export default defineConfig({ inventory: 'inventory.yml', vaultId: '${KEY}' });
 export function templateProject({ inventory, playbook, passwords }: TemplateContent): Project {
   const key = randomBytes(32).toString('hex');
   const plain = stringify(passwords, { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' });
+  const text = `${modeline('inventory.schema.json')}\n${inventory}`;
   return {
     files: {
       'ts-play.config.ts': CONFIG,
-      'inventory.yml': `${modeline('inventory.schema.json')}\n${inventory}`,
+      'inventory.yml': text,
       'site.ts': playbook,
       [VAULT]: formatEnvelope(encrypt(Buffer.from(key), Buffer.from(plain), undefined)),
     },
     privateFiles: { [KEY]: `${key}\n` },
+    inventory: text,
     scripts: { lint: 'ts-play lint site.ts' },
     next: [
       '  npx ts-play ping all          # tests the logins; --accept-new accepts the keys of new hosts',

@@ -26,6 +26,12 @@ describe('ts-play init --template rabbitmq', function () {
     assert.equal(code, 1);
     assert.match(stderr, /--brokers is missing.*--proxies is missing.*"192\.0\.2" is not an IPv4.*3 errors/s);
     assert.match((await place.run('init', '--brokers', 'a')).stderr, /add --template rabbitmq/);
+    assert.match((await place.run('init', '--accept-new')).stderr, /needs the hosts of a template/);
+    assert.match((await place.run('init', '--accept-new', '--no-host-keys')).stderr, /contradict/);
+    assert.match(
+      clusterTemplate.mistakeIn('install', { install: 'apt' }) ?? '',
+      /neither source nor package/,
+    );
     assert.deepEqual(readdirSync(place.folder), ['cache']);
   });
 
@@ -55,9 +61,12 @@ describe('ts-play init --template rabbitmq', function () {
       'a,no',
       '--spares',
       'd',
+      '--install',
+      'package',
+      '--no-host-keys',
     );
     const child = spawn('script', ['-qec', argv.map(quote).join(' '), '/dev/null'], options);
-    const answers = ['a=192.0.2.11, no, 192.0.2.13', '192.0.2.11/24', '192.0.2.200/24'];
+    const answers = ['a=192.0.2.11, no, 192.0.2.13', '192.0.2.11/24', '192.0.2.200/24', 'a b', 'ops'];
     let shown = '';
     let answered = 0;
     child.stdout.on('data', (chunk) => {
@@ -73,6 +82,9 @@ describe('ts-play init --template rabbitmq', function () {
     assert.deepEqual(groups.get('brokers'), ['a', 'no', '192.0.2.13']);
     assert.equal(hosts.get('a')?.vars['ansible_host'], '192.0.2.11');
     assert.deepEqual(hosts.get('no')?.vars['keepalived_vips'], ['192.0.2.200/24']);
+    assert.equal(hosts.get('d')?.vars['ansible_user'], 'ops');
+    assert.equal(hosts.get('a')?.vars['haproxy_install'], 'package');
+    assert.equal(hosts.get('a')?.vars['keepalived_install'], 'package');
   });
 
   it('writes a project that passes --syntax-check and lint, with current schemas', async () => {

@@ -27,6 +27,8 @@ export interface HostKeyCheck {
   error(): PlayError | undefined;
   /** False when checking is off and the key differs from the known one: the server may be an attacker's. */
   maySendPassword(): boolean;
+  /** The key that was accepted although it is not known. */
+  newKey(): Buffer | undefined;
   /** With `accept-new`, adds a new host's key to known_hosts. Call it only after the login: the host then owns the key. */
   remember(): Promise<void>;
 }
@@ -51,6 +53,7 @@ export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
     },
     error: () => error,
     maySendPassword: () => accepted?.verdict.verdict !== 'changed',
+    newKey: () => (accepted?.verdict.verdict === 'unknown' ? accepted.key : undefined),
     async remember() {
       const file = target.knownHostsFiles[0];
       if (accepted?.verdict.verdict !== 'unknown') return;
