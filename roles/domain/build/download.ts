@@ -1,5 +1,14 @@
 import { createHash } from 'node:crypto';
-import { check, defineFact, type Fact, PlayError, type Reply, sh, type Task } from '../../../lib/index.ts';
+import {
+  defineFact,
+  defineTask,
+  type Fact,
+  PlayError,
+  type Reply,
+  sh,
+  type Task,
+  type TaskType,
+} from '../../../lib/index.ts';
 import type { Recipe } from './recipe.ts';
 
 /** A download that is not over after these seconds counts as working, if it has begun. */
@@ -53,16 +62,24 @@ function trialOf({ stdout, stderr }: Reply, { source, sha256 }: Recipe): Trial {
   return hasBegun ? found() : found(`no answer within ${SECONDS} s`);
 }
 
+const refusalType: TaskType<Readonly<Record<'name' | 'what' | 'why' | 'next', string>>, undefined> = {
+  name: 'failed-download',
+  title: ({ name }) => `download the source of ${name}`,
+  fact: () => ({ name: 'nothing', script: sh`:`, parse: () => undefined }),
+  diff(_state, { what, why, next }) {
+    throw new PlayError({ kind: 'failed', what, why, next });
+  },
+  apply: () => sh`false`,
+};
+
 /**
- * The task that fails in place of a build whose source can't be downloaded.
+ * The task that fails in place of a build whose source can't be downloaded. As a task, it follows the tags of the build.
  * @throws PlayError in check mode, which would call a failed task `unknown` after any other change of the host
  */
 export function refusal(host: string, { name }: Recipe, url: string, why: string, isCheck: boolean): Task {
   const next = `use the distribution's package: ${name}_install: package
 or set ${name}_source to the path of the archive on the controller, or to its URL on a mirror`;
-  if (isCheck) throw new PlayError({ kind: 'failed', what: `${host} can't download ${url}`, why, next });
-  return check(
-    { that: `${host} can download ${url}`, probe: sh`:`, holds: () => why, next },
-    { tags: ['build'] },
-  );
+  const trouble = { what: `${host} can't download ${url}`, why, next };
+  if (isCheck) throw new PlayError({ kind: 'failed', ...trouble });
+  return defineTask(refusalType)({ name, ...trouble }, { tags: ['build'] });
 }

@@ -213,7 +213,7 @@ describe('a shared build', () => {
     it('fails before any package if the download does not work', async () => {
       playOn({ a: { trial }, b: {} });
       const tasks = await firstTasks();
-      assert.deepEqual(titles(tasks), [`check that a can download ${url}`]);
+      assert.deepEqual(titles(tasks), ['download the source of tool']);
       assert.throws(() => tasks[0]?.assess({ code: 0, stdout: '', stderr: '' }, []), namesAlternatives);
     });
 
