@@ -63,7 +63,7 @@ export default defineParametricPlaybook({
         become: true,
         roles: [haproxyBuild(), keepalivedBuild()],
       },
-      // For a new AMQP port or the PROXY protocol, half of the brokers change before the proxies, and the others now.
+      // For a setting that both sides share, such as the PROXY protocol, half of the brokers change before the proxies, and the others now.
       { name: 'last restarts', hosts: 'brokers', become: true, roles: [rabbitLastRestarts()] },
     ],
   }),

@@ -8,9 +8,18 @@ import { haproxyNeeds } from '../domain/protection/proxies.ts';
 import { together } from '../domain/together.ts';
 import { onExisting } from './existing.ts';
 import { positionOf } from './hard-stop.ts';
+import { keepsBrokers } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
-import { addAccount, build, checkAnswers, configureAndStart, install, openPorts } from './steps.ts';
+import {
+  addAccount,
+  admitClients,
+  build,
+  checkAnswers,
+  configureAndStart,
+  install,
+  openPorts,
+} from './steps.ts';
 import { configTask } from './tasks.ts';
 import { validateHaproxy } from './validate.ts';
 
@@ -28,13 +37,15 @@ export const haproxyBuild = defineRole({
   gates: [
     ownFiles,
     ownConfig,
+    keepsBrokers,
     openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
   ],
   steps: [
     step('download and compile', build.make),
     step('install and start', together(openPorts, addAccount, install, configureAndStart)),
-    // After the handlers, so it checks the reloaded HAProxy.
+    // After the handlers, so these see the reloaded HAProxy.
+    step('send clients to the ready brokers', admitClients),
     step('check that it answers', checkAnswers),
   ],
 });

@@ -6,6 +6,8 @@ import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { haproxyNeeds } from '../domain/protection/proxies.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
+import { routesOf } from '../domain/rabbitmq/rolling/links.ts';
+import { admitReady, currentAddresses } from '../domain/rabbitmq/rolling/switching.ts';
 import { backendsOf } from './backends.ts';
 import { positionOf } from './hard-stop.ts';
 import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } from './interruptions.ts';
@@ -30,6 +32,13 @@ export const configureAndStart: Step<HaproxyVars> = async (context) => {
   ]);
   return ({ name, vars }) =>
     serviceTasks(versioned.get(name) ?? vars, backends(vars), positionOf(name, context.playHosts));
+};
+
+/** The state of the servers that haproxy.cfg does not have: the addresses of host names, and who is drained. */
+export const admitClients: Step<HaproxyVars> = async (context) => {
+  const routes = await routesOf(context, context.hosts);
+  const admitted = await admitReady(context, routes);
+  return ({ name }) => [...currentAddresses(routes, name), ...admitted(name)];
 };
 
 export async function checkAnswers(context: StepContext<HaproxyVars>): Promise<void> {

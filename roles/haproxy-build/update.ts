@@ -22,13 +22,19 @@ servers() { sed -n '/^listen '"$backend"'$/,/^$/s/^    server \([^ ]* [^ ]*\) .*
 options() { sed -n '/^listen '"$backend"'$/,/^$/s/^    server [^ ]* [^ ]* //p' "$1" | sort -u; }
 same() { [ "$("$1" ${LOADED})" = "$("$1" ${CONFIG})" ]; }`;
 
-/** `join NAME ADDRESS OPTION…` adds a server, or changes the address of an existing one. */
+/** `join NAME ADDRESS OPTION…` adds a server, or changes the address of an existing one. The runtime socket takes no host names. */
 const join = sh`join() {
   name=$1 address=$2
   shift 2
   case $address in
     \[*\]:*) ;;
-    *[!0-9.:]*) why="HAProxy resolves the name $address only when it loads"; return 1 ;;
+    *[!0-9.:]*)
+      ip=$(getent ahosts "\${address%:*}" | sed -n '1s/ .*//p')
+      case $ip in
+        '') why="the name \${address%:*} has no address"; return 1 ;;
+        *:*) ip="[$ip]" ;;
+      esac
+      address=$ip:\${address##*:} ;;
   esac
   case " $running " in
     *" $name "*)

@@ -6,6 +6,7 @@ import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
+import { keepingPrevious } from '../domain/rabbitmq/rolling/previous-settings.ts';
 import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
@@ -23,7 +24,7 @@ import { ownFiles } from './own-files.ts';
 import { askPartitionFiles, type PartitionFiles } from './partition-files.ts';
 import { decide, namesOf } from './partition-step.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
-import { ADVANCED, CONF, FAILOVER, INTER_NODE } from './paths.ts';
+import { ADVANCED, CONF, ENV, FAILOVER, INTER_NODE } from './paths.ts';
 import { pinnedTypes } from './pinned-types.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { reachedByProxies } from './reached.ts';
@@ -113,20 +114,25 @@ export const rabbitConfig = defineRole({
         const plan = partitions.get(name) ?? {};
         const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...(failover.get(name) ?? [])];
         const type = name === actor ? newQueueType(own, present) : undefined;
-        return isConfWritten(own, present)
+        const tasks = isConfWritten(own, present)
           ? [
               ...protection(host),
               ...first,
               ...(type === undefined ? [] : [pinnedTypes({ type })]),
-              ...configTasks(
-                own,
-                names,
-                { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false },
-                plan,
+              // Only these lines of rabbitmq-env.conf need a restart.
+              ...keepingPrevious(
+                [INTER_NODE, ENV],
+                configTasks(
+                  own,
+                  names,
+                  { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false },
+                  plan,
+                ),
               ),
               ...rest,
             ]
           : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...rest];
+        return keepingPrevious([CONF, ADVANCED], tasks);
       };
     }),
     ...restartSteps<Vars>(async (host, context) => {
@@ -168,7 +174,7 @@ export const rabbitRestarts = defineRole({
 });
 
 /**
- * Restarts the members that served the clients until the proxies had a new port or a new setting for the PROXY protocol. Belongs
+ * Restarts the members that served the clients until the proxies had a new address, port or setting for the PROXY protocol. Belongs
  * in a play on the brokers after the one that configures the proxies.
  */
 export const rabbitLastRestarts = defineRole({

@@ -1,12 +1,16 @@
-import type { Gate, HostView } from '../../lib/index.ts';
-import { managesHaproxy } from '../domain/haproxy/settings.ts';
+import type { Gate, GateContext, HostView } from '../../lib/index.ts';
+import { linkTitle } from '../domain/haproxy/facts/reach.ts';
+import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
+import { announce, configured, runBoth } from '../domain/rabbitmq/rolling/both-sides.ts';
 import {
-  askListeners,
-  type Listeners,
+  namesOn,
+  needsBothSides,
   proxiesBefore,
+  type Route,
+  routesOf,
   wantedLink,
-  wantedListeners,
 } from '../domain/rabbitmq/rolling/links.ts';
+import { askListeners, type Running, wantedListeners } from '../domain/rabbitmq/rolling/listeners.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { isConfWritten } from './emptied.ts';
@@ -18,6 +22,7 @@ export const reachedByProxies: Gate = {
   name: 'the proxies reach the brokers with their new settings',
   at: ['preflight'],
   async check(context) {
+    announce('brokers', context);
     const files = await context.query(context.next, askPartitionFiles);
     const written = context.next.filter((host) =>
       isConfWritten(varsOf<Vars>(host, configSettings), files.get(host.name)),
@@ -25,10 +30,17 @@ export const reachedByProxies: Gate = {
     const proxiesOf = (host: HostView) =>
       proxiesBefore(context, host.setting(configSettings, 'rabbit_config_proxy_group'), host.name);
     const behind = written.filter((host) => proxiesOf(host).length > 0);
-    const running = await context.query(behind, askListeners);
+    const proxies = new Map(behind.flatMap(proxiesOf).map((proxy) => [proxy.name, proxy]));
+    const [running, all] = await Promise.all([
+      context.query(behind, askListeners),
+      routesOf(context, [...proxies.values()]),
+    ]);
+    const routes = all.filter(({ broker }) => behind.some(({ name }) => name === broker.name));
     const switching = behind.filter((host) => {
       const [now, { proxyProtocol }] = [running.get(host.name), wantedListeners(host)];
-      return now !== undefined && now.isInFile !== proxyProtocol && now.proxyProtocol !== proxyProtocol;
+      return (
+        now !== undefined && now.file.proxyProtocol !== proxyProtocol && now.proxyProtocol !== proxyProtocol
+      );
     });
     const others = new Set(
       switching.flatMap(proxiesOf).flatMap((proxy) => (managesHaproxy(proxy) ? [] : proxy.name)),
@@ -37,17 +49,49 @@ export const reachedByProxies: Gate = {
       proxiesOf(host).flatMap((proxy) => closedPort(host, running.get(host.name), proxy) ?? []),
     );
     return [
-      ...new Set(ports),
+      ...new Set([
+        ...ports,
+        ...routes.flatMap((route) => mismatch(route, running.get(route.broker.name)) ?? []),
+      ]),
       ...(await servicesCutOff(context, behind, behind.flatMap(proxiesOf))),
       ...(others.size > 0 && switching.length > 1 ? [oneByOne([...others], switching)] : []),
+      ...(await leftOut(routes, context)),
     ];
   },
 };
 
-function closedPort(host: HostView, now: Listeners | undefined, proxy: HostView): string | undefined {
-  const [{ ports, arePortsSet }, { port }] = [wantedListeners(host), wantedLink(proxy)];
-  const closed = now?.ports.filter((each) => !ports.includes(each)) ?? [];
-  if (!arePortsSet || closed.length === 0) return undefined;
+/** The proxies that have to change with the brokers, and that the run does not configure. */
+async function leftOut(routes: readonly Route[], context: GateContext): Promise<readonly string[]> {
+  const inRun = await configured('proxies', context);
+  const cut = routes.filter((route) => needsBothSides(route) && !inRun.includes(route.proxy.name));
+  const [first] = cut;
+  if (first === undefined) return [];
+  const [brokers, proxies] = [namesOn('broker', cut), namesOn('proxy', cut)];
+  return [
+    `${brokers.join(', ')} would no longer serve the HAProxy of ${proxies.join(', ')}, which connects to ${linkTitle(first.link)}, and which this run does not configure; ${runBoth([...new Set([...context.playHosts.map(({ name }) => name), ...proxies])])}`,
+  ];
+}
+
+/** A change of the PROXY protocol or of TLS after which the clients of a running proxy can't connect. */
+function mismatch({ proxy, broker, link, wanted }: Route, now: Running | undefined): string | undefined {
+  const { ports, tlsPorts, proxyProtocol } = wantedListeners(broker);
+  if (proxyProtocol !== link.proxyProtocol && proxyProtocol !== wanted.proxyProtocol)
+    return `rabbit_config_proxy_protocol is ${proxyProtocol}, but haproxy_proxy_protocol is not: set both to the same value, and run ts-play playbooks/site.ts`;
+  const hasTls = tlsPorts.includes(wanted.port);
+  if (!now?.ports.includes(link.port) || !ports.includes(wanted.port)) return undefined;
+  if (now.tlsPorts.includes(link.port) === hasTls) return undefined;
+  if (hasTls && proxy.setting(haproxySettings, 'haproxy_tls_port') !== undefined)
+    return `the brokers would expect TLS on port ${wanted.port}, but HAProxy ends TLS on haproxy_tls_port and connects without it: set haproxy_backend_port to a port in rabbit_config_listeners, or remove haproxy_tls_port`;
+  return link.port === wanted.port
+    ? `port ${link.port} of the brokers would ${hasTls ? 'get' : 'lose'} TLS, which the proxies pass through, so that their clients could no longer connect. Open another port for that in ${hasTls ? 'rabbit_config_tls_listeners' : 'rabbit_config_listeners'}, and set haproxy_backend_port to it when the clients change`
+    : undefined;
+}
+
+function closedPort(host: HostView, now: Running | undefined, proxy: HostView): string | undefined {
+  const [{ ports, arePortsSet }, { port }] = [wantedListeners(host), wantedLink(proxy, host)];
+  // Without a variable, only the ports of rabbitmq.conf go: others may be in a file of others.
+  const closed = (arePortsSet ? now : now?.file)?.ports.filter((each) => !ports.includes(each)) ?? [];
+  if (closed.length === 0) return undefined;
   if (managesHaproxy(proxy))
     return closed.includes(port)
       ? `the brokers would no longer listen on port ${port}, which the proxies use: set haproxy_backend_port to one of ${ports.join(', ')}, or keep the port in rabbit_config_listeners`

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { directory, line, type RoleHost, type Task } from '../../lib/index.ts';
+import { keepingPrevious } from '../domain/rabbitmq/rolling/previous-settings.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 
@@ -15,20 +16,23 @@ export const limitFile = ({ vars }: RoleHost<Vars>) =>
  * have others.
  */
 export function limitTasks(limit: number): readonly Task[] {
-  return [
-    directory({ path: dirname(LIMITS), mode: '0755' }),
-    line({
-      path: LIMITS,
-      match: /^\s*\[Service\]\s*$/,
-      line: '[Service]',
-      insertBefore: 'top',
-      create: true,
-    }),
-    line({
-      path: LIMITS,
-      match: /^\s*LimitNOFILE\s*=/,
-      line: `LimitNOFILE=${limit}`,
-      insertAfter: /^\[Service\]$/,
-    }),
-  ];
+  return keepingPrevious(
+    [LIMITS],
+    [
+      directory({ path: dirname(LIMITS), mode: '0755' }),
+      line({
+        path: LIMITS,
+        match: /^\s*\[Service\]\s*$/,
+        line: '[Service]',
+        insertBefore: 'top',
+        create: true,
+      }),
+      line({
+        path: LIMITS,
+        match: /^\s*LimitNOFILE\s*=/,
+        line: `LimitNOFILE=${limit}`,
+        insertAfter: /^\[Service\]$/,
+      }),
+    ],
+  );
 }

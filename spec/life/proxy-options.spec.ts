@@ -28,6 +28,7 @@ import {
   tsPlay,
   until,
 } from '../e2e/support/lab.ts';
+import { describeFailedSettings, describeOneSide } from '../e2e/support/shared-settings.ts';
 import { brokers, haproxyWith } from '../roles/haproxy-build/hosts.ts';
 import { pem } from '../roles/haproxy-build/pem.ts';
 
@@ -298,12 +299,6 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
       for (const proxy of PROXIES) assert.deepEqual(Object.values(await backends(proxy)), ['UP', 'UP', 'UP']);
     };
     const report = await underLoad(async () => {
-      // Runs that never reach the proxies leave them two brokers, however often they are repeated.
-      for (const restarts of [1, 0]) {
-        const half = await site(['--role', 'rabbit-config', '-e', JSON.stringify(changed)]);
-        const restarted = tasksWith('changed', half).filter((task) => task.includes('runs with its'));
-        assert.deepEqual([half.code, restarted.length], [0, restarts], troubles(half));
-      }
       await switched(['-e', JSON.stringify(changed)], '[true,33]');
       await switched([], '[false,60]');
     });
@@ -333,6 +328,12 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     );
     const running = await on(PROXY, 'readlink /proc/$(systemctl show -p MainPID --value haproxy)/exe');
     assert.ok(running.includes(before), running);
+  });
+
+  describe('with the inventory of the lab', () => {
+    before(async () => assert.equal((await site()).code, 0));
+    describeOneSide();
+    describeFailedSettings();
   });
 });
 

@@ -142,6 +142,16 @@ find ${CONFIG} -newer /run/haproxy/haproxy.pid`);
     assert.equal(commands[0], 'set server rabbitmq_cluster/hadoop001 addr fd00::1 port 5672');
   });
 
+  it('adds a server with a host name at its address, and is refused if it has none', async () => {
+    await running();
+    const hosts = [...brokers, known('hadoop003', 'mq3.example')];
+    box().standIn('getent', 'echo "fd00::3         STREAM $2"');
+    assert.equal((await update({}, hosts)).stdout, 'updated');
+    assert.equal(commands[0], `add server rabbitmq_cluster/hadoop003 [fd00::3]:5672 ${OPTIONS}`);
+    box().standIn('getent', 'exit 2');
+    assert.match((await update({}, hosts)).stdout, /the name mq3\.example has no address/);
+  });
+
   it('replaces a certificate', async () => {
     await running();
     assert.equal((await update({}, brokers, [PEM])).stdout, 'updated');

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { secret, sh } from '../../../lib/index.ts';
+import { isRescue } from '../../../lib/model/flow/block.ts';
 import { printWritten, writtenIn } from '../../../roles/domain/rabbitmq/scripts/config-files.ts';
 import type { Vars } from '../../../roles/domain/rabbitmq/settings/config.ts';
 import { advancedConfig } from '../../../roles/rabbit-config/advanced.ts';
@@ -38,7 +39,7 @@ async function titles(step: number, { vars = {}, files, hasInterNode }: Given) {
     query: async (asked, { name, parse }) =>
       new Map(asked.map((each) => [each.name, parse({ code: 0, stdout: said[name] ?? '', stderr: '' })])),
   });
-  return layout?.(host).map(({ title }) => title) ?? [];
+  return layout?.(host).flatMap((task) => (isRescue(task) ? [] : task.title)) ?? [];
 }
 
 describe('the files of rabbit-config after the last variable has gone', () => {

@@ -9,11 +9,14 @@ close() ->
     catch rabbit_maintenance:suspend_all_client_listeners(),
     catch [exit(Client, kill) || Client <- rabbit_networking:local_connections()].
 
-%% `Listeners` of rolling/links.ts.
+%% `Listeners` of rolling/listeners.ts.
 listeners() ->
-    All = application:get_env(rabbit, tcp_listeners, []) ++ application:get_env(rabbit, ssl_listeners, []),
+    Tls = application:get_env(rabbit, ssl_listeners, []),
+    All = application:get_env(rabbit, tcp_listeners, []) ++ Tls,
     #{proxyProtocol => application:get_env(rabbit, proxy_protocol, false) =:= true,
-      ports => [if is_tuple(Listener) -> element(2, Listener); true -> Listener end || Listener <- All]}.
+      ports => ports(All), tlsPorts => ports(Tls), hasAddress => ports(All) =/= All}.
+
+ports(All) -> [if is_tuple(Listener) -> element(2, Listener); true -> Listener end || Listener <- All].
 
 %% `Admission` of rabbit-status/admission.ts.
 admission() ->

@@ -15,6 +15,7 @@ import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
 import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
 import { writer } from '../writer/writer.ts';
 import { type Component, OUT_FOLDER, putBack, takeOut } from './out-of-service.ts';
+import { forgetOutdated } from './previous-settings.ts';
 import { seenUp, serverBehind } from './server.ts';
 
 /** Keepalived on a proxy. When it stops, another proxy takes its addresses. */
@@ -50,8 +51,8 @@ export const restarting: Component = {
   id: 'restarting',
   title: 'record of the restart',
   probe: sh`if [ -e ${`${OUT_FOLDER}/restarting`} ]; then echo out; else echo in; fi`,
-  remove: sh`:`,
-  restore: sh`:`,
+  remove: forgetOutdated,
+  restore: forgetOutdated,
 };
 
 /** Maintenance mode: the broker has no clients and leads no quorum queue. Not every version supports it. */
@@ -128,10 +129,17 @@ export function takeOutOfProxies(host: Host, proxies: readonly string[]): readon
 /**
  * Puts a host back into service after its broker was restarted. The broker comes first, then the proxies that send it
  * clients.
+ * @param proofs tasks that must succeed before it gets clients
  */
-export function putBackHost(host: Host, proxies: readonly string[], check: boolean): readonly Task[] {
+export function putBackHost(
+  host: Host,
+  proxies: readonly string[],
+  check: boolean,
+  proofs: readonly Task[] = [],
+): readonly Task[] {
   return [
     putBack(maintenance),
+    ...proofs,
     ...proxies.map((on) => putBack(serverOn(brokerOf(host), on), { on })),
     ...(check ? [] : proxies.map((on) => seenUp(brokerOf(host), on))),
     putBack(keepalived),
@@ -143,12 +151,16 @@ export function putBackHost(host: Host, proxies: readonly string[], check: boole
  * broken broker come first: HAProxy sends no clients to a broker that doesn't answer.
  */
 export function putBackAll(host: Host, proxies: readonly string[]): readonly Task[] {
+  return [...putBackParts(host, proxies), putBack(restarting, { title: 'remove the record of the restart' })];
+}
+
+/** The same, but the record of the restart stays. */
+export function putBackParts(host: Host, proxies: readonly string[]): readonly Task[] {
   return [
     ...proxies.map((on) => putBack(serverOn(brokerOf(host), on), { on })),
     putBack(keepalived),
     brokerBack({}, { timeLimit: 900 }),
     putBack(maintenance),
-    putBack(restarting, { title: 'remove the record of the restart' }),
   ];
 }
 

@@ -81,13 +81,19 @@ export const takenOutType: TaskType<Component, ServiceState> = {
   apply: (component) => lines(sh`mkdir -p ${OUT_FOLDER}`, sh`: >${markOf(component)}`, component.remove),
 };
 
+/** Whether one of the tasks that check mode did not apply takes the component out. */
+export function isTakenOutBy(pending: readonly Pending[], component: Component): boolean {
+  return pending.some(({ claims }) => claims[claimOf(component)] === 'yes');
+}
+
 export const putBackType: TaskType<Component, ServiceState> = {
   name: 'put-back',
   title: ({ title }) => `put back ${title}`,
   fact: serviceState,
   diff({ marked }, component, pending: readonly Pending[]): readonly Change[] {
-    const isPending = pending.some(({ claims }) => claims[claimOf(component)] === 'yes');
-    return marked || isPending ? [{ what: 'state', from: 'out', to: 'in service' }] : [];
+    return marked || isTakenOutBy(pending, component)
+      ? [{ what: 'state', from: 'out', to: 'in service' }]
+      : [];
   },
   apply: (component) => lines(component.restore, sh`rm -f ${markOf(component)}`),
 };

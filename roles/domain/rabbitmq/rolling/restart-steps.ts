@@ -1,5 +1,4 @@
 import {
-  defineFact,
   defineHandoff,
   type Handoff,
   type HostView,
@@ -8,28 +7,20 @@ import {
   type Step,
   type StepBody,
   type StepContext,
-  sh,
   step,
   type Task,
 } from '../../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
 import { configSettings } from '../settings/config.ts';
 import { needsRestart, type RestartedWant, restarted, timesOf } from '../tasks/restarted.ts';
-import { putBackAll, restarting } from './components.ts';
-import { OUT_FOLDER } from './out-of-service.ts';
-import { controlled, proxyStates } from './proxies.ts';
+import { afterProxies, type Wants } from './both-sides.ts';
+import { namesOn } from './links.ts';
+import { askUnfinished } from './previous-settings.ts';
+import { proxyStates } from './proxies.ts';
+import { repairTasks } from './repair.ts';
 import { warnAboutPausedQueues } from './steps.ts';
-import { admitReady, switchingOf } from './switching.ts';
-import { deadLetterRefusal, runOn, turnOf } from './turn.ts';
-
-/** Whether an interrupted run, or a failed step, has left the host's broker out of service. */
-const askRestarting = defineFact<boolean>({
-  name: 'record of an interrupted restart',
-  script: sh`if [ -e ${`${OUT_FOLDER}/${restarting.id}`} ]; then echo yes; fi`,
-  parse: ({ stdout }) => stdout.trim() === 'yes',
-});
-
-type Wants = ReadonlyMap<string, RestartedWant>;
+import { beforeProxies, currentAddresses, isLagging, triedRoutes } from './switching.ts';
+import { deadLetterRefusal, loneTurnOf, runOn, turnOf } from './turn.ts';
 
 /** The files of members that can't restart before a later role has completed the cluster, by host. */
 const postponed = defineHandoff<Wants>({
@@ -38,16 +29,10 @@ const postponed = defineHandoff<Wants>({
   scope: 'play',
 });
 
-/** The same for members that serve the clients until the proxies have changed. */
-const afterProxies = defineHandoff<Wants>({
-  name: 'restarts that wait for the proxies',
-  from: 'the role rabbit-config',
-  scope: 'run',
-});
-
 /**
  * Steps that restart the brokers that have not read their current files. Standalone brokers restart at once. Members of
  * a cluster restart one after the other, under the conditions of a rolling restart, and without virtual IP and clients.
+ * A broker that does not serve clients afterwards gets its previous settings back.
  * One host of the play runs their tasks, in order, so that the first failure stops all further restarts. While a member is
  * missing that a later role brings back, the restarts are left to {@link postponedRestarts}.
  * @param wanted the files of a host; undefined if it has none
@@ -76,12 +61,7 @@ export function postponedRestarts<V>(): readonly Step<V>[] {
 
 /** Steps for the restarts that had to wait for the proxies. */
 export function lastRestarts<V>(): readonly Step<V>[] {
-  const wantsOf = waitingIn<V>(afterProxies);
-  const admit: StepBody<V> = async (context) => {
-    if ((await wantsOf(context)).size === 0) return;
-    return tasksOfFirst(context, await admitReady(context, proxyGroupOf(context)));
-  };
-  return [step('send clients to the ready brokers', admit), ...stepsFor(wantsOf, false)];
+  return stepsFor(waitingIn(afterProxies), false);
 }
 
 function waitingIn<V>(handoff: Handoff<Wants>) {
@@ -97,59 +77,78 @@ function stepsFor<V>(
   mayPostpone: boolean,
 ): readonly Step<V>[] {
   // Puts back into service what an interrupted run has left out of it, or a failure in the second step.
-  const repair: StepBody<V> = async (context) => {
-    if (context.check || (await wantsOf(context)).size === 0) return;
-    return tasksOfFirst(context, await repairTasks(context));
-  };
+  const repair =
+    (isFirst: boolean): StepBody<V> =>
+    async (context) => {
+      if (context.check || (await wantsOf(context)).size === 0) return;
+      return tasksOfFirst(context, await repairTasks(context, proxyGroupOf(context), isFirst));
+    };
   const restart: StepBody<V> = async (context) => {
     const wants = await wantsOf(context);
     if (wants.size === 0) return;
-    const restartOf = (host: string) => {
-      const want = wants.get(host);
-      return want === undefined ? [] : [restarted(want)];
-    };
-    const [nodes, outdated] = await Promise.all([
-      context.query(context.hosts, askBroker),
+    const { hosts, check } = context;
+    const [nodes, outdated, unfinished] = await Promise.all([
+      context.query(hosts, askBroker),
       outdatedOf(context, wants),
+      context.query(hosts, askUnfinished),
     ]);
-    const due = context.hosts.filter(({ name }) => outdated.has(name));
+    const missing = mayPostpone ? missingMembers(nodes) : [];
+    // No further broker gets the settings before the one that has them has served clients.
+    const untried = hosts.filter(
+      ({ name }) =>
+        wants.has(name) &&
+        unfinished.get(name) === 'untried' &&
+        (nodes.get(name)?.live?.running === true || missing.includes(name)),
+    );
+    const due = [...new Set([...untried, ...hosts.filter(({ name }) => outdated.has(name))])];
+    if (due.length === 0) return;
     const members = due.filter(({ name }) => !isStandalone(nodes.get(name)));
     const singles = due.filter((host) => !members.includes(host));
-    const [refusals, refusalsOfSingles] = await Promise.all([
+    const [refusals, refusalsOfSingles, routes] = await Promise.all([
       deadLetterRefusal(context, members),
       deadLetterRefusal(context, singles),
+      triedRoutes(context, proxyGroupOf(context)),
     ]);
-    const alone: Layout<V> = ({ name }) =>
-      singles.some((host) => host.name === name) ? [...refusalsOfSingles, ...restartOf(name)] : [];
+    const turnFor = ({ name }: HostView) => {
+      const want = wants.get(name);
+      return {
+        check,
+        restart: want === undefined ? [] : [restarted(want)],
+        routes: routes.filter(({ broker }) => broker.name === name),
+        isUntried: untried.some((host) => host.name === name),
+      };
+    };
+    const alone: Layout<V> = (host) =>
+      singles.some(({ name }) => name === host.name)
+        ? [...refusalsOfSingles, ...loneTurnOf(host, turnFor(host))]
+        : [];
     if (members.length === 0) return alone;
-    const missing = mayPostpone ? missingMembers(nodes) : [];
     if (missing.length > 0) {
       await postpone(context, postponed, members, wants, `${missing.join(', ')} is back in the cluster`);
       return alone;
     }
-    const [proxies, { now, later, lagging, until }] = await Promise.all([
-      proxyStates(context, proxyGroupOf(context)),
-      switchingOf(context, proxyGroupOf(context), members),
-    ]);
+    const first = beforeProxies(routes, members);
+    const now = members.filter((host) => untried.includes(host) || first.includes(host));
+    const later = members.filter((host) => !now.includes(host));
+    const lagging = namesOn('proxy', routes.filter(isLagging)).join(', ');
     if (later.length > 0)
-      await postpone(
-        context,
-        afterProxies,
-        later,
-        wants,
-        `${until}; site.ts does both, unless --role or --limit leave them out`,
-      );
-    await warnAboutPausedQueues(context, now);
-    const turns = now.flatMap((host, index) =>
-      turnOf(host, proxies, { restart: restartOf(host.name), mayMove: context.check && index > 0, lagging }),
-    );
-    const first = tasksOfFirst(context, [...refusals, ...turns]);
-    return (host) => [...alone(host), ...first(host)];
+      await postpone(context, afterProxies, later, wants, `the HAProxy of ${lagging} has its new settings`);
+    const [proxies] = await Promise.all([
+      proxyStates(context, proxyGroupOf(context)),
+      warnAboutPausedQueues(context, now),
+    ]);
+    const turns = now.flatMap((host, index) => {
+      const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
+      return turnOf(host, proxies, { ...turnFor(host), mayMove: check && index > 0, others });
+    });
+    const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
+    const all = tasksOfFirst(context, [...refusals, ...addresses, ...turns]);
+    return (host) => [...alone(host), ...all(host)];
   };
   return [
-    step('finish an interrupted restart', repair),
+    step('finish an interrupted restart', repair(true)),
     step('restart outdated brokers', restart),
-    step('recover from a failed restart', repair),
+    step('recover from a failed restart', repair(false)),
   ];
 }
 
@@ -197,15 +196,6 @@ export function isStandalone(node: Snapshot | undefined): boolean {
   if (node === undefined) return false;
   const members = knownMembers(node);
   return members.every((member) => member === node.node) && (isRunning(node) || members.length > 0);
-}
-
-/** Puts back into service what an earlier run or step left out of it. */
-async function repairTasks<V>(context: StepContext<V>): Promise<readonly Task[]> {
-  const answers = await context.query(context.playHosts, askRestarting);
-  const hosts = context.playHosts.filter(({ name }) => answers.get(name) === true);
-  if (hosts.length === 0) return [];
-  const proxies = await proxyStates(context, proxyGroupOf(context));
-  return hosts.flatMap((host) => runOn(host.name, putBackAll(host, controlled(proxies))));
 }
 
 /** The hosts whose brokers need a restart. In check mode their files are not written yet. */

@@ -9,38 +9,77 @@ import { BROKER_SERVICE } from '../scripts/commands.ts';
 import { configSettings } from '../settings/config.ts';
 import { keepalivedWith, maintenance, putBackHost, restarting, takeOutOfProxies } from './components.ts';
 import { othersServe } from './last-server.ts';
+import { namesOn, needsBothSides, type Tried } from './links.ts';
 import { putBack, takeOut } from './out-of-service.ts';
 import { controlled, hasSubstitute, type ProxyState } from './proxies.ts';
+import { isLagging } from './switching.ts';
+import { answers, onTrial } from './trial.ts';
 
 interface Turn {
   readonly restart: readonly Task[];
   /** Whether an earlier turn may move a virtual address to this host, in check mode. */
   readonly mayMove: boolean;
-  /** Proxies that can't use the broker after its restart. It stays drained there. */
-  readonly lagging: readonly string[];
+  readonly check: boolean;
+  /** Those to this broker. */
+  readonly routes: readonly Tried[];
+  /** Whether an interrupted run has restarted it already. */
+  readonly isUntried: boolean;
+  /** The other brokers with new settings. */
+  readonly others: readonly string[];
 }
 
-/** The tasks that restart one member of a cluster, for any host. */
+const recorded = () => takeOut(restarting, { title: 'record that the broker restarts' });
+const finished = () => putBack(restarting, { title: 'remove the record of the restart' });
+
+/** The tasks that restart one member of a cluster, for any host. It stays drained in the proxies that can't use it afterwards. */
 export function turnOf(
   host: HostView,
   proxies: ReadonlyMap<string, ProxyState>,
-  { restart, mayMove, lagging }: Turn,
+  turn: Turn,
 ): readonly Task[] {
   const { name } = host;
+  const { restart, mayMove, routes, isUntried, others } = turn;
   const vips = virtualAddresses([host]);
-  const following = controlled(proxies).filter((proxy) => !lagging.includes(proxy));
+  const except = (without: readonly Tried[]) =>
+    controlled(proxies).filter((proxy) => !namesOn('proxy', without).includes(proxy));
+  const unused = isUntried ? [] : routes.filter(({ fault }) => fault !== undefined);
   return runOn(name, [
     safeToRestart(name, host.setting(configSettings, 'rabbit_config_restart_within')),
     ...othersServe(brokerOf(host), [...proxies.keys()]),
-    takeOut(restarting, { title: 'record that the broker restarts' }),
+    recorded(),
     ...(vips.length > 0 && hasSubstitute(name, proxies) ? [takeOut(keepalivedWith(vips, mayMove))] : []),
     ...takeOutOfProxies(host, controlled(proxies)),
     deadLettersHandedOver(),
     takeOut(maintenance, { timeLimit: 300 }),
-    ...restart,
-    ...putBackHost(host, following, false),
-    putBack(restarting, { title: 'remove the record of the restart' }),
+    ...onTrial(name, {
+      tasks: [
+        ...restart,
+        ...putBackHost(host, except(routes.filter(isLagging)), false, answersOn(routes, turn)),
+      ],
+      back: [...putBackHost(host, except(unused), false), finished()],
+      others,
+    }),
+    finished(),
   ]);
+}
+
+/** The same for a broker without a cluster. Only the proxies that use it, or are about to, must get an answer afterwards. */
+export function loneTurnOf({ name }: HostView, turn: Omit<Turn, 'mayMove' | 'others'>): readonly Task[] {
+  const routes = turn.routes.filter((route) => turn.isUntried || !route.fault || needsBothSides(route));
+  const isRecorded = turn.isUntried || routes.length > 0;
+  const end = isRecorded ? [finished()] : [];
+  return [
+    ...(isRecorded ? [recorded()] : []),
+    ...onTrial(name, { tasks: [...turn.restart, ...answersOn(routes, turn)], back: end, others: [] }),
+    ...end,
+  ];
+}
+
+function answersOn(routes: readonly Tried[], { check }: Pick<Turn, 'check'>): readonly Task[] {
+  if (check) return [];
+  return routes.map((route) =>
+    answers(route.broker.name, route.proxy.name, isLagging(route) ? route.wanted : route.link),
+  );
 }
 
 /** Waits until the cluster can do without this broker, as the broker itself sees it directly before its restart. */

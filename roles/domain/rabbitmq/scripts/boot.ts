@@ -109,8 +109,8 @@ if ! systemctl is-active -q ${BROKER_SERVICE}; then
   ${writer.shutdown()} >/dev/null 2>&1 || :
 fi`;
 
-/** Starts the broker. If that fails, shows the reason from its log, because systemd knows only the exit code. */
-export const startUnit: Script = sh`systemctl start ${BROKER_SERVICE} || {
+/** For a start that has failed: shows the reason from the broker's log, because systemd knows only the exit code, and fails. */
+export const explainStart: Script = sh`{
   set +e
   ${defineBootChecks}
   find_log
@@ -118,6 +118,9 @@ export const startUnit: Script = sh`systemctl start ${BROKER_SERVICE} || {
   last_words >&2
   exit 1
 }`;
+
+/** Starts the broker. */
+export const startUnit: Script = sh`systemctl start ${BROKER_SERVICE} || ${explainStart}`;
 
 /** Stops the broker, but never while it boots. */
 export const stopUnit: Script = lines(bootOver, stopByHand, sh`systemctl stop ${BROKER_SERVICE}`);

@@ -5,10 +5,12 @@ import {
   type Fact,
   lines,
   type Pending,
+  type Script,
   sh,
 } from '../../../../lib/index.ts';
-import { restartUnit } from '../scripts/boot.ts';
-import { BROKER_SERVICE, underLock } from '../scripts/commands.ts';
+import { forgetSettled, isAsRead, readStart } from '../rolling/previous-settings.ts';
+import { explainStart, restartUnit } from '../scripts/boot.ts';
+import { underLock } from '../scripts/commands.ts';
 import { writer } from '../writer/writer.ts';
 
 /** The claim of a task that leaves a broker stopped and without a database, ready for its first start. */
@@ -30,15 +32,10 @@ interface Times {
 export function timesOf(files: readonly string[]): Fact<Times> {
   return defineFact({
     name: 'start time of the broker and change time of its files',
-    script: sh`s=$(systemctl show -p ActiveState,ExecMainStartTimestamp ${BROKER_SERVICE} 2>/dev/null)
-case $s in *ActiveState=active*)
-  t=\${s#*ExecMainStartTimestamp=}
-  t=\${t%%
-*}
-  if [ -n "$t" ]; then echo "started=$(date -d "$t" +%s)"; fi ;;
-esac
+    script: sh`${readStart}
+if [ -n "$started" ]; then echo "started=$started"; fi
 for f in ${files}; do
-  if [ -e "$f" ]; then echo "changed=$(stat -c %Z "$f")"; fi
+  if [ -e "$f" ] && ! ${isAsRead}; then echo "changed=$(stat -c %Z "$f")"; fi
 done`,
     parse({ stdout }) {
       const times = (what: string) =>
@@ -73,17 +70,24 @@ const task = defineTask<RestartedWant, Times>({
   fact: ({ files }) => timesOf(files),
   diff: (times, want, pending): readonly Change[] =>
     needsRestart(times, want, pending) ? [{ what: want.what, from: 'not loaded', to: 'loaded' }] : [],
-  apply: () =>
-    lines(
-      underLock,
-      // The new start time must be later than the change, in whole seconds.
-      sh`sleep 1`,
-      // The files may belong to the unit.
-      sh`systemctl daemon-reload`,
-      restartUnit,
-      writer.awaitStartup(300),
-    ),
+  apply: () => restartScript(),
 });
+
+/** @param first changes files before the restart */
+export function restartScript(first?: Script): Script {
+  return lines(
+    underLock,
+    first,
+    forgetSettled,
+    // The new start time must be later than the change, in whole seconds.
+    sh`sleep 1`,
+    // The files may belong to the unit.
+    sh`systemctl daemon-reload`,
+    sh`${restartUnit} || ${explainStart}`,
+    writer.awaitStartup(300),
+    forgetSettled,
+  );
+}
 
 /** Restarts the broker if it has not read its current files, and waits until it is back. */
 export function restarted(want: RestartedWant) {

@@ -8,6 +8,7 @@ import type {
   StepContext,
   Task,
 } from '../../../../../lib/index.ts';
+import { isRescue } from '../../../../../lib/model/flow/block.ts';
 import { Handoffs, handoffContext } from '../../../../../lib/run/prepare/steps/handoffs.ts';
 import type { Snapshot } from '../../../../../roles/domain/rabbitmq/facts/snapshot.ts';
 import {
@@ -58,7 +59,7 @@ async function laidOut(
       ).stdout,
     'start time of the broker and change time of its files': (host) =>
       `${stopped.includes(host) ? '' : 'started=100\n'}changed=${outdated.includes(host) ? 200 : 50}`,
-    'record of an interrupted restart': (host) => (left.includes(host) ? 'yes' : ''),
+    'record of an interrupted restart': (host) => (left.includes(host) ? 'begun' : ''),
     'routes of dead letters': () => packed({ sources: [], exchanges: [], led: [] }).stdout,
     'state of the proxy': () => PROXY,
     "the cluster's health": () => packed(health()).stdout,
@@ -82,7 +83,7 @@ async function laidOut(
   });
   assert.ok(layout);
   assert.deepEqual(warnings, stopped.length > 0 ? [WAITS] : []);
-  return hosts.map((host) => layout(host));
+  return hosts.map((host) => layout(host).filter((task) => !isRescue(task)));
 }
 
 const titles = (tasks: readonly Task[] | undefined) =>
