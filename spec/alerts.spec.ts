@@ -137,7 +137,8 @@ describe('the alert rules', function () {
     const folder = mkdtempSync(join(tmpdir(), 'ts-play-alerts-'));
     try {
       const file = join(folder, 'tests.json');
-      writeFileSync(file, JSON.stringify({ rule_files: [inDocs('alerts.yml')], evaluation_interval: '10m', tests }));
+      const rules = { rule_files: [inDocs('alerts.yml')], evaluation_interval: '10m' };
+      writeFileSync(file, JSON.stringify({ ...rules, tests }));
       assert.match(promtool('test', 'rules', file), /SUCCESS/);
     } finally {
       rmSync(folder, { recursive: true, force: true });

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
 const [folder, host, port, ca] = process.argv.slice(2);
-const require = createRequire(`${folder}/`);
-const { connect, Offset } = require('rabbitmq-stream-js-client');
+const installed = createRequire(`${folder}/`);
+const { connect, Offset } = installed('rabbitmq-stream-js-client');
 
 // RabbitMQ 3.10 closes the connection for this command, which is newer.
-const { prototype } = require('./node_modules/rabbitmq-stream-js-client/dist/connection.js').Connection;
+const { prototype } = installed('./node_modules/rabbitmq-stream-js-client/dist/connection.js').Connection;
 const exchange = prototype.exchangeCommandVersions;
 prototype.exchangeCommandVersions = async function (this: { rabbitManagementVersion: string }) {
   if (!this.rabbitManagementVersion.startsWith('3.10.')) await exchange.call(this);
