@@ -43,7 +43,7 @@ export function holdClients(brokers: readonly HostView[]): readonly Task[] {
     ({ name }) =>
       sh`for each in $backends; do ask shutdown sessions server "$each"/${serverName(name)} >/dev/null; done`,
   );
-  const run = lines(askFunction, sh`backends=${runningBackends}`, ...ends);
+  const run = lines(askFunction, sh`backends=$( ${runningBackends} )`, ...ends);
   return [clientsHeld({}), action({ title: 'end the sessions', run })];
 }
 

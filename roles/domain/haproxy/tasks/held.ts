@@ -46,8 +46,8 @@ ask show stat -1 1 -1`,
   },
 });
 
-/** The names of our sections in the running HAProxy, as words. Needs {@link askFunction}. */
-export const runningBackends: Script = sh`$(ask show stat -1 1 -1 | sed -nE 's/^('${OWN_BACKENDS}'),FRONTEND,.*/\1/p')`;
+/** Prints the names of our sections in the running HAProxy. Needs {@link askFunction}. */
+export const runningBackends: Script = sh`ask show stat -1 1 -1 | sed -nE 's/^('${OWN_BACKENDS}'),FRONTEND,.*/\1/p'`;
 
 export const clientsHeldType: TaskType<Record<never, never>, Admission> = {
   name: 'haproxy-clients-held',
@@ -55,7 +55,7 @@ export const clientsHeldType: TaskType<Record<never, never>, Admission> = {
   fact: () => askAdmission,
   diff: ({ held, isPartial }) => (held && !isPartial ? [] : [{ what: 'connection limit', to: '0' }]),
   apply: () => sh`${askFunction}
-for each in ${runningBackends}; do tell set maxconn frontend "$each" 0 || exit; done`,
+for each in $( ${runningBackends} ); do tell set maxconn frontend "$each" 0 || exit; done`,
 };
 
 /** New connections wait in the kernel's queue. The servers stay up, so Keepalived keeps the virtual address. */
