@@ -1,4 +1,5 @@
 import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
@@ -7,16 +8,25 @@ import { plannedType } from './planned-change.ts';
 export interface PackageUpgradeWant {
   /** apt: also remove packages if an upgrade needs that, like `apt full-upgrade`. */
   readonly full?: boolean | undefined;
+  /** Packages that stay as they are, without a hold on the host. `*` stands for any text, as in `linux-image-*`. */
+  readonly except?: readonly string[] | undefined;
 }
 
 const upgradeType = plannedType<PackageUpgradeWant>(
   {
     name: 'package-upgrade',
     keys: argumentKeys('PackageUpgradeWant'),
-    title: () => 'upgrade of all packages',
+    title: ({ except = [] }) =>
+      `upgrade of all packages${except.length > 0 ? ` except ${except.join(', ')}` : ''}`,
+    validate({ except = [] }) {
+      const wrong = except.find((name) => !/^[\w*][\w*.+-]*$/.test(name));
+      if (wrong !== undefined)
+        throw new Error(`${JSON.stringify(wrong)} in except is not the name of a package`);
+    },
   },
   'upgrades',
   verbOf,
+  pinAway,
 );
 
 const upgrade = defineTask(upgradeType);
@@ -30,7 +40,18 @@ export function packageUpgrade(want: PackageUpgradeWant = {}, options?: TaskOpti
   return upgrade(want, { timeLimit: 3600, ...options });
 }
 
-function verbOf({ full }: PackageUpgradeWant, manager: ManagerName): readonly string[] {
-  if (manager !== 'apt') return ['upgrade'];
+/** Preferences only for this script. apt reads the main file first, and the first rule for a package counts. */
+function pinAway({ except = [] }: PackageUpgradeWant): Script | false {
+  if (except.length === 0) return false;
+  return sh`pins=$(mktemp -d) || exit
+trap 'rm -rf -- "$pins"' EXIT
+printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' ${except.join(' ')} >"$pins/preferences"
+[ ! -e /etc/apt/preferences ] || cat /etc/apt/preferences >>"$pins/preferences"
+{ [ -z "\${APT_CONFIG-}" ] || cat "$APT_CONFIG"; echo "Dir::Etc::Preferences \"$pins/preferences\";"; } >"$pins/apt.conf"
+export APT_CONFIG="$pins/apt.conf"`;
+}
+
+function verbOf({ full, except = [] }: PackageUpgradeWant, manager: ManagerName): readonly string[] {
+  if (manager !== 'apt') return ['upgrade', ...except.map((name) => `--exclude=${name}`)];
   return full ? ['dist-upgrade'] : ['upgrade', '--with-new-pkgs'];
 }

@@ -1,6 +1,6 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Change, TaskType } from '../../model/task.ts';
-import { lines, sh } from '../../util/sh.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineInterrupted, prepareApt, setReading } from './managers/apt-get.ts';
 import { parseDnfPlan } from './managers/dnf-table.ts';
 import { type ManagerName, removedNames } from './managers/manager.ts';
@@ -15,11 +15,13 @@ interface PlannedState {
 /**
  * The task type for a command that chooses its packages itself. The changes are those of its simulation.
  * @param what its changes, as in `upgrades`
+ * @param setUpApt runs before apt-get
  */
 export function plannedType<Want>(
-  own: Pick<TaskType<Want, PlannedState>, 'name' | 'keys' | 'title'>,
+  own: Pick<TaskType<Want, PlannedState>, 'name' | 'keys' | 'title' | 'validate'>,
   what: string,
   commandOf: (want: Want, manager: ManagerName) => readonly string[],
+  setUpApt: (want: Want) => Script | false = () => false,
 ): TaskType<Want, PlannedState> {
   return {
     ...own,
@@ -31,6 +33,7 @@ export function plannedType<Want>(
             ? lines(
                 defineInterrupted,
                 setReading,
+                setUpApt(want),
                 sh`if interrupted; then echo interrupted; fi; apt-get -s -q -y $reading ${commandOf(want, name)} </dev/null`,
               )
             : sh`${name} --assumeno ${commandOf(want, name)} </dev/null`,
@@ -44,7 +47,7 @@ export function plannedType<Want>(
     },
     apply: (want, changes, { manager }) =>
       manager === 'apt'
-        ? lines(prepareApt(removedNames(changes)), sh`get ${commandOf(want, manager)}`)
+        ? lines(prepareApt(removedNames(changes)), setUpApt(want), sh`get ${commandOf(want, manager)}`)
         : sh`${manager} -y ${commandOf(want, manager)} </dev/null`,
   };
 }

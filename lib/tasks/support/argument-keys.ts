@@ -36,7 +36,7 @@ const KEYS = {
   PackageFileWant: 'path url sha256',
   PackageListsWant: 'maxAge',
   PackageRepositoryWant: 'name url key suite components packages state',
-  PackageUpgradeWant: 'full',
+  PackageUpgradeWant: 'full except',
   PipWant: 'names requirements state virtualenv systemPackages creator python args umask cwd env',
   ServiceWant: 'name state enabled masked',
   AlternativeWant: 'name path link priority state',

@@ -192,6 +192,15 @@ touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1
     changes: ['package zz*'],
   })),
   {
+    title: 'packageUpgrade leaves out packages, also if they are preferred or needed by others',
+    given: sh`${TOOLS}; for n in a b-x c; do deb zz$n 1; done; dpkg -i r/*; deb zza 2; deb zzb-x 2; deb zzc 2 'Depends: zzb-x (>= 2)'; offer
+printf 'Package: zzb-x\nPin: version 2\nPin-Priority: 1001\n' >/etc/apt/preferences.d/zz`,
+    tasks: packageUpgrade({ except: ['zzq', 'zzb*'] }),
+    reports: /^package zza: 1 → 2$/,
+    shows: installed('zza 2\nzzb-x 1\nzzc 1'),
+    changes: ['package zz*'],
+  },
+  {
     title: 'packageAutoremove names what it removes, and keeps what is needed or held',
     given: sh`${TOOLS}; deb zza 1; deb zzb 1; deb zzc 1 'Depends: zzb'; deb zzd 1; dpkg -i r/*; apt-mark auto zza zzb zzd; apt-mark hold zzd`,
     tasks: packageAutoremove({ purge: true }),
