@@ -3,7 +3,7 @@ import { brokerWriter } from '../erlang/writer.ts';
 import { queueTitle } from '../facts/health.ts';
 import { underLock } from '../scripts/commands.ts';
 import { idOf, routesOf } from './routes.ts';
-import { askDeadLetters, type DeadLetters } from './topology.ts';
+import { type DeadLetters, readDeadLetters } from './topology.ts';
 
 const moveLeaders = brokerWriter<[ReturnType<typeof movesOf>]>('handover:move_all');
 
@@ -36,7 +36,8 @@ export function movesOf(found: DeadLetters) {
 const handedOverType: TaskType<Record<never, never>, DeadLetters | undefined> = {
   name: 'rabbit-dead-letters-handed-over',
   title: () => 'other brokers lead the queues that get dead letters',
-  fact: () => askDeadLetters,
+  // A broker that gives no answer may lead such queues. One that is stopped leads none.
+  fact: () => readDeadLetters.certain(),
   diff: (found) =>
     (found ? movesOf(found).moves : []).map((queue) => ({
       what: `leader of ${queueTitle(queue)}`,

@@ -27,8 +27,10 @@ export interface DeadLetters {
   readonly led: readonly Named[];
 }
 
-/** Undefined if the broker does not run or answer. */
-export const askDeadLetters = brokerReader<[], DeadLetters>('dead_letter_routes:read', {
+export const readDeadLetters = brokerReader<[], DeadLetters>('dead_letter_routes:read', {
   name: 'routes of dead letters',
   fresh: true,
-})();
+});
+
+/** Undefined if the broker does not run or answer. */
+export const askDeadLetters = readDeadLetters();

@@ -122,6 +122,12 @@ describe('the dead letters that a restart loses', () => {
     assert.match(deadLetterNotes(found()).join(), /dead letters of jobs, .*at-least-once/);
     assert.deepEqual([deadLetterNotes(found({ sources: [] })), deadLetterNotes(undefined)], [[], []]);
   });
+
+  it('is refused on a broker that runs but does not answer, and not on one that is stopped', () => {
+    const assess = (stdout: string) => deadLettersHandedOver().assess({ code: 0, stdout, stderr: '' }, []);
+    assert.throws(() => assess('TSPLAY-SILENT Error: timeout'), /runs, but does not answer: Error: timeout/);
+    assert.deepEqual(assess('').changes, []);
+  });
 });
 
 describe('the refusal to lose dead letters', () => {
