@@ -3,6 +3,7 @@ import { rabbitRestore } from 'ts-play/operations/rabbit-restore';
 
 /**
  * Puts back queues, users, policies and so on that are missing since a playbook has saved the definitions. `--check` only lists them.
+ * With `--from`, the definitions are those of `backup.ts`.
  */
 export default defineParametricPlaybook({
   name: 'restore',

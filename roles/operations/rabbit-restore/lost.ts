@@ -20,12 +20,17 @@ export function compare(saved: readonly Entity[], state: Entities): Lost {
   };
 }
 
+/** Empty if it is unknown. */
+export function clusterIdOf({ globalParameters }: Entities): string {
+  return String(globalParameters.find(({ name }) => name === 'internal_cluster_id')?.value ?? '');
+}
+
 /** Why definitions of another cluster are refused; undefined if both are the same cluster, or if that is unknown. */
-export function otherCluster(document: string, { globalParameters }: Entities): string | undefined {
+export function otherCluster(document: string, state: Entities): string | undefined {
   const { cluster_id: saved } = JSON.parse(document) as { readonly cluster_id?: string };
-  const id = globalParameters.find(({ name }) => name === 'internal_cluster_id')?.value;
+  const id = clusterIdOf(state);
   return saved && id && saved !== id
-    ? `they were saved in the cluster ${saved}, and this one is ${String(id)}`
+    ? `they were saved in the cluster ${saved}, and this one is ${id}`
     : undefined;
 }
 

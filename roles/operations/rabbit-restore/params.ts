@@ -4,11 +4,17 @@ export const params = {
   type: 'object',
   additionalProperties: false,
   properties: {
+    from: {
+      type: 'string',
+      minLength: 1,
+      description:
+        'A folder of `backup.ts` on the controller, whose newest backup is restored, or one file there.',
+    },
     file: {
       type: 'string',
       pattern: '^[^/]+$|^/.+',
       description:
-        'The definitions to restore: a name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host. Default: the newest.',
+        'The definitions to restore: a name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host; with `from` a name in that folder. Default: the newest.',
     },
     changed: {
       type: 'boolean',

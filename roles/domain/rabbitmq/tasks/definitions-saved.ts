@@ -46,7 +46,7 @@ chmod 700 ${SAVED_FOLDER}`,
 });
 
 /** The tool may print warnings first. The broker ignores the additional key when it imports the file. */
-function printDefinitions(): Script {
+export function printDefinitions(): Script {
   return sh`${brokerWord<[]>('words:cluster_id')()}
 case $answer in stopped | silent | failed | *[!A-Za-z0-9_-]*) id= ;; *) id=$answer ;; esac
 all=$( ${writer.exportDefinitions()} )

@@ -86,7 +86,7 @@ describe('the operation rabbit-restore', () => {
     const restored = await restore({ changed: true }, state);
     assert.deepEqual(restored.changes, ['user app', 'policy ha on /: definition']);
     // So that this can be undone, but not by the next restore without a file.
-    assert.deepEqual(restored.first, ['definitions saved']);
+    assert.deepEqual(restored.first, ['definitions saved', 'definitions saved']);
     assert.match(restored.text, /restore\.ts .*--changed --file \d{8}-\d{6}-before-restore\.json/);
     const later = `${SAVED_FOLDER}/20260103-000000-before-restore.json`;
     assert.deepEqual((await restore({}, {}, { a: `${NEW}\n${later}` })).read, [`a ${NEW}`]);

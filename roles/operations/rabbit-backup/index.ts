@@ -1,0 +1,104 @@
+import { resolve } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { defineFact, defineOperation, messageOf, PlayError, sh, step } from '../../../lib/index.ts';
+import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
+import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
+import { sourceOf } from './source.ts';
+
+/** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
+export const rabbitBackup = defineOperation({
+  name: 'rabbit-backup',
+  description: 'Saves the definitions of the cluster in a new file on the controller.',
+  params: {
+    type: 'object',
+    additionalProperties: false,
+    required: ['to'],
+    properties: {
+      to: {
+        type: 'string',
+        minLength: 1,
+        description: 'The folder on the controller. It is created if it is missing.',
+      },
+    },
+  },
+  validate: ({ to }) => void inFolder(to, 'input', backupsIn),
+  steps: ({ to }) => [
+    step('save the definitions', async (context) => {
+      const { hosts, query, check, warn, report } = context;
+      const cluster = await clusterOf(context, hosts);
+      if (!cluster?.live?.members) throw noneRuns();
+      const among = hosts.map(({ name }) => name);
+      const { host, missing } = sourceOf(cluster.nodes, cluster.live.members, among);
+      if (missing.length > 0)
+        warn(`the definitions are those of ${host}, which runs without ${missing.join(', ')}`);
+      const exported = (await query([{ name: host }], askDefinitions())).get(host);
+      if (exported === undefined) return;
+      const { document, tag, counts } = exported;
+      const last = inFolder(to, 'failed', backupsIn).at(-1);
+      if (last !== undefined && last.tag !== tag)
+        warn(
+          `${last.path} is of another cluster, and restore.ts takes it only by its name after this backup`,
+        );
+      const path = check ? undefined : inFolder(to, 'failed', (folder) => saveBackup(folder, document, tag));
+      const listed = Object.entries(counts).map(([kind, count]) => `${kind}: ${count}`);
+      report({
+        title: `definitions of ${host}`,
+        text: `${path ? `saved as ${path}` : `would be saved in ${resolve(to)}`}\n${listed.join(', ')}; no messages`,
+        data: { host, path: path ?? null, counts },
+      });
+    }),
+  ],
+});
+
+const COUNTED = ['vhosts', 'users', 'policies', 'exchanges', 'queues', 'bindings'];
+
+/** They are sent compressed, as they may be long. */
+function askDefinitions() {
+  return defineFact({
+    name: 'definitions of the cluster',
+    fresh: true,
+    timeLimit: 600,
+    script: sh`text=$(set -e
+${printDefinitions()}
+) || exit
+printf '%s\n' "$text" | gzip -c | base64`,
+    parse({ code, stdout, stderr }) {
+      if (code !== 0) throw new Error(`the broker has not exported its definitions: ${stderr.trim()}`);
+      const document = gunzipSync(Buffer.from(stdout, 'base64')).toString('utf8');
+      const sections = sectionsOf(document);
+      const counts = COUNTED.map((kind) => [kind, [sections[kind] ?? []].flat().length] as const);
+      return { document, tag: tagOf(String(sections['cluster_id'])), counts: Object.fromEntries(counts) };
+    },
+  });
+}
+
+function sectionsOf(document: string): Readonly<Record<string, unknown>> {
+  try {
+    return JSON.parse(document);
+  } catch {
+    // The message would quote the definitions, which contain passwords.
+    throw new Error('the broker has exported definitions that are not valid JSON');
+  }
+}
+
+function inFolder<T>(to: string, kind: 'input' | 'failed', work: (folder: string) => T): T {
+  try {
+    return work(resolve(to));
+  } catch (error) {
+    throw new PlayError({
+      kind,
+      what: `can't save a backup in ${resolve(to)}`,
+      why: messageOf(error),
+      next: 'give a folder that you can write to with --to',
+    });
+  }
+}
+
+function noneRuns(): PlayError {
+  return new PlayError({
+    kind: 'failed',
+    what: 'no member of the cluster runs on the hosts of this run, so nothing is saved',
+    next: 'ts-play playbooks/start-cluster.ts -i INVENTORY',
+  });
+}
