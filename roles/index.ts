@@ -3,11 +3,13 @@ import * as haPolicy from './ha-policy/index.ts';
 import * as haproxyBuild from './haproxy-build/index.ts';
 import * as keepalivedBuild from './keepalived-build/index.ts';
 import * as proxyLeave from './operations/proxy-leave/index.ts';
+import * as rabbitBackup from './operations/rabbit-backup/index.ts';
 import * as rabbitBlueGreen from './operations/rabbit-blue-green/index.ts';
 import * as rabbitForget from './operations/rabbit-forget/index.ts';
 import * as rabbitGrow from './operations/rabbit-grow/index.ts';
 import * as rabbitLeave from './operations/rabbit-leave/index.ts';
 import * as rabbitMigrate from './operations/rabbit-migrate/index.ts';
+import * as rabbitReboot from './operations/rabbit-reboot/index.ts';
 import * as rabbitRestart from './operations/rabbit-restart/index.ts';
 import * as rabbitRestore from './operations/rabbit-restore/index.ts';
 import * as rabbitStart from './operations/rabbit-start/index.ts';
@@ -32,11 +34,13 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/roles/rabbit-join': rabbitJoin,
   'ts-play/roles/rabbit-status': rabbitStatus,
   'ts-play/operations/proxy-leave': proxyLeave,
+  'ts-play/operations/rabbit-backup': rabbitBackup,
   'ts-play/operations/rabbit-blue-green': rabbitBlueGreen,
   'ts-play/operations/rabbit-forget': rabbitForget,
   'ts-play/operations/rabbit-grow': rabbitGrow,
   'ts-play/operations/rabbit-leave': rabbitLeave,
   'ts-play/operations/rabbit-migrate': rabbitMigrate,
+  'ts-play/operations/rabbit-reboot': rabbitReboot,
   'ts-play/operations/rabbit-restart': rabbitRestart,
   'ts-play/operations/rabbit-restore': rabbitRestore,
   'ts-play/operations/rabbit-start': rabbitStart,

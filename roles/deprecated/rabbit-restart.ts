@@ -1,6 +1,6 @@
 import type { Inventory } from '../../lib/index.ts';
 import * as operation from '../operations/rabbit-restart/index.ts';
-import { rabbitMend as mendWith } from '../operations/rabbit-restart/roll.ts';
+import { rabbitMend as mendWith } from '../operations/support/roll.ts';
 import { asRole } from './as-role.ts';
 
 export type { Roll } from '../operations/rabbit-restart/index.ts';

@@ -7,7 +7,7 @@ import {
   virtualEndpoints,
 } from '../domain/haproxy/facts/greeting.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { keepalivedFaults } from './standby.ts';
+import { keepalivedFaults } from '../domain/keepalived/standby.ts';
 
 /** The ways from clients to the brokers. */
 export interface Paths {

@@ -213,10 +213,10 @@ describe("a cluster's life cycle on real hosts", function () {
     const predicted = await configure(['--check']);
     const restarted = await configure();
     assert.equal(restarted.code, 0, troubles(restarted));
-    // Whether the virtual address moves to the next broker is unknown.
+    // Whether the virtual address moves to the next broker is unknown, and where the queue leaders end up.
     const unknown = tasksWith('unknown', predicted);
     assert.ok(
-      unknown.every((task) => task.includes('take out keepalived')),
+      unknown.every((task) => /take out keepalived|balance the queue leaders/.test(task)),
       unknown.join('\n'),
     );
     assert.deepEqual(

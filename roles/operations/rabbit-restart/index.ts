@@ -1,11 +1,12 @@
 import { defineOperation, step } from '../../../lib/index.ts';
+import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
 import { rollingSteps } from '../../domain/rabbitmq/rolling/steps.ts';
 import { params } from './params.ts';
 import { rolled, rolledHosts } from './progress.ts';
 
-export { type Roll, rollOver } from './roll.ts';
+export { type Roll, rollOver } from '../support/roll.ts';
 
 /**
  * Restarts brokers one at a time, each without clients during its restart. For a play with
@@ -17,7 +18,9 @@ export const rabbitRestart = defineOperation({
   params,
   steps: ({ proxy_group }) => [
     step('look for an interrupted run', async (context) => {
-      for (const name of await rolledHosts(context, context.hosts))
+      const done = await rolledHosts(context, context.hosts);
+      await noteRestarts(context, done.size > 0);
+      for (const name of done)
         context.warn(`${name} was already restarted by the interrupted run that this one continues`);
     }),
     ...rollingSteps<true>({

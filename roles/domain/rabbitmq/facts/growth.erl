@@ -1,7 +1,7 @@
 %% A node's replicas of the replicated queues: `Growth` of growth.ts. A member is ready when it has everything
 %% that the leader had committed a moment before. Until then the queue is no safer than without it.
 -module(growth).
--export([of_node/1]).
+-export([of_node/1, has_caught_up/5]).
 
 of_node(Name) ->
     Node = binary_to_atom(Name, utf8),

@@ -11,6 +11,7 @@ import {
   type Task,
 } from '../../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
+import { balanceSteps, noteRestarts } from '../leaders/steps.ts';
 import { configSettings } from '../settings/config.ts';
 import { needsRestart, type RestartedWant, restarted, timesOf } from '../tasks/restarted.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
@@ -137,6 +138,7 @@ function stepsFor<V>(
       proxyStates(context, proxyGroupOf(context)),
       warnAboutPausedQueues(context, now),
     ]);
+    await noteRestarts(context, later.length === 0);
     const turns = now.flatMap((host, index) => {
       const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
       return turnOf(host, proxies, { ...turnFor(host), mayMove: check && index > 0, others });
@@ -149,6 +151,7 @@ function stepsFor<V>(
     step('finish an interrupted restart', repair(true)),
     step('restart outdated brokers', restart),
     step('recover from a failed restart', repair(false)),
+    ...balanceSteps<V>(false),
   ];
 }
 

@@ -10,11 +10,11 @@ import {
   type Task,
 } from '../../../lib/index.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { balanceSteps } from '../../domain/rabbitmq/leaders/steps.ts';
 import { putBackAll } from '../../domain/rabbitmq/rolling/components.ts';
 import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
 import { noHalfSwitch } from '../../domain/rabbitmq/rolling/switching.ts';
-import { rollGates } from './gates.ts';
-import { params } from './params.ts';
+import { rollGates } from './roll-gates.ts';
 
 /** The specific parts of one rolling operation, such as a restart or an upgrade. */
 export interface Roll {
@@ -33,11 +33,11 @@ export interface Roll {
 /**
  * A playbook that changes the group `brokers` one broker at a time, with a lock. It first puts back into service what an
  * interrupted run left out of it. It continues only while the cluster is healthy. If a broker fails, it is put back into
- * service, also in every HAProxy of the proxy group.
+ * service, also in every HAProxy of the proxy group. At the end, it balances the queue leaders.
  */
 export function rollOver(
   { groups }: Pick<Inventory, 'groups'>,
-  { first = {}, gates = [], roles, last, proxyGroup = params.properties.proxy_group.default }: Roll,
+  { first = {}, gates = [], roles, last, proxyGroup = 'proxies' }: Roll,
 ): { readonly lock: Lock; readonly plays: readonly Play[] } {
   // Any error ends the run, so that the records remain and the next run can continue.
   const all = { hosts: 'brokers', become: true, anyErrorsFatal: true };
@@ -59,7 +59,12 @@ export function rollOver(
         roles,
         undo: (host: PlayHost): readonly Task[] => putBackAll(host, proxies),
       },
-      { name: 'end', ...all, ...last },
+      {
+        name: 'end',
+        ...all,
+        ...last,
+        roles: [playSteps('rabbit-balance', balanceSteps(true)), ...(last.roles ?? [])],
+      },
     ],
   };
 }

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineFact, type HostView, type StepContext, sh } from '../../lib/index.ts';
-import { fieldsOf } from '../domain/fields.ts';
-import { virtualAddresses } from '../domain/keepalived/instances.ts';
-import { managesKeepalived } from '../domain/keepalived/settings.ts';
+import { defineFact, type HostView, type StepContext, sh } from '../../../lib/index.ts';
+import { fieldsOf } from '../fields.ts';
+import { virtualAddresses } from './instances.ts';
+import { managesKeepalived } from './settings.ts';
 
 /** What a host shows about its Keepalived. */
 interface Keepalived {

@@ -1,0 +1,79 @@
+import {
+  defineOperation,
+  type GivenParams,
+  type HostView,
+  type Inventory,
+  type Lock,
+  type Play,
+  packageLists,
+  type Task,
+} from '../../../lib/index.ts';
+import { keepalived } from '../../domain/rabbitmq/rolling/components.ts';
+import { putBack } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { rollOver } from '../support/roll.ts';
+import { haproxy, turnRecord } from './components.ts';
+import { proxyGates } from './gates.ts';
+import { params } from './params.ts';
+import { type Job, rebootSteps } from './steps.ts';
+
+const operationWith = (own: Pick<Job, 'tasks' | 'reboot'>) =>
+  defineOperation({
+    name: 'rabbit-reboot',
+    description:
+      'Updates and reboots brokers and proxies one at a time, each without virtual IP and clients.',
+    params,
+    gates: ({ proxy_group }) => proxyGates(proxy_group),
+    steps: (given) => rebootSteps({ ...given, ...own }),
+  });
+
+/** The steps for each host. {@link rebootRolling} makes the plays around them. */
+export const rabbitReboot = operationWith({});
+
+/** The parameters of {@link rabbitReboot}, and tasks of your own. */
+export interface RebootRoll extends GivenParams<typeof params> {
+  /** Run on every host while it is drained: after the updates, and before the reboot. Its broker runs, in maintenance mode. */
+  readonly tasks?: readonly Task[] | ((host: HostView) => readonly Task[]);
+  /** With `false`, no host reboots, even if it needs to. Default `true`. */
+  readonly reboot?: boolean;
+}
+
+/**
+ * A playbook that drains one host at a time, updates it, runs your tasks, reboots it and puts it back into service: first the group
+ * `brokers`, then the proxies that are no brokers. It has the lock, the gates and the cleanup of a rolling restart.
+ */
+export function rebootRolling(
+  { groups }: Pick<Inventory, 'groups'>,
+  { tasks, reboot, ...given }: RebootRoll = {},
+): { readonly lock: Lock; readonly plays: readonly Play[] } {
+  const roles = [operationWith({ tasks: typeof tasks === 'object' ? () => tasks : tasks, reboot })(given)];
+  const { default: usual } = params.properties.proxy_group;
+  const { proxy_group: proxyGroup = usual } = given;
+  if (proxyGroup !== usual && !groups.has(proxyGroup))
+    throw new Error(`proxy_group is ${proxyGroup}, which is no group of the inventory`);
+  if (given.always && reboot === false)
+    throw new Error('always reboots every host: remove it, or reboot: false');
+  const proxies = groups.get(proxyGroup) ?? [];
+  const common = { become: true, anyErrorsFatal: true };
+  const all = { ...common, hosts: proxies.length > 0 ? `brokers:${proxyGroup}` : 'brokers' };
+  const proxyBack = [putBack(haproxy), putBack(keepalived)];
+  const { lock, plays } = rollOver({ groups }, { roles, last: {}, proxyGroup });
+  const onlyProxies: Play = {
+    name: 'proxies, one at a time',
+    ...common,
+    hosts: `${proxyGroup}:!brokers`,
+    serial: 1,
+    roles,
+    undo: proxyBack,
+  };
+  return {
+    lock,
+    plays: [
+      ...plays.slice(0, 1),
+      { name: 'cleanup of the proxies', ...all, tasks: proxyBack },
+      ...(given.upgrade ? [{ name: 'package lists', ...all, tasks: [packageLists({ maxAge: 0 })] }] : []),
+      ...plays.slice(1),
+      ...(proxies.some((name) => !groups.get('brokers')?.includes(name)) ? [onlyProxies] : []),
+      { name: 'records', ...all, tasks: [putBack(turnRecord(), { title: 'remove the record of the turn' })] },
+    ],
+  };
+}

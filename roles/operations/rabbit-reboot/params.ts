@@ -1,0 +1,34 @@
+import type { VarsSchema } from '../../../lib/index.ts';
+
+export const params = {
+  type: 'object',
+  additionalProperties: false,
+  properties: {
+    always: {
+      type: 'boolean',
+      default: false,
+      description: 'Reboot every host, not only those that need it.',
+    },
+    upgrade: {
+      type: 'boolean',
+      default: false,
+      description: "Install the system's updates first, except those of RabbitMQ and Erlang.",
+    },
+    within: {
+      type: 'integer',
+      minimum: 1,
+      default: 600,
+      description: 'Seconds to wait until a host is up again.',
+    },
+    anew: {
+      type: 'boolean',
+      default: false,
+      description: 'Start again with the first host, even if an interrupted run could be continued.',
+    },
+    proxy_group: {
+      type: 'string',
+      default: 'proxies',
+      description: 'The inventory group of the proxies. It may be empty.',
+    },
+  },
+} as const satisfies VarsSchema;

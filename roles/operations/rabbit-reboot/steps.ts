@@ -1,0 +1,153 @@
+import { createHash } from 'node:crypto';
+import {
+  action,
+  defineHandoff,
+  type Fact,
+  type HostView,
+  type Layout,
+  type NoVars,
+  reboot,
+  type Step,
+  type StepContext,
+  sh,
+  step,
+  type Task,
+  type VarsOf,
+} from '../../../lib/index.ts';
+import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
+import { keepalived, putBackHost } from '../../domain/rabbitmq/rolling/components.ts';
+import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { controlled, proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
+import { closeToClients, drainSteps, isOnlyProxy } from '../../domain/rabbitmq/rolling/steps.ts';
+import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
+import { askDnfNeedsReboot, askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
+import type { params } from './params.ts';
+
+/** What a run does with each host. */
+export interface Job extends VarsOf<typeof params> {
+  readonly tasks?: ((host: HostView) => readonly Task[]) | undefined;
+  readonly reboot?: boolean | undefined;
+}
+
+/** Why a host is drained. */
+interface Turn {
+  /** It gets what the run does with every host: the user's tasks, and the reboot of `always`. */
+  readonly isAsked: boolean;
+  readonly hasUpdates: boolean;
+}
+
+type Context = StepContext<NoVars>;
+
+const turns = defineHandoff<ReadonlyMap<string, Turn>>({
+  name: 'hosts that are drained',
+  from: 'the operation rabbit-reboot',
+  scope: 'play',
+});
+
+/** The steps for one host at a time. A host that needs nothing stays in service. */
+export function rebootSteps(job: Job): readonly Step<NoVars>[] {
+  const { proxy_group: proxyGroup } = job;
+  const forDue = (name: string, tasksOf: (context: Context, host: HostView, turn: Turn) => Tasks) =>
+    step<NoVars>(name, async (context) => {
+      const due = await context.received(turns);
+      return eachHost(context, (host) => {
+        const turn = due.get(host.name);
+        return turn ? tasksOf(context, host, turn) : [];
+      });
+    });
+  return [
+    step('see what the host needs', async (context) => {
+      const due = new Map<string, Turn>();
+      const layout = await eachHost(context, async (host) => {
+        const turn = await turnOf(context, host, job);
+        if (turn) due.set(host.name, turn);
+        // Check mode has not refreshed the package lists, so the task is unknown.
+        return !turn && job.upgrade && context.check ? [systemUpdates()] : [];
+      });
+      context.handOff(turns, due);
+      return layout;
+    }),
+    ...drainSteps({ proxyGroup, due: (context) => context.received(turns) }, true),
+    forDue('work on the drained host', (_context, host, { isAsked }) => [
+      ...(isOnlyProxy(host, proxyGroup) ? [] : closeToClients()),
+      ...(job.upgrade ? [systemUpdates()] : []),
+      ...((isAsked && job.tasks?.(host)) || []),
+    ]),
+    forDue('reboot the host', (context, host, turn) => rebootTasks(context, host, turn, job)),
+    forDue('start the services', (_context, host) => [
+      ...(host.groups.includes(proxyGroup) ? [putBack(haproxy)] : []),
+      ...(isOnlyProxy(host, proxyGroup) ? [] : [putBack(broker, { timeLimit: 900 })]),
+    ]),
+    forDue('put the host back into service', async (context, host) =>
+      isOnlyProxy(host, proxyGroup)
+        ? [putBack(keepalived)]
+        : putBackHost(host, controlled(await proxyStates(context, proxyGroup)), context.check),
+    ),
+  ];
+}
+
+type Tasks = readonly Task[] | Promise<readonly Task[]>;
+
+async function eachHost({ hosts }: Context, tasksOf: (host: HostView) => Tasks): Promise<Layout<NoVars>> {
+  const tasks = new Map(
+    await Promise.all(hosts.map(async (host) => [host.name, await tasksOf(host)] as const)),
+  );
+  return ({ name }) => tasks.get(name) ?? [];
+}
+
+async function ask<T>({ query }: Context, host: HostView, fact: Fact<T>): Promise<T | undefined> {
+  return (await query([host], fact)).get(host.name);
+}
+
+/** Undefined for a host that needs nothing. Updates and reasons to reboot are read anew, so only the rest needs a record. */
+async function turnOf(context: Context, host: HostView, job: Job): Promise<Turn | undefined> {
+  const isForAll = job.always || job.tasks !== undefined;
+  const isDone = !job.anew && (await ask(context, host, askIsDone(wordFor(job, host))));
+  if (isDone && isForAll)
+    context.warn(`${host.name} was already done by the interrupted run that this one continues`);
+  if (isDone) await noteRestarts(context, !isOnlyProxy(host, job.proxy_group));
+  const updates = (job.upgrade && (await ask(context, host, askUpdates()))) || [];
+  if (updates.length > 0 && context.check) {
+    const text = updates.map(({ what, to }) => `${what}: ${to}`).join('\n');
+    context.report({ title: `updates of ${host.name}, by its present package lists`, text, data: updates });
+  }
+  const turn = { isAsked: isForAll && !isDone, hasUpdates: updates.length > 0 };
+  return turn.isAsked || turn.hasUpdates || (await rebootOf(context, host, turn, job)) ? turn : undefined;
+}
+
+/** The task that reboots the host, if it has to now. */
+async function rebootOf(context: Context, host: HostView, turn: Turn, job: Job): Promise<Task | undefined> {
+  const { always, within, reboot: mayReboot = true } = job;
+  if (!mayReboot) return undefined;
+  if (always && turn.isAsked) return reboot({ when: 'always', within });
+  // This one fails if the reason is still there afterwards, as when the old kernel has booted again.
+  if ((await ask(context, host, askRebootReasons(context.pending(host.name))))?.length)
+    return reboot({ within });
+  return (await ask(context, host, askDnfNeedsReboot)) ? reboot({ when: 'always', within }) : undefined;
+}
+
+async function rebootTasks(context: Context, host: HostView, turn: Turn, job: Job): Promise<readonly Task[]> {
+  const task = await rebootOf(context, host, turn, job);
+  const record = takeOut(turnRecord(wordFor(job, host), task !== undefined), {
+    title: 'record the turn of the host',
+  });
+  if (task === undefined) {
+    const isOpen = context.check && turn.hasUpdates && job.reboot !== false;
+    const unknown = action({ title: 'reboot if the updates need it', run: sh`:`, changedWhen: () => true });
+    return isOpen ? [record, unknown] : [record];
+  }
+  const isProxy = host.groups.includes(job.proxy_group);
+  if (isProxy && context.group(job.proxy_group).length === 1)
+    context.warn(`${host.name} is the only proxy: no client can connect while it reboots`);
+  return [
+    record,
+    ...(isOnlyProxy(host, job.proxy_group) ? [] : [takeOut(broker, { timeLimit: 1800 })]),
+    ...(isProxy ? [takeOut(keepalived), takeOut(haproxy, { title: 'record that HAProxy runs' })] : []),
+    task,
+  ];
+}
+
+function wordFor({ always, tasks }: Job, host: HostView): string {
+  const job = JSON.stringify([always, tasks?.(host).map(({ title }) => title)]);
+  return createHash('sha256').update(job).digest('hex').slice(0, 16);
+}

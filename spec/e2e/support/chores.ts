@@ -1,0 +1,184 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { BROKERS, backends, PROXIES, scriptsEnded, underLoad, vipHolders } from './cluster.ts';
+import { api, CLASSIC, QUORUM } from './dead-letters.ts';
+import { type Options, on, play, tasksWith, troubles, until } from './lab.ts';
+import { erlang } from './sabotages.ts';
+
+const [FIRST, SECOND, THIRD] = BROKERS;
+
+const shipped = (name: string, args: readonly string[] = [], options?: Options) =>
+  play(join(packageRoot, 'playbooks', name), args, options);
+
+async function succeeds(name: string, ...args: readonly string[]) {
+  const played = await shipped(name, args);
+  assert.equal(played.code, 0, troubles(played));
+  return played;
+}
+
+const onAll = (script: string) => Promise.all(BROKERS.map((host) => on(host, script)));
+const boots = () => onAll('cat /proc/sys/kernel/random/boot_id');
+
+/** Adds tests of backup.ts and restore.ts, for a lab on which site.ts has built the cluster. */
+export function describeBackups(): void {
+  describe('a backup on the controller', () => {
+    const folder = join(tmpdir(), `ts-play-backups-${process.pid}`);
+    after(async () => {
+      rmSync(folder, { recursive: true, force: true });
+      await api(FIRST, 'DELETE', 'queues', 'saved').catch(String);
+    });
+
+    it('has what the cluster had last, and puts it back', async () => {
+      await succeeds('backup.ts', '--to', folder);
+      await api(FIRST, 'PUT', 'queues', 'saved', { durable: true, arguments: QUORUM });
+      await succeeds('backup.ts', '--to', folder, '--limit', THIRD);
+      assert.equal(readdirSync(folder).length, 2);
+      await api(FIRST, 'DELETE', 'queues', 'saved');
+      await succeeds('restore.ts', '--from', folder);
+      assert.match(await api(FIRST, 'GET', 'queues', 'saved'), /"x-queue-type":"quorum"/);
+    });
+  });
+}
+
+const QUEUES = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11].map((i) => `chore${i}`);
+
+/** Packages without files: an update that asks for a reboot, and one that looks like a part of Erlang. */
+const OFFER_UPDATES = `mkdir -p /srv/zz/b/DEBIAN; cd /srv/zz
+deb() {
+  printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: x\\nDescription: x\\n' "$1" "$2" >b/DEBIAN/control
+  printf '#!/bin/sh\\n[ %s = 1 ] || : >/run/reboot-required\\n' "$2" >b/DEBIAN/postinst; chmod 755 b/DEBIAN/postinst
+  dpkg-deb -Znone -b b "$1_$2.deb"
+}
+for n in zzlib erlang-zz; do deb $n 1; deb $n 2; dpkg -i $n"_1.deb"; done
+for f in *_2.deb; do
+  dpkg-deb -f $f; printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' $f $(wc -c <$f) $(sha256sum <$f | cut -c1-64)
+done >Packages
+echo 'deb [trusted=yes] file:/srv/zz ./' >/etc/apt/sources.list.d/zz.list`;
+
+const OWN_TASKS = `import { action, defineParametricPlaybook, sh } from 'ts-play';
+import { rabbitReboot, rebootRolling } from 'ts-play/operations/rabbit-reboot';
+const tasks = [action({ title: 'look', run: sh\`{ ip -o -4 addr; ss -Hltn; } >/run/seen\` })];
+export default defineParametricPlaybook({
+  name: 'own',
+  params: rabbitReboot.params,
+  make: ({ params, inventory }) => rebootRolling(inventory, { ...params, tasks }),
+});
+`;
+
+async function assertInService(): Promise<void> {
+  assert.deepEqual(await onAll('ls /var/lib/ts-play/rabbitmq/out 2>/dev/null || :'), ['', '', '']);
+  for (const proxy of PROXIES) {
+    const isUp = (servers: object) => Object.values(servers).every((state) => state === 'UP');
+    assert.ok(isUp(await until(() => backends(proxy), isUp, 60)), proxy);
+    await on(proxy, 'systemctl is-active -q keepalived');
+  }
+  assert.equal((await vipHolders()).length, 1);
+}
+
+async function assertBalanced(): Promise<void> {
+  const leaders = await on(
+    FIRST,
+    erlang(`[case amqqueue:get_pid(Q) of {_, N} -> N; P -> node(P) end || Q <- rabbit_amqqueue:list(),
+      rabbit_amqqueue:is_replicated(Q)]`),
+  );
+  const counts = BROKERS.map((host) => leaders.split(host).length - 1);
+  assert.ok(Math.min(...counts) > 0 && Math.max(...counts) - Math.min(...counts) < 2, counts.join());
+}
+
+/** Adds tests of reboot-rolling.ts, for a lab on which site.ts has built the cluster. They reboot each host once. */
+export function describeReboots(): void {
+  describe('a rolling reboot', () => {
+    before(async () => {
+      for (const [i, name] of QUEUES.entries()) {
+        await api(FIRST, 'PUT', 'queues', name, { durable: true, arguments: i % 2 ? QUORUM : CLASSIC });
+        const message = {
+          routing_key: name,
+          payload: name,
+          payload_encoding: 'string',
+          properties: { delivery_mode: 2 },
+        };
+        await api(FIRST, 'POST', 'exchanges', 'amq.default/publish', message);
+      }
+    });
+    after(async () => {
+      for (const name of QUEUES) await api(FIRST, 'DELETE', 'queues', name);
+      await on(THIRD, 'dpkg -P zzlib erlang-zz; rm -rf /srv/zz /etc/apt/sources.list.d/zz.list');
+    });
+
+    it('changes nothing while no host needs it', async () => {
+      assert.deepEqual(tasksWith('changed', await succeeds('reboot-rolling.ts')), []);
+    });
+
+    it("installs updates except Erlang's, reboots the host that then needs it, and balances the leaders", async () => {
+      await on(THIRD, OFFER_UPDATES);
+      const before = await boots();
+      await succeeds('reboot-rolling.ts', '--upgrade', '--limit', THIRD);
+      assert.equal(
+        await on(THIRD, 'dpkg-query -W erlang-zz zzlib; apt-mark showhold'),
+        'erlang-zz\t1\nzzlib\t2',
+      );
+      assert.deepEqual(
+        (await boots()).map((boot, i) => boot === before[i]),
+        [true, true, false],
+      );
+      await assertInService();
+      await assertBalanced();
+    });
+
+    it('reboots the proxies as predicted, also if the run is killed, and loses no message', async () => {
+      const args = ['--always', '--limit', PROXIES.join()];
+      const before = await boots();
+      const predicted = await succeeds('reboot-rolling.ts', ...args, '--check');
+      assert.deepEqual(await boots(), before);
+      const report = await underLoad(async () => {
+        await shipped('reboot-rolling.ts', args, {
+          onLine: (line, kill) => void (/"applying".*"put back the broker"/.test(line) && kill('SIGKILL')),
+        }).catch(String);
+        await scriptsEnded(BROKERS);
+        const between = await boots();
+        assert.deepEqual(
+          between.map((boot, i) => boot === before[i]),
+          [false, true, true],
+        );
+        const again = await succeeds('reboot-rolling.ts', ...args, '--wait');
+        assert.deepEqual(
+          (await boots()).map((boot, i) => boot === between[i]),
+          [true, false, true],
+        );
+        const ofSecond = (task: string) => task.startsWith(`${SECOND} | rabbit-reboot`);
+        assert.deepEqual(
+          tasksWith('changed', again).filter(ofSecond),
+          tasksWith('changed', predicted).filter(ofSecond),
+        );
+      });
+      assert.ok(report.confirmed > 100 && report.lost === 0, JSON.stringify(report));
+      await assertInService();
+      for (const name of QUEUES) {
+        const got = await api(FIRST, 'POST', 'queues', `${name}/get`, {
+          count: 1,
+          ackmode: 'ack_requeue_false',
+          encoding: 'auto',
+        });
+        assert.match(got, new RegExp(`"payload":"${name}"`));
+      }
+    });
+
+    it('runs tasks of the user while the host has neither virtual IP nor clients', async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'ts-play-own-'));
+      writeFileSync(join(folder, 'own.ts'), OWN_TASKS);
+      const [[holder = FIRST], before] = await Promise.all([vipHolders(), boots()]);
+      const played = await play(join(folder, 'own.ts'), ['--limit', holder]);
+      rmSync(folder, { recursive: true });
+      assert.equal(played.code, 0, troubles(played));
+      const seen = await on(holder, 'cat /run/seen');
+      assert.match(seen, /:25672 /);
+      assert.doesNotMatch(seen, /192\.0\.2\.200\/|:5672 /);
+      assert.deepEqual(await boots(), before);
+      await assertInService();
+      await assertBalanced();
+    });
+  });
+}
