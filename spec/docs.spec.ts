@@ -60,6 +60,7 @@ describe('the examples in the documentation', function () {
       'docs/cli.md',
       'docs/secrets.md',
       'docs/from-ansible.md',
+      'docs/chores.md',
     ].flatMap(written);
     assert.ok(files.length >= 4);
     await typeCheck(files, join(folder, 'cache'));
