@@ -6,6 +6,7 @@ import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { clusterOf } from '../domain/rabbitmq/cluster-step.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { configFolder } from '../domain/rabbitmq/install/tarball.ts';
+import { balanceSteps } from '../domain/rabbitmq/leaders/steps.ts';
 import { keepingPrevious } from '../domain/rabbitmq/rolling/previous-settings.ts';
 import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
@@ -140,6 +141,7 @@ export const rabbitConfig = defineRole({
       return files.length > 0 ? { what: 'configuration', files } : undefined;
     }),
     step('form the cluster by peer discovery', formationStep(discovered)),
+    ...balanceSteps<Vars>(false),
   ],
 });
 
@@ -170,7 +172,7 @@ export const rabbitRestarts = defineRole({
   ...configSettings,
   name: 'rabbit-restarts',
   description: 'Restarts brokers for changed settings, if that had to wait until the cluster was complete.',
-  steps: postponedRestarts<Vars>(),
+  steps: [...postponedRestarts<Vars>(), ...balanceSteps<Vars>(false)],
 });
 
 /**
@@ -181,7 +183,7 @@ export const rabbitLastRestarts = defineRole({
   ...configSettings,
   name: 'rabbit-last-restarts',
   description: 'Restarts brokers for changed settings, if that had to wait until the proxies had changed.',
-  steps: lastRestarts<Vars>(),
+  steps: [...lastRestarts<Vars>(), ...balanceSteps<Vars>(false)],
 });
 
 function formationStep(task: (want: FormationWant) => Task): StepBody<Vars> {

@@ -11,7 +11,7 @@ import {
   type Task,
 } from '../../../../lib/index.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
-import { balanceSteps, noteRestarts } from '../leaders/steps.ts';
+import { noteRestarts } from '../leaders/steps.ts';
 import { configSettings } from '../settings/config.ts';
 import { needsRestart, type RestartedWant, restarted, timesOf } from '../tasks/restarted.ts';
 import { afterProxies, type Wants } from './both-sides.ts';
@@ -151,7 +151,6 @@ function stepsFor<V>(
     step('finish an interrupted restart', repair(true)),
     step('restart outdated brokers', restart),
     step('recover from a failed restart', repair(false)),
-    ...balanceSteps<V>(false),
   ];
 }
 
