@@ -3,6 +3,7 @@ import { inventoryPlay, rabbitGrow, readyToGrow } from 'ts-play/operations/rabbi
 import { brokerRoles } from 'ts-play/playbooks/site';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
 import { rabbitLastRestarts } from 'ts-play/roles/rabbit-config';
+import { rabbitLeftovers } from 'ts-play/roles/rabbit-leftovers';
 
 /**
  * Adds a spare host as a broker: `ts-play playbooks/scale-out.ts -i INVENTORY --node HOST`. Changes the inventory file
@@ -27,6 +28,7 @@ export default defineParametricPlaybook({
         // Last, so that the node gets clients only after it has its queue members.
         { name: 'proxies', hosts: 'proxies', ...all, roles: [haproxyUpdate()] },
         { name: 'last restarts', hosts: 'brokers', ...all, roles: [rabbitLastRestarts()] },
+        { name: 'leftovers', hosts: 'brokers:proxies', ...all, roles: [rabbitLeftovers()] },
       ],
     };
   },

@@ -6,6 +6,7 @@ import { keepalivedBuild, keepalivedSource } from 'ts-play/roles/keepalived-buil
 import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitEntities, rabbitVhosts } from 'ts-play/roles/rabbit-entities';
 import { rabbitJoin } from 'ts-play/roles/rabbit-join';
+import { rabbitLeftovers } from 'ts-play/roles/rabbit-leftovers';
 
 /** The roles that make a host a broker, in their order. Every playbook that adds a broker uses them, so that all brokers are alike. */
 export function brokerRoles({ allowPartial = false } = {}): readonly RoleUse[] {
@@ -65,6 +66,8 @@ export default defineParametricPlaybook({
       },
       // For a setting that both sides share, such as the PROXY protocol, half of the brokers change before the proxies, and the others now.
       { name: 'last restarts', hosts: 'brokers', become: true, roles: [rabbitLastRestarts()] },
+      // Only now does no host need an old plugin, port or certificate.
+      { name: 'leftovers', hosts: 'brokers:proxies', become: true, roles: [rabbitLeftovers()] },
     ],
   }),
 });

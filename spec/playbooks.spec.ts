@@ -99,6 +99,7 @@ describe('the shipped playbooks that build a cluster', () => {
       ['keepalived source', [2]],
       ['proxies', undefined],
       ['last restarts', undefined],
+      ['leftovers', undefined],
     ]);
   });
 

@@ -22,6 +22,8 @@ export interface HostView {
     of: RoleSettings<S>,
     name: K,
   ): SettingOf<S, K>;
+  /** The names of the variables that the playbook itself gives to the roles of this host. */
+  readonly givenByPlaybook?: () => readonly string[];
 }
 
 /** A role's variables. Other roles use this to read them. */

@@ -1,4 +1,5 @@
 import { defineRole, file, type Secret, step, type Task } from '../../lib/index.ts';
+import { createdOnHost } from '../domain/made/on-host.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
@@ -42,7 +43,9 @@ export const erlangCookie = defineRole({
           // The cookie belongs to the broker's account, which the package creates.
           ...(installs ? install(host) : []),
           cookie({ ...shared, keepAccess: vars.erlang_cookie_access === 'keep', foreign }),
-          ...(vars.erlang_cookie_root && foreign?.home !== '/root' ? [rootCookie(shared.cookie)] : []),
+          ...(vars.erlang_cookie_root && foreign?.home !== '/root'
+            ? createdOnHost(host, [rootCookie(shared.cookie)], /^/)
+            : []),
         ];
       };
     }),

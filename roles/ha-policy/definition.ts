@@ -1,6 +1,6 @@
 import { can, reaches, takesKey } from '../domain/rabbitmq/capabilities.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
-import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { copyName, type Vars } from '../domain/rabbitmq/settings/policy.ts';
 import { mirrorCopies, quorumMembers } from './intent.ts';
 
 /** The policies and settings that the variables result in on one version of RabbitMQ. */
@@ -45,8 +45,6 @@ export function compile(vars: Vars, nodes: number, version: string): Compiled {
 
 /** Only one policy applies to a queue. A copy has a priority that is so much lower that it replaces no policy of an application. */
 const LOWER = 100;
-
-export const copyName = (name: string): string => `${name}-fallback`;
 
 /** The policy for another virtual host. */
 export function copyOf(policy: Policy, vhost: string): Policy {

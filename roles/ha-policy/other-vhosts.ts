@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import type { HostView, RoleHost, StepContext, Task } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
+import { madeEntity } from '../domain/made/in-cluster.ts';
 import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
-import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
+import { askEntities, type Entity } from '../domain/rabbitmq/entities/entity.ts';
 import { definedPolicy } from '../domain/rabbitmq/entities/parameter.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { queue } from '../domain/rabbitmq/entities/topology.ts';
@@ -12,8 +13,8 @@ import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { defaultTypeClaim } from '../domain/rabbitmq/facts/entities.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
-import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
-import { asMigrated, type Compiled, compile, copyName, copyOf } from './definition.ts';
+import { copyName, policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';
 
 /**
  * Adds the tasks that replicate the inventory's other virtual hosts, and tells later roles what all of them manage.
@@ -112,7 +113,7 @@ function tasksFor(
   const types = typed.length > 0 ? withoutFixedType(typed, host).map(quorumByDefault) : [];
   const held = askEntities(types);
   return [...batched(`policies ${name}`, policies), ...batched('default queue types', types)].map((entity) =>
-    entityTask({ entity, held: () => held }),
+    madeEntity(host, entity, held),
   );
 }
 
@@ -129,6 +130,7 @@ function quorumByDefault(name: string): Entity {
     ...entity,
     title: `default queue type quorum on ${name}`,
     claims: defaultTypeClaim(name, 'quorum'),
+    things: () => [{ what: 'default_queue_type', vhost: name }],
     differences: (state) =>
       entity.differences(state).map(() => ({ what: 'default queue type', to: 'quorum' })),
   };

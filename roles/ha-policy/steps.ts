@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { HostView, Task } from '../../lib/index.ts';
+import type { Change, HostView, Task } from '../../lib/index.ts';
+import { madeInCluster } from '../domain/made/in-cluster.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
@@ -41,7 +42,7 @@ export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
     live?.running && removesPolicy(own, live)
       ? definitionsFirst(context, runningMembers(cluster, context.hosts))
       : [];
-  return [...saved, ...(await withOtherVhosts(context, host, live, tasks(own, wanted)))];
+  return [...saved, ...(await withOtherVhosts(context, host, live, tasks(host, own, wanted)))];
 };
 
 /** Reports the queues that the policy does not replicate. */
@@ -74,14 +75,34 @@ function removesPolicy(own: Vars, { policies, operatorPolicies }: Live): boolean
   return exists(policies, own.ha_policy_absent) || exists(operatorPolicies, own.ha_policy_operator_absent);
 }
 
-function tasks(own: Vars, wanted: Compiled): readonly Task[] {
-  const vhost = own.ha_policy_vhost;
+function tasks(host: HostView, own: Vars, wanted: Compiled): readonly Task[] {
+  const { ha_policy_vhost: vhost, ha_policy_name: name } = own;
+  const { operator, defaultQueueType: type } = wanted;
+  const isUnset = ({ from }: Change) => from !== 'stream';
   return [
     ...own.ha_policy_absent.map((name) => policy({ vhost, name, absent: true })),
     ...own.ha_policy_operator_absent.map((name) => operatorPolicy({ vhost, name, absent: true })),
-    policy(wanted.policy),
-    ...(wanted.operator ? [operatorPolicy(wanted.operator)] : []),
-    ...(wanted.defaultQueueType ? [defaultQueueType({ vhost, type: wanted.defaultQueueType })] : []),
+    madeInCluster(host, policy(wanted.policy), { what: 'policy', vhost, name }),
+    ...(operator
+      ? [
+          madeInCluster(host, operatorPolicy(operator), {
+            what: 'parameter',
+            vhost,
+            component: 'operator_policy',
+            name,
+          }),
+        ]
+      : []),
+    ...(type
+      ? [
+          madeInCluster(
+            host,
+            defaultQueueType({ vhost, type }),
+            { what: 'default_queue_type', vhost },
+            isUnset,
+          ),
+        ]
+      : []),
   ];
 }
 

@@ -4,7 +4,7 @@ import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */
 export function validate(vars: Vars, nodes: number): void {
-  const problems = [contradiction(vars), tooMany(vars, nodes), unknownKeys(vars)];
+  const problems = [contradiction(vars), tooMany(vars, nodes), wrongValue(vars), unknownKeys(vars)];
   validateAll(
     problems.map((problem) => () => {
       if (problem !== undefined) throw new Error(problem);
@@ -60,12 +60,25 @@ function tooMany(vars: Vars, nodes: number): string | undefined {
   return undefined;
 }
 
-function unknownKeys(vars: Vars): string | undefined {
-  const numeric = Object.keys(vars.ha_policy_definition).find((key) => OPERATOR_KEYS.includes(key));
-  if (numeric !== undefined) {
-    const where = numeric === 'delivery-limit' ? 'ha_policy_delivery_limit' : 'ha_policy_operator';
-    return `${numeric} is a number, but the values of ha_policy_definition are strings: use ${where} instead`;
+/** Keys that the role sets from a variable, which its other rules read too. */
+const OWN_KEYS: Readonly<Record<string, string>> = {
+  'delivery-limit': 'ha_policy_delivery_limit',
+  'target-group-size': 'ha_policy_survive',
+};
+
+function wrongValue({ ha_policy_definition: definition }: Vars): string | undefined {
+  for (const [key, value] of Object.entries<unknown>(definition)) {
+    if (Object.hasOwn(OWN_KEYS, key))
+      return `ha_policy_definition can't set ${key}: use ${OWN_KEYS[key]} instead`;
+    if (OPERATOR_KEYS.includes(key) && !Number.isInteger(value))
+      return `${key} in ha_policy_definition must be a whole number without quotes, but it is ${JSON.stringify(value)}`;
+    if (typeof value === 'object' && !Array.isArray(value))
+      return `${key} in ha_policy_definition needs a text, a number or a list, but it is ${JSON.stringify(value)}`;
   }
+  return undefined;
+}
+
+function unknownKeys(vars: Vars): string | undefined {
   const unsupported = Object.keys(vars.ha_policy_operator).find((key) => !OPERATOR_KEYS.includes(key));
   if (unsupported !== undefined) {
     return `an operator policy can't contain ${unsupported}; supported are ${OPERATOR_KEYS.join(', ')}`;

@@ -4,6 +4,7 @@ import { answersFact } from '../domain/haproxy/facts/answers.ts';
 import { UNIT } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
+import { createdOnHost } from '../domain/made/on-host.ts';
 import { haproxyNeeds } from '../domain/protection/proxies.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { routesOf } from '../domain/rabbitmq/rolling/links.ts';
@@ -18,7 +19,7 @@ export const build = provide('haproxy', haproxyOrigin);
 
 export const openPorts: Step<HaproxyVars> = (context) => protectionTasks(context, haproxyNeeds);
 
-export const addAccount: Step<HaproxyVars> = () => (host) => accountTasks(host.vars);
+export const addAccount: Step<HaproxyVars> = () => (host) => createdOnHost(host, accountTasks(host.vars));
 
 /** The program and its unit. */
 export const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).reload);
@@ -30,8 +31,11 @@ export const configureAndStart: Step<HaproxyVars> = async (context) => {
     versionedVars(context),
     rememberInterruptions(context),
   ]);
-  return ({ name, vars }) =>
-    serviceTasks(versioned.get(name) ?? vars, backends(vars), positionOf(name, context.playHosts));
+  return (host) => {
+    const { name, vars } = host;
+    const position = positionOf(name, context.playHosts);
+    return createdOnHost(host, serviceTasks(versioned.get(name) ?? vars, backends(vars), position));
+  };
 };
 
 /** The state of the servers that haproxy.cfg does not have: the addresses of host names, and who is drained. */

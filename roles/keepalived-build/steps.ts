@@ -3,6 +3,7 @@ import { provide } from '../domain/build/provide.ts';
 import { allVips } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { awaitVips } from '../domain/keepalived/vip.ts';
+import { createdOnHost } from '../domain/made/on-host.ts';
 import { keepalivedNeeds } from '../domain/protection/proxies.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { checkClientPath } from './client-path.ts';
@@ -15,7 +16,7 @@ export const build = provide('keepalived', keepalivedOrigin, 'last');
 
 export const openPorts: Step<KeepalivedVars> = (context) => protectionTasks(context, keepalivedNeeds);
 
-export const addAccount: Step<KeepalivedVars> = () => (host) => accountTasks(host.vars);
+export const addAccount: Step<KeepalivedVars> = () => (host) => createdOnHost(host, accountTasks(host.vars));
 
 /** The program and its unit. */
 export const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).restart);

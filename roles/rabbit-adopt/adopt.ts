@@ -133,6 +133,9 @@ function clusterVars(live: Live, source: string): readonly Line[] {
           ? 'there are no policies'
           : `there ${count === 1 ? 'is one policy' : `are ${count} policies`}`,
     },
+    ...(live.made
+      ? [{ name: 'rabbit_leftovers_keep', value: true, from: 'ts-play made things for another inventory' }]
+      : []),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { defineRole, type RoleHost, type StepBody, step, type Task } from '../../lib/index.ts';
 import { hasFastFailover } from '../domain/failover.ts';
+import { createdOnHost } from '../domain/made/on-host.ts';
 import { brokerNeeds } from '../domain/protection/broker.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
@@ -115,21 +116,14 @@ export const rabbitConfig = defineRole({
         const plan = partitions.get(name) ?? {};
         const rest = [...rejoinTasks(host, files.get(name), plan.pauses), ...(failover.get(name) ?? [])];
         const type = name === actor ? newQueueType(own, present) : undefined;
+        const before = { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false };
         const tasks = isConfWritten(own, present)
           ? [
               ...protection(host),
               ...first,
               ...(type === undefined ? [] : [pinnedTypes({ type })]),
               // Only these lines of rabbitmq-env.conf need a restart.
-              ...keepingPrevious(
-                [INTER_NODE, ENV],
-                configTasks(
-                  own,
-                  names,
-                  { hasInterNode: tls.get(name) ?? false, hasSecrets: secrecy.get(name) ?? false },
-                  plan,
-                ),
-              ),
+              ...keepingPrevious([INTER_NODE, ENV], createdOnHost(host, configTasks(own, names, before, plan), /\.pem$/)),
               ...rest,
             ]
           : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...rest];

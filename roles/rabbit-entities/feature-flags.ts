@@ -9,6 +9,7 @@ export function featureFlags(names: readonly string[]): Entity {
   return {
     title: `feature flags ${names.join(', ')}`,
     claims: { 'rabbitmq feature flags': names.join() },
+    things: () => names.flatMap((name) => (name === 'all' ? [] : [{ what: 'feature_flag', name } as const])),
     refusal: (state) => refusal(state, names),
     differences(state, pending = []) {
       const coming = names.includes('all') ? pendingPlugins(pending) : [];

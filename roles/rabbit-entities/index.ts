@@ -8,6 +8,7 @@ import {
   type Task,
 } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
+import { madeEntity } from '../domain/made/in-cluster.ts';
 import {
   type ClusterBody,
   clusterOf,
@@ -15,14 +16,14 @@ import {
   firstHostOr,
   runningMembers,
 } from '../domain/rabbitmq/cluster-step.ts';
-import { askEntities, type Entity, entityTask, removesAny } from '../domain/rabbitmq/entities/entity.ts';
+import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import { plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { recordedPlugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { lintUsers } from './lint.ts';
 import { lintQueues } from './lint-queues.ts';
 import { pluginsOff } from './plugins-off.ts';
@@ -39,7 +40,7 @@ export const rabbitEntities = defineRole({
   lint: (uses) => [...lintUsers(uses), ...lintQueues(uses)],
   gates: [possibleEntities, ...completeCluster],
   steps: [
-    step('enable and disable plugins', () => (host) => pluginTasks(host.vars)),
+    step('enable and disable plugins', () => (host) => pluginTasks(host)),
     entitiesStep('set the entities', wantedEntities),
     step('check that queues are replicated', warnOfSingleCopies),
   ],
@@ -80,7 +81,7 @@ function entitiesStep(
       ...(state && removesAny(entities, state)
         ? definitionsFirst(context, runningMembers(cluster, context.hosts))
         : []),
-      ...all.map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
+      ...all.map((entity) => madeEntity(host, entity, held, { timeLimit: 3600 })),
     ];
   };
   return clusterStep(name, setEntities, {
@@ -104,11 +105,11 @@ async function warnOfSingleCopies(context: StepContext<Vars>): Promise<void> {
     );
 }
 
-function pluginTasks(own: Vars): readonly Task[] {
-  const { rabbit_entities_plugins: on, rabbit_entities_plugins_absent: off } = own;
+function pluginTasks(host: RoleHost<Vars>): readonly Task[] {
+  const { rabbit_entities_plugins: on, rabbit_entities_plugins_absent: off } = host.vars;
   return [
     ...(off.length > 0 ? [pluginsOff({ names: off })] : []),
-    ...(on.length > 0 ? [plugins({ names: on })] : []),
+    ...(on.length > 0 ? [recordedPlugins(host, on)] : []),
   ];
 }
 

@@ -1,22 +1,13 @@
 import { defineTask } from '../../lib/index.ts';
-import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
+import { askPlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
-
-/** The plugins of a node. */
-interface Plugins {
-  readonly enabled: readonly string[];
-  /** The running applications, each with its dependencies. */
-  readonly running: Readonly<Record<string, readonly string[]>>;
-}
-
-const pluginsOf = brokerReader<[], Plugins>('plugins:state', { name: 'plugins of the node' });
 
 /** Disables plugins on a node. */
 export const pluginsOff = defineTask<{ readonly names: readonly string[] }, Plugins | undefined>({
   name: 'rabbit-plugins-absent',
   title: ({ names }) => `plugins ${names.join(', ')} absent`,
   claims: ({ names }) => Object.fromEntries(names.map((name) => [`rabbitmq plugin ${name}`, 'disabled'])),
-  fact: () => pluginsOf.certain(),
+  fact: () => askPlugins.certain(),
   diff(state, { names }) {
     if (state === undefined) throw new Error('the broker is not running');
     const { enabled, running } = state;

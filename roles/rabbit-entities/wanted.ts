@@ -3,30 +3,14 @@ import { batched, combined } from '../domain/rabbitmq/entities/combined.ts';
 import { definitions, readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
 import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
 import {
-  definedPolicy,
-  globalParameter,
-  globalParameterAbsent,
-  parameter,
-  parameterAbsent,
-  vhostLimits,
-} from '../domain/rabbitmq/entities/parameter.ts';
-import {
-  permission,
-  permissionAbsent,
-  topicPermission,
-  topicPermissionAbsent,
-} from '../domain/rabbitmq/entities/permission.ts';
+  absentKinds,
+  type Kinds,
+  presentKinds,
+  topicKinds,
+  vhostKinds,
+} from '../domain/rabbitmq/entities/kinds.ts';
+import { permission } from '../domain/rabbitmq/entities/permission.ts';
 import type { IsTaken } from '../domain/rabbitmq/entities/taken-by-join.ts';
-import {
-  binding,
-  bindingAbsent,
-  exchange,
-  exchangeAbsent,
-  queue,
-  queueAbsent,
-} from '../domain/rabbitmq/entities/topology.ts';
-import { user, userAbsent } from '../domain/rabbitmq/entities/user.ts';
-import { vhost, vhostAbsent } from '../domain/rabbitmq/entities/vhost.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
 import type { Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
@@ -38,9 +22,6 @@ export interface Circumstances {
   /** What other roles manage. */
   readonly isTaken?: IsTaken;
 }
-
-/** Entities by the plural of their kind, in order. */
-type Kinds = Readonly<Record<string, readonly Entity[]>>;
 
 /** The virtual hosts in the variables of one host, with their limits, and those in its files. */
 export function wantedVhosts(own: Vars): readonly Entity[] {
@@ -61,6 +42,7 @@ function onlyCreated(entity: Entity): Entity {
   const { title, claims, edits } = entity;
   return {
     title,
+    things: () => entity.things?.() ?? [],
     claims: Object.fromEntries(Object.entries(claims).slice(0, 1)),
     differences: (state) => entity.differences(state).filter(({ what }) => what === 'virtual host'),
     edits,
@@ -98,44 +80,12 @@ function inBatches(kinds: Kinds): readonly Entity[] {
   return Object.entries(kinds).flatMap(([kind, entities]) => batched(kind, entities));
 }
 
-function vhostKinds({ rabbit_entities_vhosts: vhosts }: Vars): Kinds {
-  return {
-    'virtual hosts': vhosts.map(({ limits: _, ...wanted }) => vhost(wanted)),
-    'limits of virtual hosts': vhosts.flatMap(({ name, limits }) =>
-      limits ? [vhostLimits(name, limits)] : [],
-    ),
-  };
-}
-
-function topicKinds(own: Vars): Kinds {
-  return { 'topic permissions': own.rabbit_entities_topic_permissions.map(topicPermission) };
-}
-
 function kindsOf(own: Vars): Kinds {
   const flags = own.rabbit_entities_feature_flags;
   return {
     'feature flags': flags.length > 0 ? [featureFlags(flags)] : [],
-    'bindings absent': own.rabbit_entities_bindings_absent.map(bindingAbsent),
-    'queues absent': own.rabbit_entities_queues_absent.map(queueAbsent),
-    'exchanges absent': own.rabbit_entities_exchanges_absent.map(exchangeAbsent),
-    'parameters absent': own.rabbit_entities_parameters_absent.map(parameterAbsent),
-    'global parameters absent': own.rabbit_entities_global_parameters_absent.map(globalParameterAbsent),
-    'topic permissions absent': own.rabbit_entities_topic_permissions_absent.map(topicPermissionAbsent),
-    'permissions absent': own.rabbit_entities_permissions_absent.map(permissionAbsent),
-    'users absent': own.rabbit_entities_users_absent.map(userAbsent),
-    'virtual hosts absent': own.rabbit_entities_vhosts_absent.map(vhostAbsent),
-    ...vhostKinds(own),
-    users: own.rabbit_entities_users.map(user),
-    permissions: own.rabbit_entities_permissions.map(permission),
-    parameters: own.rabbit_entities_parameters.map(parameter),
-    'global parameters': own.rabbit_entities_global_parameters.map(globalParameter),
-    // A policy applies to the queues that are declared after it.
-    policies: own.rabbit_entities_policies.map(({ apply_to, ...rest }) =>
-      definedPolicy({ ...rest, 'apply-to': apply_to }),
-    ),
-    exchanges: own.rabbit_entities_exchanges.map(exchange),
-    queues: own.rabbit_entities_queues.map(queue),
-    bindings: own.rabbit_entities_bindings.map(binding),
+    ...absentKinds(own),
+    ...presentKinds(own),
   };
 }
 

@@ -1,4 +1,5 @@
-import { defineTask } from '../../lib/index.ts';
+import { defineTask, type HostView, type Task } from '../../lib/index.ts';
+import { madeInCluster } from '../domain/made/in-cluster.ts';
 import { askBroker, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { liveOf } from '../domain/rabbitmq/tasks/running.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
@@ -15,3 +16,9 @@ export const clusterName = defineTask<{ readonly name: string }, Snapshot>({
   },
   apply: ({ name }) => writer.setClusterName(name),
 });
+
+/** The same, and it records the name of a cluster that had none: such a cluster reports the name of a node. */
+export function recordedName(host: HostView, name: string): Task {
+  const thing = { what: 'global_parameter', name: 'cluster_name' } as const;
+  return madeInCluster(host, clusterName({ name }), thing, ({ from = '@' }) => from.includes('@'));
+}

@@ -1,15 +1,33 @@
 import { dirname } from 'node:path';
-import { directory, line, type RoleHost, type Task } from '../../lib/index.ts';
+import { directory, line, type RoleHost, type StepContext, type Task } from '../../lib/index.ts';
+import { askMade, madeOnHost } from '../domain/made/on-host.ts';
+import { removesLeftovers } from '../domain/made/recording.ts';
 import { keepingPrevious } from '../domain/rabbitmq/rolling/previous-settings.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import { LIMIT_LINE, LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 
-/** A drop-in of the broker's unit. */
-export const LIMITS = `/etc/systemd/system/${BROKER_SERVICE}.service.d/limits.conf`;
+type Query = Pick<StepContext<Vars>, 'query'>;
 
 /** The file that needs a restart of the broker, if the host has it. */
-export const limitFile = ({ vars }: RoleHost<Vars>) =>
-  vars.rabbit_nofile === undefined ? undefined : { what: 'limit of open files', files: [LIMITS] };
+export async function limitFile(host: RoleHost<Vars>, context: Query) {
+  return (await limitOf(host, context)).length === 0
+    ? undefined
+    : { what: 'limit of open files', files: [LIMITS] };
+}
+
+/** The tasks for `rabbit_nofile`. Without it, a limit that ts-play has added is removed. */
+export async function limitOf(host: RoleHost<Vars>, { query }: Query): Promise<readonly Task[]> {
+  const what = 'limit of open files';
+  const { rabbit_nofile: limit } = host.vars;
+  if (limit !== undefined) {
+    const has = (text = '') => text.split('\n').some((row) => LIMIT_LINE.test(row));
+    return limitTasks(limit).map((task) =>
+      madeOnHost(host, task, ({ text }) => !has(text?.before) && has(text?.after) && { what }),
+    );
+  }
+  const record = removesLeftovers(host) ? (await query([host], askMade)).get(host.name) : undefined;
+  return record?.things.some((thing) => thing.what === what) ? keepingPrevious([LIMITS], [limitAbsent()]) : [];
+}
 
 /**
  * The broker's limit of open files. Changes only this setting: administrators use the same name for a drop-in, and theirs may
@@ -29,7 +47,7 @@ export function limitTasks(limit: number): readonly Task[] {
       }),
       line({
         path: LIMITS,
-        match: /^\s*LimitNOFILE\s*=/,
+        match: LIMIT_LINE,
         line: `LimitNOFILE=${limit}`,
         insertAfter: /^\[Service\]$/,
       }),

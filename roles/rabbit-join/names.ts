@@ -1,4 +1,5 @@
 import { check, defineFact, line, type Step, sh, type Task } from '../../lib/index.ts';
+import { madeOnHost } from '../domain/made/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
@@ -13,8 +14,11 @@ export const resolveHostNames: Step<Vars> = async (context) => {
       if (node === undefined) return [];
       const hostname = hostOfNode(node);
       if (!host.vars.rabbit_hosts_entries) return [resolves(hostname)];
+      const rows = files.get(host.name) ?? [];
+      const isNew = !rows.some((row) => row.length === 2 && row[1] === hostname);
+      const made = () => isNew && ({ what: 'hosts entry', name: hostname } as const);
       return [
-        ...(isAlias(files.get(host.name) ?? [], hostname, address) ? [] : [hostsEntry(hostname, address)]),
+        ...(isAlias(rows, hostname, address) ? [] : [madeOnHost(host, hostsEntry(hostname, address), made)]),
         ...(name === host.name ? [] : [resolves(hostname, address)]),
       ];
     });

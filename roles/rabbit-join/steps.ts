@@ -1,5 +1,6 @@
 import { type Step, type StepBody, service } from '../../lib/index.ts';
 import { servicePlugins } from '../domain/haproxy/services.ts';
+import { madeInCluster } from '../domain/made/in-cluster.ts';
 import { brokerNeeds } from '../domain/protection/broker.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
@@ -19,10 +20,10 @@ import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import { plugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { recordedPlugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { administratorOf, guestConnections } from './administrator.ts';
 import { application } from './application.ts';
-import { clusterName } from './cluster-name.ts';
+import { recordedName } from './cluster-name.ts';
 import {
   candidates,
   refuseConflict,
@@ -32,7 +33,7 @@ import {
   warnAboutUnavailable,
 } from './founding.ts';
 import { guestTasks } from './guest.ts';
-import { limitTasks } from './limit.ts';
+import { limitOf } from './limit.ts';
 import { member } from './membership.ts';
 import { possibleType } from './node-type.ts';
 import { brokerUser } from './user.ts';
@@ -41,13 +42,14 @@ export const openPorts: Step<Vars> = (context) => protectionTasks(context, broke
 
 /** The broker's packages, unless it was installed in another way, and its limit of open files. */
 export const install: Step<Vars> = async (context) => {
-  const [nodes, packages] = await Promise.all([
+  const [nodes, packages, limits] = await Promise.all([
     brokersOf(context),
     installation(context, ({ vars }) => vars.rabbit_packages),
+    Promise.all(context.hosts.map(async (host) => [host.name, await limitOf(host, context)] as const)),
   ]);
   return (host) => [
     ...(host.vars.rabbit_install && !nodes.get(host.name)?.foreign ? packages(host) : []),
-    ...(host.vars.rabbit_nofile === undefined ? [] : limitTasks(host.vars.rabbit_nofile)),
+    ...(new Map(limits).get(host.name) ?? []),
   ];
 };
 
@@ -121,23 +123,28 @@ function losesData(node: Snapshot, founder: Snapshot, host: string, founding: Fo
 }
 
 export const enablePlugins: Step<Vars> = (context) => (host) => [
-  plugins({ names: [...new Set([...host.vars.rabbit_plugins, ...servicePlugins(host, context)])] }),
+  recordedPlugins(host, [...new Set([...host.vars.rabbit_plugins, ...servicePlugins(host, context)])]),
 ];
 
 /** The name of the cluster and its administrator. The user guest is removed. */
 export const nameAndUsers = clusterStep<Vars>(
   'set the name and the users',
-  async ({ host: { vars }, live, nodes }, { playHosts, received, warn }) => {
+  async ({ host, live, nodes }, { playHosts, received, warn }) => {
+    const { vars } = host;
     const now = live?.guestConnections ?? [];
     const guests = now.length > 0 ? now : await received(guestConnections, () => []);
     return [
-      ...(vars.rabbit_cluster_name === undefined ? [] : [clusterName({ name: vars.rabbit_cluster_name })]),
-      brokerUser({
-        name: vars.rabbit_admin_user,
-        password: vars.rabbit_admin_password,
-        update: administratorOf(nodes, playHosts)?.update ?? false,
-        permissions: vars.rabbit_admin_permissions,
-      }),
+      ...(vars.rabbit_cluster_name === undefined ? [] : [recordedName(host, vars.rabbit_cluster_name)]),
+      madeInCluster(
+        host,
+        brokerUser({
+          name: vars.rabbit_admin_user,
+          password: vars.rabbit_admin_password,
+          update: administratorOf(nodes, playHosts)?.update ?? false,
+          permissions: vars.rabbit_admin_permissions,
+        }),
+        { what: 'user', name: vars.rabbit_admin_user },
+      ),
       ...guestTasks(vars, guests, warn),
     ];
   },

@@ -1,8 +1,6 @@
 import type { StepContext } from '../../lib/index.ts';
-import { servicePlugins } from '../domain/haproxy/services.ts';
 import type { Checklist } from '../domain/rabbitmq/facts/checklist.ts';
-import { entitiesSettings } from '../domain/rabbitmq/settings/entities.ts';
-import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { pluginsFor } from '../domain/rabbitmq/settings/wanted-plugins.ts';
 
 type Checklists = ReadonlyMap<string, Checklist | undefined>;
 
@@ -10,16 +8,7 @@ type Checklists = ReadonlyMap<string, Checklist | undefined>;
 export function wantedPlugins(
   context: Pick<StepContext<unknown>, 'playHosts' | 'group'>,
 ): ReadonlyMap<string, readonly string[]> {
-  return new Map(
-    context.playHosts.map((host) => [
-      host.name,
-      [
-        ...host.setting(joinSettings, 'rabbit_plugins'),
-        ...host.setting(entitiesSettings, 'rabbit_entities_plugins'),
-        ...servicePlugins(host, context),
-      ],
-    ]),
-  );
+  return new Map(context.playHosts.map((host) => [host.name, pluginsFor(host, context)]));
 }
 
 /**

@@ -6,6 +6,8 @@ interface Described {
   readonly formerly?: readonly string[];
   /** One sentence for the README's table and the editor. */
   readonly description: string;
+  /** Valid values, as in JSON Schema. */
+  readonly examples?: readonly unknown[];
 }
 
 /** The part of JSON Schema (draft 7) that variables can use: everything that `VarsOf` can convert to a type. */

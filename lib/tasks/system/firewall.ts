@@ -49,7 +49,7 @@ function title(want: FirewallWant): string {
     ports && `${ports} ${state}`,
     sources && `sources ${[sources].flat().join(', ')}`,
     richRule,
-    state === 'absent' && state,
+    !ports && state === 'absent' && state,
     from && `${exclusive && from.length > 0 ? 'only ' : ''}to ${[from].flat().join(', ') || 'nobody'}`,
     zone && `in the zone ${zone}`,
   ]

@@ -1,5 +1,5 @@
 import {
-  firewall,
+  type FirewallWant,
   type HostView,
   PlayError,
   packages,
@@ -9,6 +9,7 @@ import {
 import { joinSettings } from '../rabbitmq/settings/join.ts';
 import { askProtection, askResolved } from './facts.ts';
 import type { Context, NeedsOf, Opening } from './needs.ts';
+import { recordedFirewall } from './rules.ts';
 import { selinux } from './selinux.ts';
 
 export function managesFirewall(host: HostView): boolean {
@@ -32,8 +33,9 @@ export async function protectionTasks<V>(
     const labels = isEnforcing && host.setting(joinSettings, 'rabbit_selinux') === 'manage';
     if (!opens && !labels) return [];
     const needs = await needsOf(host, context);
+    const wants = opens ? await firewallWants(host, needs.openings, context) : undefined;
     return [
-      ...(opens ? await firewallTasks(host, needs.openings, context) : []),
+      ...(wants ?? []).map((want) => recordedFirewall(host, want)),
       ...(labels && !hasSemanage ? [packages({ names: 'policycoreutils-python-utils' })] : []),
       ...(labels ? [selinux(needs.selinux)] : []),
     ];
@@ -44,14 +46,15 @@ export async function protectionTasks<V>(
   return ({ name }) => tasks.get(name) ?? [];
 }
 
-async function firewallTasks(
+/** The openings with the addresses of their senders. Undefined if the host does not answer. */
+export async function firewallWants(
   host: HostView,
   openings: readonly Opening[],
   { query }: Context,
-): Promise<readonly Task[]> {
+): Promise<readonly FirewallWant[] | undefined> {
   const all = openings.flatMap(({ senders = [] }) => senders.flatMap(({ names }) => names));
   const resolved = (await query([host], askResolved(all))).get(host.name);
-  if (resolved === undefined) return [];
+  if (resolved === undefined) return undefined;
   return openings.flatMap(({ port, protocol, exclusive, senders, networks = [] }) => {
     const addresses = senders?.flatMap((sender) => {
       const own = sender.names.flatMap((name) => resolved.get(name) ?? []);
@@ -64,6 +67,6 @@ async function firewallTasks(
       });
     });
     const from = addresses && [...new Set([...addresses, ...networks])].sort();
-    return from?.length === 0 && !exclusive ? [] : [firewall({ port, protocol, from, exclusive })];
+    return from?.length === 0 && !exclusive ? [] : [{ port, protocol, from, exclusive }];
   });
 }

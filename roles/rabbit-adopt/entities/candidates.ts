@@ -2,10 +2,12 @@ import type { Entity } from '../../domain/rabbitmq/entities/entity.ts';
 import {
   definedPolicy,
   globalParameter,
+  limitsOf,
   parameter,
   vhostLimits,
 } from '../../domain/rabbitmq/entities/parameter.ts';
 import { permission, topicPermission } from '../../domain/rabbitmq/entities/permission.ts';
+import { MADE_PARAMETER } from '../../domain/rabbitmq/entities/thing.ts';
 import { binding, exchange, queue } from '../../domain/rabbitmq/entities/topology.ts';
 import { user } from '../../domain/rabbitmq/entities/user.ts';
 import { vhost } from '../../domain/rabbitmq/entities/vhost.ts';
@@ -32,6 +34,7 @@ const OWN_PARAMETERS = [
   'cluster_tags',
   'internal_cluster_id',
   'imported_definition_hash_value',
+  MADE_PARAMETER,
 ];
 
 /**
@@ -101,11 +104,6 @@ export function candidatesOf(state: Entities, managed: readonly string[]): reado
     }),
     kind('bindings', 'list_bindings', state.bindings, (each) => [each, binding(each)]),
   ];
-}
-
-function limitsOf({ parameters }: Entities, vhost: string): Readonly<Record<string, number>> {
-  const found = parameters.find((each) => each.vhost === vhost && each.component === 'vhost-limits');
-  return { ...(found?.value as Readonly<Record<string, number>> | undefined) };
 }
 
 /** Properties that a variable needs even if they are empty. */

@@ -73,6 +73,11 @@ export function describeContents(): void {
         'hadoop001',
         erlang('[rabbit_vhost:delete(V, <<>>) || V <- rabbit_vhost:list_names(), V =/= <<"/">>]'),
       );
+      // Otherwise the next run would remove the other entities.
+      await on(
+        'hadoop001',
+        erlang('rabbit_runtime_parameters:clear_global(list_to_atom("ts-play-made"), <<>>)'),
+      );
     });
     const run = (definitions: string, ...args: readonly string[]) => {
       const path = join(folder, 'definitions.json');

@@ -103,8 +103,12 @@ describe('the check for all versions, before any host is contacted', () => {
       { ha_policy_operator: { 'max-lenght': 5 } },
       /an operator policy can't contain max-lenght; supported are .*max-length/,
     ],
-    [{ ha_policy_definition: { 'delivery-limit': '5' } }, /is a number.*ha_policy_delivery_limit/],
-    [{ ha_policy_definition: { 'max-length': '5' } }, /is a number.*ha_policy_operator/],
+    [
+      { ha_policy_definition: { 'delivery-limit': '5' } },
+      /can't set delivery-limit: use ha_policy_delivery_limit/,
+    ],
+    [{ ha_policy_definition: { 'max-length': '5' } }, /max-length .* must be a whole number without quotes/],
+    [{ ha_policy_definition: { overflow: {} } }, /overflow .* needs a text, a number or a list/],
     [
       { ha_policy_definition: { 'ha-mode': 'all' }, ha_policy_replication: 'quorum' },
       /ha-mode, with which a policy applies to no quorum queue/,

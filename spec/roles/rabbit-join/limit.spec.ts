@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { LIMITS, limitTasks } from '../../../roles/rabbit-join/limit.ts';
+import { LIMITS } from '../../../roles/domain/rabbitmq/tasks/limit-absent.ts';
+import { limitTasks } from '../../../roles/rabbit-join/limit.ts';
 import { converge, inEveryShell } from '../../support/sandbox.ts';
 
 inEveryShell('the limit of open files', (box) => {

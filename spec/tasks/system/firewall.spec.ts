@@ -71,6 +71,18 @@ describe('firewall', () => {
     assert.equal(changes('IPV6=yes').length, 1);
   });
 
+  it('removes only the rule for exactly this traffic, and denies nothing', () => {
+    const host = ufw([
+      tuple('allow', '80'),
+      tuple('allow', '80', '10.0.0.0/8'),
+      tuple('allow', '80', '10.0.0.1'),
+    ]);
+    assert.deepEqual(commands(host, { port: 80, from: '10.0.0.0/8', state: 'absent' }), [
+      'ufw delete allow proto tcp from 10.0.0.0/8 to any port 80',
+    ]);
+    assert.deepEqual(commands(host, { port: 81, state: 'absent' }), []);
+  });
+
   it('refuses invalid arguments', () => {
     const wrong: readonly (readonly [FirewallWant, RegExp])[] = [
       [{}, /needs a port/],

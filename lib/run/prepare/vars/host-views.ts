@@ -76,6 +76,10 @@ export class HostViews {
       groups: host.groups,
       inventoryVars: host.vars,
       setting: read,
+      givenByPlaybook: () =>
+        (this.#uses.get(host.name) ?? []).flatMap(({ given }) =>
+          Object.keys(given).filter((name) => given[name] !== undefined),
+        ),
     };
   }
 

@@ -74,6 +74,11 @@ export class Draft {
     this.#comment(traffic);
   }
 
+  /** Removes the rule that allows exactly this traffic. */
+  withdraw(traffic: Traffic): void {
+    this.#remove((rule) => rule.allows && !rule.isConditional && isSame(rule, traffic));
+  }
+
   /** Closes the traffic to all but these senders, who may need {@link open} again afterwards. */
   closeToOthers(traffic: Traffic, senders: readonly string[]): void {
     const isOther = ({ from }: Traffic) => !senders.some((sender) => isInNetwork(from, sender));

@@ -43,9 +43,8 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan
   };
   const lookup = (name: string) => serviceOf(before, name);
   if (policy) each([{}], (draft) => draft.setPolicy(policy === 'open'));
-  each(trafficOf(want, lookup), (draft, traffic) =>
-    want.state === 'closed' ? draft.close(traffic) : draft.open(traffic),
-  );
+  const how = want.state === 'closed' ? 'close' : want.state === 'absent' ? 'withdraw' : 'open';
+  each(trafficOf(want, lookup), (draft, traffic) => draft[how](traffic));
   if (want.exclusive) {
     const senders = [want.from ?? []].flat();
     each(portsOf(want, lookup), (draft, traffic) => draft.closeToOthers(traffic, senders));

@@ -17,7 +17,8 @@ export interface FirewallWant {
   readonly to?: string | readonly string[] | undefined;
   /**
    * `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. With `from` or `to`
-   * it always adds a rule, which a wider `open` does not undo. `present` and `absent` are for `richRule` and `sources`. Default `open`, or `present`.
+   * it always adds a rule, which a wider `open` does not undo. `absent` only removes the rule that allows exactly this traffic.
+   * `richRule` and `sources` are `present` or `absent`. Default `open`, or `present`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
   /** Close the ports to senders that are not in `from`. Wider rules for certain senders stay, such as for a trusted network. */
@@ -75,7 +76,7 @@ const OF_TRAFFIC = ['port', 'service', 'protocol', 'from', 'to', 'exclusive', 'c
 
 export function validate(want: FirewallWant): void {
   const isEntry = (want.richRule ?? want.sources) !== undefined;
-  const choices = { ...CHOICES, state: isEntry ? ['present', 'absent'] : ['open', 'closed'] };
+  const choices = { ...CHOICES, state: isEntry ? ['present', 'absent'] : ['open', 'closed', 'absent'] };
   for (const name of ['protocol', 'direction', 'policy', 'state', 'backend'] as const) {
     const value = want[name];
     if (value !== undefined && !choices[name].includes(value))
@@ -122,7 +123,7 @@ function validateTraffic(want: FirewallWant): void {
   }
   if (direction === 'out' ? from !== undefined : to !== undefined)
     throw new Error("from is for incoming traffic, and to for direction: 'out'");
-  if (exclusive && (from === undefined || state === 'closed'))
+  if (exclusive && (from === undefined || (state ?? 'open') !== 'open'))
     throw new Error("exclusive needs from and state: 'open'");
   if (comment !== undefined && !/^[^'\p{Cc}]+$/u.test(comment))
     throw new Error("ufw's comments are one line without a single quote: change comment");

@@ -14,6 +14,7 @@ export function combined(title: string, entities: readonly Entity[]): Entity {
     title,
     claims: Object.fromEntries(entities.flatMap(({ claims }) => Object.entries(claims))),
     lookups: lookupsOf(entities),
+    things: () => entities.flatMap(({ things }) => things?.() ?? []),
     refusal: (state) => entities.flatMap(({ refusal }) => refusal?.(state) ?? []).join('\n') || undefined,
     kept: (state) => entities.flatMap(({ kept }) => kept?.(state) ?? []),
     differences: (state) => differing(state).flatMap(({ entity, changes }) => changes.map(of(entity))),

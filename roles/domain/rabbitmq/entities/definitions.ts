@@ -4,6 +4,7 @@ import { combined } from './combined.ts';
 import { type Entity, leftOut } from './entity.ts';
 import { definedPolicy, exportedParameter, parameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
+import { MADE_PARAMETER } from './thing.ts';
 import { binding, exchange, queue } from './topology.ts';
 import { user, type WantedUser } from './user.ts';
 import { vhost } from './vhost.ts';
@@ -42,9 +43,9 @@ const KINDS: Readonly<
   permissions: permissionOf,
   topic_permissions: (item) => topicPermission(texts(item, 'user', 'vhost', 'exchange', 'write', 'read')),
   parameters: (item) => parameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
-  // The id of the exported cluster must not be copied to this one.
+  // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
   global_parameters: (item) =>
-    item['name'] === 'internal_cluster_id'
+    item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER
       ? undefined
       : exportedParameter({ name: text(item, 'name'), value: item['value'] }),
   policies: (item) =>

@@ -5,10 +5,13 @@ import {
   defineTask,
   type Fact,
   type Pending,
+  type Task,
+  type TaskOptions,
 } from '../../../../lib/index.ts';
 import { type Entities, type EntityQuery, readEntities } from '../facts/entities.ts';
 import type { MetadataEdit, Removed } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
+import type { Thing } from './thing.ts';
 
 /** One entity that should exist in the cluster, or should not. Pure functions: they get the state and return edits. */
 export interface Entity {
@@ -21,6 +24,8 @@ export interface Entity {
   readonly vhost?: string;
   /** The virtual host whose default queue type must not be chosen for it: it sets one, or it is a durable classic queue. */
   readonly fixesTypeOf?: string | undefined;
+  /** What it wants to exist, for the record of what ts-play made. */
+  things?(): readonly Thing[];
   /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */
   differences(state: Entities, pending?: readonly Pending[]): readonly Change[];
   /** The edits for exactly these changes. */
@@ -40,8 +45,15 @@ interface EntityWant {
   readonly held: () => Fact<Entities>;
 }
 
-/** The task for one entity. */
-export const entityTask = defineTask<EntityWant, Entities>({
+/** The task for one entity. Stored plans have a hash of its arguments, so those are without `things`. */
+export function entityTask(
+  { entity: { things: _, ...entity }, held }: EntityWant,
+  options?: TaskOptions,
+): Task {
+  return task({ entity, held }, options);
+}
+
+const task = defineTask<EntityWant, Entities>({
   name: 'rabbit-entity',
   title: ({ entity }) => entity.title,
   claims: ({ entity }) => entity.claims,

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { isMigrated } from '../../migration/progress/migrated.ts';
-import type { DefinedPolicy, Entities, GlobalParameter, Parameter } from '../facts/entities.ts';
+import type { DefinedPolicy, Entities, GlobalParameter, Named, Parameter } from '../facts/entities.ts';
 import { claimOf } from './claim.ts';
 import { partsThatDiffer, same, shown, withSecrets } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
+import type { Thing } from './thing.ts';
 
 /** A runtime parameter, such as a shovel or a federation upstream. */
 export function parameter(wanted: Parameter): Entity {
@@ -16,6 +17,12 @@ export function parameter(wanted: Parameter): Entity {
     title: `parameter ${wanted.component} ${wanted.name} on ${wanted.vhost}`,
     claims: {
       [claimOf('parameter', wanted.vhost, wanted.component, wanted.name)]: fingerprint(wanted.value),
+    },
+    things() {
+      const { vhost, component, name, value } = wanted;
+      return component === 'vhost-limits'
+        ? limitThings(vhost, Object(value))
+        : [{ what: 'parameter', vhost, component, name }];
     },
     kept: (state) => (isOutdated(state) ? [outdated(`operator policy ${wanted.name}`, wanted.vhost)] : []),
     differences: (state) => (isOutdated(state) ? [] : valueChange('parameter', now(state), wanted.value)),
@@ -39,6 +46,7 @@ export function globalParameter(wanted: GlobalParameter): Entity {
   return {
     title: `global parameter ${wanted.name}`,
     claims: { [claimOf('global parameter', wanted.name)]: fingerprint(wanted.value) },
+    things: () => [{ what: 'global_parameter', name: wanted.name }],
     differences: ({ globalParameters }) =>
       valueChange(
         'global parameter',
@@ -82,16 +90,11 @@ export function globalParameterAbsent(name: string): Entity {
  * Limits of a virtual host. The broker keeps all of them in one parameter, so the others are written back unchanged.
  */
 export function vhostLimits(vhost: string, limits: Readonly<Record<string, number>>): Entity {
-  const now = ({ parameters }: Entities): Readonly<Record<string, unknown>> => {
-    const found = parameters.find((each) =>
-      isThat(each, { vhost, component: 'vhost-limits', name: 'limits' }),
-    );
-    // The broker returns an empty object as an empty list.
-    return typeof found?.value === 'object' && found.value !== null ? { ...found.value } : {};
-  };
+  const now = (state: Entities) => limitsOf(state, vhost);
   return {
     title: `limits of virtual host ${vhost}`,
     claims: { [claimOf('parameter', vhost, 'vhost-limits', 'limits')]: fingerprint(limits) },
+    things: () => limitThings(vhost, limits),
     differences(state) {
       const current = now(state);
       return Object.entries(limits).flatMap(([limit, value]) =>
@@ -113,12 +116,23 @@ export function vhostLimits(vhost: string, limits: Readonly<Record<string, numbe
   };
 }
 
+export function limitsOf({ parameters }: Entities, vhost: string): Readonly<Record<string, number>> {
+  const found = parameters.find((each) => isThat(each, { vhost, component: 'vhost-limits', name: 'limits' }));
+  // The broker returns an empty object as an empty list.
+  return { ...Object(found?.value) };
+}
+
+function limitThings(vhost: string, limits: object): readonly Thing[] {
+  return Object.keys(limits).map((name) => ({ what: 'vhost_limit', vhost, name }));
+}
+
 /** A policy with exactly these properties. One for classic queues is left out where the queues were migrated. */
 export function definedPolicy(wanted: DefinedPolicy): Entity {
   const isOutdated = (state: Entities) => isOnlyForClassic(wanted) && isMigrated(state, wanted.vhost);
   return {
     title: `policy ${wanted.name} on ${wanted.vhost}`,
     claims: { [claimOf('policy', wanted.vhost, wanted.name)]: JSON.stringify(wanted) },
+    things: () => [{ what: 'policy', vhost: wanted.vhost, name: wanted.name }],
     kept: (state) => (isOutdated(state) ? [outdated(`policy ${wanted.name}`, wanted.vhost)] : []),
     differences(state) {
       if (isOutdated(state)) return [];
@@ -128,6 +142,15 @@ export function definedPolicy(wanted: DefinedPolicy): Entity {
     },
     edits: () => [{ do: 'import', definitions: { policies: [{ ...wanted }] } }],
   };
+}
+
+export function policyAbsent({ vhost, name }: Named): Entity {
+  return absent(
+    `policy ${name} on ${vhost}`,
+    claimOf('policy', vhost, name),
+    ({ policies }) => policies.some((each) => each.vhost === vhost && each.name === name),
+    { what: 'policy', vhost, name },
+  );
 }
 
 /** Whether a policy mirrors, or has a key with which it would not apply to the quorum queues that it is meant for. */

@@ -10,6 +10,7 @@ export function permission(wanted: Permission): Entity {
   return {
     title: `permissions of ${user} on ${vhost}`,
     claims: { [permissionClaim(user, vhost)]: [wanted.configure, wanted.write, wanted.read].join(' ') },
+    things: () => [{ what: 'permission', user, vhost }],
     differences({ permissions }) {
       const now = permissions.find((each) => each.user === user && each.vhost === vhost);
       const { configure, write, read } = wanted;
@@ -34,6 +35,7 @@ export function topicPermission(wanted: TopicPermission): Entity {
   return {
     title: `topic permissions of ${user} on ${vhost} ${exchange}`,
     claims: { [claimOf('topic permissions', user, vhost, exchange)]: `${wanted.write} ${wanted.read}` },
+    things: () => [{ what: 'topic_permission', user, vhost, exchange }],
     differences({ topicPermissions }) {
       const now = topicPermissions.find(
         (each) => each.user === user && each.vhost === vhost && each.exchange === exchange,

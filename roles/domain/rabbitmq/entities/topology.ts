@@ -26,6 +26,7 @@ export function queue(given: WantedQueue): Entity {
     claims: { [claimOf('queue', vhost, name)]: JSON.stringify(wanted) },
     fixesTypeOf: isDurableClassic(wanted) ? vhost : undefined,
     lookups: { queues: [{ vhost, name }] },
+    things: () => [{ what: 'queue', vhost, name }],
     refusal(state) {
       const now = found(state.queues, given);
       if (!now) return reserved('queue', given);
@@ -62,6 +63,7 @@ export function exchange(wanted: Exchange): Entity {
     title: `exchange ${name} on ${vhost}`,
     claims: { [claimOf('exchange', vhost, name)]: JSON.stringify(wanted) },
     lookups: { exchanges: [{ vhost, name }] },
+    things: () => (PREDECLARED.test(name) ? [] : [{ what: 'exchange', vhost, name }]),
     refusal({ exchanges }) {
       const now = found(exchanges, wanted);
       if (!now) return PREDECLARED.test(name) ? undefined : reserved('exchange', wanted);
@@ -91,6 +93,7 @@ export function binding(wanted: Binding): Entity {
     title: bindingTitle(wanted),
     claims: { [bindingClaim(wanted)]: 'present' },
     lookups: { bindings: [ends(wanted)] },
+    things: () => [{ ...wanted, what: 'binding' }],
     differences: (state) =>
       isBound(state, wanted)
         ? []

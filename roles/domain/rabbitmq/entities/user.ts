@@ -26,6 +26,11 @@ export function user(wanted: WantedUser): Entity {
   return {
     title: `user ${wanted.name}`,
     claims: { [claimOf('user', wanted.name)]: JSON.stringify({ tags, limits }) },
+    things: () => [
+      { what: 'user', name: wanted.name },
+      ...(tags ?? []).map((name) => ({ what: 'user_tag', user: wanted.name, name }) as const),
+      ...Object.keys(limits ?? {}).map((name) => ({ what: 'user_limit', user: wanted.name, name }) as const),
+    ],
     differences: (state) => differences(now(state), wanted),
     edits: (state, changes) => userEdits(now(state), wanted, changes),
   };

@@ -4,6 +4,7 @@ import { defaultTypeClaim, type Entities, queueType, type Vhost } from '../facts
 import { claimOf } from './claim.ts';
 import { asWritten, sorted } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
+import type { Thing } from './thing.ts';
 
 export interface WantedVhost {
   readonly name: string;
@@ -28,6 +29,7 @@ export function vhost(wanted: WantedVhost): Entity {
     ...(wanted.default_queue_type === undefined
       ? {}
       : { lookups: { defaultTypes: [{ vhost: wanted.name, type: wanted.default_queue_type }] } }),
+    things: () => thingsOf(wanted),
     refusal: (state) => refusal(state, now(state), wanted),
     kept(state) {
       const held = blockingQueues(state, now(state), wanted);
@@ -54,6 +56,20 @@ export function vhost(wanted: WantedVhost): Entity {
   };
 }
 
+function thingsOf({
+  name: on,
+  description,
+  tags = [],
+  default_queue_type: type,
+}: WantedVhost): readonly Thing[] {
+  return [
+    { what: 'vhost', name: on },
+    ...tagSet(tags).map((name) => ({ what: 'vhost_tag', vhost: on, name }) as const),
+    ...(description ? [{ what: 'vhost_description', vhost: on } as const] : []),
+    ...(type && type !== 'classic' ? [{ what: 'default_queue_type', vhost: on } as const] : []),
+  ];
+}
+
 export function vhostAbsent(name: string): Entity {
   return absent(
     `virtual host ${name}`,
@@ -77,7 +93,7 @@ function differences(state: Entities, now: Vhost | undefined, wanted: WantedVhos
 }
 
 /** The broker trims tags. */
-function tagSet(tags: readonly string[]): readonly string[] {
+export function tagSet(tags: readonly string[]): readonly string[] {
   return sorted(tags.map((tag) => asWritten(tag).trim()));
 }
 

@@ -7,7 +7,9 @@
 live() ->
     State = cluster:state(),
     IsUp = State =/= booting,
-    #{node => node(),
+    Made = case IsUp of true -> made:record(); false -> #{} end,
+    Made#{
+      node => node(),
       version => try text(rabbit_misc:version()) catch _:_ -> null end,
       running => State =:= running,
       ports => try

@@ -41,6 +41,8 @@ export interface Live {
   readonly defaultQueueTypes: Readonly<Record<string, string | null>> | null;
   /** The virtual hosts whose queues were migrated in place. */
   readonly migrated?: readonly string[] | null;
+  /** The record of what ts-play made in the cluster, if there is one. */
+  readonly made?: { readonly format?: unknown; readonly things?: unknown };
   readonly queues: number | null;
   /** Exchanges except the predeclared ones. */
   readonly exchanges: number | null;

@@ -2,7 +2,7 @@ import type { RoleSettings, VarsOf, VarsSchema } from '../../../../lib/index.ts'
 import { formerly } from '../../formerly.ts';
 
 /** Any JSON value: the schema refuses nothing. Its type is that of a value other than null. */
-const ANYTHING = {} as unknown as {
+export const ANYTHING = {} as unknown as {
   readonly type: 'object';
   readonly properties: Readonly<Record<never, never>>;
   readonly additionalProperties: false;
@@ -78,7 +78,7 @@ export const vars = {
         ['name'],
       ),
       description:
-        'Users: `name`, `password`, `tags`, `limits` (`max-connections`, `max-channels`). Properties that are not set stay unchanged.',
+        'Users: `name`, `password`, `tags`, `limits` (`max-connections`, `max-channels`). Without `password`, it stays unchanged.',
     },
     rabbit_entities_users_absent: { ...names, description: 'Users to delete.' },
     rabbit_entities_permissions: {
@@ -129,6 +129,10 @@ export const vars = {
       ),
       description:
         'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`. The role ha-policy has one of its own.',
+    },
+    rabbit_entities_policies_absent: {
+      ...list({ name, vhost }, ['name']),
+      description: 'Policies to remove: `name`, `vhost`.',
     },
     rabbit_entities_exchanges: {
       ...list(

@@ -53,7 +53,7 @@ export const vars = {
     rabbit_cluster_name: {
       type: 'string',
       minLength: 1,
-      description: "The cluster's name; unchanged if not set.",
+      description: "The cluster's name. A name that others have set stays if this is not set.",
     },
     rabbit_allow_data_loss: {
       type: 'array',
@@ -84,7 +84,7 @@ export const vars = {
       type: 'array',
       items: { type: 'string' },
       default: ['rabbitmq_management'],
-      description: 'Plugins to enable on every node. Others stay unchanged.',
+      description: 'Plugins to enable on every node. Those that others have enabled stay.',
     },
     rabbit_failover: {
       type: 'string',
@@ -132,6 +132,12 @@ export type Vars = VarsOf<typeof vars>;
 export const joinSettings = {
   name: 'rabbit-join',
   prefix: 'rabbit_',
-  otherPrefixes: ['rabbit_adopt_', 'rabbit_config_', 'rabbit_entities_', 'rabbit_status_'],
+  otherPrefixes: [
+    'rabbit_adopt_',
+    'rabbit_config_',
+    'rabbit_entities_',
+    'rabbit_leftovers_',
+    'rabbit_status_',
+  ],
   vars,
 } as const satisfies RoleSettings<typeof vars>;

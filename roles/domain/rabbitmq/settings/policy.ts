@@ -1,4 +1,5 @@
 import type { RoleSettings, VarsOf, VarsSchema } from '../../../../lib/index.ts';
+import { ANYTHING } from './entities.ts';
 
 export const vars = {
   type: 'object',
@@ -95,9 +96,10 @@ export const vars = {
     },
     ha_policy_definition: {
       type: 'object',
-      additionalProperties: { type: 'string' },
+      additionalProperties: ANYTHING,
       default: {},
-      description: 'More keys for the definition, such as `dead-letter-exchange`.',
+      examples: [{ 'dead-letter-exchange': 'failed' }, { 'max-length': 100000 }],
+      description: 'More keys for the definition, such as `dead-letter-exchange` or `max-length`.',
     },
     ha_policy_absent: {
       type: 'array',
@@ -109,6 +111,7 @@ export const vars = {
       type: 'object',
       additionalProperties: { type: 'integer' },
       default: {},
+      examples: [{ 'max-length': 100000 }, { 'message-ttl': 60000 }],
       description:
         'An operator policy with the same name for the same queues, such as `max-length: 100000`. None if empty.',
     },
@@ -122,6 +125,9 @@ export const vars = {
 } as const satisfies VarsSchema;
 
 export type Vars = VarsOf<typeof vars>;
+
+/** The name of the policy's copies in other virtual hosts. */
+export const copyName = (name: string): string => `${name}-fallback`;
 
 export const policySettings = {
   name: 'ha-policy',

@@ -1,6 +1,17 @@
-import { defineTask, sh } from '../../../../lib/index.ts';
+import { defineTask, type HostView, sh, type Task } from '../../../../lib/index.ts';
+import { madeOnHost } from '../../made/on-host.ts';
+import { brokerReader } from '../erlang/reader.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
 import { writer } from '../writer/writer.ts';
+
+/** The plugins of a node. */
+export interface Plugins {
+  readonly enabled: readonly string[];
+  /** The running applications, each with its dependencies. */
+  readonly running: Readonly<Record<string, readonly string[]>>;
+}
+
+export const askPlugins = brokerReader<[], Plugins>('plugins:state', { name: 'plugins of the node' });
 
 /** Enables plugins on this node, and starts them if the broker is running. */
 export const plugins = defineTask<{ readonly names: readonly string[] }, Snapshot>({
@@ -17,6 +28,11 @@ export const plugins = defineTask<{ readonly names: readonly string[] }, Snapsho
     return isRunning(state) ? sh`( ${writer.enablePlugins(wanted)} ) 2>/dev/null || ${byTool}` : byTool;
   },
 });
+
+/** The same for plugins that variables want. Those that it enables are recorded, so that they go with their variable. */
+export function recordedPlugins(host: HostView, names: readonly string[]): Task {
+  return madeOnHost(host, plugins({ names }), ({ what: name }) => ({ what: 'plugin', name }));
+}
 
 function missing(names: readonly string[], state: Snapshot): readonly string[] {
   const active = isRunning(state) ? (state.live?.applications ?? []) : state.disk.plugins;

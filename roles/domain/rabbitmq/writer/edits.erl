@@ -52,6 +52,9 @@ blame(Kind, Items) ->
 
 remove(<<"vhost">>, _, Name, _, Me) -> rabbit_vhost:delete(Name, Me);
 remove(<<"user">>, _, Name, _, Me) -> rabbit_auth_backend_internal:delete_user(Name, Me);
+remove(<<"user_limit">>, _, Name, #{<<"user">> := User}, Me) ->
+    rabbit_auth_backend_internal:clear_user_limits(User, Name, Me);
+remove(<<"policy">>, Vhost, Name, _, Me) -> rabbit_policy:delete(Vhost, Name, Me);
 remove(<<"global_parameter">>, _, Name, _, Me) ->
     rabbit_runtime_parameters:clear_global(binary_to_atom(Name, utf8), Me);
 remove(<<"parameter">>, Vhost, Name, #{<<"component">> := Component}, Me) ->

@@ -15,7 +15,8 @@ export type Removed =
   | ({ readonly what: 'permission' } & Pick<TopicPermission, 'user' | 'vhost'>)
   | ({ readonly what: 'topic_permission' } & Omit<TopicPermission, 'write' | 'read'>)
   | ({ readonly what: 'parameter' } & Omit<Parameter, 'value'>)
-  | ({ readonly what: 'queue' | 'exchange' } & Named)
+  | ({ readonly what: 'queue' | 'exchange' | 'policy' } & Named)
+  | { readonly what: 'user_limit'; readonly user: string; readonly name: string }
   | ({ readonly what: 'binding' } & Binding);
 
 /** The keys of a definitions file, each with its wanted entries. A password is a Secret. */

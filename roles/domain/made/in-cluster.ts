@@ -1,0 +1,69 @@
+import {
+  type Change,
+  defineTask,
+  type Fact,
+  type HostView,
+  type Script,
+  type Task,
+  type TaskOptions,
+} from '../../../lib/index.ts';
+import { type Entity, entityTask } from '../rabbitmq/entities/entity.ts';
+import { exists } from '../rabbitmq/entities/removal.ts';
+import type { Thing } from '../rabbitmq/entities/thing.ts';
+import { brokerWriter } from '../rabbitmq/erlang/writer.ts';
+import type { Entities } from '../rabbitmq/facts/entities.ts';
+import { askBroker, type Live, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
+import { entryOf, FORMAT, recording } from './recording.ts';
+
+type Entries = readonly string[];
+
+const change = brokerWriter<[format: number, added: Entries, dropped: Entries]>('made:change', {
+  isPublic: true,
+});
+
+function note(things: readonly Thing[]): Script | false {
+  return things.length > 0 && change(FORMAT, things.map(entryOf), []);
+}
+
+/** The entries of the cluster's record; undefined if it has another format. */
+export function entriesIn(live: Live | undefined): Entries | undefined {
+  const { format, things } = live?.made ?? { format: FORMAT, things: [] };
+  return format === FORMAT && Array.isArray(things) ? things : undefined;
+}
+
+/** The same task, which records the thing if one of its changes makes it. */
+export function madeInCluster(
+  host: HostView,
+  task: Task,
+  thing: Thing,
+  isMade = ({ from }: Change) => from === 'absent',
+): Task {
+  return recording(host, task, ({ changes }) => ({ before: note(changes.some(isMade) ? [thing] : []) }));
+}
+
+/** The task for an entity, which records those of its things that the cluster does not have yet. */
+export function madeEntity(
+  host: HostView,
+  entity: Entity,
+  held: Fact<Entities>,
+  options?: TaskOptions,
+): Task {
+  return recording(host, entityTask({ entity, held: () => held }, options), ({ state }) => ({
+    // The state of this task type.
+    before: note(entity.things?.().filter((thing) => !exists(thing, state as Entities)) ?? []),
+  }));
+}
+
+/** Takes entries out of the cluster's record. */
+export const forgottenInCluster = defineTask<{ readonly entries: Entries }, Snapshot>({
+  name: 'made-in-cluster',
+  title: () => 'record of what ts-play made in the cluster',
+  fact: () => askBroker,
+  diff({ live }, { entries }) {
+    const recorded = new Set(entriesIn(live));
+    const { length } = entries.filter((entry) => recorded.has(entry));
+    const what = length === 1 ? 'one entry' : `${length} entries`;
+    return length === 0 ? [] : [{ what, from: 'recorded', to: 'forgotten' }];
+  },
+  apply: ({ entries }) => change(FORMAT, [], entries),
+});

@@ -1,0 +1,24 @@
+%% The record of what ts-play made in a cluster, as a global parameter: see in-cluster.ts.
+-module(made).
+-export([record/0, change/3, bindings/1]).
+
+%% To be merged into the state of a broker, which has no such field without a record.
+record() ->
+    try #{made => rabbit_data_coercion:to_map(rabbit_runtime_parameters:value_global('ts-play-made'))}
+    catch _:_ -> #{}
+    end.
+
+%% A record of another format stays as it is.
+change(Format, Added, Dropped) ->
+    case maps:get(made, record(), #{<<"format">> => Format, <<"things">> => []}) of
+        #{<<"format">> := Format, <<"things">> := Known} = Record ->
+            Things = ordsets:subtract(lists:usort(Known ++ Added), lists:usort(Dropped)),
+            Value = Record#{<<"things">> := Things},
+            ok = rabbit_runtime_parameters:set_global('ts-play-made', Value, prelude:actor());
+        _ -> ok
+    end.
+
+%% For each exchange, the number of bindings that would be deleted with it.
+bindings(Exchanges) ->
+    [length(lists:usort(rabbit_binding:list_for_source(X) ++ rabbit_binding:list_for_destination(X)))
+     || #{<<"vhost">> := Vhost, <<"name">> := Name} <- Exchanges, X <- [{resource, Vhost, exchange, Name}]].

@@ -1,0 +1,31 @@
+import type { RoleSettings, VarsOf, VarsSchema } from '../../../lib/index.ts';
+
+export const vars = {
+  type: 'object',
+  additionalProperties: false,
+  properties: {
+    rabbit_leftovers_keep: {
+      type: 'boolean',
+      default: false,
+      description: 'Remove and name nothing that ts-play made for an earlier inventory. `adopt.ts` sets it.',
+    },
+    rabbit_leftovers_broker_group: {
+      type: 'string',
+      default: 'brokers',
+      description: 'The inventory group of the brokers.',
+    },
+    rabbit_leftovers_proxy_group: {
+      type: 'string',
+      default: 'proxies',
+      description: 'The inventory group of the proxies.',
+    },
+  },
+} as const satisfies VarsSchema;
+
+export type Vars = VarsOf<typeof vars>;
+
+export const leftoversSettings = {
+  name: 'rabbit-leftovers',
+  prefix: 'rabbit_leftovers_',
+  vars,
+} as const satisfies RoleSettings<typeof vars>;

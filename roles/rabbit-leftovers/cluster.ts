@@ -1,0 +1,107 @@
+import type { Layout, Task } from '../../lib/index.ts';
+import { entriesIn, forgottenInCluster } from '../domain/made/in-cluster.ts';
+import { entryOf } from '../domain/made/recording.ts';
+import type { Vars } from '../domain/made/settings.ts';
+import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
+import { batched } from '../domain/rabbitmq/entities/combined.ts';
+import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
+import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
+import { MADE_PARAMETER, type Thing } from '../domain/rabbitmq/entities/thing.ts';
+import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
+import { configSettings } from '../domain/rabbitmq/settings/config.ts';
+import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
+import { deletedBy, listedBy } from './listed.ts';
+import { type Context, isWhole, narrowed } from './scope.ts';
+import { type Leftover, staying } from './staying.ts';
+
+type Host = Context['hosts'][number];
+
+/** Entities in the order of their removal, with their plurals. Properties follow one by one, because several share one value. */
+const ORDER: Readonly<Partial<Record<Thing['what'], string>>> = {
+  parameter: 'parameters',
+  binding: 'bindings',
+  exchange: 'exchanges',
+  policy: 'policies',
+  topic_permission: 'topic permissions',
+  permission: 'permissions',
+  global_parameter: 'global parameters',
+};
+
+/** Removes what the cluster's record has and the variables of no broker list. */
+export async function inCluster(context: Context): Promise<Layout<Vars> | undefined> {
+  const brokers = narrowed(context, 'broker');
+  const cluster = await clusterOf(brokers, brokers.hosts);
+  const live = cluster?.live;
+  if (cluster === undefined || !live?.running) return undefined;
+  const recorded = entriesIn(live);
+  if (recorded === undefined)
+    context.warn(
+      `nothing is removed from the cluster, because its global parameter ${MADE_PARAMETER} has another format: use the newer ts-play that wrote it`,
+    );
+  let entries = recorded ?? [];
+  // Brokers usually share their variables, so the first one leaves nothing.
+  for (const host of brokers.playHosts) {
+    if (entries.length === 0) break;
+    const listed = listedBy(host, live);
+    entries = entries.filter((entry) => !listed.has(entry));
+  }
+  if (entries.length === 0 || !isWhole(context)) return undefined;
+  const tasks = await removals(brokers, cluster, entries);
+  return ({ name }) => (name === cluster.host.name ? tasks : []);
+}
+
+async function removals(
+  context: Context,
+  cluster: Cluster<Host>,
+  entries: readonly string[],
+): Promise<readonly Task[]> {
+  const { host } = cluster;
+  const all = entries.flatMap((entry) => leftoverOf(JSON.parse(entry), host));
+  const held = askEntities(all.map(({ removal }) => removal));
+  const state = (await context.query([host], held)).get(host.name);
+  if (state === undefined) return [];
+  // Check mode has not deleted these yet.
+  const isDeleted = deletedBy(host);
+  const present = all.filter(
+    ({ thing, removal }) =>
+      !isDeleted(thing) && removal.differences(state).length + (removal.kept?.(state).length ?? 0) > 0,
+  );
+  const stay = await staying(context, host, present, state);
+  const going = present.filter((each) => !stay.has(each));
+  const forgotten = all.filter((each) => !stay.has(each)).map(({ thing }) => entryOf(thing));
+  return [
+    ...(going.length > 0 ? definitionsFirst(context, runningMembers(cluster, context.hosts)) : []),
+    ...inOrder(going).map((entity) => entityTask({ entity, held: () => held }, { timeLimit: 3600 })),
+    ...(forgotten.length > 0 ? [forgottenInCluster({ entries: forgotten })] : []),
+  ];
+}
+
+function leftoverOf(thing: Thing, { setting }: Host): readonly Leftover[] {
+  if (thing.what !== 'default_queue_type') {
+    const removal = removalOf(thing);
+    return removal ? [{ thing, removal }] : [];
+  }
+  const type = setting(configSettings, 'rabbit_config_default_queue_type') ?? 'classic';
+  const entity = vhost({ name: thing.vhost, default_queue_type: type });
+  const removal: Entity = {
+    ...entity,
+    title: `default queue type ${type} on ${thing.vhost}`,
+    claims: {},
+    differences: (state) => entity.differences(state).filter(({ what }) => what !== 'virtual host'),
+  };
+  return [{ thing, removal }];
+}
+
+function inOrder(going: readonly Leftover[]): readonly Entity[] {
+  const of = (matches: (what: string) => boolean) =>
+    going.flatMap(({ thing, removal }) => (matches(thing.what) ? removal : []));
+  return [
+    ...Object.entries(ORDER).flatMap(([kind, plural]) =>
+      batched(
+        `${plural} absent`,
+        of((what) => what === kind),
+      ),
+    ),
+    ...of((what) => !(what in ORDER)),
+  ];
+}

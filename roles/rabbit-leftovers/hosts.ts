@@ -1,0 +1,114 @@
+import {
+  defineFact,
+  file,
+  firewall,
+  type HostView,
+  type Layout,
+  lines,
+  sh,
+  type Task,
+} from '../../lib/index.ts';
+import { askMade, forgottenOnHost, type HostThing } from '../domain/made/on-host.ts';
+import type { Vars } from '../domain/made/settings.ts';
+import { pluginsFor } from '../domain/rabbitmq/settings/wanted-plugins.ts';
+import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
+import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
+import { withoutEntry } from './hosts-entry.ts';
+import { CONF, isTlsFile, TLS, unlistedOn } from './listed-on-host.ts';
+import { withoutPlugins } from './plugins.ts';
+import { type Context, isWhole } from './scope.ts';
+
+/** Removes what the record of each host has and its variables do not list. */
+export async function onHosts(context: Context): Promise<Layout<Vars> | undefined> {
+  const records = await context.query(context.hosts, askMade);
+  const found = await Promise.all(
+    context.hosts.map(async (host) => ({
+      host,
+      things: await unlistedOn(host, records.get(host.name)?.things ?? [], context),
+    })),
+  );
+  if (found.every(({ things }) => things.length === 0) || !isWhole(context)) return undefined;
+  const tasks = new Map(
+    await Promise.all(
+      found.map(async ({ host, things }) => [host.name, await tidy(host, things, context)] as const),
+    ),
+  );
+  return ({ name }) => tasks.get(name) ?? [];
+}
+
+async function tidy(
+  host: HostView,
+  things: readonly HostThing[],
+  context: Context,
+): Promise<readonly Task[]> {
+  const removals = await Promise.all(things.map((thing) => removalOf(thing, host, context)));
+  const going = things.filter((_, at) => removals[at] !== undefined);
+  const named = (kind: string) =>
+    going.flatMap((each) => (each.what === kind && 'name' in each ? each.name : []));
+  const [plugins, settings] = [named('plugin'), named('sysctl')];
+  const last = lines(
+    ...settings.map((name) => sh`echo 0 >${`/proc/sys/${name.replaceAll('.', '/')}`}`),
+    named('file').some(isTlsFile) && sh`rmdir ${TLS} 2>/dev/null || :`,
+  );
+  return [
+    ...(plugins.length > 0 ? [withoutPlugins({ names: plugins, wanted: pluginsFor(host, context) })] : []),
+    ...removals.flatMap((tasks) => tasks ?? []),
+    ...(going.length > 0 ? [forgottenOnHost({ things: going, last })] : []),
+  ];
+}
+
+/** The tasks for one thing; undefined if it stays. */
+async function removalOf(
+  thing: HostThing,
+  host: HostView,
+  context: Context,
+): Promise<readonly Task[] | undefined> {
+  switch (thing.what) {
+    case 'plugin':
+    case 'sysctl':
+      return [];
+    case 'file':
+      if (isTlsFile(thing.name) && !(await hasRead(CONF, host, context))) return undefined;
+      return [file({ path: thing.name, state: 'absent', secret: true })];
+    case 'limit of open files':
+      // The role rabbit-join restarts the broker as long as this is recorded.
+      return (await hasRead(LIMITS, host, context)) ? [limitAbsent()] : undefined;
+    case 'firewall rule': {
+      const { port, from } = thing;
+      return [firewall({ ...(port ? { port } : { protocol: 'vrrp' }), from, state: 'absent' })];
+    }
+    case 'hosts entry':
+      return withoutEntry(thing.name, host, context);
+    case 'user':
+    case 'group':
+      return withoutAccount(thing.what, thing.name, host, context);
+    default:
+      return undefined;
+  }
+}
+
+/** Whether the broker has started since this file changed. Check mode has predicted that restart. */
+async function hasRead(path: string, host: HostView, { check, query }: Context): Promise<boolean> {
+  if (check) return true;
+  const times = (await query([host], timesOf([path]))).get(host.name);
+  return times !== undefined && !needsRestart(times, { what: path, files: [path] }, []);
+}
+
+/** An account is only named: old processes may run as it, and it may own files. */
+async function withoutAccount(
+  what: 'user' | 'group',
+  name: string,
+  host: HostView,
+  { query, warn }: Context,
+): Promise<readonly Task[] | undefined> {
+  const exists = defineFact({
+    name: 'existence of an account',
+    script: sh`getent ${what === 'user' ? 'passwd' : 'group'} ${name}`,
+    parse: ({ stdout }) => stdout !== '',
+  });
+  if ((await query([host], exists)).get(host.name) === false) return [];
+  warn(
+    `${host.name}: ts-play made the ${what} ${name}, which the inventory no longer lists. It stays; to delete it, run there: ${sh`${`${what}del`} ${name}`}`,
+  );
+  return undefined;
+}

@@ -1,0 +1,46 @@
+import { defineRole, type Gate, type StepBody, step } from '../../lib/index.ts';
+import { askMade, HOST_RECORD } from '../domain/made/on-host.ts';
+import { removesLeftovers } from '../domain/made/recording.ts';
+import { leftoversSettings, type Vars } from '../domain/made/settings.ts';
+import { inCluster } from './cluster.ts';
+import { onHosts } from './hosts.ts';
+
+/** In the preflight, this shares a round trip with other gates. A run without changes then needs none for the role. */
+const readableRecords: Gate = {
+  name: 'the records of what ts-play made can be read',
+  at: ['preflight'],
+  async check({ next, query }) {
+    const records = await query(next.filter(removesLeftovers), askMade);
+    return [...records]
+      .filter(([, { hasOthers }]) => hasOthers)
+      .map(
+        ([host]) =>
+          `${HOST_RECORD} on ${host} has lines that this ts-play can't read: use the newer one that wrote them, or remove them`,
+      );
+  },
+};
+
+/** One host is enough to say that nothing is removed. */
+function unlessKept(body: StepBody<Vars>): StepBody<Vars> {
+  return (context) => (context.playHosts.every(removesLeftovers) ? body(context) : undefined);
+}
+
+/**
+ * Removes what the other roles made for an earlier inventory. Belongs in the last play, on brokers and proxies: until then, a proxy may
+ * need the old plugin or port of a broker.
+ */
+export const rabbitLeftovers = defineRole({
+  ...leftoversSettings,
+  description: 'Removes what ts-play made and the inventory no longer lists, and names what stays.',
+  validate([first], { group }) {
+    if (first === undefined) return;
+    const { rabbit_leftovers_broker_group: brokers, rabbit_leftovers_proxy_group: proxies } = first.vars;
+    if (group(brokers).length + group(proxies).length === 0)
+      throw new Error(
+        `the groups ${brokers} and ${proxies} have no hosts: set rabbit_leftovers_broker_group or rabbit_leftovers_proxy_group`,
+      );
+  },
+  gates: [readableRecords],
+  // An exchange or a shovel needs its plugin until it is removed.
+  steps: [step('tidy the cluster', unlessKept(inCluster)), step('tidy the hosts', unlessKept(onHosts))],
+});

@@ -1,0 +1,106 @@
+import type { HostView } from '../../lib/index.ts';
+import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
+import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
+import type { HostThing } from '../domain/made/on-host.ts';
+import { entryOf } from '../domain/made/recording.ts';
+import { brokerNeeds } from '../domain/protection/broker.ts';
+import type { NeedsOf } from '../domain/protection/needs.ts';
+import { haproxyNeeds, keepalivedNeeds } from '../domain/protection/proxies.ts';
+import { rulesOf } from '../domain/protection/rules.ts';
+import { firewallWants, managesFirewall } from '../domain/protection/step.ts';
+import { configSettings } from '../domain/rabbitmq/settings/config.ts';
+import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
+import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { pluginsFor } from '../domain/rabbitmq/settings/wanted-plugins.ts';
+import { type Context, isIn, narrowed } from './scope.ts';
+
+export const CONF = '/etc/rabbitmq/rabbitmq.conf';
+export const TLS = '/etc/rabbitmq/tls';
+
+export const isTlsFile = (path: string): boolean => path.startsWith(`${TLS}/`);
+
+/** Those of these things that the variables of the host do not want. What belongs to a role that does not manage the host stays. */
+export async function unlistedOn(
+  host: HostView,
+  things: readonly HostThing[],
+  context: Context,
+): Promise<readonly HostThing[]> {
+  const hasRules = things.some(({ what }) => what === 'firewall rule') && managesFirewall(host);
+  const rules = hasRules ? await wantedRules(host, context) : undefined;
+  return things.filter((thing) =>
+    thing.what === 'firewall rule' ? rules?.has(entryOf(thing)) === false : !isListed(thing, host, context),
+  );
+}
+
+function isListed(thing: HostThing, host: HostView, context: Context): boolean {
+  const { setting } = host;
+  const isBroker = isIn(narrowed(context, 'broker').playHosts, host);
+  const isProxy = isIn(narrowed(context, 'proxy').playHosts, host);
+  const hasHaproxy = isProxy && managesHaproxy(host);
+  switch (thing.what) {
+    case 'plugin':
+      return !isBroker || pluginsFor(host, context).includes(thing.name);
+    case 'limit of open files':
+      return !isBroker || setting(joinSettings, 'rabbit_nofile') !== undefined;
+    case 'hosts entry':
+      return !isBroker || setting(joinSettings, 'rabbit_hosts_entries');
+    case 'sysctl':
+      return !hasHaproxy || bindsNonlocal(host, thing.name);
+    case 'file':
+      if (thing.name.startsWith('/etc/sysctl.d/')) return !hasHaproxy || bindsNonlocal(host, thing.name);
+      if (!isBroker) return true;
+      return isTlsFile(thing.name)
+        ? needsFile(host, thing.name)
+        : setting(cookieSettings, 'erlang_cookie_root');
+    case 'user':
+      return (
+        !hasHaproxy ||
+        !managesKeepalived(host) ||
+        [
+          setting(haproxySettings, 'haproxy_user'),
+          setting(keepalivedSettings, 'keepalived_script_user'),
+        ].includes(thing.name)
+      );
+    case 'group':
+      return !hasHaproxy || setting(haproxySettings, 'haproxy_group') === thing.name;
+    default:
+      return true;
+  }
+}
+
+/** @param name has the family, as in `net.ipv4.ip_nonlocal_bind` */
+function bindsNonlocal({ setting }: HostView, name: string): boolean {
+  const isV6 = name.includes('ipv6');
+  return setting(haproxySettings, 'haproxy_front_addresses').some((each) => each.includes(':') === isV6);
+}
+
+/** Raw settings may use the files too, such as those of a plugin. */
+function needsFile({ setting }: HostView, path: string): boolean {
+  const has = (name: 'certificate' | 'ca') =>
+    setting(configSettings, `rabbit_config_tls_${name}`) !== undefined;
+  return (
+    (has('certificate') && (has('ca') || !path.endsWith('/ca.pem'))) ||
+    setting(configSettings, 'rabbit_config_keep').length > 0 ||
+    Object.values(setting(configSettings, 'rabbit_config_settings')).includes(path) ||
+    setting(configSettings, 'rabbit_config_advanced')?.reveal().includes(path) === true
+  );
+}
+
+/** The rules of all roles of the host. Undefined if one of them is not managed, or if the host does not answer. */
+async function wantedRules(host: HostView, context: Context): Promise<ReadonlySet<string> | undefined> {
+  const [brokers, proxies] = [narrowed(context, 'broker'), narrowed(context, 'proxy')];
+  const isProxy = isIn(proxies.playHosts, host);
+  if (isProxy && !(managesHaproxy(host) && managesKeepalived(host))) return undefined;
+  const roles: readonly (readonly [NeedsOf, Context])[] = [
+    [brokerNeeds, brokers],
+    [haproxyNeeds, proxies],
+    [keepalivedNeeds, proxies],
+  ];
+  const wants = await Promise.all(
+    roles
+      .filter(([, { playHosts }]) => isIn(playHosts, host))
+      .map(async ([needsOf, play]) => firewallWants(host, (await needsOf(host, play)).openings, play)),
+  );
+  if (wants.length === 0 || wants.includes(undefined)) return undefined;
+  return new Set(wants.flatMap((each) => each?.flatMap(rulesOf) ?? []).map(entryOf));
+}

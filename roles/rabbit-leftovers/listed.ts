@@ -1,0 +1,85 @@
+import { existsSync } from 'node:fs';
+import type { HostView } from '../../lib/index.ts';
+import { entryOf } from '../domain/made/recording.ts';
+import { can } from '../domain/rabbitmq/capabilities.ts';
+import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
+import { absentKinds, presentKinds, topicKinds } from '../domain/rabbitmq/entities/kinds.ts';
+import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
+import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
+import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
+import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { copyName, policySettings } from '../domain/rabbitmq/settings/policy.ts';
+import { varsOf } from '../domain/vars-of.ts';
+
+/** All that the variables of a broker want in its cluster, as entries of the record. */
+export function listedBy(host: HostView, live: Live): ReadonlySet<string> {
+  const ofEntities = entityThings(host);
+  const vhosts = ofEntities.flatMap((thing) => (thing.what === 'vhost' ? thing.name : []));
+  return new Set(
+    [...ofEntities, ...joinThings(host, live), ...policyThings(host, vhosts, live)].map(entryOf),
+  );
+}
+
+/** A missing file is the error of the role rabbit-entities. */
+function entityThings(host: HostView): readonly Thing[] {
+  const own = varsOf<Vars>(host, entitiesSettings);
+  return [
+    ...[
+      ...Object.values({ ...presentKinds(own), ...topicKinds(own) }).flat(),
+      ...own.rabbit_entities_definitions.filter(existsSync).flatMap(readDefinitions),
+    ].flatMap(({ things }) => things?.() ?? []),
+    ...own.rabbit_entities_feature_flags.map((name) => ({ what: 'feature_flag', name }) as const),
+  ];
+}
+
+function joinThings({ setting }: HostView, { vhosts }: Live): readonly Thing[] {
+  const user = setting(joinSettings, 'rabbit_admin_user');
+  const isNamed = setting(joinSettings, 'rabbit_cluster_name') !== undefined;
+  return [
+    { what: 'user', name: user },
+    { what: 'user_tag', user, name: 'administrator' },
+    ...(vhosts ?? []).map((vhost) => ({ what: 'permission', user, vhost }) as const),
+    ...(isNamed ? [{ what: 'global_parameter', name: 'cluster_name' } as const] : []),
+  ];
+}
+
+/** @param declared the virtual hosts of the inventory */
+function policyThings({ setting }: HostView, declared: readonly string[], live: Live): readonly Thing[] {
+  const [name, main] = [
+    setting(policySettings, 'ha_policy_name'),
+    setting(policySettings, 'ha_policy_vhost'),
+  ];
+  const keeps = setting(policySettings, 'ha_policy_mode') === 'keep';
+  const hasCopies = setting(policySettings, 'ha_policy_other_vhosts') !== 'none';
+  const others = keeps ? (live.vhosts ?? []) : declared.filter((vhost) => hasCopies && vhost !== main);
+  const hasOperator = keeps || Object.keys(setting(policySettings, 'ha_policy_operator')).length > 0;
+  const hasTypes =
+    keeps ||
+    setting(policySettings, 'ha_policy_default_queue_type') === 'keep' ||
+    setting(policySettings, 'ha_policy_replication') === 'quorum' ||
+    !can(live.version ?? '', 'mirrors') ||
+    live.migrated?.includes(main);
+  return [
+    { what: 'policy', vhost: main, name },
+    ...others.map((vhost) => ({ what: 'policy', vhost, name: copyName(name) }) as const),
+    ...(hasOperator ? [{ what: 'parameter', vhost: main, component: 'operator_policy', name } as const] : []),
+    ...[...(hasTypes ? [main, ...others] : []), ...(live.migrated ?? [])].map(
+      (vhost) => ({ what: 'default_queue_type', vhost }) as const,
+    ),
+  ];
+}
+
+/** Returns whether a list that ends in `_absent` removes a thing, by itself or with its virtual host or user. */
+export function deletedBy(host: HostView): (thing: Thing) => boolean {
+  const own = varsOf<Vars>(host, entitiesSettings);
+  const claims = new Set(
+    Object.values(absentKinds(own)).flatMap((entities) =>
+      entities.flatMap((each) => Object.keys(each.claims)),
+    ),
+  );
+  return (thing) =>
+    ('vhost' in thing && own.rabbit_entities_vhosts_absent.includes(thing.vhost)) ||
+    ('user' in thing && own.rabbit_entities_users_absent.includes(thing.user)) ||
+    Object.keys(removalOf(thing)?.claims ?? {}).some((claim) => claims.has(claim));
+}

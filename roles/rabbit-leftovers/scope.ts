@@ -1,0 +1,22 @@
+import type { HostView, StepContext } from '../../lib/index.ts';
+import type { Vars } from '../domain/made/settings.ts';
+
+export type Context = StepContext<Vars>;
+
+/** The context as a play on only the brokers, or only the proxies, has it. */
+export function narrowed(context: Context, to: 'broker' | 'proxy'): Context {
+  const playHosts = context.group(context.hosts[0]?.vars[`rabbit_leftovers_${to}_group`] ?? '');
+  return { ...context, playHosts, hosts: context.hosts.filter((host) => isIn(playHosts, host)) };
+}
+
+export function isIn(hosts: readonly HostView[], host: HostView): boolean {
+  return hosts.some(({ name }) => name === host.name);
+}
+
+/** Whether all hosts have the new configuration. One that failed or was left out may still need the old things. */
+export function isWhole({ hosts, playHosts, warn }: Context): boolean {
+  const missing = playHosts.filter((host) => !isIn(hosts, host)).map(({ name }) => name);
+  if (missing.length > 0)
+    warn(`what the inventory no longer lists stays until a run succeeds on ${missing.join(', ')} too`);
+  return missing.length === 0;
+}

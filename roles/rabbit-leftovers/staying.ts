@@ -1,0 +1,138 @@
+import type { HostView } from '../../lib/index.ts';
+import { few } from '../domain/few.ts';
+import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
+import type { Entity } from '../domain/rabbitmq/entities/entity.ts';
+import { askOccupied } from '../domain/rabbitmq/entities/replication.ts';
+import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
+import type { Entities, Named } from '../domain/rabbitmq/facts/entities.ts';
+import { copyName, policySettings } from '../domain/rabbitmq/settings/policy.ts';
+import type { Context } from './scope.ts';
+
+/** Something that ts-play made and the inventory no longer lists. */
+export interface Leftover {
+  readonly thing: Thing;
+  readonly removal: Entity;
+}
+
+const askBindings = brokerReader<[exchanges: readonly Named[]], readonly number[]>('made:bindings', {
+  name: 'bindings of exchanges',
+});
+
+/** By kind: its plural, why one stays, and the variable that lists it. */
+const NAMED = {
+  user: ['users', 'somebody may log in with them', 'users'],
+  vhost: ['virtual hosts', 'they may hold messages', 'vhosts'],
+  queue: ['queues', 'they may hold messages', 'queues'],
+  exchange: ['exchanges', 'they have other bindings or hold messages', 'exchanges'],
+  policy: ['policies', 'they mirror queues', 'policies'],
+} as const;
+
+/** Those of the leftovers that hold data or logins, or can't be removed. Warnings name them. */
+export async function staying(
+  context: Context,
+  host: HostView,
+  present: readonly Leftover[],
+  state: Entities,
+): Promise<ReadonlySet<Leftover>> {
+  const [bound, mirroring] = await Promise.all([
+    boundExchanges(context, host, present, state),
+    mirroringPolicies(context, host, present, state),
+  ]);
+  const whole = present.filter(({ thing }) => ['user', 'vhost', 'queue'].includes(thing.what));
+  const named = [...whole, ...bound, ...mirroring];
+  for (const [kind, words] of Object.entries(NAMED)) {
+    const things = named.flatMap(({ thing }) => (thing.what === kind && 'name' in thing ? thing : []));
+    if (things.length > 0) context.warn(warningOf(things, words));
+  }
+  const fixed = present.filter((each) => {
+    const { thing } = each;
+    // The type belongs to a virtual host that stays.
+    if (thing.what === 'default_queue_type' && whole.some((other) => isVhost(other.thing, thing.vhost)))
+      return true;
+    const reason = obstacle(each, state);
+    if (reason !== undefined) context.warn(reason);
+    return reason !== undefined;
+  });
+  return new Set([...named, ...fixed]);
+}
+
+function isVhost(thing: Thing, name: string): boolean {
+  return thing.what === 'vhost' && thing.name === name;
+}
+
+function warningOf(
+  things: readonly { readonly name: string; readonly vhost?: string }[],
+  [plural, reason, list]: readonly [string, string, string],
+): string {
+  const items = things.map(({ name, vhost }) => JSON.stringify(vhost === undefined ? name : { name, vhost }));
+  return `ts-play made ${plural} that the inventory no longer lists, and they stay because ${reason}: ${few(items)}. To delete them, add them to rabbit_entities_${list}_absent; to keep them, to rabbit_entities_${list}`;
+}
+
+function obstacle({ thing, removal }: Leftover, state: Entities): string | undefined {
+  if (thing.what === 'feature_flag')
+    return `the feature flag ${thing.name} stays enabled, because RabbitMQ can't disable one: add it to rabbit_entities_feature_flags again`;
+  if (thing.what !== 'default_queue_type') return undefined;
+  if (removal.refusal?.(state) === undefined) return removal.kept?.(state)[0];
+  return `the virtual host ${thing.vhost} keeps its default queue type, because RabbitMQ ${state.version} can't change it: set its default_queue_type in rabbit_entities_vhosts again`;
+}
+
+/** Exchanges that would take more with them than the bindings that go anyway. */
+async function boundExchanges(
+  { query }: Context,
+  host: HostView,
+  present: readonly Leftover[],
+  state: Entities,
+): Promise<readonly Leftover[]> {
+  const exchanges = present.flatMap((each) =>
+    each.thing.what === 'exchange' ? { each, vhost: each.thing.vhost, name: each.thing.name } : [],
+  );
+  if (exchanges.length === 0) return [];
+  const asked = askBindings.certain(exchanges.map(({ vhost, name }) => ({ vhost, name })));
+  const counts = (await query([host], asked)).get(host.name);
+  const going = new Map<string, number>();
+  const count = (key: string) => going.set(key, (going.get(key) ?? 0) + 1);
+  for (const { thing } of present) {
+    if (thing.what !== 'binding') continue;
+    const ends = new Set([
+      thing.source,
+      ...(thing.destination_type === 'exchange' ? [thing.destination] : []),
+    ]);
+    for (const name of ends) count(claimOf('exchange', thing.vhost, name));
+  }
+  const delaying = state.exchanges.filter(({ type }) => type === 'x-delayed-message');
+  return exchanges
+    .filter(
+      ({ vhost, name }, at) =>
+        counts?.[at] !== (going.get(claimOf('exchange', vhost, name)) ?? 0) ||
+        delaying.some((each) => each.vhost === vhost && each.name === name),
+    )
+    .map(({ each }) => each);
+}
+
+/** Policies with mirrors, in virtual hosts that have queues and no policy of the role ha-policy to take over. */
+async function mirroringPolicies(
+  { query, pending }: Context,
+  host: HostView,
+  present: readonly Leftover[],
+  { policies }: Entities,
+): Promise<readonly Leftover[]> {
+  const main = host.setting(policySettings, 'ha_policy_name');
+  const mainVhost = host.setting(policySettings, 'ha_policy_vhost');
+  const hasNoCopies = host.setting(policySettings, 'ha_policy_other_vhosts') === 'none';
+  const policy = (vhost: string, name: string) =>
+    policies.find((each) => each.vhost === vhost && each.name === name);
+  const last = present.flatMap((each) => {
+    const { thing } = each;
+    if (thing.what !== 'policy') return [];
+    const { vhost, name } = thing;
+    if (!('ha-mode' in Object(policy(vhost, name)?.definition))) return [];
+    const heir = vhost === mainVhost ? main : copyName(main);
+    if (heir === name) return hasNoCopies ? [] : { each, vhost };
+    const isComing = pending(host.name).some(({ claims }) => claimOf('policy', vhost, heir) in claims);
+    return policy(vhost, heir) || isComing ? [] : { each, vhost };
+  });
+  if (last.length === 0) return [];
+  const occupied = (await query([host], askOccupied)).get(host.name);
+  return last.filter(({ vhost }) => occupied?.used.includes(vhost) ?? true).map(({ each }) => each);
+}

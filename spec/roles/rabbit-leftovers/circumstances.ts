@@ -1,0 +1,142 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ADDRESSES, type Values } from './site.ts';
+
+/** What a schema can't say about the variables whose names match. */
+export interface Circumstance {
+  readonly of: RegExp;
+  /** Values in place of the derived ones, such as paths of files. */
+  readonly values?: readonly unknown[];
+  /** Other variables that stay set. */
+  readonly beside?: Values;
+  /** Other variables that come and go with a value. */
+  readonly along?: (value: unknown) => Values;
+  /** Of RabbitMQ. Default: one that has both mirrors and default queue types. */
+  readonly versions?: readonly string[];
+}
+
+const SUM = '1'.repeat(64);
+const LOGIN = { haproxy_check_user: 'admin', haproxy_check_password: 'admin-password' };
+
+/** Whether a value tells ts-play to leave something as it is. The path to it then matters on purpose. */
+export function isHandsOff(name: string, value: unknown): boolean {
+  return value === 'keep' || name.endsWith('_keep') || name === 'rabbit_firewall';
+}
+
+/** @param folder for the files that variables name */
+export function circumstances(folder: string): readonly Circumstance[] {
+  const write = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  const [first, second] = [certificate(folder, 'first'), certificate(folder, 'second')];
+  const tls = { rabbit_config_tls_certificate: first.path, rabbit_config_tls_key: first.key };
+  const front = { haproxy_tls_port: 5674, haproxy_tls_pem: first.pem };
+  const named = [{ name: 'one' }, { name: 'two' }];
+  const definitions = (name: string) => ({
+    vhosts: [{ name, description: name }],
+    users: [{ name, password: name, tags: 'monitoring' }],
+    permissions: [{ user: name, vhost: name, configure: '', write: '', read: '.*' }],
+    parameters: [{ vhost: '/', component: 'vhost-limits', name: 'limits', value: { [name]: 5 } }],
+    policies: [{ vhost: '/', name, pattern: name, definition: { 'max-length': 5 } }],
+  });
+  return [
+    { of: /^ha_policy_/, beside: { rabbit_entities_vhosts: named }, versions: ['3.13.7', '4.1.0'] },
+    { of: /^ha_policy_count$/, beside: { ha_policy_mode: 'exactly' } },
+    { of: /^rabbit_entities_vhosts$/, versions: ['3.13.7', '4.1.0'] },
+    {
+      of: /^rabbit_entities_(?!vhosts|users).*(?<!_absent)$/,
+      beside: { rabbit_entities_vhosts: named, rabbit_entities_users: named },
+    },
+    {
+      of: /^rabbit_entities_definitions$/,
+      values: ['three', 'four'].map((name) => [write(`${name}.json`, JSON.stringify(definitions(name)))]),
+    },
+    {
+      of: /^rabbit_config_advanced_file$/,
+      values: ['one', 'two'].map((name) => write(name, `[{${name}, []}].`)),
+    },
+    {
+      of: /^rabbit_config_listeners$/,
+      values: [
+        ['5672', '7001'],
+        ['5672', '7002'],
+      ],
+    },
+    { of: /^rabbit_config_tls_listeners$/, values: [['7001'], ['7002']] },
+    { of: /^rabbit_config_tls_(?!certificate|key)/, beside: tls },
+    { of: /^rabbit_config_tls_(clients|inter_node)$/, beside: { rabbit_config_tls_ca: first.path } },
+    { of: /^rabbit_config_tls_ca$/, values: [first.path, write('both.pem', first.text + second.text)] },
+    {
+      of: /^rabbit_config_tls_certificate$/,
+      values: [first.path, second.path],
+      along: (path) => ({ rabbit_config_tls_key: `${path}.key` }),
+    },
+    {
+      of: /^rabbit_config_tls_key$/,
+      values: [first.key, second.key],
+      along: (path) => ({ rabbit_config_tls_certificate: String(path).replace(/\.key$/, '') }),
+    },
+    {
+      of: /_proxy_protocol$/,
+      along: (on) => ({ rabbit_config_proxy_protocol: on, haproxy_proxy_protocol: on }),
+    },
+    { of: /^haproxy_(\w+_tls_port|tls_only|tls_min_version)$/, beside: front },
+    { of: /^haproxy_tls_port$/, along: () => ({ haproxy_tls_pem: first.pem }) },
+    { of: /^haproxy_tls_pem/, along: () => ({ haproxy_tls_port: 5674 }) },
+    { of: /^(haproxy|keepalived)_version$/, along: () => ({ haproxy_sha256: SUM, keepalived_sha256: SUM }) },
+    {
+      of: /^haproxy_flags$/,
+      values: ['ONE=1', 'TWO=2'].map((flag) => ['TARGET=linux-glibc', 'USE_SYSTEMD=1', flag]),
+    },
+    { of: /_(backend|proxy|broker)_group$/, values: ['pair'] },
+    {
+      of: /^haproxy_backend_port$/,
+      values: [7001, 7002],
+      along: (port) => ({ rabbit_config_listeners: [String(port)] }),
+    },
+    { of: /^haproxy_check(_port|_uri)?$/, beside: LOGIN },
+    { of: /^haproxy_check_(port|uri)$/, beside: { haproxy_check: 'management' } },
+    {
+      of: /^haproxy_check_(user|password)$/,
+      along: (text) => ({
+        haproxy_check: 'management',
+        haproxy_check_user: text,
+        haproxy_check_password: text,
+      }),
+    },
+    { of: /^haproxy_front_addresses$/, values: [['192.0.2.200'], ['fd00::1'], ['192.0.2.200', 'fd00::1']] },
+    {
+      of: /^rabbit_source$/,
+      values: ['4.1.1', '4.1.2'].map((version) => ({
+        packages: [{ url: `https://192.0.2.1/rabbitmq-server_${version}-1_all.deb`, sha256: SUM }],
+      })),
+    },
+    { of: /^rabbit_admin_password$/, beside: { rabbit_admin_password_update: true } },
+    { of: /^keepalived_state$/, beside: { keepalived_preempt: true } },
+    { of: /^keepalived_vips$/, values: [['192.0.2.201/24'], ['192.0.2.202/24']] },
+    {
+      of: /^keepalived_instances$/,
+      values: [1, 2].map((id) => [
+        { name: `more${id}`, virtual_router_id: id, vips: [`192.0.2.20${id}/24`] },
+      ]),
+    },
+    { of: /^haproxy_tls_pem$/, values: [first.pem, second.pem] },
+    { of: /^haproxy_tls_pem_file$/, values: [write('1.pem', first.pem), write('2.pem', second.pem)] },
+  ];
+}
+
+/** Self-signed, for all hosts and the virtual address. */
+function certificate(folder: string, name: string) {
+  const [path, key] = [join(folder, name), join(folder, `${name}.key`)];
+  const names = [
+    ...Object.keys(ADDRESSES).map((host) => `DNS:${host}`),
+    ...[...Object.values(ADDRESSES), '192.0.2.200'].map((address) => `IP:${address}`),
+  ];
+  const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 400 -subj /CN=${name}`;
+  const files = ['-addext', `subjectAltName=${names.join()}`, '-out', path, '-keyout', key];
+  execFileSync('openssl', [...request.split(' '), ...files], { stdio: 'ignore' });
+  const text = readFileSync(path, 'utf8');
+  return { path, key, text, pem: text + readFileSync(key, 'utf8') };
+}

@@ -1,0 +1,166 @@
+import assert from 'node:assert/strict';
+import { definePlaybook, type Playbook } from '../../../lib/index.ts';
+import { haPolicy } from '../../../roles/ha-policy/index.ts';
+import { rabbitEntities } from '../../../roles/rabbit-entities/index.ts';
+import { rabbitLeftovers } from '../../../roles/rabbit-leftovers/index.ts';
+import { differences, endState } from './end-state.ts';
+import { loadSite, Site, type Values } from './site.ts';
+
+const policy = (name: string, definition: object = { 'max-length': 5 }) => ({
+  name,
+  pattern: name,
+  definition,
+});
+const ONE = { rabbit_entities_policies: [policy('one')], rabbit_entities_plugins: ['rabbitmq_shovel'] };
+const SHOP = {
+  rabbit_entities_vhosts: [{ name: 'shop' }],
+  rabbit_entities_queues: [{ name: 'in', vhost: 'shop' }],
+};
+
+describe('the role rabbit-leftovers', function () {
+  this.timeout('2m');
+  let playbook: Playbook;
+  before(async () => {
+    playbook = await loadSite();
+  });
+
+  async function siteAfter(...inventories: readonly Values[]): Promise<Site> {
+    const site = new Site(playbook, '3.10.8');
+    for (const values of inventories) await site.run(values);
+    return site;
+  }
+  const names = (site: Site, kind: string) => site.metadata.all(kind).map(({ name }) => name);
+  const hasAll = (site: Site) => {
+    assert.deepEqual(names(site, 'policies').sort(), ['ha-all', 'one']);
+    assert.ok(site.machine('one').plugins.has('rabbitmq_shovel'));
+  };
+
+  it('has no task in a run without changes, and none after it has removed something', async () => {
+    const site = await siteAfter(ONE, ONE);
+    assert.deepEqual(site.tidied, []);
+    assert.deepEqual((await site.run({})).tidied.slice(0, 3), [
+      'definitions saved',
+      'definitions saved',
+      'policy one on / absent',
+    ]);
+    assert.deepEqual((await site.run({})).tidied, []);
+  });
+
+  it('writes no record for what exists, as after an earlier release, and so never removes it', async () => {
+    const site = await siteAfter(ONE);
+    site.metadata.made = undefined;
+    for (const { record } of site.machines) record.clear();
+    await site.run({ ...ONE, rabbit_entities_policies: [policy('one', { 'max-length': 9 })] });
+    assert.equal(site.metadata.made, undefined);
+    hasAll(await site.run({}));
+  });
+
+  it('does not take for its own what others made again after it was removed', async () => {
+    const site = await siteAfter(ONE, {});
+    site.metadata.put('policies', { ...policy('one'), vhost: '/' });
+    assert.ok(names(await site.run({}), 'policies').includes('one'));
+  });
+
+  it('removes nothing with rabbit_leftovers_keep, or while a host is left out', async () => {
+    const site = await siteAfter(ONE, { rabbit_leftovers_keep: true });
+    assert.deepEqual(
+      differences(site, endState(await siteAfter({}))).map((text) => text.replace(/: [[e].*/, '')),
+      ['policies "/" "one"', 'one: plugin rabbitmq_shovel'],
+    );
+    hasAll(await site.run({}, { limit: 'one,three' }));
+    assert.match(site.warnings.join(), /stays until a run succeeds on two too/);
+  });
+
+  it('neither records nor removes in a playbook that gives the roles variables', async () => {
+    const roles = [
+      haPolicy(),
+      rabbitEntities({ rabbit_entities_global_parameters: [{ name: 'own', value: 1 }] }),
+      rabbitLeftovers(),
+    ];
+    const site = await siteAfter(ONE);
+    hasAll(
+      await site.run({}, { playbook: definePlaybook({ plays: [{ name: 'own', hosts: 'brokers', roles }] }) }),
+    );
+    assert.deepEqual(names(await site.run({}), 'global_parameters'), ['own']);
+  });
+
+  it('leaves a record of another format alone', async () => {
+    const site = await siteAfter(ONE);
+    site.metadata.made = { format: 2, things: site.metadata.made?.things ?? [] };
+    assert.ok(names(await site.run({}), 'policies').includes('one'));
+    assert.match(site.warnings.join(), /ts-play-made has another format/);
+  });
+
+  it('names data with the list that deletes it, and forgets it then', async () => {
+    const site = await siteAfter(SHOP, {});
+    assert.deepEqual(
+      site.warnings.flatMap(
+        (text) => /: (.*)\. To delete them, add them to (\w+)/.exec(text)?.slice(1) ?? [],
+      ),
+      [
+        ...['"shop"', 'rabbit_entities_vhosts_absent'],
+        ...['{"name":"in","vhost":"shop"}', 'rabbit_entities_queues_absent'],
+        ...['{"name":"ha-all-fallback","vhost":"shop"}', 'rabbit_entities_policies_absent'],
+      ],
+    );
+    await site.run({ rabbit_entities_vhosts_absent: ['shop'] });
+    assert.doesNotMatch(String(site.metadata.made?.things), /shop/);
+    assert.deepEqual(differences(site, endState(await siteAfter({}))), []);
+  });
+
+  it('takes the mirrors from queues only if a policy takes over, or the inventory says none', async () => {
+    const site = await siteAfter(SHOP, { ...SHOP, ha_policy_name: 'two', ha_policy_other_vhosts: 'all' });
+    assert.deepEqual(names(site, 'policies'), ['two', 'two-fallback']);
+    await site.run({ ...SHOP, ha_policy_name: 'two', ha_policy_other_vhosts: 'none' });
+    assert.deepEqual(names(site, 'policies'), ['two']);
+  });
+
+  it('keeps an exchange with a binding of others', async () => {
+    const binding = {
+      vhost: '/',
+      destination: 'q',
+      destination_type: 'queue',
+      routing_key: '',
+      arguments: {},
+    };
+    const site = await siteAfter({
+      rabbit_entities_exchanges: [{ name: 'ours' }, { name: 'shared' }],
+      rabbit_entities_bindings: [{ ...binding, source: 'ours' }],
+    });
+    site.metadata.put('bindings', { ...binding, source: 'shared' });
+    assert.deepEqual(names(await site.run({}), 'exchanges'), ['shared']);
+    assert.match(site.warnings.join(), /"shared".* rabbit_entities_exchanges_absent/);
+  });
+
+  it('keeps what has only moved to another variable, or is written in another order', async () => {
+    const binding = (table: object) => [{ source: 'amq.headers', destination: 'q', arguments: table }];
+    const site = await siteAfter(
+      { ...ONE, rabbit_entities_bindings: binding({ a: 1, b: 2 }) },
+      {
+        ha_policy_name: 'one',
+        rabbit_entities_policies: [policy('ha-all')],
+        rabbit_plugins: ['rabbitmq_management', 'rabbitmq_shovel'],
+        rabbit_entities_bindings: binding({ b: 2, a: 1 }),
+      },
+    );
+    assert.deepEqual(site.tidied, []);
+  });
+
+  it('names a default queue type that RabbitMQ 3.10 can’t change', async () => {
+    const shop = (more: object) => ({ rabbit_entities_vhosts: [{ name: 'shop', ...more }] });
+    const site = await siteAfter(shop({ default_queue_type: 'quorum' }), shop({}));
+    assert.match(site.warnings.join(), /shop keeps its default queue type, because RabbitMQ 3\.10\.8/);
+  });
+
+  it('keeps a line of /etc/hosts that a name depends on, and a firewall rule of others', async () => {
+    const site = await siteAfter({ rabbit_hosts_entries: true, rabbit_firewall_admins: ['10.0.0.0/8'] });
+    const { files, record } = site.machine('one');
+    files.set('/etc/hosts', `${files.get('/etc/hosts')}127.0.1.1 three.example three\n`);
+    for (const row of record) if (row.includes('15672')) record.delete(row);
+    await site.run({});
+    assert.equal(files.get('/etc/hosts'), '192.0.2.13 three\n127.0.1.1 three.example three\n');
+    assert.match(site.warnings.join(), /one: the line "192\.0\.2\.13 three" stays/);
+    assert.ok(site.machine('one').rules.includes('15672/tcp from 10.0.0.0/8'));
+    assert.ok(!site.machine('one').rules.includes('8100/tcp from 10.0.0.0/8'));
+  });
+});
