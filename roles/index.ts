@@ -20,7 +20,7 @@ import * as rabbitAdopt from './rabbit-adopt/index.ts';
 import * as rabbitConfig from './rabbit-config/index.ts';
 import * as rabbitEntities from './rabbit-entities/index.ts';
 import * as rabbitJoin from './rabbit-join/index.ts';
-import * as leftovers from './rabbit-leftovers/index.ts';
+import * as rabbitLeftovers from './rabbit-leftovers/index.ts';
 import * as rabbitStatus from './rabbit-status/index.ts';
 
 /** The modules that a playbook can import in addition to the library, by specifier: roles, operations and the proof. */
@@ -29,11 +29,11 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/roles/ha-policy': haPolicy,
   'ts-play/roles/haproxy-build': haproxyBuild,
   'ts-play/roles/keepalived-build': keepalivedBuild,
-  'ts-play/roles/rabbit-leftovers': leftovers,
   'ts-play/roles/rabbit-adopt': rabbitAdopt,
   'ts-play/roles/rabbit-config': rabbitConfig,
   'ts-play/roles/rabbit-entities': rabbitEntities,
   'ts-play/roles/rabbit-join': rabbitJoin,
+  'ts-play/roles/rabbit-leftovers': rabbitLeftovers,
   'ts-play/roles/rabbit-status': rabbitStatus,
   'ts-play/operations/proxy-leave': proxyLeave,
   'ts-play/operations/rabbit-backup': rabbitBackup,

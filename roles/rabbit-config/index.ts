@@ -123,7 +123,10 @@ export const rabbitConfig = defineRole({
               ...first,
               ...(type === undefined ? [] : [pinnedTypes({ type })]),
               // Only these lines of rabbitmq-env.conf need a restart.
-              ...keepingPrevious([INTER_NODE, ENV], createdOnHost(host, configTasks(own, names, before, plan), /\.pem$/)),
+              ...keepingPrevious(
+                [INTER_NODE, ENV],
+                createdOnHost(host, configTasks(own, names, before, plan), /\.pem$/),
+              ),
               ...rest,
             ]
           : [...first, ...partitionFiles(plan), ...partitionsRunning(plan), ...rest];

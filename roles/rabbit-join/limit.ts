@@ -26,7 +26,9 @@ export async function limitOf(host: RoleHost<Vars>, { query }: Query): Promise<r
     );
   }
   const record = removesLeftovers(host) ? (await query([host], askMade)).get(host.name) : undefined;
-  return record?.things.some((thing) => thing.what === what) ? keepingPrevious([LIMITS], [limitAbsent()]) : [];
+  return record?.things.some((thing) => thing.what === what)
+    ? keepingPrevious([LIMITS], [limitAbsent()])
+    : [];
 }
 
 /**
