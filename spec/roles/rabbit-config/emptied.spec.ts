@@ -50,6 +50,7 @@ describe('the files of rabbit-config after the last variable has gone', () => {
     for (const path of [CONF, ADVANCED])
       assert.deepEqual(await titles(RESTARTS, { files: `written=${path}` }), [
         'broker runs with its configuration',
+        'wait until a has no alarm',
       ]);
   });
 

@@ -10,6 +10,7 @@ import {
   step,
   type Task,
 } from '../../../../lib/index.ts';
+import { askHealth } from '../facts/health.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
 import { noteRestarts } from '../leaders/steps.ts';
 import { configSettings } from '../settings/config.ts';
@@ -21,6 +22,7 @@ import { proxyStates } from './proxies.ts';
 import { repairTasks } from './repair.ts';
 import { warnAboutPausedQueues } from './steps.ts';
 import { beforeProxies, currentAddresses, isLagging, triedRoutes } from './switching.ts';
+import { ownAlarms } from './trial.ts';
 import { deadLetterRefusal, loneTurnOf, runOn, turnOf } from './turn.ts';
 
 /** The files of members that can't restart before a later role has completed the cluster, by host. */
@@ -105,10 +107,11 @@ function stepsFor<V>(
     if (due.length === 0) return;
     const members = due.filter(({ name }) => !isStandalone(nodes.get(name)));
     const singles = due.filter((host) => !members.includes(host));
-    const [refusals, refusalsOfSingles, routes] = await Promise.all([
+    const [refusals, refusalsOfSingles, routes, health] = await Promise.all([
       deadLetterRefusal(context, members),
       deadLetterRefusal(context, singles),
       triedRoutes(context, proxyGroupOf(context)),
+      context.query(singles, askHealth),
     ]);
     const turnFor = ({ name }: HostView) => {
       const want = wants.get(name);
@@ -116,6 +119,7 @@ function stepsFor<V>(
         check,
         restart: want === undefined ? [] : [restarted(want)],
         routes: routes.filter(({ broker }) => broker.name === name),
+        hasAlarm: ownAlarms(health.get(name)).length > 0,
         isUntried: untried.some((host) => host.name === name),
       };
     };

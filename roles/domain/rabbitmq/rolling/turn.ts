@@ -13,7 +13,7 @@ import { namesOn, needsBothSides, type Tried } from './links.ts';
 import { putBack, takeOut } from './out-of-service.ts';
 import { controlled, hasSubstitute, type ProxyState } from './proxies.ts';
 import { isLagging } from './switching.ts';
-import { answers, onTrial } from './trial.ts';
+import { answers, onTrial, withoutAlarm } from './trial.ts';
 
 interface Turn {
   readonly restart: readonly Task[];
@@ -24,6 +24,8 @@ interface Turn {
   readonly routes: readonly Tried[];
   /** Whether an interrupted run has restarted it already. */
   readonly isUntried: boolean;
+  /** Whether it has an alarm before its restart. A member waits until that has ended. */
+  readonly hasAlarm: boolean;
   /** The other brokers with new settings. */
   readonly others: readonly string[];
 }
@@ -54,7 +56,7 @@ export function turnOf(
     ...onTrial(name, {
       tasks: [
         ...restart,
-        ...putBackHost(host, except(routes.filter(isLagging)), false, answersOn(routes, turn)),
+        ...putBackHost(host, except(routes.filter(isLagging)), false, proofsOf(name, routes, turn)),
       ],
       back: [...putBackHost(host, except(unused), false), finished()],
       others,
@@ -70,16 +72,22 @@ export function loneTurnOf({ name }: HostView, turn: Omit<Turn, 'mayMove' | 'oth
   const end = isRecorded ? [finished()] : [];
   return [
     ...(isRecorded ? [recorded()] : []),
-    ...onTrial(name, { tasks: [...turn.restart, ...answersOn(routes, turn)], back: end, others: [] }),
+    ...onTrial(name, { tasks: [...turn.restart, ...proofsOf(name, routes, turn)], back: end, others: [] }),
     ...end,
   ];
 }
 
-function answersOn(routes: readonly Tried[], { check }: Pick<Turn, 'check'>): readonly Task[] {
-  if (check) return [];
-  return routes.map((route) =>
-    answers(route.broker.name, route.proxy.name, isLagging(route) ? route.wanted : route.link),
-  );
+/** Waits until the broker serves clients. */
+function proofsOf(
+  host: string,
+  routes: readonly Tried[],
+  turn: Pick<Turn, 'check' | 'hasAlarm'>,
+): readonly Task[] {
+  if (turn.check) return [];
+  return [
+    ...routes.map((route) => answers(host, route.proxy.name, isLagging(route) ? route.wanted : route.link)),
+    ...(turn.hasAlarm ? [] : [withoutAlarm(host)]),
+  ];
 }
 
 /** Waits until the cluster can do without this broker, as the broker itself sees it directly before its restart. */

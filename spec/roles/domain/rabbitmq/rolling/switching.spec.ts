@@ -7,6 +7,8 @@ import { lastRestarts, restartSteps } from '../../../../../roles/domain/rabbitmq
 import { admitReady, noHalfSwitch } from '../../../../../roles/domain/rabbitmq/rolling/switching.ts';
 import { keepsBrokers } from '../../../../../roles/haproxy-build/keeps-brokers.ts';
 import { reachedByProxies } from '../../../../../roles/rabbit-config/reached.ts';
+import { packed } from '../packed.ts';
+import { a, b, health } from '../views.ts';
 import { type Inventory, Sides } from './sides.ts';
 
 const PLAIN: Inventory = () => ({});
@@ -246,6 +248,13 @@ describe('a broker with new settings', () => {
     ]);
   });
 
+  it('must have no alarm of its own', async () => {
+    const wait = (await tasksOf(restart, three().run(OTHER))).find(({ title }) => title.includes('no alarm'));
+    const reason = (node: string) =>
+      wait?.assess(packed(health({ alarms: [{ what: 'disk', node }] })), []).changes[0]?.what;
+    assert.deepEqual([reason(a), reason(b)], ['its alarm blocks all publishers: disk', undefined]);
+  });
+
   it('goes back with the brokers after it, and gets clients only from a proxy that it served before', async () => {
     const rescue = async (sides: Sides) => (await tasksOf(restart, sides.run(HEADER))).filter(isRescue);
     const first = await rescue(three());
@@ -273,7 +282,8 @@ describe('a broker with new settings', () => {
     sides.runs.set('c', OTHER);
     sides.unfinished.set('c', 'untried');
     const run = sides.run(OTHER);
-    assert.ok(!titles(await tasksOf(repair, run)).includes('remove the record of the restart'));
+    const repairs = (await tasksOf(repair, run)).filter((task) => !isRescue(task));
+    assert.ok(!titles(repairs).includes('remove the record of the restart'));
     const restarts = (await tasksOf(restart, run)).filter(({ type }) => type === 'rabbit-restarted');
     assert.deepEqual(
       restarts.map(({ options }) => options.on),
@@ -287,7 +297,7 @@ describe('a broker with new settings', () => {
     sides.unfinished.set('b', 'failing');
     const tasks = await tasksOf(repair, sides.run(OTHER));
     const planned = titles(tasks.filter((task) => !isRescue(task)));
-    assert.deepEqual([planned[0], planned.at(-1)], ['put back keepalived', 'start b']);
+    assert.deepEqual([planned[0], planned.at(-2)], ['put back keepalived', 'start b']);
     assert.ok(titles(tasks.filter(isRescue)).includes('start b with its previous settings'));
   });
 });
