@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describeBackups, describeReboots } from '../e2e/support/chores.ts';
 import { freshLab } from '../e2e/support/cluster.ts';
 import { lab, site, troubles } from '../e2e/support/lab.ts';
+import { describeLeftovers } from '../e2e/support/leftovers.ts';
 
 describe('the chores of a cluster on real hosts', function () {
   this.timeout('15m');
@@ -13,6 +14,7 @@ describe('the chores of a cluster on real hosts', function () {
   });
   after(() => lab('down'));
 
+  describeLeftovers();
   describeBackups();
   describeReboots();
 });
