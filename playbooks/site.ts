@@ -3,6 +3,7 @@ import { erlangCookie } from 'ts-play/roles/erlang-cookie';
 import { haPolicy } from 'ts-play/roles/ha-policy';
 import { haproxyBuild, haproxySource } from 'ts-play/roles/haproxy-build';
 import { keepalivedBuild, keepalivedSource } from 'ts-play/roles/keepalived-build';
+import { rabbitClients } from 'ts-play/roles/rabbit-clients';
 import { rabbitConfig, rabbitLastRestarts, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitEntities, rabbitVhosts } from 'ts-play/roles/rabbit-entities';
 import { rabbitJoin } from 'ts-play/roles/rabbit-join';
@@ -68,6 +69,7 @@ export default defineParametricPlaybook({
       { name: 'last restarts', hosts: 'brokers', become: true, roles: [rabbitLastRestarts()] },
       // Only now does no host need an old plugin, port or certificate.
       { name: 'leftovers', hosts: 'brokers:proxies', become: true, roles: [rabbitLeftovers()] },
+      { name: 'clients', hosts: 'brokers:proxies', become: true, roles: [rabbitClients()] },
     ],
   }),
 });

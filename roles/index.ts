@@ -17,6 +17,7 @@ import * as rabbitStop from './operations/rabbit-stop/index.ts';
 import * as rabbitUpgrade from './operations/rabbit-upgrade/index.ts';
 import * as proof from './proof/index.ts';
 import * as rabbitAdopt from './rabbit-adopt/index.ts';
+import * as rabbitClients from './rabbit-clients/index.ts';
 import * as rabbitConfig from './rabbit-config/index.ts';
 import * as rabbitEntities from './rabbit-entities/index.ts';
 import * as rabbitJoin from './rabbit-join/index.ts';
@@ -30,6 +31,7 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/roles/haproxy-build': haproxyBuild,
   'ts-play/roles/keepalived-build': keepalivedBuild,
   'ts-play/roles/rabbit-adopt': rabbitAdopt,
+  'ts-play/roles/rabbit-clients': rabbitClients,
   'ts-play/roles/rabbit-config': rabbitConfig,
   'ts-play/roles/rabbit-entities': rabbitEntities,
   'ts-play/roles/rabbit-join': rabbitJoin,

@@ -100,6 +100,7 @@ describe('the shipped playbooks that build a cluster', () => {
       ['proxies', undefined],
       ['last restarts', undefined],
       ['leftovers', undefined],
+      ['clients', undefined],
     ]);
   });
 

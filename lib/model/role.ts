@@ -12,6 +12,8 @@ import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
 export interface ValidateContext extends Pick<StepContext<unknown>, 'playHosts' | 'group'> {
   /** Only the design is checked, for example in CI: files that a run needs may be missing on this machine. */
   readonly designOnly?: boolean;
+  /** Shows a warning before the run begins: one sentence without a full stop. Missing if a spec calls `validate` itself. */
+  readonly warn?: (text: string) => void;
 }
 
 /** One use of a role in a playbook, for its linter. */

@@ -6,13 +6,13 @@ import { serverName } from '../domain/haproxy/names.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { refuseOld } from '../domain/haproxy/versions.ts';
 import { configSettings } from '../domain/rabbitmq/settings/config.ts';
-import { certificateOf } from './certificate.ts';
+import { validateCertificate } from './certificate.ts';
 import { haproxyConfig } from './config.ts';
 import { validatePorts } from './ports.ts';
 import { haproxyRecipe } from './recipe.ts';
 import { validateServices } from './validate-services.ts';
 
-type Context = Pick<ValidateContext, 'group' | 'designOnly'>;
+type Context = Pick<ValidateContext, 'group' | 'designOnly' | 'warn'>;
 
 /** Checks the variables before any host is contacted. */
 export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context: Context): void {
@@ -23,7 +23,7 @@ export function validateHaproxy(hosts: readonly RoleHost<HaproxyVars>[], context
       () => validateProxyProtocol(host.vars, context),
       () => refuseMixedFailover([host, ...context.group(host.vars.haproxy_backend_group)]),
       () => validateCheck(host.vars),
-      () => certificateOf(host.vars, context),
+      () => validateCertificate(host, context),
       () => validatePorts(host, context),
       () => validateServices(host, hosts, context),
       // Refuses the values that can't be written.

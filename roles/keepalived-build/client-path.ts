@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type StepContext, sh } from '../../lib/index.ts';
+import { suspicion } from '../domain/clients/suspicion.ts';
 import { askGreetings, missingGreeting, virtualEndpoints } from '../domain/haproxy/facts/greeting.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { PID_FILE } from './paths.ts';
@@ -8,10 +9,11 @@ import { PID_FILE } from './paths.ts';
 const PAUSE = 3000;
 
 /**
- * Warns if a proxy gets no AMQP greeting through a virtual address. It is no error, because a firewall may admit only the real
- * clients.
+ * Warns if a proxy gets no AMQP greeting through a virtual address. It is no error, because brokers may still have to restart.
+ * The role rabbit-clients decides that at the end.
  */
-export async function checkClientPath<V>({ hosts, playHosts, query, warn }: StepContext<V>): Promise<void> {
+export async function checkClientPath<V>(context: StepContext<V>): Promise<void> {
+  const { hosts, playHosts, query, warn, handOff } = context;
   const [first] = hosts;
   if (first === undefined) return;
   const endpoints = virtualEndpoints(first, virtualAddresses(hosts));
@@ -26,5 +28,7 @@ fi`;
   };
   if ((await missing(false)).length === 0) return;
   await sleep(PAUSE);
-  for (const text of await missing(true)) warn(text);
+  const texts = await missing(true);
+  for (const text of texts) warn(text);
+  handOff(suspicion, texts.length > 0);
 }

@@ -4,16 +4,19 @@ import { rabbitValue } from '../domain/formats.ts';
 import { isSecretName } from '../domain/passwords.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { advancedConfig } from './advanced.ts';
+import { validateCertificates } from './certificates.ts';
 import { settings } from './conf.ts';
 
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */
 export function validate(
   hosts: readonly RoleHost<Vars>[],
-  { designOnly = false, playHosts = [] }: Partial<ValidateContext> = {},
+  { designOnly = false, playHosts = [], warn = () => {} }: Partial<ValidateContext> = {},
 ): void {
   const checks = [validateAdvanced, validateTls, validateListeners, validateSettings];
   validateAll([
     ...hosts.flatMap(({ vars }) => checks.map((check) => () => check(vars, designOnly))),
+    // The linter may run where the files are missing.
+    () => designOnly || validateCertificates(hosts, warn),
     () => refuseMixedFailover(playHosts),
   ]);
 }

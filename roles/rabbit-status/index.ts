@@ -19,7 +19,9 @@ import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
 import { peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { askAdmission } from './admission.ts';
+import { ALARM_ADVICE } from './alarms.ts';
 import { askUnready } from './boot.ts';
+import { clientsOf } from './clients.ts';
 import { partitionOf } from './partitions.ts';
 import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
@@ -45,19 +47,26 @@ export const rabbitStatus = defineRole({
           : context.group(own.rabbit_status_clients);
       const unready = await query(playHosts, askUnready);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
-      const [health, answers, disks, fronts, checklists, admissions, paths, migration] = await Promise.all([
-        healthOf({ query, playHosts: ready }),
-        query(ready, askBroker),
-        query(
-          playHosts.filter((host) => !ready.includes(host)),
-          askDisk,
-        ),
-        askStatsPages(context, proxies),
-        query(ready, askChecklist),
-        query(ready, askAdmission),
-        pathsOf(context, proxies, clients),
-        underwayOn(context, ready),
-      ]);
+      const greetings = pathsOf(context, proxies, clients);
+      const [health, answers, disks, fronts, checklists, admissions, paths, migration, logins] =
+        await Promise.all([
+          healthOf({ query, playHosts: ready }),
+          query(ready, askBroker),
+          query(
+            playHosts.filter((host) => !ready.includes(host)),
+            askDisk,
+          ),
+          askStatsPages(context, proxies),
+          query(ready, askChecklist),
+          query(ready, askAdmission),
+          greetings,
+          underwayOn(context, ready),
+          clientsOf(
+            context,
+            { brokers: ready, proxies, without: playHosts.filter((host) => !ready.includes(host)) },
+            greetings,
+          ),
+        ]);
       const snapshots = new Map([...answers, ...disks]);
       const certificate = [...health.values()].find((view) => view.certificate !== null)?.certificate ?? null;
       const asked = performance.now();
@@ -96,14 +105,16 @@ export const rabbitStatus = defineRole({
         unready,
         admissions,
         paths,
+        clients: logins,
         migration,
         accepted: own?.rabbit_status_accept ?? [],
         wantsLimits: own?.rabbit_status_queue_limits ?? false,
       });
       context.report({ title: 'STATUS', text: renderStatus(status), data: status });
       const [first] = context.hosts;
-      return ({ name }) =>
-        name === first?.name ? [healthCheck(status, partitionOf(ordered(playHosts, health))?.next)] : [];
+      const hasAlarm = [...health.values()].some(({ alarms }) => alarms.length > 0);
+      const next = partitionOf(ordered(playHosts, health))?.next ?? (hasAlarm ? ALARM_ADVICE : undefined);
+      return ({ name }) => (name === first?.name ? [healthCheck(status, next)] : []);
     }),
   ],
 });

@@ -1,3 +1,5 @@
+import { PROTOCOLS } from '../domain/clients/judge.ts';
+import { few } from '../domain/few.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Status } from './status.ts';
 
@@ -22,6 +24,7 @@ export function renderStatus(status: Status): string {
     ...proxies.map(({ host, servers }) => `proxy    ${host}: ${serversLine(servers)}`),
     ...proxies.flatMap(({ host, page }) => (page === null ? [] : [`stats    ${host}: ${page}`])),
     ...vips.map(({ address, holders }) => `address  ${address} on ${holders.join(' and ') || 'no host'}`),
+    ...portLines(status.ports),
     ...status.losses.map(
       ({ host, costs }) => `loss of  ${host}: costs ${costs.map(({ what }) => what).join(', ') || nothing}`,
     ),
@@ -29,6 +32,22 @@ export function renderStatus(status: Status): string {
     ...(status.wrong.length === 0 ? ['no problems found'] : status.wrong.map((text) => `PROBLEM  ${text}`)),
     ...status.remarks.map((text) => `note     ${text}`),
   ].join('\n');
+}
+
+/** Where a login has worked, and each certificate with the ports that serve it. */
+function portLines(ports: Status['ports']): readonly string[] {
+  const logins = ports.filter(({ isLoggedIn }) => isLoggedIn);
+  const protocols = [...new Set(logins.map(({ protocol }) => PROTOCOLS[protocol]))].join(', ');
+  const places = new Map<string, readonly string[]>();
+  for (const { place, certificates } of ports)
+    for (const { subject, ends } of certificates) {
+      const title = `${subject} until ${ends}`;
+      places.set(title, [...(places.get(title) ?? []), place]);
+    }
+  return [
+    ...(logins.length > 0 ? [`login    at ${logins.length} of ${ports.length} ports: ${protocols}`] : []),
+    ...[...places].map(([title, all]) => `tls      ${title}: ${few(all)}`),
+  ];
 }
 
 function policyLine({ name, vhost, pattern, applyTo, definition }: Policy): string {

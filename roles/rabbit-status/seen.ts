@@ -1,3 +1,4 @@
+import type { Clients } from '../domain/clients/try-clients.ts';
 import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import type { Underway } from '../domain/migration/progress/unfinished.ts';
 import type { DeadLetters } from '../domain/rabbitmq/dead-letters/topology.ts';
@@ -42,6 +43,7 @@ export interface Seen {
   readonly unready: ReadonlyMap<string, Unready | undefined>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
   readonly paths: Paths;
+  readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly migration?: Underway;
   /** Risks that are no problem. */

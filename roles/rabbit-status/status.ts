@@ -1,3 +1,4 @@
+import type { Verdict } from '../domain/clients/judge.ts';
 import { few } from '../domain/few.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
@@ -13,6 +14,8 @@ import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.t
 import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { refusals } from './admission.ts';
+import { alarmsOf } from './alarms.ts';
+import { clientFindings } from './clients.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
 import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
 import { partitionOf, partitionRisks } from './partitions.ts';
@@ -47,6 +50,8 @@ export interface Status {
   }[];
   readonly policies: readonly Policy[];
   readonly vips: readonly { readonly address: string; readonly holders: readonly string[] }[];
+  /** The ports for clients, at the proxies and at the brokers. */
+  readonly ports: readonly Omit<Verdict, 'findings'>[];
   readonly disabledFlags: readonly string[];
   readonly losses: readonly Loss[];
   /** Problems, one sentence each. */
@@ -81,6 +86,7 @@ export function statusOf(seen: Seen): Status {
   const single = queues.filter((queue) => isUnreplicated(queue) && !queue.exclusive).map(queueTitle);
   const disabledFlags = (view?.flags ?? []).filter(({ enabled }) => !enabled).map(({ name }) => name);
   const unlike = unlikeBrokers(seen.checklists, seen.plugins);
+  const clients = clientFindings(seen);
   return {
     cluster: view?.clusterName ?? null,
     store: view?.store ?? null,
@@ -93,6 +99,7 @@ export function statusOf(seen: Seen): Status {
     })),
     policies: seen.policies,
     vips,
+    ports: (seen.clients?.ports ?? []).map(({ findings: _, ...port }) => port),
     disabledFlags,
     losses,
     wrong: [
@@ -100,9 +107,10 @@ export function statusOf(seen: Seen): Status {
       ...(partition ? [`${partition.what}. ${partition.next}`] : []),
       // The partition is reported above, and its stale side is not down.
       ...clusterProblems(
-        views.map((each) => ({ ...each, partitions: [] })),
+        views.map((each) => ({ ...each, partitions: [], alarms: [] })),
         partition?.stale,
       ),
+      ...alarmsOf(view, seen),
       ...disconnected(views),
       ...seen.connections,
       ...[...divergence(seen.live.filter(({ node }) => !partition?.stale.includes(node)))].map(
@@ -123,9 +131,11 @@ export function statusOf(seen: Seen): Status {
         .filter(({ holders }) => holders.length !== 1)
         .map(({ address, holders }) => `${address} is on ${holders.join(' and ') || 'no host'}`),
       ...seen.paths.faults,
+      ...clients.wrong,
       ...lossProblems(losses, seen.accepted),
     ],
     remarks: [
+      ...clients.remarks,
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
       ...unlike.notes,

@@ -99,6 +99,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       playHosts: play.allHosts,
       group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
+      warn: (text: string) => warn(text),
     };
     for (const { use, vars, usesFacts } of play.roles)
       if (!usesFacts) mistakes.attempt(() => validateTogether(use, play, vars, context));

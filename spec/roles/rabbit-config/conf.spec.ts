@@ -111,7 +111,7 @@ describe('the role rabbit-config refuses', () => {
   it('contradictory variables before it contacts a host', () => {
     const validate = (vars: Partial<Vars>) => {
       const host: RoleHost<Vars> = { ...known('a', 'a'), vars: own(vars) };
-      definition.validate?.([host], { playHosts: [host], group: () => [] });
+      definition.validate?.([host], { playHosts: [host], group: () => [], designOnly: true });
     };
     validate({});
     validate({

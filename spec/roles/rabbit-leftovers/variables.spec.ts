@@ -10,8 +10,8 @@ import { differences, endState } from './end-state.ts';
 import { loadSite, Site, type Values } from './site.ts';
 import { candidates } from './values.ts';
 
-/** Roles that only read, and so are not part of site.ts. */
-const READING = ['rabbit-adopt', 'rabbit-status'];
+/** Roles whose variables configure nothing. */
+const READING = ['rabbit-adopt', 'rabbit-clients', 'rabbit-status'];
 
 const roles = Object.entries(shippedModules)
   .filter(([specifier]) => specifier.startsWith('ts-play/roles/'))

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { PlayError, Reply, Report, RoleHost, VarsOf } from '../../../lib/index.ts';
+import type { Finding } from '../../../roles/domain/clients/judge.ts';
 import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
 import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
 import { renderStatus } from '../../../roles/rabbit-status/render.ts';
 import type { Seen } from '../../../roles/rabbit-status/seen.ts';
@@ -156,7 +158,7 @@ no problems found`,
     ]);
     const [partition = '', ...others] = wrong({ health: views });
     assert.match(partition, /^a network partition: rabbit@b and rabbit@a were cut off from each other/);
-    assert.deepEqual(others, ['rabbit@b has an alarm: memory']);
+    assert.match(others.join('\n'), /^rabbit@b has an alarm: memory, with an unknown amount in use .*$/);
     const grown = health('a', {
       members: ['rabbit@a', 'rabbit@b', 'rabbit@x'],
       up: ['rabbit@a', 'rabbit@b', 'rabbit@x'],
@@ -172,6 +174,58 @@ no problems found`,
         'rabbit@x runs in the cluster, but is not in the inventory',
         'quorum queue q: 2 of 2 replicas are in sync, and it should have 3',
       ],
+    );
+  });
+
+  it('gives the figures of an alarm, and what ends it', () => {
+    const alarms = [...['disk', 'memory'].map((what) => ({ what, node: b })), { what: 'other', node: null }];
+    const figures = { diskFree: 2e7, diskLimit: 5e7, memoryUsed: 9e8, memoryLimit: 8e8 } as Checklist;
+    const views = new Map(['a', 'b'].map((host) => [host, health(host, { alarms })]));
+    const found = alarmsOf(views.get('a'), seen({ health: views, checklists: new Map([['b', figures]]) }));
+    assert.match(
+      found[0] ?? '',
+      /disk, with 20(\.0)? MB free and a limit of 50(\.0)? MB\. .*free disk space/,
+    );
+    assert.match(found[1] ?? '', /memory, with 900(\.0)? MB in use and a limit of 800(\.0)? MB\. /);
+    assert.equal(found[2], 'the cluster has an alarm: other');
+  });
+
+  it('shows logins and certificates, and names a port only once', () => {
+    const port = (place: string, ...findings: readonly Finding[]) => ({
+      place,
+      protocol: 'amqp' as const,
+      isLoggedIn: findings.length === 0,
+      certificates: [{ subject: 'CN=mq', ends: 'soon' }],
+      findings,
+    });
+    const ends = (days: number) => ({
+      ...hostFacts,
+      certificateEnds: new Date(Date.now() + days * 864e5).toUTCString(),
+    });
+    const status = statusOf(
+      seen({
+        paths: { faults: ['no greeting at x:1 (closed)'], ready: new Map() },
+        hosts: new Map(Object.entries({ a: ends(-1), b: ends(-1), c: ends(5) })),
+        clients: {
+          omissions: ['not tried'],
+          ports: [
+            port('x:1', { kind: 'broken', text: 'closed' }),
+            port('x:2', { kind: 'broken', text: 'refused' }, { kind: 'expiry', text: 'ends' }),
+            port('port 5671 of a'),
+          ],
+        },
+      }),
+    );
+    const undated = (texts: readonly string[]) => texts.map((text) => text.replace(/,? on 20.*/, ''));
+    assert.deepEqual(undated(status.wrong).slice(1), ['refused', 'the certificate of b has expired']);
+    assert.deepEqual(undated(status.remarks), [
+      'ends',
+      'the certificate of c expires within 5 days',
+      'not tried',
+    ]);
+    assert.match(
+      renderStatus(status),
+      /^login +at 1 of 3 ports: AMQP\ntls +CN=mq until soon: x:1, x:2, port 5671 of a$/m,
     );
   });
 
@@ -215,6 +269,7 @@ no problems found`,
               const views: Readonly<Record<string, Reply>> = {
                 "the cluster's health": packed(health(host)),
                 'the production checklist': reply(''),
+                'logins of clients': packed({ obstacle: null, visits: [] }),
                 'routes of dead letters': packed({ sources: [], exchanges: [], led: [] }),
                 'the progress of a migration': reply(''),
                 'virtual hosts that a migration has closed': packed([]),

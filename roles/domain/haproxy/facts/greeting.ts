@@ -25,7 +25,7 @@ read -r -n 1 first <&3 2>/dev/null || { echo 'the connection was closed'; exit 1
 case $first in $'\1' | $'\25') ;; *) echo 'the answer is not AMQP'; exit 1 ;; esac`;
 
 /** As in `192.0.2.200:5673`. */
-export function endpointTitle({ address, port }: Endpoint): string {
+export function endpointTitle({ address, port }: Pick<Endpoint, 'address' | 'port'>): string {
   return `${bracketed(address)}:${port}`;
 }
 
@@ -71,10 +71,15 @@ export function endpointsAt(proxy: HostView, address: string): readonly Endpoint
   return endpoints;
 }
 
-/** The endpoints at the virtual addresses. If the proxy listens on only some of them, the others belong to other services. */
-export function virtualEndpoints(proxy: HostView, vips: readonly string[]): readonly Endpoint[] {
+/** The virtual addresses for clients. If the proxy listens on only some of them, the others belong to other services. */
+export function servedAddresses(proxy: HostView, vips: readonly string[]): readonly string[] {
   const served = vips.filter((vip) => listensOn(proxy, vip));
-  return (served.length > 0 ? served : vips).flatMap((vip) => endpointsAt(proxy, vip));
+  return served.length > 0 ? served : vips;
+}
+
+/** The endpoints at the virtual addresses. */
+export function virtualEndpoints(proxy: HostView, vips: readonly string[]): readonly Endpoint[] {
+  return servedAddresses(proxy, vips).flatMap((vip) => endpointsAt(proxy, vip));
 }
 
 /** One sentence if any host got no greeting at the endpoint. @param answers of {@link askGreetings}, by host */

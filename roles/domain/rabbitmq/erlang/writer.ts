@@ -58,7 +58,8 @@ function mangled(secret: Secret): readonly Secret[] {
   );
 }
 
-function call(
+/** Calls a function through one of envelope.erl, and sets `$answer`. Secrets may stand anywhere in the arguments. */
+export function call(
   envelope: ErlangFunction,
   id: ErlangFunction,
   args: readonly unknown[],

@@ -8,6 +8,7 @@ read() ->
     #{diskLimit => number(Runs andalso ask(fun rabbit_disk_monitor:get_disk_free_limit/0)),
       diskFree => number(ask(fun rabbit_disk_monitor:get_disk_free/0)),
       memoryLimit => number(ask(fun vm_memory_monitor:get_memory_limit/0)),
+      memoryUsed => number(ask(fun vm_memory_monitor:get_process_memory/0)),
       memory => number(ask(fun vm_memory_monitor:get_total_memory/0)),
       files => number(catch lists:max([N || {max_fds, N} <- lists:flatten(erlang:system_info(check_io))])),
       cores => erlang:system_info(schedulers_online),

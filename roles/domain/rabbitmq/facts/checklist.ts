@@ -7,6 +7,7 @@ export interface Checklist {
   readonly diskFree: number | null;
   /** Publishers are blocked while the broker uses more memory. */
   readonly memoryLimit: number | null;
+  readonly memoryUsed?: number | null;
   /** The memory that the broker can use, as it sees it. */
   readonly memory: number | null;
   /** How many files and connections it can open. */

@@ -134,6 +134,7 @@ export const joinSettings = {
   prefix: 'rabbit_',
   otherPrefixes: [
     'rabbit_adopt_',
+    'rabbit_clients_',
     'rabbit_config_',
     'rabbit_entities_',
     'rabbit_leftovers_',

@@ -1,0 +1,70 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { inputError, messageOf, type Secret } from '../../../lib/index.ts';
+
+/** Text in PEM format. It may contain a key, so no message quotes it. */
+export interface Pem {
+  /** For messages: the variable, and the path if it has one. */
+  readonly origin: string;
+  readonly text: string;
+}
+
+/** A certificate, followed by the others that come with it. */
+export type Chain = readonly [X509Certificate, ...X509Certificate[]];
+
+const CERTIFICATE = /-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[\s\S]*?(?:-----END \1-----|$)/g;
+const KEY = /-----BEGIN ([A-Z ]*PRIVATE KEY)-----[\s\S]+?-----END \1-----/;
+
+/** @throws PlayError `input` */
+export function readPem(variable: string, path: string): Pem {
+  try {
+    return { origin: `${variable} ${path}`, text: readFileSync(resolve(path), 'utf8') };
+  } catch (cause) {
+    throw inputError(`can't read ${variable} on the controller: ${resolve(path)}`, { why: messageOf(cause) });
+  }
+}
+
+/** All certificates, in their order. @throws PlayError `input` if there is none, or one is damaged */
+export function certificatesIn({ origin, text }: Pem): Chain {
+  const [first, ...others] = (text.match(CERTIFICATE) ?? []).map((block, index) => {
+    const certificate = attempt(() => new X509Certificate(block));
+    if (certificate === undefined) throw inputError(`certificate ${index + 1} in ${origin} is damaged`);
+    return certificate;
+  });
+  if (first === undefined)
+    throw inputError(`${origin} contains no PEM certificate`, {
+      next: 'give a text with "BEGIN CERTIFICATE"; openssl x509 -inform der converts a binary file',
+    });
+  return [first, ...others];
+}
+
+export function isEncrypted({ text }: Pem): boolean {
+  return /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED/.test(text);
+}
+
+/** The first private key. @throws PlayError `input` if there is none that can be read */
+export function keyIn(pem: Pem, password?: Secret): KeyObject {
+  const [block = ''] = KEY.exec(pem.text) ?? [];
+  // Without a passphrase, OpenSSL would ask for one on the terminal.
+  const key = attempt(() => createPrivateKey({ key: block, passphrase: password?.reveal() ?? '' }));
+  if (key !== undefined) return key;
+  if (!isEncrypted(pem)) throw inputError(`${pem.origin} contains no unencrypted PEM private key`);
+  const what = password ? 'the password does not open the key in' : 'no password is set for the key in';
+  throw inputError(`${what} ${pem.origin}`, { next: 'decrypt it: openssl pkey -in KEY -out PLAIN_KEY' });
+}
+
+/** As in `CN=mq.example.com`. */
+export function subjectOf({ subject, subjectAltName }: X509Certificate): string {
+  // Node.js gives no subject if it is empty.
+  return subject?.replaceAll('\n', ', ') ?? subjectAltName ?? 'no subject';
+}
+
+/** Undefined on errors. Their messages are dropped because they could contain a part of the key. */
+export function attempt<T>(make: () => T): T | undefined {
+  try {
+    return make();
+  } catch {
+    return undefined;
+  }
+}

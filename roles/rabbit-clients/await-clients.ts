@@ -1,0 +1,40 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { HostView, StepContext } from '../../lib/index.ts';
+import { findingsOf, tryClients } from '../domain/clients/try-clients.ts';
+import { haproxySettings } from '../domain/haproxy/settings.ts';
+import { configSettings } from '../domain/rabbitmq/settings/config.ts';
+
+/** Milliseconds between two tries. */
+const PAUSE = 2000;
+
+/**
+ * Tries clients until none fails, and warns of what is doubtful.
+ * @param seconds for HAProxy to notice which brokers are up
+ * @returns why clients fail, one sentence each
+ */
+export async function awaitClients<V>(context: StepContext<V>, seconds: number): Promise<readonly string[]> {
+  const { hosts, group, warn } = context;
+  const groupsOf = (all: readonly HostView[], name: (host: HostView) => string) =>
+    [...new Set(all.map(name))].flatMap((each) => group(each));
+  const proxies = groupsOf(context.playHosts, ({ setting }) =>
+    setting(configSettings, 'rabbit_config_proxy_group'),
+  );
+  const backends = groupsOf(proxies, ({ setting }) => setting(haproxySettings, 'haproxy_backend_group'));
+  const has = (all: readonly HostView[], host: HostView) => all.some(({ name }) => name === host.name);
+  const scope = {
+    brokers: hosts.filter((host) => has(backends, host) || !has(proxies, host)),
+    proxies,
+    configured: new Set(hosts.map(({ name }) => name)),
+  };
+  const until = performance.now() + seconds * 1000;
+  for (;;) {
+    const isLast = performance.now() >= until;
+    const { ports, omissions } = await tryClients(context, scope);
+    const broken = findingsOf(ports, 'broken');
+    if (broken.length === 0 || isLast) {
+      for (const text of [...omissions, ...findingsOf(ports, 'doubt')]) warn(text);
+      return broken;
+    }
+    await sleep(PAUSE);
+  }
+}

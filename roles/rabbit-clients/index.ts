@@ -1,0 +1,59 @@
+import { dirname } from 'node:path';
+import { action, check, defineRole, file, inputError, sh, step, type Task } from '../../lib/index.ts';
+import { clientsSettings } from '../domain/clients/settings.ts';
+import { dueOf, FAILED, lookFirst } from './due.ts';
+
+/** A change that tags have selected is checked too. */
+const ALWAYS = { tags: ['always'] };
+
+/** After a change, logs in through each virtual address and at each port. Belongs in the last play, on brokers and proxies. */
+export const rabbitClients = defineRole({
+  ...clientsSettings,
+  description: 'After a change, logs in through each virtual IP and at each port, as a client does.',
+  validate(hosts) {
+    for (const { vars } of hosts)
+      if ((vars.rabbit_clients_user === undefined) !== (vars.rabbit_clients_password === undefined))
+        throw inputError('rabbit_clients_user and rabbit_clients_password must be set together');
+  },
+  gates: [lookFirst],
+  steps: [
+    step('check that clients can log in', async (context) => {
+      const { isDue, marked } = await dueOf(context);
+      const [first] = context.hosts;
+      if (!isDue || first === undefined) return;
+      if (context.check) {
+        if (marked.length > 0)
+          context.warn('clients failed after an earlier run: the next one tries them again');
+        return ({ name }) => record(marked.includes(name), false);
+      }
+      const { awaitClients } = await import('./await-clients.ts');
+      const broken = await awaitClients(context, first.vars.rabbit_clients_within);
+      // The first host may have failed meanwhile.
+      const judge = context.hosts[0]?.name;
+      return ({ name }) => [
+        ...record(marked.includes(name), broken.length > 0),
+        ...(name === judge ? [verdict(broken)] : []),
+      ];
+    }),
+  ],
+});
+
+function record(hadFailed: boolean, hasFailed: boolean): readonly Task[] {
+  if (hadFailed === hasFailed) return [];
+  if (hadFailed) return [file({ path: FAILED, state: 'absent' }, ALWAYS)];
+  const run = sh`umask 077; mkdir -p ${dirname(FAILED)}; : >${FAILED}`;
+  return [action({ title: 'note that clients fail', run }, ALWAYS)];
+}
+
+function verdict(broken: readonly string[]): Task {
+  return check(
+    {
+      that: 'clients work',
+      // All facts were read before.
+      probe: sh`:`,
+      holds: () => broken.length === 0 || broken.join('\n'),
+      next: "correct the inventory and run this again; status.ts and the brokers' logs say more. To log in as another user, set rabbit_clients_user and rabbit_clients_password",
+    },
+    ALWAYS,
+  );
+}

@@ -1,0 +1,94 @@
+import type { X509Certificate } from 'node:crypto';
+import { inputError, type RoleHost } from '../../lib/index.ts';
+import { hasSigned, isSelfSigned, pathOf } from '../domain/certificates/chain.ts';
+import { dateFlaws } from '../domain/certificates/dates.ts';
+import {
+  checkPair,
+  hasPurpose,
+  isValidFor,
+  namesOf,
+  report,
+  type Warn,
+} from '../domain/certificates/pair.ts';
+import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
+import { clientsSettings } from '../domain/clients/settings.ts';
+import type { Vars } from '../domain/rabbitmq/settings/config.ts';
+import { isAdvancedManaged } from './advanced.ts';
+
+/** The TLS files of one broker. */
+interface Files {
+  readonly host: RoleHost<Vars>;
+  readonly origin: string;
+  readonly chain: Chain;
+  readonly authorities: readonly X509Certificate[];
+}
+
+/** Checks the certificates, keys and authorities of the brokers, and that nodes with TLS accept each other. @throws PlayError `input` */
+export function validateCertificates(hosts: readonly RoleHost<Vars>[], warn: Warn): void {
+  const all = hosts.flatMap((host) => checkFiles(host, warn) ?? []);
+  const nodes = all.filter(({ host }) => host.vars.rabbit_config_tls_inter_node);
+  for (const node of nodes) checkNode(node, nodes, warn);
+}
+
+function checkFiles(host: RoleHost<Vars>, warn: Warn): Files | undefined {
+  const { rabbit_config_tls_certificate: path, rabbit_config_tls_key: keyPath } = host.vars;
+  if (path === undefined || keyPath === undefined) return undefined;
+  const certificate = readPem('rabbit_config_tls_certificate', path);
+  const known = [host.name, host.address, ...host.setting(clientsSettings, 'rabbit_clients_tls_names')];
+  const chain = checkPair({ certificate, key: () => keyOf(host.vars, keyPath, warn), known }, warn);
+  return { host, origin: certificate.origin, chain, authorities: authoritiesOf(host.vars, warn) };
+}
+
+function keyOf(own: Vars, path: string, warn: Warn) {
+  const pem = readPem('rabbit_config_tls_key', path);
+  // The options for connections between nodes have no password.
+  if (!isEncrypted(pem) || own.rabbit_config_tls_inter_node) return { origin: pem.origin, value: keyIn(pem) };
+  const password = own.rabbit_config_secret_settings['ssl_options.password'];
+  if (password ? !password.reveal().startsWith('encrypted:') : !isAdvancedManaged(own))
+    return { origin: pem.origin, value: keyIn(pem, password) };
+  warn(`only the broker can decrypt ${pem.origin}, so it was not compared with its certificate`);
+  return undefined;
+}
+
+/** A bundle may have authorities that have expired, as long as one has not. */
+function authoritiesOf(own: Vars, warn: Warn): readonly X509Certificate[] {
+  if (own.rabbit_config_tls_ca === undefined) return [];
+  const pem = readPem('rabbit_config_tls_ca', own.rabbit_config_tls_ca);
+  const all = certificatesIn(pem);
+  const flaws = all.flatMap((each) => dateFlaws([each], `in ${pem.origin}`));
+  const isNeeded = own.rabbit_config_tls_clients === 'require' || own.rabbit_config_tls_inter_node;
+  const isUsable = !isNeeded || flaws.filter(({ isFatal }) => isFatal).length < all.length;
+  report(isUsable ? flaws.map((flaw) => ({ ...flaw, isFatal: false })) : flaws, warn);
+  return all;
+}
+
+/** Each node is server and client of all others, and of its own tools. */
+function checkNode(
+  { host, origin, chain, authorities: trusted }: Files,
+  nodes: readonly Files[],
+  warn: Warn,
+): void {
+  const [own] = chain;
+  const refuse = (why: string) =>
+    inputError(`the certificate in ${origin} can't be used for TLS between nodes`, {
+      why,
+      next: 'use one that an authority in rabbit_config_tls_ca has signed for serverAuth and clientAuth, followed by its intermediates',
+    });
+  if (isSelfSigned(own)) throw refuse('it is self-signed, which Erlang does not accept');
+  for (const purpose of ['serverAuth', 'clientAuth'] as const)
+    if (!hasPurpose(own, purpose)) throw refuse(`it lacks the extended key usage ${purpose}`);
+  // A node also sends the intermediates that its file of authorities has.
+  const path = pathOf([...chain, ...trusted]);
+  report(
+    path.flatMap((each) => dateFlaws([each], `in the chain of ${origin}`)).filter(({ isFatal }) => isFatal),
+    warn,
+  );
+  for (const { host: other, authorities } of nodes)
+    if (!path.some((each) => authorities.some((authority) => hasSigned(authority, each))))
+      throw refuse(`no authority in rabbit_config_tls_ca of ${other.name} has signed it`);
+  const names = [host.name, host.name.replace(/\..*/, ''), host.address];
+  if (!names.some((name) => isValidFor(own, name)))
+    warn(
+      `the certificate in ${origin} is only for ${namesOf(own)}: the other nodes refuse ${host.name} unless that is the host in its node's name`,
+    );
+}

@@ -1,0 +1,41 @@
+import type { StepContext } from '../../lib/index.ts';
+import { dateFlaw } from '../domain/certificates/dates.ts';
+import { type Clients, findingsOf, type Scope, tryClients } from '../domain/clients/try-clients.ts';
+import type { Paths } from './paths.ts';
+import type { Seen } from './seen.ts';
+
+/** Logs in at each port. A failure that nothing else explains has to occur twice. */
+export async function clientsOf(
+  context: Pick<StepContext<unknown>, 'query' | 'group'>,
+  scope: Scope,
+  paths: Promise<Paths>,
+): Promise<Clients> {
+  const [first, { faults }] = await Promise.all([tryClients(context, scope), paths]);
+  return faults.length === 0 && findingsOf(first.ports, 'broken').length > 0
+    ? tryClients(context, scope)
+    : first;
+}
+
+/** What the logins and the certificates add to the status. */
+export function clientFindings({ clients, paths, hosts }: Seen) {
+  const all = clients?.ports ?? [];
+  const ports = all.filter(({ place }) => !paths.faults.some((text) => text.includes(` at ${place} `)));
+  // A certificate that no port serves may be for the other nodes.
+  const files = [...hosts].flatMap(([host, { certificateEnds: validTo }]) => {
+    const isServed = all.some(
+      ({ place, certificates }) => place.endsWith(` of ${host}`) && certificates.length > 0,
+    );
+    return (validTo && !isServed && dateFlaw({ validTo }, `the certificate of ${host}`)) || [];
+  });
+  const inFiles = (isFatal: boolean) =>
+    files.filter((each) => each.isFatal === isFatal).map(({ text }) => text);
+  return {
+    wrong: [...findingsOf(ports, 'broken'), ...inFiles(true)],
+    remarks: [
+      ...findingsOf(all, 'expiry'),
+      ...inFiles(false),
+      ...findingsOf(ports, 'doubt'),
+      ...(clients?.omissions ?? []),
+    ],
+  };
+}

@@ -1,0 +1,71 @@
+import { generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
+import { isIPv4 } from 'node:net';
+
+export interface Issued {
+  readonly name: string;
+  readonly privateKey: KeyObject;
+  /** As PEM. */
+  readonly certificate: string;
+  readonly key: string;
+  /** As DER in base64. */
+  readonly raw: string;
+}
+
+interface Wanted {
+  /** Default: itself. */
+  readonly by?: Issued;
+  /** Its first and last day, counted from now. */
+  readonly days?: readonly [number, number];
+  /** Host names and IPv4 addresses. Without them it is an authority. */
+  readonly names?: readonly string[];
+  readonly purpose?: 'serverAuth' | 'clientAuth';
+}
+
+function der(tag: number, ...parts: readonly Buffer[]): Buffer {
+  const body = Buffer.concat(parts);
+  const { length } = body;
+  const size = length < 128 ? [length] : length < 256 ? [0x81, length] : [0x82, length >> 8, length & 255];
+  return Buffer.concat([Buffer.from([tag, ...size]), body]);
+}
+
+const hex = (digits: string) => Buffer.from(digits, 'hex');
+const sequence = (...parts: readonly Buffer[]) => der(0x30, ...parts);
+const oid = (digits: string) => der(6, hex(digits));
+const commonName = (name: string) => sequence(der(0x31, sequence(oid('550403'), der(12, Buffer.from(name)))));
+const extension = (id: string, ...parts: readonly Buffer[]) => sequence(oid(id), der(4, sequence(...parts)));
+const alternative = (name: string) =>
+  isIPv4(name) ? der(0x87, Buffer.from(name.split('.').map(Number))) : der(0x82, Buffer.from(name));
+const ECDSA_WITH_SHA256 = sequence(oid('2a8648ce3d040302'));
+
+function time(days: number): Buffer {
+  const digits = new Date(Date.now() + days * 86_400_000).toISOString().replaceAll(/\D/g, '');
+  return der(0x17, Buffer.from(`${digits.slice(2, 14)}Z`));
+}
+
+/** Makes a certificate with any dates, which `openssl req` can't. */
+export function issue(name: string, { by, days = [-1, 365], names, purpose }: Wanted = {}): Issued {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const extensions = [
+    names ? extension('551d11', ...names.map(alternative)) : extension('551d13', der(1, hex('ff'))),
+    ...(purpose ? [extension('551d25', oid(`2b060105050703${purpose === 'serverAuth' ? '01' : '02'}`))] : []),
+  ];
+  const signed = sequence(
+    der(0xa0, der(2, hex('02'))),
+    der(2, hex('01'), randomBytes(8)),
+    ECDSA_WITH_SHA256,
+    commonName(by?.name ?? name),
+    sequence(...days.map(time)),
+    commonName(name),
+    publicKey.export({ type: 'spki', format: 'der' }),
+    der(0xa3, sequence(...extensions)),
+  );
+  const signature = sign('sha256', signed, by?.privateKey ?? privateKey);
+  const raw = sequence(signed, ECDSA_WITH_SHA256, der(3, hex('00'), signature));
+  return {
+    name,
+    privateKey,
+    certificate: new X509Certificate(raw).toString(),
+    key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })),
+    raw: raw.toString('base64'),
+  };
+}
