@@ -1,7 +1,7 @@
-import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ADDRESSES, type Values } from './site.ts';
+import { PAIRS } from './certificates.ts';
+import type { Values } from './site.ts';
 
 /** What a schema can't say about the variables whose names match. */
 export interface Circumstance {
@@ -30,7 +30,11 @@ export function circumstances(folder: string): readonly Circumstance[] {
     writeFileSync(join(folder, name), text);
     return join(folder, name);
   };
-  const [first, second] = [certificate(folder, 'first'), certificate(folder, 'second')];
+  const certificate = (name: keyof typeof PAIRS) => {
+    const { text, key } = PAIRS[name];
+    return { path: write(name, text), key: write(`${name}.key`, key), text, pem: text + key };
+  };
+  const [first, second] = [certificate('first'), certificate('second')];
   const tls = { rabbit_config_tls_certificate: first.path, rabbit_config_tls_key: first.key };
   const front = { haproxy_tls_port: 5674, haproxy_tls_pem: first.pem };
   const named = [{ name: 'one' }, { name: 'two' }];
@@ -125,18 +129,4 @@ export function circumstances(folder: string): readonly Circumstance[] {
     { of: /^haproxy_tls_pem$/, values: [first.pem, second.pem] },
     { of: /^haproxy_tls_pem_file$/, values: [write('1.pem', first.pem), write('2.pem', second.pem)] },
   ];
-}
-
-/** Self-signed, for all hosts and the virtual address. */
-function certificate(folder: string, name: string) {
-  const [path, key] = [join(folder, name), join(folder, `${name}.key`)];
-  const names = [
-    ...Object.keys(ADDRESSES).map((host) => `DNS:${host}`),
-    ...[...Object.values(ADDRESSES), '192.0.2.200'].map((address) => `IP:${address}`),
-  ];
-  const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 400 -subj /CN=${name}`;
-  const files = ['-addext', `subjectAltName=${names.join()}`, '-out', path, '-keyout', key];
-  execFileSync('openssl', [...request.split(' '), ...files], { stdio: 'ignore' });
-  const text = readFileSync(path, 'utf8');
-  return { path, key, text, pem: text + readFileSync(key, 'utf8') };
 }

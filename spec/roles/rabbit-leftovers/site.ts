@@ -25,7 +25,7 @@ import { Metadata } from './metadata.ts';
 
 export type Values = Readonly<Record<string, unknown>>;
 
-export const ADDRESSES: Readonly<Record<string, string>> = {
+const ADDRESSES: Readonly<Record<string, string>> = {
   one: '192.0.2.11',
   two: '192.0.2.12',
   three: '192.0.2.13',
