@@ -6,6 +6,7 @@ import { secret } from '../../lib/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import type { HaproxyVars } from '../../roles/domain/haproxy/settings.ts';
 import { haproxyConfig } from '../../roles/haproxy-build/config.ts';
+import { describeClients, describeClientsWithTls } from '../e2e/support/clients.ts';
 import {
   BROKERS,
   backends,
@@ -335,6 +336,9 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     describeOneSide();
     describeFailedSettings();
   });
+
+  describeClients();
+  describeClientsWithTls();
 });
 
 /** A playbook with only this task. */
