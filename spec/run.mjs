@@ -203,8 +203,8 @@ function noHosts() {
   return undefined;
 }
 
-/** They run only if they are named, because they compile for minutes or need micromamba. */
-const isOnRequest = (file) => /\/(releases|proxy-sources|selinux-policy)\.spec\.js$/.test(file);
+/** They run only if they are named, because they take long or need micromamba. */
+const isOnRequest = (file) => /\/(releases|proxy-sources|selinux-policy|walk)\.spec\.js$/.test(file);
 
 const wants = (part) => only.includes(part);
 const leftOut = wants('ci') ? RARE.filter((name) => !wants(name)) : [];

@@ -13,6 +13,8 @@ const consumed = new Set<string>();
 let reconnects = -1;
 let node = '';
 let next = 0;
+let lastConfirm: number | undefined;
+let longestWait = 0;
 
 let end = Date.now() + Number(seconds) * 1000;
 process.on('SIGUSR2', () => {
@@ -28,6 +30,7 @@ while (Date.now() < end) {
     await sleep(200);
   }
 }
+noteWait();
 // Confirmed messages may still be in transit: consume until no more arrive.
 for (let round = 0; round < 30 && lost().length > 0; round += 1) {
   await drain().catch(() => sleep(500));
@@ -38,6 +41,7 @@ console.log(
     consumed: consumed.size,
     lost: lost().length,
     reconnects,
+    longestWait,
     node,
   }),
 );
@@ -45,6 +49,12 @@ process.exit(0);
 
 function lost(): readonly string[] {
   return [...confirmed].filter((id) => !consumed.has(id));
+}
+
+function noteWait(): void {
+  const now = performance.now();
+  longestWait = Math.max(longestWait, (now - (lastConfirm ?? now)) / 1000);
+  lastConfirm = now;
 }
 
 async function open(): Promise<{ connection: ChannelModel; channel: ConfirmChannel }> {
@@ -79,6 +89,7 @@ async function session(): Promise<void> {
       next += 1;
       await published(channel, id);
       confirmed.add(id);
+      noteWait();
       await sleep(10);
     }
   } finally {

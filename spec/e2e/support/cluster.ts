@@ -78,6 +78,8 @@ export interface ClientReport {
   readonly consumed: number;
   readonly lost: number;
   readonly reconnects: number;
+  /** The most seconds without a confirm, from the first one to the end. */
+  readonly longestWait: number;
   readonly node: string;
 }
 

@@ -15,6 +15,7 @@ import { describeContents } from './contents.ts';
 import { lab, on, site, tasksWith, troubles, until } from './lab.ts';
 import { describeLeftOut } from './left-out.ts';
 import { itNamesSabotages } from './sabotages.ts';
+import { describeWalk } from './walk/walk.ts';
 
 /** Adds tests of drift, other logins and faults, for a lab on which site.ts has built the cluster. */
 export function itWorksInOperation(): void {
@@ -96,6 +97,7 @@ export function itWorksInOperation(): void {
   });
 
   itNamesSabotages();
+  describeWalk();
   describeContents();
   describeLeftOut();
 
