@@ -2,6 +2,7 @@ import { defineParametricPlaybook, moveHost } from 'ts-play';
 import { inventoryPlay, rabbitGrow, readyToGrow } from 'ts-play/operations/rabbit-grow';
 import { brokerRoles } from 'ts-play/playbooks/site';
 import { haproxyUpdate } from 'ts-play/roles/haproxy-build';
+import { rabbitClients } from 'ts-play/roles/rabbit-clients';
 import { rabbitLastRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitLeftovers } from 'ts-play/roles/rabbit-leftovers';
 
@@ -29,6 +30,7 @@ export default defineParametricPlaybook({
         { name: 'proxies', hosts: 'proxies', ...all, roles: [haproxyUpdate()] },
         { name: 'last restarts', hosts: 'brokers', ...all, roles: [rabbitLastRestarts()] },
         { name: 'leftovers', hosts: 'brokers:proxies', ...all, roles: [rabbitLeftovers()] },
+        { name: 'clients', hosts: 'brokers:proxies', ...all, roles: [rabbitClients()] },
       ],
     };
   },

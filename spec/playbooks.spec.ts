@@ -78,7 +78,7 @@ describe('the shipped playbooks that build a cluster', () => {
   it('scale-out.ts gives the brokers every role of site.ts, in the same order', async () => {
     const onBrokers = async (name: string, ...given: readonly string[]) =>
       (await planned(name, given, []))
-        .filter(({ play }) => play.hosts === 'brokers')
+        .filter(({ play }) => play.hosts !== 'proxies')
         .flatMap(({ roles }) => roles.map(({ use }) => use.name));
     const ofSite = await onBrokers('site.ts');
     assert.ok(ofSite.includes('rabbit-entities'), ofSite.join());
