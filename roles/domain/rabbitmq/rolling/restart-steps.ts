@@ -107,11 +107,12 @@ function stepsFor<V>(
     if (due.length === 0) return;
     const members = due.filter(({ name }) => !isStandalone(nodes.get(name)));
     const singles = due.filter((host) => !members.includes(host));
-    const [refusals, refusalsOfSingles, routes, health] = await Promise.all([
+    const [refusals, refusalsOfSingles, routes, health, logins] = await Promise.all([
       deadLetterRefusal(context, members),
       deadLetterRefusal(context, singles),
       triedRoutes(context, proxyGroupOf(context)),
       context.query(singles, askHealth),
+      check ? undefined : import('./kept-logins.ts').then(({ keptLogins }) => keptLogins(context, due)),
     ]);
     const turnFor = ({ name }: HostView) => {
       const want = wants.get(name);
@@ -119,6 +120,7 @@ function stepsFor<V>(
         check,
         restart: want === undefined ? [] : [restarted(want)],
         routes: routes.filter(({ broker }) => broker.name === name),
+        login: logins?.get(name),
         hasAlarm: ownAlarms(health.get(name)).length > 0,
         isUntried: untried.some((host) => host.name === name),
       };

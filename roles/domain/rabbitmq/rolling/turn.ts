@@ -26,6 +26,8 @@ interface Turn {
   readonly isUntried: boolean;
   /** Whether it has an alarm before its restart. A member waits until that has ended. */
   readonly hasAlarm: boolean;
+  /** Waits for a login that works before the restart. */
+  readonly login?: Task | undefined;
   /** The other brokers with new settings. */
   readonly others: readonly string[];
 }
@@ -81,11 +83,12 @@ export function loneTurnOf({ name }: HostView, turn: Omit<Turn, 'mayMove' | 'oth
 function proofsOf(
   host: string,
   routes: readonly Tried[],
-  turn: Pick<Turn, 'check' | 'hasAlarm'>,
+  turn: Pick<Turn, 'check' | 'hasAlarm' | 'login'>,
 ): readonly Task[] {
   if (turn.check) return [];
   return [
     ...routes.map((route) => answers(host, route.proxy.name, isLagging(route) ? route.wanted : route.link)),
+    ...(turn.login ? [turn.login] : []),
     ...(turn.hasAlarm ? [] : [withoutAlarm(host)]),
   ];
 }

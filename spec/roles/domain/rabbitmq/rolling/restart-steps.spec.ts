@@ -22,12 +22,19 @@ import { packed } from '../packed.ts';
 import { a, b, c, health, queue } from '../views.ts';
 
 const names = ['a', 'b', 'c'];
-const vars = { keepalived_vips: ['192.0.2.200'], keepalived_virtual_router_id: 51 };
+const vars = {
+  keepalived_vips: ['192.0.2.200'],
+  keepalived_virtual_router_id: 51,
+  rabbit_admin_password: 'secret-1',
+};
 const hosts = names.map((name): RoleHost<NoVars> => ({ ...knownHost(name, { vars }), vars: {} }));
 const steps = restartSteps<NoVars>(() => ({ what: 'configuration', files: ['/etc/x'] }));
 const WAITS = 'b, c: the restart for the changed configuration waits until a is back in the cluster';
 const later = postponedRestarts<NoVars>();
 const PROXY = 'haproxy\nkeepalived\n2: eth0 inet 192.0.2.11/24 scope global eth0';
+
+const visited = (visit: object, obstacle: string | null = null) =>
+  packed({ obstacle, visits: [{ protocol: 'amqp', isLoggedIn: false, chain: [], failure: null, ...visit }] });
 
 interface Given {
   readonly members?: readonly string[];
@@ -37,6 +44,8 @@ interface Given {
   readonly left?: readonly string[];
   /** Hosts whose brokers are stopped. */
   readonly stopped?: readonly string[];
+  /** Hosts at which the administrator can log in. */
+  readonly open?: readonly string[];
   readonly play?: HandoffContext;
   readonly check?: boolean;
   readonly pending?: readonly Pending[];
@@ -45,7 +54,7 @@ interface Given {
 /** The tasks of each host, as `task on HOST`. */
 async function laidOut(
   index: number,
-  { members, outdated = [], left = [], stopped = [], play, check = false, pending = [] }: Given,
+  { members, outdated = [], left = [], stopped = [], open = [], play, check = false, pending = [] }: Given,
   of = steps,
 ) {
   const up = members?.filter((node) => !stopped.some((host) => node === `rabbit@${host}`));
@@ -61,6 +70,7 @@ async function laidOut(
       `${stopped.includes(host) ? '' : 'started=100\n'}changed=${outdated.includes(host) ? 200 : 50}`,
     'record of an interrupted restart': (host) => (left.includes(host) ? 'begun' : ''),
     'routes of dead letters': () => packed({ sources: [], exchanges: [], led: [] }).stdout,
+    'logins of clients': (host) => visited({ isLoggedIn: open.includes(host) }).stdout,
     'state of the proxy': () => PROXY,
     "the cluster's health": () => packed(health()).stdout,
   };
@@ -133,6 +143,21 @@ describe('the restart for changed files', () => {
     const silent = wait?.assess({ code: 0, stdout: '', stderr: '' }, []).changes;
     assert.deepEqual(silent, [{ what: 'the broker does not answer' }]);
     assert.match(wait?.wait?.next ?? '', /still pending/);
+  });
+
+  it('expects a login that has worked before the restart to work after it', async () => {
+    const [first] = await laidOut(1, { members: [a, b, c], outdated: ['b', 'c'], open: ['b'] });
+    const waits = first?.filter(({ title }) => title.includes('log in'));
+    assert.deepEqual(titles(waits), ['wait until admin can still log in at b | b']);
+    const reasons = (reply: Reply) => waits?.[0]?.assess(reply, []).changes.map(({ what }) => what);
+    for (const reply of [visited({ isLoggedIn: true }), visited({ chain: ['x'] }), visited({}, 'loopback')])
+      assert.deepEqual(reasons(reply), []);
+    assert.deepEqual(reasons(visited({ failure: { why: 'ACCESS_REFUSED' } })), ['ACCESS_REFUSED']);
+    assert.deepEqual(reasons(visited({ protocol: 'mqtt', isLoggedIn: true })), [
+      'no port offers a login with a password',
+    ]);
+    assert.match(String(reasons(visited({ chain: ['x'] }, 'backends'))), /auth_backends/);
+    assert.deepEqual(reasons({ code: 0, stdout: '', stderr: '' }), ['the broker does not answer']);
   });
 
   it('waits for no member that only a later role starts, and restarts the others after that', async () => {
