@@ -35,8 +35,12 @@ function checkFiles(host: RoleHost<Vars>, warn: Warn): Files | undefined {
   if (path === undefined || keyPath === undefined) return undefined;
   const certificate = readPem('rabbit_config_tls_certificate', path);
   const known = [host.name, host.address, ...host.setting(clientsSettings, 'rabbit_clients_tls_names')];
-  const chain = checkPair({ certificate, key: () => keyOf(host.vars, keyPath, warn), known }, warn);
-  return { host, origin: certificate.origin, chain, authorities: authoritiesOf(host.vars, warn) };
+  const authorities = authoritiesOf(host.vars, warn);
+  const chain = checkPair(
+    { certificate, key: () => keyOf(host.vars, keyPath, warn), authorities, known },
+    warn,
+  );
+  return { host, origin: certificate.origin, chain, authorities };
 }
 
 function keyOf(own: Vars, path: string, warn: Warn) {

@@ -12,6 +12,8 @@ export interface Pair {
   readonly certificate: Pem;
   /** Undefined if only the server can decrypt it. */
   key(): { readonly origin: string; readonly value: KeyObject } | undefined;
+  /** Further certificates from which the server completes its chain. */
+  readonly authorities?: readonly X509Certificate[];
   /** The names that clients use. It must be valid for each. */
   readonly required?: readonly string[];
   /** The names and addresses that the inventory has. DNS may know others, so a certificate for none of them is only a warning. */
@@ -26,7 +28,7 @@ const ANY_PURPOSE = '2.5.29.37.0';
  * @throws PlayError `input`
  */
 export function checkPair(pair: Pair, warn: Warn): Chain {
-  const { certificate, required = [], known } = pair;
+  const { certificate, authorities = [], required = [], known } = pair;
   const { origin } = certificate;
   const chain = certificatesIn(certificate);
   const [own, next] = chain;
@@ -50,9 +52,11 @@ export function checkPair(pair: Pair, warn: Warn): Chain {
     warn(
       `the certificate in ${origin} is only for ${namesOf(own)}, and clients that use another name refuse it: set rabbit_clients_tls_names to the names that they use`,
     );
-  if (next && !isSelfSigned(own) && pathOf(chain).length === 1)
+  if (!isSelfSigned(own) && pathOf([...chain, ...authorities]).length === 1)
     warn(
-      `the chain in ${origin} is wrong: ${subjectOf(next)} has not signed the first certificate, so clients that don't have its issuer refuse it`,
+      next
+        ? `the chain in ${origin} is wrong: ${subjectOf(next)} has not signed the first certificate, so clients that don't have its issuer refuse it`
+        : `the certificate in ${origin} has no chain, so clients that don't have its issuer refuse it: put the issuer's certificate after it, as in fullchain.pem`,
     );
   if (!hasPurpose(own, 'serverAuth'))
     warn(`the certificate in ${origin} lacks the extended key usage serverAuth, so most clients refuse it`);

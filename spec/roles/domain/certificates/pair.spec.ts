@@ -61,12 +61,12 @@ describe('the check of certificates', () => {
     String(leaf.privateKey.export({ type, format: 'pem', cipher: 'aes-256-cbc', passphrase: 'open' }));
 
   const signedBy = (by: Issued) => [issue('mq', { by, names }), by] as const;
-  const valid = (...days: [number, number]) => [issue('mq', { by: middle, names, days })] as const;
+  const valid = (...days: [number, number]) => [issue('mq', { by: middle, names, days }), middle] as const;
   const oldMiddle = issue('middle', { by: root, days: [-9, -1] });
   const cases: Readonly<Record<string, readonly [readonly [Issued, ...Issued[]], RegExp, string?]>> = {
     'a whole chain': [[leaf, middle, root], /^$/],
     'a chain in another order, with a stranger': [[leaf, root, issue('other'), middle], /^$/],
-    'a certificate alone': [[leaf], /^$/],
+    'a certificate alone': [[leaf], /^warning: .* has no chain.*fullchain/],
     'a self-signed one for an address': [[issue('mq', { names: ['192.0.2.11'] })], /^$/],
     'an expired one': [valid(-9, -1), /^refused: the certificate CN=mq in .* has expired on 20\d\d-/],
     'one of tomorrow': [valid(1, 99), /^refused: .* is not valid before 20/],
@@ -104,6 +104,13 @@ describe('the check of certificates', () => {
     assert.match(withCa(write('')), /^refused: rabbit_config_tls_ca .* contains no PEM certificate/);
   });
 
+  it("counts a broker's authorities as its chain", () => {
+    assert.equal(
+      ofBrokers(leaf.certificate, leaf.key, { rabbit_config_tls_ca: write(joined([middle, root])) }),
+      '',
+    );
+  });
+
   it('requires the names that clients use of the proxies', () => {
     const { certificate, key } = issue('mq', { names: ['*.example.com'] });
     const used = (...all: string[]) => ofProxy(certificate, key, { rabbit_clients_tls_names: all });
@@ -116,7 +123,7 @@ describe('the check of certificates', () => {
 
   it("opens a broker's key with its password, or leaves that to the broker", () => {
     const opened = (password: string, type: 'pkcs8' | 'sec1' = 'pkcs8') =>
-      ofBrokers(leaf.certificate, encrypted(type), {
+      ofBrokers(joined([leaf, middle]), encrypted(type), {
         rabbit_config_secret_settings: { 'ssl_options.password': secret(password) },
       });
     assert.deepEqual([opened('open'), opened('open', 'sec1')], ['', '']);
