@@ -15,7 +15,7 @@ import { LIMITS, limitAbsent } from '../domain/rabbitmq/tasks/limit-absent.ts';
 import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
 import { withoutEntry } from './hosts-entry.ts';
 import { CONF, isTlsFile, TLS, unlistedOn } from './listed-on-host.ts';
-import { withoutPlugins } from './plugins.ts';
+import { pluginsInUse, withoutPlugins } from './plugins.ts';
 import { type Context, isWhole } from './scope.ts';
 
 /** Removes what the record of each host has and its variables do not list. */
@@ -41,7 +41,14 @@ async function tidy(
   things: readonly HostThing[],
   context: Context,
 ): Promise<readonly Task[]> {
-  const removals = await Promise.all(things.map((thing) => removalOf(thing, host, context)));
+  const names = things.flatMap((each) => (each.what === 'plugin' ? each.name : []));
+  const wanted = names.length > 0 ? pluginsFor(host, context) : [];
+  const inUse = await pluginsInUse(context, host, { names, wanted });
+  const removals = await Promise.all(
+    things.map(async (thing) =>
+      thing.what === 'plugin' && inUse.includes(thing.name) ? undefined : removalOf(thing, host, context),
+    ),
+  );
   const going = things.filter((_, at) => removals[at] !== undefined);
   const named = (kind: string) =>
     going.flatMap((each) => (each.what === kind && 'name' in each ? each.name : []));
@@ -51,7 +58,7 @@ async function tidy(
     named('file').some(isTlsFile) && sh`rmdir ${TLS} 2>/dev/null || :`,
   );
   return [
-    ...(plugins.length > 0 ? [withoutPlugins({ names: plugins, wanted: pluginsFor(host, context) })] : []),
+    ...(plugins.length > 0 ? [withoutPlugins({ names: plugins, wanted })] : []),
     ...removals.flatMap((tasks) => tasks ?? []),
     ...(going.length > 0 ? [forgottenOnHost({ things: going, last })] : []),
   ];

@@ -1,12 +1,53 @@
-import { defineTask, lines } from '../../lib/index.ts';
+import { defineTask, type HostView, lines } from '../../lib/index.ts';
+import { few } from '../domain/few.ts';
 import { noteOnHost } from '../domain/made/on-host.ts';
+import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
+import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
+import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { askPlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { deletedBy } from './listed.ts';
+import type { Context } from './scope.ts';
 
 interface Want {
   readonly names: readonly string[];
   /** These keep running, also those that run only because one of `names` needs them. */
   readonly wanted: readonly string[];
+}
+
+/** An exchange or a parameter, such as a shovel, that needs a plugin. */
+interface Dependent {
+  readonly plugin: string;
+  readonly thing: Thing & { readonly vhost: string; readonly name: string };
+}
+
+const askDependents = brokerReader<[names: Want['names'], wanted: Want['wanted']], readonly Dependent[]>(
+  'plugins:dependents',
+  { name: 'dependents of plugins' },
+);
+
+/** Those of the plugins that something in the cluster still needs. Warnings name them. */
+export async function pluginsInUse(
+  { hosts, query, pending, warn }: Context,
+  host: HostView,
+  { names, wanted }: Want,
+): Promise<readonly string[]> {
+  if (names.length === 0) return [];
+  const all = (await query([host], askDependents.certain(names, wanted))).get(host.name) ?? [];
+  // Check mode has not deleted these yet.
+  const isDeleted = deletedBy(host);
+  const claims = hosts.flatMap(({ name }) => pending(name)).map((task) => task.claims);
+  const isGoing = (thing: Thing) =>
+    isDeleted(thing) ||
+    Object.keys(removalOf(thing)?.claims ?? {}).some((key) => claims.some((each) => each[key] === 'absent'));
+  return names.filter((name) => {
+    const things = all.flatMap(({ plugin, thing }) => (plugin === name && !isGoing(thing) ? thing : []));
+    if (things.length > 0)
+      warn(
+        `the plugin ${name} stays enabled, although the inventory no longer lists it, for ${few(things.map((each) => `the ${each.what} ${each.name} on ${each.vhost}`))}: delete what needs it, or add it to rabbit_entities_plugins`,
+      );
+    return things.length > 0;
+  });
 }
 
 /** Plugins that are no longer enabled by name. One that another plugin needs keeps running. */

@@ -7,6 +7,7 @@ import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Entities, Named } from '../domain/rabbitmq/facts/entities.ts';
 import { copyName, policySettings } from '../domain/rabbitmq/settings/policy.ts';
+import { usedRoutes } from './routes.ts';
 import type { Context } from './scope.ts';
 
 /** Something that ts-play made and the inventory no longer lists. */
@@ -24,7 +25,11 @@ const NAMED = {
   user: ['users', 'somebody may log in with them', 'users'],
   vhost: ['virtual hosts', 'they may hold messages', 'vhosts'],
   queue: ['queues', 'they may hold messages', 'queues'],
-  exchange: ['exchanges', 'they have other bindings or hold messages', 'exchanges'],
+  exchange: [
+    'exchanges',
+    'they have other bindings, get dead letters or unroutable messages, or hold messages',
+    'exchanges',
+  ],
   policy: ['policies', 'they mirror queues', 'policies'],
 } as const;
 
@@ -40,7 +45,9 @@ export async function staying(
     mirroringPolicies(context, host, present, state),
   ]);
   const whole = present.filter(({ thing }) => ['user', 'vhost', 'queue'].includes(thing.what));
-  const named = [...whole, ...bound, ...mirroring];
+  const kept = new Set([...whole, ...bound, ...mirroring]);
+  const going = present.filter((each) => !kept.has(each));
+  const named = [...kept, ...(await usedRoutes(context, host, going, bound))];
   for (const [kind, words] of Object.entries(NAMED)) {
     const things = named.flatMap(({ thing }) => (thing.what === kind && 'name' in thing ? thing : []));
     if (things.length > 0) context.warn(warningOf(things, words));

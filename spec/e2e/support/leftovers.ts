@@ -8,7 +8,11 @@ const MORE = {
   ha_policy_name: 'renamed',
   ha_policy_definition: { 'max-length': 100000 },
   ha_policy_operator: { expires: 86400000 },
-  rabbit_entities_plugins: ['rabbitmq_shovel_management'],
+  rabbit_entities_plugins: [
+    'rabbitmq_shovel_management',
+    'rabbitmq_consistent_hash_exchange',
+    'rabbitmq_random_exchange',
+  ],
   rabbit_entities_vhosts: [
     { name: 'left', description: 'left', tags: ['left'], limits: { 'max-queues': 50 } },
     { name: '/', description: 'other', tags: ['ü'], limits: { 'max-connections': 500, 'max-queues': 500 } },
@@ -25,8 +29,12 @@ const MORE = {
     priority: 5,
     definition: { 'max-length': 5 },
   })),
-  rabbit_entities_exchanges: [{ name: 'left' }, { name: 'shared' }],
-  rabbit_entities_queues: [{ name: 'left' }],
+  rabbit_entities_exchanges: [
+    { name: 'left', type: 'x-random' },
+    { name: 'shared', type: 'x-consistent-hash' },
+    { name: 'dead' },
+  ],
+  rabbit_entities_queues: [{ name: 'left', arguments: { 'x-dead-letter-exchange': 'dead' } }],
   rabbit_entities_bindings: [{ source: 'left', destination: 'left', arguments: { b: 1, a: 'ü' } }],
 };
 
@@ -73,7 +81,7 @@ export function describeLeftovers(): void {
         'rabbit_policy:parse_set(<<"/">>, <<"theirs">>, <<"^t">>, <<"{\\"expires\\":9}">>, <<"1">>, <<"all">>, <<>>)',
       );
       await succeeds(MORE);
-      await evaluate(`rabbit_binding:add({binding, rabbit_misc:r(<<"/">>, exchange, <<"shared">>), <<>>,
+      await evaluate(`rabbit_binding:add({binding, rabbit_misc:r(<<"/">>, exchange, <<"shared">>), <<"1">>,
         rabbit_misc:r(<<"/">>, queue, <<"left">>), []}, <<>>)`);
       const predicted = await succeeds({}, '--check');
       const played = await succeeds({});
@@ -87,9 +95,12 @@ export function describeLeftovers(): void {
       const added = now.filter((row) => !before.includes(row));
       assert.deepEqual(
         added.map((row) => row.split(' ')[0]).filter((kind) => kind !== 'permissions'),
-        ['bindings', 'exchanges', 'policies', 'queues', 'users', 'vhosts'],
+        ['bindings', 'exchanges', 'exchanges', ...BROKERS, 'policies', 'queues', 'users', 'vhosts'],
         added.join('\n'),
       );
+      assert.match(added.join('\n'), /^exchanges .*"dead"/m);
+      assert.match(played.stdout, /rabbitmq_consistent_hash_exchange stays enabled.* the exchange shared/);
+      assert.doesNotMatch(added.join('\n'), /shovel|random/);
       assert.match(added.join('\n'), /^policies .*"theirs"/m);
       assert.doesNotMatch(added.join('\n'), /monitoring|max-channels|max-queues|"user":"left"/);
     });

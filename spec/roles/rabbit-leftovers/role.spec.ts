@@ -132,6 +132,44 @@ describe('the role rabbit-leftovers', function () {
     assert.match(site.warnings.join(), /"shared".* rabbit_entities_exchanges_absent/);
   });
 
+  it('keeps the way of dead letters and unroutable messages for what stays', async () => {
+    const site = await siteAfter({
+      rabbit_entities_exchanges: ['dead', 'behind', 'other', 'unused', 'unfed'].map((name) => ({ name })),
+      rabbit_entities_bindings: [
+        { source: 'dead', destination: 'behind', destination_type: 'exchange' },
+        { source: 'behind', destination: 'q' },
+        { source: 'unused', destination: 'q' },
+      ],
+    });
+    const feeder = (what: string, name: string, to: string) => ({ what, vhost: '/', name, to });
+    site.feeders = [
+      feeder('queue', 'theirs', 'dead'),
+      feeder('exchange', 'behind', 'other'),
+      feeder('exchange', 'unused', 'unfed'),
+    ];
+    assert.deepEqual(names(await site.run({}), 'exchanges').sort(), ['behind', 'dead', 'other']);
+    assert.deepEqual(
+      site.metadata
+        .all('bindings')
+        .map(({ source }) => source)
+        .sort(),
+      ['behind', 'dead'],
+    );
+    assert.match(site.warnings.join(), /dead letters.*"dead"/);
+    site.feeders = [];
+    assert.deepEqual(differences(await site.run({}), endState(await siteAfter({}))), []);
+  });
+
+  it('keeps a plugin until nothing needs it', async () => {
+    const site = await siteAfter(ONE);
+    const thing = { what: 'parameter', vhost: '/', component: 'shovel', name: 'theirs' };
+    site.dependents = [{ plugin: 'rabbitmq_shovel', thing }];
+    assert.ok((await site.run({})).machine('one').plugins.has('rabbitmq_shovel'));
+    assert.match(site.warnings.join(), /rabbitmq_shovel stays enabled.* the parameter theirs on \//);
+    site.dependents = [];
+    assert.ok(!(await site.run({})).machine('one').plugins.has('rabbitmq_shovel'));
+  });
+
   it('keeps what has only moved to another variable, or is written in another order', async () => {
     const binding = (table: object) => [{ source: 'amq.headers', destination: 'q', arguments: table }];
     const site = await siteAfter(

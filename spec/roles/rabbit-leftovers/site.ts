@@ -93,6 +93,9 @@ export class Site {
   warnings: readonly string[] = [];
   /** The titles of the last run's tasks of the role rabbit-leftovers. */
   tidied: readonly string[] = [];
+  /** What the brokers answer about dead-letter and alternate exchanges, and about what needs a plugin. */
+  feeders: readonly object[] = [];
+  dependents: readonly object[] = [];
   /** The variables that each role has read. Only if all roles run. */
   readonly reads = new Map<string, Set<string>>();
   readonly #playbook: Playbook;
@@ -185,6 +188,8 @@ export class Site {
         unreplicated: [],
       }),
       'bindings of exchanges': () => this.#bindings(fact),
+      'feeders of exchanges': () => this.feeders,
+      'dependents of plugins': () => this.dependents,
       'what ts-play made on the host': () => fact.parse(machine.recordReply),
       'partition handling in configuration files': () => fact.parse(machine.configReply),
       'TLS between nodes': () => machine.hasInterNode,

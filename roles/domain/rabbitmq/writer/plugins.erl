@@ -1,12 +1,35 @@
 %% The plugins of a running node.
 -module(plugins).
--export([state/0, enable/1, disable/1]).
+-export([state/0, enable/1, disable/1, dependents/2]).
 -import(prelude, [text/1, texts/1]).
 
 state() ->
-    Needed = fun(Name) -> case application:get_key(Name, applications) of {ok, Names} -> Names; _ -> [] end end,
-    Running = [{text(Name), texts(Needed(Name))} || {Name, _, _} <- rabbit_misc:which_applications()],
+    Running = [{text(Name), texts(needed(Name))} || {Name, _, _} <- rabbit_misc:which_applications()],
     #{enabled => enabled(), running => maps:from_list(Running)}.
+
+%% The exchanges and parameters that would stop working if these plugins were disabled.
+dependents(Leaving, Wanted) ->
+    Atoms = fun(Names) -> [binary_to_atom(Name, utf8) || Name <- Names] end,
+    Kept = with_dependencies([rabbit | Atoms((enabled() -- Leaving) ++ Wanted)], []),
+    Users = [{exchange, element(3, X), #{what => exchange, vhost => Vhost, name => Name}}
+             || X <- rabbit_exchange:list(), {resource, Vhost, _, Name} <- [element(2, X)]]
+        ++ [{runtime_parameter, binary_to_atom(Component, utf8),
+             #{what => parameter, vhost => Vhost, component => Component, name => Name}}
+            || Pairs <- rabbit_runtime_parameters:list(),
+               #{vhost := Vhost, component := Component, name := Name} <- [maps:from_list(Pairs)]],
+    [#{plugin => Plugin, thing => Thing}
+     || Plugin <- Atoms(Leaving), Stopping <- [with_dependencies([Plugin], []) -- Kept],
+        {Class, Type, Thing} <- Users, {ok, Module} <- [rabbit_registry:lookup_module(Class, Type)],
+        {ok, Application} <- [application:get_application(Module)], lists:member(Application, Stopping)].
+
+with_dependencies([], Seen) -> Seen;
+with_dependencies([Name | Rest], Seen) ->
+    case lists:member(Name, Seen) of
+        true -> with_dependencies(Rest, Seen);
+        false -> with_dependencies(needed(Name) ++ Rest, [Name | Seen])
+    end.
+
+needed(Name) -> case application:get_key(Name, applications) of {ok, Names} -> Names; _ -> [] end.
 
 %% The same steps as `rabbitmq-plugins enable` and `disable`.
 enable(Names) ->
