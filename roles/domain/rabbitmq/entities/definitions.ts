@@ -44,10 +44,10 @@ const KINDS: Readonly<
   topic_permissions: (item) => topicPermission(texts(item, 'user', 'vhost', 'exchange', 'write', 'read')),
   parameters: (item) => parameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
-  global_parameters: (item) =>
+  global_parameters: (item, version) =>
     item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER
       ? undefined
-      : exportedParameter({ name: text(item, 'name'), value: item['value'] }),
+      : exportedParameter({ name: text(item, 'name'), value: item['value'] }, version !== 'undefined'),
   policies: (item) =>
     definedPolicy({
       ...texts(item, 'vhost', 'name', 'pattern'),

@@ -59,9 +59,16 @@ export function globalParameter(wanted: GlobalParameter): Entity {
   };
 }
 
-/** A global parameter of a definitions file. `rabbitmqctl` of some versions exports an object as a list of pairs, and null as text. */
-export function exportedParameter(wanted: GlobalParameter): Entity {
+/**
+ * A global parameter of a definitions file. `rabbitmqctl` of some versions exports an object as a list of pairs, and null as text.
+ * @param isExport whether a broker has written the file, so that such a list is imported as an object
+ */
+export function exportedParameter(wanted: GlobalParameter, isExport = true): Entity {
   const entity = globalParameter(wanted);
+  const meant = {
+    ...wanted,
+    value: arePairs(wanted.value) ? Object.fromEntries(wanted.value) : wanted.value,
+  };
   const isExportOf = ({ name, value }: GlobalParameter) => {
     if (name !== wanted.name || typeof value !== 'object' || value === null) return false;
     const exported: object = JSON.parse(JSON.stringify(value, (_, each) => each ?? 'null'));
@@ -74,7 +81,13 @@ export function exportedParameter(wanted: GlobalParameter): Entity {
   return {
     ...entity,
     differences: (state) => (state.globalParameters.some(isExportOf) ? [] : entity.differences(state)),
+    edits: (isExport ? globalParameter(meant) : entity).edits,
   };
+}
+
+function arePairs(value: unknown): value is readonly (readonly [string, unknown])[] {
+  const isPair = (each: unknown) => Array.isArray(each) && each.length === 2 && typeof each[0] === 'string';
+  return Array.isArray(value) && value.length > 0 && value.every(isPair);
 }
 
 export function globalParameterAbsent(name: string): Entity {
