@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import type { HostView } from '../../lib/index.ts';
 import { entryOf } from '../domain/made/recording.ts';
 import { can } from '../domain/rabbitmq/capabilities.ts';
@@ -21,13 +20,13 @@ export function listedBy(host: HostView, live: Live): ReadonlySet<string> {
   );
 }
 
-/** A missing file is the error of the role rabbit-entities. */
+/** @throws PlayError `input` for a missing file, which must not count as an empty one */
 function entityThings(host: HostView): readonly Thing[] {
   const own = varsOf<Vars>(host, entitiesSettings);
   return [
     ...[
       ...Object.values({ ...presentKinds(own), ...topicKinds(own) }).flat(),
-      ...own.rabbit_entities_definitions.filter(existsSync).flatMap(readDefinitions),
+      ...own.rabbit_entities_definitions.flatMap(readDefinitions),
     ].flatMap(({ things }) => things?.() ?? []),
     ...own.rabbit_entities_feature_flags.map((name) => ({ what: 'feature_flag', name }) as const),
   ];

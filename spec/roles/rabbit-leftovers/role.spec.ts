@@ -160,6 +160,22 @@ describe('the role rabbit-leftovers', function () {
     assert.deepEqual(differences(await site.run({}), endState(await siteAfter({}))), []);
   });
 
+  it('keeps an exchange that may hold delayed messages', async () => {
+    const delayed = { name: 'later', type: 'x-delayed-message', arguments: { 'x-delayed-type': 'direct' } };
+    const site = await siteAfter({ rabbit_entities_exchanges: [delayed, { name: 'now' }] }, {});
+    assert.deepEqual(names(site, 'exchanges'), ['later']);
+  });
+
+  it('does not take a missing definitions file for an empty one', async () => {
+    const site = await siteAfter(ONE);
+    const plays = [{ name: 'alone', hosts: 'brokers', roles: [rabbitLeftovers()] }];
+    await assert.rejects(
+      site.run({ rabbit_entities_definitions: ['/nowhere.json'] }, { playbook: definePlaybook({ plays }) }),
+      /nowhere.json can't be imported/,
+    );
+    hasAll(site);
+  });
+
   it('keeps a plugin until nothing needs it', async () => {
     const site = await siteAfter(ONE);
     const thing = { what: 'parameter', vhost: '/', component: 'shovel', name: 'theirs' };
