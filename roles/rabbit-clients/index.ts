@@ -52,7 +52,7 @@ function verdict(broken: readonly string[]): Task {
       // All facts were read before.
       probe: sh`:`,
       holds: () => broken.length === 0 || broken.join('\n'),
-      next: "correct the inventory and run this again; status.ts and the brokers' logs say more. To log in as another user, set rabbit_clients_user and rabbit_clients_password",
+      next: "correct the inventory, or end a broker's alarm, and run this again; status.ts and the brokers' logs say more. To log in as another user, set rabbit_clients_user and rabbit_clients_password",
     },
     ALWAYS,
   );

@@ -27,6 +27,10 @@ export function readPem(variable: string, path: string): Pem {
 
 /** All certificates, in their order. @throws PlayError `input` if there is none, or one is damaged */
 export function certificatesIn({ origin, text }: Pem): Chain {
+  if (text.includes('----------BEGIN '))
+    throw inputError(`${origin} has two PEM blocks on one line`, {
+      next: 'begin each block on a line of its own',
+    });
   const [first, ...others] = (text.match(CERTIFICATE) ?? []).map((block, index) => {
     const certificate = attempt(() => new X509Certificate(block));
     if (certificate === undefined) throw inputError(`certificate ${index + 1} in ${origin} is damaged`);

@@ -98,6 +98,10 @@ describe('the check of certificates', () => {
 
   it('refuses files that are missing, cut off or of another kind', () => {
     assert.match(ofBrokers(joined([leaf, middle]).slice(0, -99), leaf.key), /certificate 2 in .* is damaged/);
+    assert.match(
+      ofProxy(leaf.certificate.trim() + middle.certificate, leaf.key),
+      /two PEM blocks on one line/,
+    );
     assert.match(ofBrokers(leaf.key, leaf.key), /contains no PEM certificate/);
     const withCa = (path: string) => ofBrokers(leaf.certificate, leaf.key, { rabbit_config_tls_ca: path });
     assert.match(withCa('/nowhere'), /^refused: can't read rabbit_config_tls_ca on the controller/);
