@@ -23,6 +23,10 @@ export const RARE = [
   'broker-life',
   'trixie',
   'new-hosts',
+  'firewalls',
+  'install',
+  'lab',
+  'containers',
 ];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
 const GROUPS = { all: ALL, ci: ['ci', ...ALL], rare: RARE };

@@ -3,7 +3,6 @@ import { action, sh } from '../../../lib/index.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
-import { describeFirewall } from '../platform/firewall.ts';
 import { applications, resetApplications } from './everyday/applications.ts';
 import { resetSettings, settings } from './everyday/settings.ts';
 import { describeWebSite } from './everyday/web-site.ts';
@@ -66,6 +65,5 @@ describe('task types on a host with a history', function () {
 
   compareWithAnsible();
 
-  describeFirewall(HOST);
   describeWebSite('hadoop002', HOST);
 });
