@@ -192,12 +192,13 @@ touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1
     changes: ['package zz*'],
   })),
   {
+    // A version of its own: apt would take another case's file of the same name and size from its cache.
     title: 'packageUpgrade leaves out packages, also if they are preferred or needed by others',
-    given: sh`${TOOLS}; for n in a b-x c; do deb zz$n 1; done; dpkg -i r/*; deb zza 2; deb zzb-x 2; deb zzc 2 'Depends: zzb-x (>= 2)'; offer
-printf 'Package: zzb-x\nPin: version 2\nPin-Priority: 1001\n' >/etc/apt/preferences.d/zz`,
+    given: sh`${TOOLS}; for n in a b-x c; do deb zz$n 1; done; dpkg -i r/*; deb zza 7; deb zzb-x 7; deb zzc 7 'Depends: zzb-x (>= 7)'; offer
+printf 'Package: zzb-x\nPin: version 7\nPin-Priority: 1001\n' >/etc/apt/preferences.d/zz`,
     tasks: packageUpgrade({ except: ['zzq', 'zzb*'] }),
-    reports: /^package zza: 1 → 2$/,
-    shows: installed('zza 2\nzzb-x 1\nzzc 1'),
+    reports: /^package zza: 1 → 7$/,
+    shows: installed('zza 7\nzzb-x 1\nzzc 1'),
     changes: ['package zz*'],
   },
   {
