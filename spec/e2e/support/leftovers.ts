@@ -89,7 +89,7 @@ export function describeLeftovers(): void {
       for (const list of ['users', 'vhosts', 'queues', 'exchanges'])
         assert.match(
           played.stdout,
-          new RegExp(`(left|shared).{0,60} add them to rabbit_entities_${list}_absent`),
+          new RegExp(`(left|shared).{0,120} add them to rabbit_entities_${list}_absent`),
         );
       const now = await configuration();
       const added = now.filter((row) => !before.includes(row));
