@@ -80,8 +80,13 @@ async function afresh<T>(
     return await load();
   } finally {
     for (const file of Object.keys(cache))
-      if (!before.has(file) && !file.includes('/node_modules/') && existsSync(file)) cached.add(file);
+      if (!before.has(file) && !isOfPackage(file) && existsSync(file)) cached.add(file);
   }
+}
+
+/** In a clone, the files that ts-play loads on demand are not in node_modules. */
+function isOfPackage(file: string): boolean {
+  return file.includes('/node_modules/') || file.startsWith(join(packageRoot, 'dist/bundle/'));
 }
 
 /** Loads modules for a file of the user. */
