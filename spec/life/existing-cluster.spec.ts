@@ -54,8 +54,13 @@ async function backendsToBe(): Promise<readonly string[]> {
 /** No policy replicates the queues of this cluster. */
 const UNREPLICATED = ['-e', '{"rabbit_status_accept": ["queues"]}'];
 /** This lab has no virtual address. */
-const status = () =>
-  play(join(packageRoot, 'playbooks', 'status.ts'), ['-e', 'rabbit_status_proxies=nobody', ...UNREPLICATED]);
+const status = (...more: readonly string[]) =>
+  play(join(packageRoot, 'playbooks', 'status.ts'), [
+    '-e',
+    'rabbit_status_proxies=nobody',
+    ...UNREPLICATED,
+    ...more,
+  ]);
 
 const gateReasons = ({ events }: Played) =>
   events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
@@ -201,7 +206,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     ]);
     assert.ok(played.events.some((event) => event.type === 'gate' && event.moment === 'after'));
     assert.deepEqual(await Promise.all(BROKERS.map((host) => logsIn(host, NEW))), [true, true, true]);
-    assert.equal((await status()).code, 0);
+    assert.equal((await status(...ROTATED)).code, 0);
     assert.equal(await messages(), 3);
   });
 
