@@ -111,11 +111,16 @@ describe("a cluster's life cycle on real hosts", function () {
   });
 
   it('shows that maintenance mode alone drops the dead letters for a quorum queue', async () => {
-    await declarePair('plain', QUORUM, QUORUM, 'hadoop003');
     const drained = () => on('hadoop003', 'rabbitmq-upgrade -q drain && rabbitmq-upgrade -q revive');
-    const { lost } = await withDeadLetters(['plain'], drained, ['192.0.2.11', 5672]);
-    await deletePairs(['plain']);
-    assert.ok((lost['plain'] ?? 0) > 0, 'RabbitMQ no longer needs the handover');
+    // Only a dead letter that is on its way while the leader moves is lost, so one round may lose none.
+    for (let round = 0; round < 15; round++) {
+      const name = `plain${round}`;
+      await declarePair(name, QUORUM, QUORUM, 'hadoop003');
+      const { lost } = await withDeadLetters([name], drained, ['192.0.2.11', 5672]);
+      await deletePairs([name]);
+      if ((lost[name] ?? 0) > 0) return;
+    }
+    assert.fail('RabbitMQ no longer needs the handover');
   });
 
   it('restarts no broker while that would drop the dead letters for a queue with one copy', async () => {
