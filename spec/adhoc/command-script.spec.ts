@@ -1,17 +1,24 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { commandScript, fileScript } from '../../lib/adhoc/command-script.ts';
 import type { HostSession } from '../../lib/host/session.ts';
-import type { Script } from '../../lib/util/sh.ts';
+import { type Script, sh } from '../../lib/util/sh.ts';
 import { localSession } from './site.ts';
 
 describe('the script of an ad hoc command', () => {
   let session: HostSession;
+  /** For temporary files. The machine's folder has those of other specs too. */
+  let folder: string;
   before(() => {
     session = localSession();
+    folder = mkdtempSync(join(tmpdir(), 'ts-play-script-'));
   });
-  after(() => session.close());
+  after(() => {
+    rmSync(folder, { recursive: true });
+    return session.close();
+  });
 
   async function ran(script: Script) {
     const lines: string[] = [];
@@ -48,13 +55,13 @@ describe('the script of an ad hoc command', () => {
 
   it('runs a script with the interpreter of its first line, and removes it', async () => {
     const run = (text: string, args: readonly string[] = []) =>
-      ran(fileScript('/home/ann/some script.sh', Buffer.from(text), args));
-    const before = readdirSync(tmpdir()).length;
+      ran(sh`export TMPDIR=${folder}; ${fileScript('/home/ann/some script.sh', Buffer.from(text), args)}`);
+    assert.deepEqual((await run('dirname "$(dirname "$0")"')).lines, [folder]);
     const bash = await run('#!/usr/bin/env bash\nx=(1 2)\necho "$x $1 $(basename "$0")"\nexit 4\n', ["o'ne"]);
     assert.deepEqual(bash, { code: 4, lines: ["1 o'ne some script.sh"] });
     assert.deepEqual(await run('#!/bin/sh -eu\nfalse\necho no'), { code: 1, lines: [] });
     assert.deepEqual(await run('echo "$#"', ['a b', 'c']), { code: 0, lines: ['2'] });
-    assert.equal(readdirSync(tmpdir()).length, before);
+    assert.deepEqual(readdirSync(folder), []);
   });
 
   it('refuses files that are no scripts', () => {

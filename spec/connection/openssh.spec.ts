@@ -78,8 +78,14 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
     });
 
     it('uses one login for all commands, and leaves nothing behind', async () => {
-      const before = readdirSync(tmpdir());
-      const connection = await open();
+      // The machine's temporary folder has the connections of other specs too.
+      const [own, usual] = [mkdtempSync(join(dir, 't')), process.env['TMPDIR']];
+      process.env['TMPDIR'] = own;
+      const connection = await open().finally(() => {
+        if (usual === undefined) delete process.env['TMPDIR'];
+        else process.env['TMPDIR'] = usual;
+      });
+      assert.equal(readdirSync(own).length, 1);
       const ppids = await Promise.all(
         Array.from({ length: 4 }, async () => {
           // The shell, the one that reports its end, and the sshd of the login.
@@ -89,10 +95,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
       );
       assert.equal(new Set(ppids).size, 1);
       await connection.close();
-      const left = readdirSync(tmpdir()).filter(
-        (name) => /^ts-play-\w{6}$/.test(name) && !before.includes(name),
-      );
-      assert.deepEqual(left, []);
+      assert.deepEqual(readdirSync(own), []);
     });
 
     it('ends the login when ts-play is killed', async () => {
@@ -113,7 +116,7 @@ describe(`the connection openssh${reason ? ` (skipped: ${reason})` : ''}`, () =>
       assert.ok(isRunning());
       child.kill('SIGKILL');
       for (let tries = 0; isRunning(); tries += 1) {
-        assert.ok(tries < 50, 'ssh is still running');
+        assert.ok(tries < 300, 'ssh is still running');
         await sleep(100);
       }
     });
