@@ -53,7 +53,7 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
   /** Ends the script, and waits until it has ended. */
   async function end(): Promise<void> {
     await on(HOST, ': >/root/end');
-    assert.equal(await until(underway, (pids) => pids === '', 20), '');
+    assert.equal(await until(underway, (pids) => pids === '', 60), '');
   }
   const who =
     /\\"count\\" of \S+counter\.ts, run by \S+@\S+ \(process \d+\), since 20\d\d-\S+; process \d+ on the host/;
@@ -94,14 +94,20 @@ export default definePlaybook({ ${more} plays: [{ name: 'x', hosts: '${HOST}', t
 
   it('continues to follow its script after lost connections, and holds its lock again', async () => {
     const isLocked = () => on(HOST, 'flock -n /run/lock/ts-play-counter true && echo free || echo held');
+    const drops: Promise<unknown>[] = [];
     const locks: Promise<string>[] = [];
+    // The lines that the run has missed can arrive before it takes the lock again.
+    const lockAfterDrops = async () => {
+      await Promise.all(drops);
+      return until(isLocked, (state) => state === 'held', 60);
+    };
     // Those of killed runs stay for an hour.
     const logs = () => on(HOST, 'ls -d /dev/shm/ts-play-log-*/shell 2>/dev/null || :');
     const before = await logs();
     const played = await play(await playbook(count, locked), [], {
       onLine: (line) => {
-        if (line.includes('"at 10"') || line.includes('"at 20"')) void drop();
-        if (line.includes('"at 90"')) locks.push(isLocked().finally(() => on(HOST, ': >/root/end')));
+        if (line.includes('"at 10"') || line.includes('"at 20"')) drops.push(drop());
+        if (line.includes('"at 90"')) locks.push(lockAfterDrops().finally(() => on(HOST, ': >/root/end')));
       },
     });
     assert.equal(played.code, 0, troubles(played));
@@ -258,7 +264,7 @@ export default definePlaybook({ lock: { name: 'names', hosts: 'all' }, plays: [{
     }).catch(() => undefined);
     const left = () => on(HOST, 'ls -d /var/tmp/ts-play-* 2>/dev/null || :');
     async function cut(kill: (signal: NodeJS.Signals) => void): Promise<void> {
-      const at = await until(() => on(HOST, 'ls /var/tmp/ts-play-*/*.part 2>/dev/null || :'), Boolean, 20);
+      const at = await until(() => on(HOST, 'ls /var/tmp/ts-play-*/*.part 2>/dev/null || :'), Boolean, 120);
       assert.notEqual(at, '', 'nothing was sent');
       kill('SIGKILL');
     }

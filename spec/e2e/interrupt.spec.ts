@@ -93,11 +93,13 @@ export default definePlaybook({ plays: [{ name: 'x', hosts: 'hadoop001', tasks: 
   });
 
   it('reports the running task when the connection is lost during a change', async () => {
+    let cut: Promise<string> | undefined;
     const played = await play(await playbook(slow), [], {
       onLine: (line) => {
-        if (line.includes('"begun"')) void lab('kill', 'hadoop001');
+        if (line.includes('"begun"')) cut ??= lab('kill', 'hadoop001');
       },
     });
+    await cut;
     assert.equal(played.code, 4, troubles(played));
     assert.equal(played.recap.hosts.hadoop001?.unreachable, 1);
     const lost = played.events.find((event) => event.type === 'unreachable');

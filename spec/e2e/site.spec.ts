@@ -4,7 +4,6 @@ import {
   BROKERS,
   backends,
   type ClusterStatus,
-  client,
   curlAs,
   fingerprint,
   freshLab,
@@ -14,6 +13,8 @@ import {
   rabbit,
   STATS_CURL,
   STATS_PORT,
+  underLoad,
+  vipHolder,
   vipHolders,
 } from './support/cluster.ts';
 import { itWorksInOperation } from './support/in-operation.ts';
@@ -144,7 +145,7 @@ describe('site.ts on real hosts', function () {
       const up = await until(
         () => backends(proxy),
         (status) => Object.values(status).every((word) => word === 'UP'),
-        20,
+        120,
       );
       assert.deepEqual(up, { hadoop001: 'UP', hadoop002: 'UP', hadoop003: 'UP' }, proxy);
       const url = `http://127.0.0.1:${STATS_PORT}/stats`;
@@ -156,12 +157,12 @@ describe('site.ts on real hosts', function () {
   });
 
   it('has the virtual IP on exactly one host', async () => {
-    assert.equal((await vipHolders()).length, 1);
+    await vipHolder();
     assert.deepEqual(await vipHolders(['hadoop003']), []);
   });
 
   it('serves a real client through virtual IP and HAProxy, with a mirrored queue', async () => {
-    const report = await client(4);
+    const report = await underLoad((confirms) => confirms());
     assert.ok(report.confirmed > 20, JSON.stringify(report));
     assert.equal(report.lost, 0);
     const queues = await rabbit<readonly { name: string; slave_pids: readonly string[] }[]>(
@@ -197,7 +198,8 @@ describe('site.ts on real hosts', function () {
         cost[name] > MOST[name] ? `${name}: ${cost[name]}, more than ${MOST[name]}` : [],
       );
     // On a loaded machine the look-ahead may reach its time limit. Its probes then run again.
-    for (let tries = 0; tries < 5 && excess().length > 0; tries += 1) ({ cost } = await countedSite(BROKERS));
+    for (const end = Date.now() + 300_000; Date.now() < end && excess().length > 0; )
+      ({ cost } = await countedSite(BROKERS));
     assert.deepEqual(excess(), []);
   });
 

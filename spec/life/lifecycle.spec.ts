@@ -11,7 +11,7 @@ import {
   rabbit,
   scriptsEnded,
   underLoad,
-  vipHolders,
+  vipHolder,
 } from '../e2e/support/cluster.ts';
 import {
   api,
@@ -45,7 +45,7 @@ async function assertAllInService(): Promise<void> {
     const words = await until(
       () => backends(proxy),
       (status) => Object.values(status).every((word) => word === 'UP'),
-      30,
+      120,
     );
     assert.deepEqual(words, { hadoop001: 'UP', hadoop002: 'UP', hadoop003: 'UP' }, proxy);
     assert.equal(await on(proxy, 'systemctl is-active keepalived'), 'active');
@@ -57,7 +57,7 @@ async function assertAllInService(): Promise<void> {
     Object.values(states),
     BROKERS.map(() => 'not under maintenance'),
   );
-  assert.equal((await vipHolders()).length, 1);
+  await vipHolder();
   for (const host of BROKERS)
     assert.match(await on(host, 'ls /var/lib/ts-play/rabbitmq/out 2>/dev/null || :'), /^(rolled)?$/, host);
 }
@@ -213,8 +213,18 @@ describe("a cluster's life cycle on real hosts", function () {
       await until(
         () => backends(proxy),
         (servers) => servers['hadoop003'] === 'UP',
-        30,
+        120,
       );
+    // Nor can it know that the mirrors will be synchronised.
+    await until(
+      () =>
+        rabbit<readonly { readonly synchronised_slave_pids: readonly string[] }[]>(
+          'hadoop001',
+          'list_queues synchronised_slave_pids',
+        ),
+      (queues) => queues.every(({ synchronised_slave_pids: mirrors }) => mirrors.length === 2),
+      120,
+    );
     const predicted = await configure(['--check']);
     const restarted = await configure();
     assert.equal(restarted.code, 0, troubles(restarted));

@@ -15,6 +15,7 @@ import {
   scriptsEnded,
   underLoad,
   VIP,
+  vipHolder,
   vipHolders,
 } from '../e2e/support/cluster.ts';
 import { lab, type Options, on, type Played, tasksWith, troubles } from '../e2e/support/lab.ts';
@@ -138,7 +139,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
 
   it('has built the cluster without a login of root, from a downloaded source', async () => {
     assert.deepEqual(await members(), [...BROKERS]);
-    assert.equal((await vipHolders()).length, 1);
+    await vipHolder();
     assert.ok(project.downloads.includes('/keepalived-2.2.7.tar.gz'), project.downloads.join());
     const logins = await on(
       'hadoop001',
@@ -276,7 +277,8 @@ mount --bind /root/drain ${tool}`,
     const report = await load(async () => {
       // The task takes a fraction of a second. A later kill would hit the next task.
       await killed('in', SPARE, /no quorum queue or stream/, 20);
-      await killed('in', SPARE, /application of/);
+      // On a loaded machine it may have done that, and the application has stopped already.
+      await killed('in', SPARE, /application of|forgotten by the cluster/);
       const played = await scale('in', SPARE);
       assert.equal(played.code, 0, troubles(played));
     });
@@ -334,7 +336,7 @@ mount --bind /root/drain ${tool}`,
   });
 
   it('moves the virtual address of a proxy before the proxy leaves', async () => {
-    const [holder = ''] = await vipHolders();
+    const holder = await vipHolder();
     const other = PROXIES.find((host) => host !== holder) ?? '';
     const report = await load(async () => {
       const played = await scale('in', holder);

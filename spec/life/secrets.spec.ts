@@ -59,9 +59,13 @@ describe('the secrets of site.ts on real hosts', function () {
 
   it('are searched for in a way that finds them', async () => {
     const watch = new ProcessWatch(CODES);
-    const child = spawn('sleep', ['1'], { env: { PASSWORD: ALL[0] } });
-    const other = spawn('sh', ['-c', 'sleep 1; :', ALL[1] ?? '']);
-    await Promise.all([child, other].map((each) => new Promise((resolve) => each.on('close', resolve))));
+    const children = [
+      spawn('cat', { env: { PASSWORD: ALL[0] } }),
+      spawn('sh', ['-c', 'cat; :', ALL[1] ?? '']),
+    ];
+    await watch.searchedAll();
+    for (const { stdin } of children) stdin.end();
+    await Promise.all(children.map((each) => new Promise((resolve) => each.on('close', resolve))));
     const { found } = await watch.end();
     assert.ok(
       found.some((line) => line.includes('/environ')) && found.some((line) => line.includes('/cmdline')),

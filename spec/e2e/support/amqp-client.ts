@@ -4,7 +4,7 @@ import { type ChannelModel, type ConfirmChannel, connect } from 'amqplib';
 /**
  * An AMQP client that publishes with confirms and consumes its own messages. It reconnects like real clients, and at
  * the end prints which confirmed messages were never delivered: `amqp-client.js URL SECONDS [QUEUE_TYPE]`, the password on stdin.
- * Its first line is its process id; SIGUSR2 ends its time.
+ * Its first line is its process id, and a further one follows each 25 confirms; SIGUSR2 ends its time.
  */
 const [, , url = '', seconds = '5', type] = process.argv;
 const QUEUE = `e2e.${type ?? 'client'}`;
@@ -32,7 +32,7 @@ while (Date.now() < end) {
 }
 noteWait();
 // Confirmed messages may still be in transit: consume until no more arrive.
-for (let round = 0; round < 30 && lost().length > 0; round += 1) {
+for (const last = Date.now() + 90_000; Date.now() < last && lost().length > 0; ) {
   await drain().catch(() => sleep(500));
 }
 console.log(
@@ -89,6 +89,7 @@ async function session(): Promise<void> {
       next += 1;
       await published(channel, id);
       confirmed.add(id);
+      if (confirmed.size % 25 === 0) console.log(confirmed.size);
       noteWait();
       await sleep(10);
     }

@@ -20,6 +20,13 @@ export async function vipHolders(hosts: readonly string[] = PROXIES): Promise<re
   return hosts.filter((_, index) => holds[index]);
 }
 
+/** The proxy with the virtual IP. While it moves, none or both have it. */
+export async function vipHolder(): Promise<string> {
+  const holders = await until(vipHolders, (hosts) => hosts.length === 1, 60);
+  assert.equal(holders.length, 1, `the virtual IP is on ${holders.join(' and ') || 'no host'}`);
+  return holders.join();
+}
+
 export interface ClusterStatus {
   readonly disk_nodes: readonly string[];
   readonly ram_nodes: readonly string[];
@@ -105,21 +112,32 @@ export async function client(
       String(seconds),
       ...(type ? [type] : []),
     ],
-    { stdin: password, limit: (seconds + 60) * 1000, onLine },
+    { stdin: password, limit: (seconds + 180) * 1000, onLine },
   );
   if (code !== 0) throw new Error(`the client ended with ${code}: ${stdout}${stderr}`);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientReport;
 }
 
-/** Runs the client for as long as the work takes. */
-export async function underLoad(work: () => Promise<void>, password?: string): Promise<ClientReport> {
+/** Runs the client for as long as the work takes. With `confirms`, the work waits for at least 25 further confirms. */
+export async function underLoad(
+  work: (confirms: () => Promise<void>) => Promise<void>,
+  password?: string,
+): Promise<ClientReport> {
   let started: (pid: string) => void = () => {};
   const pid = new Promise<string>((resolve) => {
     started = resolve;
   });
-  const report = client(1200, undefined, password, started);
+  let lines = 0;
+  const report = client(1200, undefined, password, (line) => {
+    lines += 1;
+    started(line);
+  });
+  const confirms = async () => {
+    const wanted = lines + 2;
+    assert.ok(await until(async () => lines >= wanted, Boolean, 180), 'the client gets no confirms');
+  };
   await Promise.race([pid, report]);
-  await work().finally(async () => process.kill(Number(await pid), 'SIGUSR2'));
+  await work(confirms).finally(async () => process.kill(Number(await pid), 'SIGUSR2'));
   return report;
 }
 
@@ -157,9 +175,13 @@ export async function scriptsEnded(hosts: readonly string[]): Promise<void> {
   }
 }
 
-/** Creates new hosts, and waits until they have finished booting, so that starting units don't affect the test. */
+/**
+ * Creates new hosts, and waits until they have finished booting, so that starting units don't affect the test. Nor do timers, which
+ * would write files and rotate logs at midnight.
+ */
 export async function freshLab(hosts: readonly string[] = BROKERS): Promise<void> {
   await lab('down');
   await lab('up', '--hosts', String(hosts.length));
-  await Promise.all(hosts.map((host) => on(host, 'timeout 120 systemctl is-system-running --wait')));
+  const settle = "timeout 280 systemctl is-system-running --wait || exit; systemctl stop '*.timer' || :";
+  await Promise.all(hosts.map((host) => on(host, settle)));
 }

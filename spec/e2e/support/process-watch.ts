@@ -31,6 +31,13 @@ done 2>/dev/null`;
     this.#closed = once(this.#child, 'close');
   }
 
+  /** Waits until a whole search has begun and ended from now on. */
+  async searchedAll(): Promise<void> {
+    const rounds = () => this.#output.match(/^round$/gm)?.length ?? 0;
+    const wanted = rounds() + 2;
+    while (rounds() < wanted) await once(this.#child.stdout, 'data');
+  }
+
   /** Ends the search. @returns the processes that had one of the texts, and how often all processes were searched */
   async end(): Promise<{ readonly found: readonly string[]; readonly rounds: number }> {
     rmSync(this.#folder, { recursive: true, force: true });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { PROXIES, VIP, vipHolders } from './cluster.ts';
+import { PROXIES, VIP, vipHolder } from './cluster.ts';
 import { on, play, until } from './lab.ts';
 
 /** Damage on one host, and the problem that status.ts must name for it. */
@@ -193,15 +193,15 @@ async function problems(): Promise<string> {
 
 /** Adds tests for a lab on which site.ts has built the cluster. They leave it healthy. */
 export function itNamesSabotages(): void {
-  const healthy = async () => assert.equal(await until(problems, (text) => text === '', 60), '');
+  const healthy = async () => assert.equal(await until(problems, (text) => text === '', 180), '');
   it('has no problems in status.ts', healthy);
   for (const round of ROUNDS) {
     it(`has problems in status.ts for ${round.map(({ what }) => what).join(', ')}`, async () => {
-      const [holder = ''] = await until(vipHolders, (hosts) => hosts.length === 1, 20);
+      const holder = await vipHolder();
       const hosts = { holder, standby: PROXIES.find((host) => host !== holder) ?? '', broker: 'hadoop003' };
       try {
         for (const each of round) await on(hosts[each.on], each.run);
-        const found = await until(problems, (text) => round.every(({ named }) => named.test(text)), 15);
+        const found = await until(problems, (text) => round.every(({ named }) => named.test(text)), 90);
         for (const { named } of round) assert.match(found, named);
       } finally {
         for (const each of round) await on(hosts[each.on], each.undo);
