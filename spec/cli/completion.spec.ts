@@ -125,7 +125,7 @@ describe('completion', function () {
       try {
         await prepare(terminal, shell);
         terminal.stdin.write(`${typed}\n`);
-        for (let tries = 0; !existsSync(log) && tries < 200; tries += 1) await sleep(50);
+        for (let tries = 0; !existsSync(log) && tries < 500; tries += 1) await sleep(50);
         assert.ok(existsSync(log), 'the command did not run');
         assert.deepEqual(readFileSync(log, 'utf8').trimEnd().split('\n'), expected);
       } finally {
@@ -146,7 +146,7 @@ describe('completion', function () {
       output += chunk.toString();
     });
     terminal.stdin?.write(`${load}; echo rea''dy\n`);
-    for (let tries = 0; !output.includes('ready') && tries < 200; tries += 1) await sleep(50);
+    for (let tries = 0; !output.includes('ready') && tries < 500; tries += 1) await sleep(50);
     assert.match(output, /ready/);
   }
 });

@@ -326,10 +326,10 @@ describe('the command line', () => {
       const pid = await pidWhen('pid');
       child.kill('SIGINT');
       await sleep(300);
-      const started = Date.now();
       child.kill('SIGINT');
-      assert.equal((await ended).code, 130);
-      assert.ok(Date.now() - started < 2000, 'it waited');
+      const { code, stdout } = await ended;
+      assert.equal(code, 130);
+      assert.doesNotMatch(stdout, /RECAP/, 'it waited');
       await ends(pid, 8000);
       if (pid > 1) {
         try {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectLocal } from '../../lib/connection/local.ts';
+import { ends } from '../host/processes.ts';
 import { capture, connectionContract, streamingContract } from './contract.ts';
 
 describe('connectLocal', () => {
@@ -13,15 +14,17 @@ describe('connectLocal', () => {
   it('ends all processes of a command when it is aborted', async () => {
     const connection = connectLocal();
     const abort = new AbortController();
-    const marker = `${tmpdir()}/ts-play-spec-tree-${process.pid}`;
-    const running = connection.run(`(sleep 0.4; touch ${marker}) & echo started; wait`, {
+    let child = 0;
+    const running = connection.run('sleep 100 & echo $!; wait', {
       signal: abort.signal,
-      onStdout: () => abort.abort(new Error('enough')),
+      onStdout: (chunk) => {
+        child = Number(String(chunk));
+        abort.abort(new Error('enough'));
+      },
     });
     await assert.rejects(running, /enough/);
     await connection.close();
-    await sleep(600);
-    assert.equal(existsSync(marker), false, 'a child process continued');
+    assert.ok(child > 1 && (await ends(child, 20_000)), 'a child process continued');
   });
 
   it('kills processes that ignore SIGTERM', async () => {

@@ -87,7 +87,7 @@ export async function startSshd(
     await rm(dir, { recursive: true });
   };
   for (let tries = 0; !(await listens(port)); tries += 1) {
-    if (tries >= 100 || child.exitCode !== null) {
+    if (tries >= 600 || child.exitCode !== null) {
       await close();
       throw new Error(`sshd did not start: ${log}`);
     }

@@ -126,7 +126,7 @@ for (const shell of shells()) {
       children = [];
     });
     afterEach(async () => {
-      for (const { group } of await underway()) process.kill(-group, 'SIGKILL');
+      for (const { group } of await underway()) killGroup(group);
       for (const { pid } of children) if (pid) killGroup(pid);
       rmSync(folder, { recursive: true, force: true });
     });
@@ -196,7 +196,7 @@ for (const shell of shells()) {
       const { pid = 0, group = 0, log, mark, isAbandoned, ...record } = found[0] ?? {};
       assert.deepEqual({ ...record, change: one.change }, one);
       assert.deepEqual([log, mark, isAbandoned], [logs.at(-1), MARK, false]);
-      assert.equal(group, frames.group);
+      assert.equal(group, await groupOf(frames));
       assert.ok(isAlive(pid) && isAlive(group));
       writeFileSync(file('end'), '');
       await waitFor(() => frames.over);
@@ -295,14 +295,14 @@ i=0; while [ $i -lt 2000 ]; do echo "line $i"; i=$((i + 1)); done; printf last; 
       const late = apply(slow, one, 1);
       await waitFor(() => late.frames.over);
       assert.equal(late.frames.exit, timeoutOfBusybox ? 143 : 124);
+      rmSync(file('pid'), { force: true });
       const signalled = apply(slow, one);
-      await waitFor(() => existsSync(file('pid')) && signalled.frames.running === 'apply');
-      await sleep(200);
+      await waitFor(() => existsSync(file('pid')) && readFileSync(file('pid'), 'utf8') !== '');
       process.kill(-(await groupOf(signalled.frames)), 'SIGTERM');
       // The group is then that of the shell itself, which prints nothing any more.
       if (!timeoutOfBusybox) await waitFor(() => signalled.frames.over);
       assert.ok(await ends(Number(readFileSync(file('pid'), 'utf8')), 3000));
-      assert.deepEqual(await underway(), []);
+      await waitFor(async () => (await underway()).length === 0);
     });
 
     it('of another user is visible too', async function () {

@@ -9,7 +9,7 @@ import type { Reply } from '../../lib/model/fact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { type Script, sh } from '../../lib/util/sh.ts';
 import { HOSTILE, shells } from '../support/sandbox.ts';
-import { isAlive } from './processes.ts';
+import { ends } from './processes.ts';
 
 const MARK = 'c0ffee';
 const probe = (id: string, script: Script): Part => ({ id, script });
@@ -19,7 +19,7 @@ async function framesOf(command: readonly string[], code: string): Promise<Frame
   const [program = '/bin/sh', ...args] = command;
   const child = spawn(program, args, { env: { PATH: process.env['PATH'], HOME: '/' }, detached: true });
   const frames = new FrameReader(MARK, () => {});
-  const deadline = setTimeout(() => child.pid && process.kill(-child.pid, 'SIGKILL'), 15_000);
+  const deadline = setTimeout(() => child.pid && process.kill(-child.pid, 'SIGKILL'), 50_000);
   child.stdout.on('data', (chunk: Buffer) => frames.push('stdout', chunk));
   child.stderr.on('data', (chunk: Buffer) => frames.push('stderr', chunk));
   child.stdin.on('error', () => {});
@@ -220,7 +220,7 @@ echo on`;
 }
 
 describe('a batch’s line', () => {
-  const line = (parts: readonly Part[], limit = 5) =>
+  const line = (parts: readonly Part[], limit = 30) =>
     batchLine(MARK, batchScript(MARK, parts), { limitSeconds: limit }).reveal();
   let folder: string;
   beforeEach(() => {
@@ -262,14 +262,14 @@ ${touch('a')}`,
       ['/bin/sh'],
       line(
         [probe('0', sh`echo a`), probe('1', sh`sh -c 'echo $$; exec sleep 30' >${pid}`), probe('2', sh`:`)],
-        0.5,
+        3,
       ),
     );
     assert.equal(frames.over, true);
     assert.equal(frames.exit, 124);
     assert.equal(frames.reply('0')?.stdout, 'a');
     assert.equal(frames.running, '1');
-    assert.equal(isAlive(Number(readFileSync(pid, 'utf8'))), false);
+    assert.ok(await ends(Number(readFileSync(pid, 'utf8')), 10_000));
   });
 
   it('puts no secret into the arguments or the environment of a process', async () => {

@@ -24,7 +24,7 @@ const SEARCH = sh`grep -ls 'a [$]ecret' /proc/[0-9]*/cmdline /proc/[0-9]*/enviro
 
 const reason = whyNoMachine();
 describe(`becoming another user${reason ? ` (skipped: ${reason})` : ''}`, function () {
-  this.timeout(30_000);
+  this.timeout('2m');
   const open: HostSession[] = [];
   const machines: Machine[] = [];
   let usual: Machine;

@@ -88,6 +88,7 @@ describe('the lease of a run on a host', () => {
     await change(first);
     const second = start('two.ts', { patience: 'wait' });
     const waiting = change(second, sh`: >${file('second')}`);
+    await until(() => waits.length > 0);
     await sleep(1000);
     assert.equal(existsSync(file('second')), false);
     await first.close();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +9,7 @@ import { HostSession } from '../../lib/host/session.ts';
 import type { PlayError } from '../../lib/util/errors.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { sh } from '../../lib/util/sh.ts';
+import { whileExists } from '../support/latch.ts';
 import { cuttable } from './hosts.ts';
 
 /** The logs of shells that this process started. Other specs run at the same time. */
@@ -62,15 +63,18 @@ describe('a lost connection', () => {
     ]);
   const printed = Array.from({ length: 60 }, (_, i) => `line ${i}`);
   const slow = () => sh`echo ran >>${file('runs')}
-i=0; while [ $i -lt 60 ]; do echo "line $i"; i=$((i + 1)); sleep 0.01; done; echo oops >&2; exit 3`;
+i=0; while [ $i -lt 60 ]; do echo "line $i"; i=$((i + 1)); sleep 0.01; done
+${whileExists(file('hold'))}; echo oops >&2; exit 3`;
 
   it('does not stop a change, repeat it or lose its output', async () => {
+    writeFileSync(file('hold'), '');
     const applying = apply(slow());
     while (!existsSync(file('runs'))) await sleep(5);
-    for (let cut = 0; cut < 4; cut += 1) {
+    for (let cut = 0; cut < 4 || (losses.length < 2 && cut < 300); cut += 1) {
       await sleep(100);
       current.cut();
     }
+    rmSync(file('hold'));
     const { reply } = await applying;
     assert.deepEqual(reply, { code: 3, stdout: printed.join('\n'), stderr: 'oops' });
     assert.deepEqual(

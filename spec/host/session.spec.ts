@@ -22,6 +22,7 @@ import { PlayError } from '../../lib/util/errors.ts';
 import { Redactor } from '../../lib/util/secrets/redact.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';
 import { sh } from '../../lib/util/sh.ts';
+import { whileExists } from '../support/latch.ts';
 import { rebasedLocal } from './hosts.ts';
 
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
@@ -313,8 +314,9 @@ describe('HostSession', () => {
 
     it('uploads and changes nothing while an apply of another run is running, and reports it', async () => {
       const upload = local('x');
+      const begun = join(folder, 'begun');
       const first = session.apply(
-        { ...quiet, title: 'first', apply: { script: sh`: >${join(folder, 'begun')}; sleep 3` } },
+        { ...quiet, title: 'first', apply: { script: sh`: >${begun}; ${whileExists(begun)}` } },
         [],
       );
       await appears('begun');
@@ -330,6 +332,7 @@ describe('HostSession', () => {
       });
       assert.deepEqual(leftOn(), []);
       assert.equal(existsSync(join(folder, 'twin')), false);
+      rmSync(begun);
       await first;
       await session.close();
       await other.apply({ ...quiet, apply: change }, []);

@@ -39,10 +39,12 @@ describe('HostShell', () => {
   const run = (parts: readonly Part[], limit = 10, signal?: AbortSignal) =>
     shell.run(parts, { limitSeconds: limit, onLine: () => {}, signal });
   const pidOf = async (name: string) => {
-    const until = Date.now() + 5000;
-    while (!existsSync(join(folder, name)) && Date.now() < until) await sleep(10);
-    await sleep(30);
-    return Number(readFileSync(join(folder, name), 'utf8'));
+    const [path, until] = [join(folder, name), Date.now() + 30_000];
+    while (!(existsSync(path) && readFileSync(path, 'utf8')) && Date.now() < until) await sleep(10);
+    const pid = Number(readFileSync(path, 'utf8'));
+    // A signal to 0 would end the specs themselves.
+    assert.ok(pid > 1);
+    return pid;
   };
 
   it('runs several batches in one shell', async () => {
@@ -63,7 +65,7 @@ describe('HostShell', () => {
   it('returns late and the running script after a timeout, and stays usable', async () => {
     const { frames, ending } = await run(
       [probe('a', sh`echo a`), probe('b', sh`sleep 30`), probe('c', sh`:`)],
-      0.5,
+      3,
     );
     assert.equal(ending, 'late');
     assert.equal(frames.running, 'b');
@@ -125,7 +127,9 @@ ${tree('pid')}`;
       abort.abort();
       await assert.rejects(running, ofKind('aborted', /interrupted/));
       await sleep(300);
-      if (existsSync(join(folder, 'pid'))) assert.equal(isAlive(await pidOf('pid')), false);
+      // It may have been ended before it wrote its id.
+      const pid = join(folder, 'pid');
+      if (existsSync(pid)) assert.equal(isAlive(Number(readFileSync(pid, 'utf8'))), false);
     });
 
     it('sends nothing when it was interrupted before', async () => {

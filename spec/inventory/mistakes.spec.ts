@@ -19,9 +19,7 @@ interface Expected {
   readonly next?: RegExp;
 }
 
-describe('mistakes in an inventory', function () {
-  this.timeout(20_000);
-
+describe('mistakes in an inventory', () => {
   const cases: [title: string, text: string, place: string, expected: Expected][] = [
     [
       'a misspelt key',

@@ -44,9 +44,7 @@ function expected(name: string, made: MadeInventory): string[] {
   return [...own, ...(group?.children ?? []).flatMap((child) => expected(child, made))];
 }
 
-describe('random inventories', function () {
-  this.timeout(20_000);
-
+describe('random inventories', () => {
   before(() => {
     samples = Array.from({ length: SEEDS }, (_, seed) => {
       const made = makeInventory(seeded(seed));

@@ -15,8 +15,7 @@ const names: readonly string[] = ['web1', 'web2'];
 export default defineInventory(async () => ({ web: { hosts: Object.fromEntries(names.map((name) => [name, { rack: 1 }])) } }));
 `;
 
-describe('the configuration of a project', function () {
-  this.timeout(30_000);
+describe('the configuration of a project', () => {
   const place = new Workplace();
   before(() => {
     for (const name of ['playbooks/deep', 'inventory']) mkdirSync(place.path(name), { recursive: true });

@@ -63,7 +63,7 @@ describe('a template file', () => {
           assert.match(`${filePlace(where)} ${what}`, expected);
           return true;
         },
-      )).timeout(30_000);
+      ));
   }
 
   it('changes only its own copy of a variable', () => {

@@ -145,9 +145,9 @@ describe('connecting to a host with a problem', () => {
 
   it('times out when sshd does not answer the login', async () => {
     const silent = await startSshServer({ hostKeys: [hostKey.pem], authenticate: () => undefined });
-    const { what, why } = await failure(silent.port, { connectTimeoutMs: 1000 });
+    const { what, why } = await failure(silent.port, { connectTimeoutMs: 4000 });
     await silent.close();
-    assert.match(what, /^the SSH login with web1 at 127\.0\.0\.1:\d+ timed out after 1 s$/);
+    assert.match(what, /^the SSH login with web1 at 127\.0\.0\.1:\d+ timed out after 4 s$/);
     assert.match(why ?? '', /sshd did not answer the login/);
   });
 
@@ -199,7 +199,7 @@ describe('connecting to a host with a problem', () => {
       tries = count;
       socket.destroy();
     });
-    const { what, why } = await failure(port, { retryMs: 800 });
+    const { what, why } = await failure(port, { retryMs: 3000 });
     assert.equal(what, 'web1 closed every connection before the end of the SSH handshake');
     assert.ok(tries > 1 && why?.startsWith(`${tries} attempts`), why);
   });

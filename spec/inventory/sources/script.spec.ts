@@ -128,8 +128,8 @@ describe('an inventory script', () => {
   }
 
   it('that does not end is stopped', async () => {
-    await assert.rejects(load(shell('echo started >&2; sleep 300'), 0.3), {
-      what: 'the inventory script did not end within 0.3 s',
+    await assert.rejects(load(shell('echo started >&2; sleep 300'), 2.5), {
+      what: 'the inventory script did not end within 2.5 s',
       why: 'started',
     });
   });

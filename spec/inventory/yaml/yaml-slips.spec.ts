@@ -16,9 +16,7 @@ const base = `all:
     web2:
 `;
 
-describe('slips in YAML', function () {
-  this.timeout(20_000);
-
+describe('slips in YAML', () => {
   const cases: [from: string, to: string, place: string, what: RegExp, next: RegExp][] = [
     ['web1:', 'web1', '6:9', /a colon is missing at the end of the line/, /"name:"/],
     ['a: 1', 'a 1', '3:6', /a colon is missing after the name/, /name: value/],

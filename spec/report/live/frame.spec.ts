@@ -111,7 +111,7 @@ describe('the live frame', () => {
         }
       }
     }
-  }).timeout(20_000);
+  });
 
   it('shows failed and running hosts first when there are many, and counts the others', () => {
     const events = until(fleetRun(50), (event) => event.type === 'output');

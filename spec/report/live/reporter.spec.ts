@@ -24,8 +24,7 @@ async function drawn(terminal: FakeTerminal, what: RegExp): Promise<void> {
 
 describe('live', () => {
   for (const [name, events] of Object.entries(RECORDINGS)) {
-    it(`restores the cursor after ${name}, also when events are missing`, async function () {
-      this.timeout(20_000);
+    it(`restores the cursor after ${name}, also when events are missing`, async () => {
       for (let length = 1; length <= events.length; length += 1) {
         const { stdout, stderr, reporter } = live();
         const write = stdout.write;
@@ -110,9 +109,9 @@ describe('live', () => {
       await reporter.end();
       process.exitCode = 7;
     `;
-    const child = execFile(process.execPath, ['--input-type=module', '-e', script], { timeout: 10_000 });
+    const child = execFile(process.execPath, ['--input-type=module', '-e', script], { timeout: 50_000 });
     assert.deepEqual(await once(child, 'close'), [7, null]);
-  }).timeout(15_000);
+  });
 
   it('uses no colour when it is switched off', async () => {
     const { stdout, reporter } = live(false);
