@@ -56,6 +56,8 @@ export type { Gate, GateContext, GateMoment } from './model/flow/gate.ts';
 export { defineHandoff, type Handoff, type HandoffContext } from './model/flow/handoff.ts';
 export { type Branch, parallel, sequence } from './model/flow/parallel.ts';
 export type { Retry } from './model/flow/retry.ts';
+export type { HostQuery, TaskFunction, TaskList } from './model/flow/task-list.ts';
+export { withResult } from './model/flow/with-result.ts';
 export type { CheckedVars, HostView, RoleHost, RoleSettings } from './model/host-view.ts';
 export { type Keys, keysOf } from './model/keys.ts';
 export {
@@ -78,6 +80,7 @@ export {
   type PlaybookMade,
   type PlayHost,
   type TaskHost,
+  type WrittenPlay,
 } from './model/play.ts';
 export { predicted } from './model/resources/predicted.ts';
 export type { Properties, PropertiesOf, Resource, ResourceKinds } from './model/resources/resource.ts';
@@ -120,6 +123,7 @@ export {
   type Handler,
   type Judge,
   type Pending,
+  type ScriptResult,
   type Task,
   type TaskOptions,
   type TaskType as FactTaskType,

@@ -33,14 +33,18 @@ export function notified(task: Task): readonly Handler[] {
 }
 
 /** The tasks, with a number in the name of each handler whose name an earlier one with another script has. */
-export function withDistinctHandlers(tasks: readonly Task[]): readonly Task[] {
-  const scripts = new Map<string, string[]>();
+export function withDistinctHandlers(
+  tasks: readonly Task[],
+  earlier: readonly Handler[] = [],
+): readonly Task[] {
+  const scripts = new Map(earlier.map(({ name, script }) => [name, script.reveal()]));
   const distinct = (handler: Handler): Handler => {
-    const known = scripts.get(handler.name) ?? [];
-    scripts.set(handler.name, known);
     const code = handler.script.reveal();
-    const number = known.indexOf(code) + 1 || known.push(code);
-    return number === 1 ? handler : { ...handler, name: `${handler.name} (${number})` };
+    let { name } = handler;
+    for (let number = 2; (scripts.get(name) ?? code) !== code; number += 1)
+      name = `${handler.name} (${number})`;
+    scripts.set(name, code);
+    return name === handler.name ? handler : { ...handler, name };
   };
   return tasks.map((task) => {
     const given = notified(task);
@@ -111,8 +115,15 @@ function hash(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
 
-/** The tasks, followed by the handlers that they notify. */
-export function withHandlers(role: string, given: readonly Task[], play?: string): readonly Task[] {
-  const tasks = withDistinctHandlers(given);
-  return [...tasks, ...handlersOf(tasks).map((handler) => handlerTask(role, handler, tasks, play))];
+/** The tasks, followed by the handlers that they notify. @param earlier tasks of the same step, which have their handlers */
+export function withHandlers(
+  role: string,
+  given: readonly Task[],
+  play?: string,
+  earlier: readonly Task[] = [],
+): readonly Task[] {
+  const known = handlersOf(earlier);
+  const tasks = withDistinctHandlers(given, known);
+  const added = handlersOf(tasks).filter(({ name }) => !known.some((each) => each.name === name));
+  return [...tasks, ...added.map((handler) => handlerTask(role, handler, tasks, play))];
 }

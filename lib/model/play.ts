@@ -2,6 +2,7 @@ import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
+import type { TaskFunction, TaskList } from './flow/task-list.ts';
 import type { CheckedVars, RoleHost } from './host-view.ts';
 import type { RoleUse } from './role.ts';
 import { withOrigin } from './slips/unknown-keys.ts';
@@ -25,7 +26,7 @@ export type TaskHost<V = Vars> = PlayHost<V> & {
 export type HostOrder = 'inventory' | 'reverse_inventory' | 'sorted' | 'reverse_sorted' | 'shuffle';
 
 /** Roles and tasks for the hosts of one pattern. */
-export interface Play {
+export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[])> {
   readonly name: string;
   /** A host pattern, as in Ansible: `brokers`, `web[0:2]`, `all:!spare`. */
   readonly hosts: string;
@@ -36,7 +37,7 @@ export interface Play {
    */
   readonly vars?: VarsSchema;
   /** The play's own tasks. They run after its roles. */
-  readonly tasks?: readonly Task[] | ((host: TaskHost) => readonly Task[]);
+  readonly tasks?: T;
   /**
    * The batch size: a number, `'30%'`, or a list of them. After a host fails, no further batch starts, unless `maxFailed`
    * allows it.
@@ -60,7 +61,7 @@ export interface Play {
   /** Conditions that must hold before the first batch, between batches and after the last one. */
   readonly gates?: readonly Gate[];
   /** Tasks that revert a batch. If a host fails, they run on all hosts of its batch. */
-  readonly undo?: readonly Task[] | ((host: TaskHost) => readonly Task[]);
+  readonly undo?: T;
   /**
    * If a host fails or its connection is lost, the other hosts finish this play, and then the run ends. Only plays with
    * `always` still start. As in Ansible's `any_errors_fatal`, with one difference: a host that was unreachable from the start
@@ -76,6 +77,9 @@ export interface Play {
   readonly branches?: readonly BranchPart[];
 }
 
+/** A play as it is written: its lists of tasks may be nested, and its functions `async`. */
+export type WrittenPlay = Play<TaskList | TaskFunction<TaskHost>>;
+
 /** The name of the play that runs the `undo` of a play. */
 export function undoName(play: string): string {
   return `${play}: undo`;
@@ -90,9 +94,9 @@ export interface Lock {
 }
 
 /** Plays that run one after the other. */
-export interface Playbook {
+export interface Playbook<P = Play> {
   readonly name?: string;
-  readonly plays: readonly Play[];
+  readonly plays: readonly P[];
   readonly lock?: Lock;
   /**
    * The reports of its steps are what the playbook is for, such as a file to save: the command line writes their text to stdout
@@ -115,7 +119,7 @@ export interface PlaybookInput<P> {
 }
 
 /** What it returns: plays, and an inventory if they need a different one. */
-export interface PlaybookMade extends Omit<Playbook, 'printsReports'> {
+export interface PlaybookMade<P = Play> extends Omit<Playbook<P>, 'printsReports'> {
   readonly inventory?: Inventory;
 }
 
@@ -130,15 +134,16 @@ export interface ParametricPlaybook {
 }
 
 /** Defines a playbook: the default export of a playbook file. */
-export function definePlaybook(playbook: Playbook): Playbook {
-  return withOrigin(playbook);
+export function definePlaybook(playbook: Playbook<WrittenPlay>): Playbook {
+  // The engine awaits and flattens the tasks.
+  return withOrigin(playbook) as Playbook;
 }
 
 /** The variables of a play with this schema. Without one, or with one that has a mistake, they are those of an inventory. */
 type PlayVars<S> = S extends VarsSchema ? (VarsSchema extends S ? Vars : VarsOf<S>) : Vars;
 
 /** Tasks of a play: a list, or a function of each host. */
-type TasksOf<S> = readonly Task[] | ((host: TaskHost<PlayVars<S>>) => readonly Task[]);
+type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>>;
 
 /**
  * Defines a play with typed variables for its tasks:
@@ -161,7 +166,7 @@ export function defineParametricPlaybook<const S extends VarsSchema>(playbook: {
   readonly name: string;
   readonly params: S;
   readonly printsReports?: boolean;
-  make(input: PlaybookInput<VarsOf<S>>): PlaybookMade | Promise<PlaybookMade>;
+  make(input: PlaybookInput<VarsOf<S>>): PlaybookMade<WrittenPlay> | Promise<PlaybookMade<WrittenPlay>>;
 }): ParametricPlaybook {
   // The engine checks the parameters against the schema first, so they have this type.
   return playbook as unknown as ParametricPlaybook;

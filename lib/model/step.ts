@@ -2,6 +2,7 @@ import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import type { Fact } from './fact.ts';
 import type { HandoffContext } from './flow/handoff.ts';
+import type { TaskFunction } from './flow/task-list.ts';
 import type { HostView, RoleHost } from './host-view.ts';
 import type { Change, Pending, Task } from './task.ts';
 
@@ -52,8 +53,10 @@ export type Layout<V> = (host: RoleHost<V>) => readonly Task[];
 export type Step<V> = (context: StepContext<V>) => Layout<V> | Promise<Layout<V>>;
 
 /** A step as it is written. If it returns nothing, no host gets tasks. */
+export type StepBody<V> = (context: StepContext<V>) => Returned<V> | Promise<Returned<V>>;
+
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
-export type StepBody<V> = (context: StepContext<V>) => Layout<V> | void | Promise<Layout<V> | void>;
+type Returned<V> = TaskFunction<RoleHost<V>> | void;
 
 /** A name must fit into a line beside those of its host and its role. */
 const LONGEST_NAME = 60;
@@ -84,7 +87,8 @@ export function nameOfStep(given: object): string | undefined {
 
 /** What a step has returned, with nothing as no tasks. */
 export function orNoTasks<V>(layout: Awaited<ReturnType<StepBody<V>>>): Layout<V> {
-  return layout === undefined ? () => [] : layout;
+  // The engine awaits and flattens what the function returns.
+  return layout === undefined ? () => [] : (layout as Layout<V>);
 }
 
 function faultOf(name: unknown, body: unknown): string | undefined {

@@ -232,6 +232,13 @@ export interface BlockPart {
   readonly part: 'tasks' | 'rescue' | 'always';
 }
 
+/** How a task has ended. Without a script, because nothing had to change, `code` is 0 and the output is empty. */
+export interface ScriptResult extends Reply {
+  readonly changed: boolean;
+  /** True only for a task with `ignoreFailure`: after another failure, the host does not continue. */
+  readonly failed: boolean;
+}
+
 /** A task type with its arguments. */
 export interface Task {
   readonly type: string;
@@ -250,6 +257,12 @@ export interface Task {
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */
   given?(): unknown;
+  /** @internal For a task that needs no host: returns the text to show, or throws. */
+  say?(): string;
+  /** @internal From `withResult`: returns the tasks that run next. */
+  continuation?(result: ScriptResult): unknown;
+  /** @internal For a task that a continuation has returned: the titles of the continuations, outermost first. */
+  readonly follows?: readonly string[];
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];
   readonly claims: Claims;

@@ -16,6 +16,8 @@ export interface Proposal extends Omit<TaskRef, 'id'> {
   readonly changes: readonly Change[];
   /** Whether the task belongs to the `rescue` of a block. */
   readonly isRescue: boolean;
+  /** For a task from `withResult`: the titles under which check mode reports it as unknown. */
+  readonly follows?: readonly string[];
 }
 
 /** The options of a run. They have the same names as on the command line. */

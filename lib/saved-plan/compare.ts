@@ -50,6 +50,9 @@ export function differenceOf(planned: readonly TaskEvent[], now: readonly TaskEv
 
 /** Why a change is not in the plan; undefined if it is. A task that was unknown may change anything. */
 export function unplanned(planned: readonly TaskEvent[], proposal: Proposal): string | undefined {
+  const stands = (task: TaskEvent) =>
+    proposal.follows?.some((title) => isSameTask(task, { ...proposal, task: title }));
+  if (planned.some((task) => task.status === 'unknown' && stands(task))) return undefined;
   const same = planned.filter((task) => isSameTask(task, proposal));
   if (same.some((task) => task.status === 'unknown' || isWithin(proposal.changes, task))) return undefined;
   const [task] = same;

@@ -5,6 +5,7 @@ export { type ActionWant, action } from './commands/action.ts';
 export { type CheckWant, check } from './commands/check.ts';
 export { type CommandWant, command } from './commands/command.ts';
 export { flushHandlers } from './commands/flush-handlers.ts';
+export { debug, fail } from './commands/messages.ts';
 export { type UntilWant, until } from './commands/until.ts';
 export { type CronWant, cron } from './cron/cron.ts';
 export { type IniSettingWant, iniSetting } from './edits/ini-setting.ts';

@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckedVars, Inventory, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
+import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
 import { orNoTasks } from '../model/step.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
@@ -78,7 +79,13 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
     for (const view of hosts) {
       const host = namedHost(view.name, inventory);
       const rendering = { host, inventory, extra: {}, layers: () => [view.vars], selected: () => true };
-      tasks.get(host.name)?.push(...renderTasks(layout(view), rendering));
+      const query: HostQuery['query'] = async (fact) => {
+        const reply = replyOf(view.name, fact, options);
+        if (reply === null) throw new Error(`${view.name} can't answer for "${fact.name}"`);
+        return fact.parse(reply);
+      };
+      const given = await layout(Object.assign({ query }, view));
+      tasks.get(host.name)?.push(...renderTasks(flatTasks(given), rendering));
     }
   }
   return {

@@ -1,17 +1,18 @@
 import { keysOf } from '../keys.ts';
 import { checkKeys } from '../slips/unknown-keys.ts';
 import type { BlockPart, Task } from '../task.ts';
+import { flatTasks, type TaskList } from './task-list.ts';
 
 /** Tasks, and what to do if one of them fails. As in Ansible. */
-export interface Block {
-  readonly tasks: readonly Task[];
+export interface Block<T = readonly Task[]> {
+  readonly tasks: T;
   /**
    * Run if one of the `tasks` fails. If they succeed, the host continues after the block, and the failure counts as
    * `rescued`. They may want a different state than other tasks, to restore what was there before.
    */
-  readonly rescue?: readonly Task[];
+  readonly rescue?: T;
   /** Run at the end of the block, also after a failure. */
-  readonly always?: readonly Task[];
+  readonly always?: T;
 }
 
 const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
@@ -23,12 +24,12 @@ const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
  * If the connection to the host is lost in a block, only the tasks of `rescue` and `always` that run on another host (`on`)
  * still run, and the host is unreachable in any case.
  */
-export function block(given: Block): readonly Task[] {
+export function block(given: Block<TaskList>): readonly Task[] {
   const warnings = checkKeys(given, { keys: KEYS, subject: 'a block' });
   const { tasks, rescue = [], always = [] } = given;
   const id = Symbol('block');
-  const inPart = (part: BlockPart['part'], list: readonly Task[]) =>
-    list.map(
+  const inPart = (part: BlockPart['part'], list: TaskList) =>
+    flatTasks(list).map(
       (task): Task => ({
         ...task,
         warnings: [...warnings, ...(task.warnings ?? [])],

@@ -1,9 +1,11 @@
-import type { Play } from '../play.ts';
+import type { Play, WrittenPlay } from '../play.ts';
 import { asRoleUse, isRoleUse, type RoleUse } from '../role.ts';
 import type { BranchPart } from './branch.ts';
 
+type Part = WrittenPlay | RoleUse;
+
 /** A play or a role, or several that run one after the other. */
-export type Branch<T extends Play | RoleUse = Play> = T | readonly T[];
+export type Branch<T extends WrittenPlay | RoleUse = Play> = T | readonly T[];
 
 /**
  * Runs plays side by side. Its result is a list of plays, which is inserted with `...`:
@@ -13,14 +15,14 @@ export type Branch<T extends Play | RoleUse = Play> = T | readonly T[];
  * it out.
  * @throws Error if two branches have a play with the same name, because the output could not tell them apart
  */
-export function parallel(...branches: readonly Branch[]): readonly Play[];
+export function parallel(...branches: readonly Branch<WrittenPlay>[]): readonly Play[];
 /**
  * Runs roles of a play side by side: `roles: [...parallel(database(), sequence(build(), test())), web()]`. A host that fails in
  * one branch finishes its current step in the others, and then leaves the play.
  * @throws Error if two branches have the same role, because they would share its handlers
  */
 export function parallel(...branches: readonly Branch<RoleUse>[]): readonly RoleUse[];
-export function parallel(...branches: readonly Branch<Play | RoleUse>[]): readonly (Play | RoleUse)[] {
+export function parallel(...branches: readonly Branch<Part>[]): readonly Part[] {
   const id = Symbol('parallel');
   const names = new Set<string>();
   return branches.flatMap((given, branch) => {
@@ -36,14 +38,14 @@ export function parallel(...branches: readonly Branch<Play | RoleUse>[]): readon
 }
 
 /** Plays that run one after the other, as one branch of {@link parallel}. It can contain another `parallel(…)`. */
-export function sequence(...parts: readonly Branch[]): readonly Play[];
+export function sequence(...parts: readonly Branch<WrittenPlay>[]): readonly Play[];
 /** Roles that run one after the other, as one branch of {@link parallel}. It can contain another `parallel(…)`. */
 export function sequence(...parts: readonly Branch<RoleUse>[]): readonly RoleUse[];
-export function sequence(...parts: readonly Branch<Play | RoleUse>[]): readonly (Play | RoleUse)[] {
+export function sequence(...parts: readonly Branch<Part>[]): readonly Part[] {
   return parts.flat();
 }
 
-function inBranch(given: Play | RoleUse, part: BranchPart): Play | RoleUse {
+function inBranch(given: Part, part: BranchPart): Part {
   const branches = [part, ...(given?.branches ?? [])];
   if (isRoleUse(given)) return asRoleUse({ ...given, branches });
   // Anything else stays as it is, so that the run can say what is wrong with it.

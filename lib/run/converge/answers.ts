@@ -6,6 +6,7 @@ import type { Task } from '../../model/task.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
 import { candidates, membersOf, type SeriesRules } from './series/members.ts';
 import { SentSeries } from './series/sent-series.ts';
+import { type Insertion, shift } from './shift.ts';
 
 /** The hosts of the tasks: the host itself, or the one that a task's `on` names. */
 export interface TaskHosts {
@@ -75,6 +76,11 @@ export class Answers {
     const { script, as } = this.#probe(index);
     const [answer] = await this.#hosts.shell(this.#on(index)).ask([{ script, as }], { fresh: true });
     return answer;
+  }
+
+  inserted(insertion: Insertion): void {
+    shift(insertion, this.#known, this.#first);
+    this.#look += insertion.count;
   }
 
   /** Drops all answers. */

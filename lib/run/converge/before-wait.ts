@@ -4,6 +4,7 @@ import { hasFailed, type TaskOutcome } from './outcome.ts';
 import { PendingHandlers } from './pending-handlers.ts';
 import type { Progress } from './progress.ts';
 import type { Results } from './results.ts';
+import type { Insertion } from './shift.ts';
 
 export interface BeforeWaitOptions {
   readonly tasks: readonly Task[];
@@ -26,6 +27,10 @@ export class BeforeWait {
   constructor(options: BeforeWaitOptions) {
     this.#options = options;
     this.#pending = new PendingHandlers(options.tasks, options.selected);
+  }
+
+  inserted(insertion: Insertion): void {
+    this.#pending.inserted(insertion);
   }
 
   /** Call it before a task changes something. */
@@ -99,7 +104,8 @@ export class BeforeWait {
   #finished(place: number, outcome: TaskOutcome, wait: number): void {
     this.#pending.ran(place);
     if (outcome.status !== 'changed') return;
-    if (this.#pending.isNotifiedAfter(wait, place)) this.#options.results.hold(place, outcome);
+    if (this.#pending.isNotifiedAfter(wait, place) || this.#pending.isContinuedAfter(wait))
+      this.#options.results.hold(place, outcome);
     else this.#options.results.report(place, outcome);
   }
 

@@ -6,8 +6,10 @@ type Item = Single | Nested;
 
 /** A task with its index in the host's list. */
 interface Single {
-  readonly index: number;
+  index: number;
   readonly task: Task;
+  /** The tasks that its result has added. */
+  added?: readonly Item[];
 }
 
 interface Nested extends Readonly<Record<BlockPart['part'], readonly Item[]>> {
@@ -25,7 +27,8 @@ export interface BlocksOptions {
 
 /** The order in which the tasks of one host run: one after the other, until one fails. A block can handle the failure. */
 export class Blocks {
-  readonly #items: readonly Item[];
+  readonly #items: Item[];
+  readonly #singles: Single[];
   readonly #options: BlocksOptions;
   /** The number of blocks around the current task that have tasks to rescue it. */
   #rescuers = 0;
@@ -35,8 +38,19 @@ export class Blocks {
   #lost: PlayError | undefined;
 
   constructor(tasks: readonly Task[], options: BlocksOptions) {
-    this.#items = itemsOf(tasks.map((task, index) => ({ index, task })));
+    this.#singles = tasks.map((task, index) => ({ index, task }));
+    this.#items = [...itemsOf(this.#singles)];
     this.#options = options;
+  }
+
+  /** Inserts tasks behind the one that is running, or handlers at the end. */
+  insert(at: number, tasks: readonly Task[]): void {
+    const singles = tasks.map((task, index) => ({ index: at + index, task }));
+    const before = this.#singles[at - 1];
+    for (const later of this.#singles.slice(at)) later.index += tasks.length;
+    this.#singles.splice(at, 0, ...singles);
+    if (before === undefined || tasks[0]?.type === 'handler') this.#items.push(...singles);
+    else before.added = itemsOf(singles, before.task.blocks?.length);
   }
 
   /** Whether a block rescues the host if the current task fails. */
@@ -73,10 +87,12 @@ export class Blocks {
     return true;
   }
 
-  async #runTask({ index, task }: Single): Promise<boolean> {
+  async #runTask(single: Single): Promise<boolean> {
+    const { index, task } = single;
     if (this.#lost !== undefined && task.options.on === undefined) return true;
     try {
-      return await this.#options.run(index, task);
+      const isOk = await this.#options.run(index, task);
+      return isOk && single.added ? await this.#runPart(single.added) : isOk;
     } catch (thrown) {
       if (!(thrown instanceof PlayError) || thrown.kind !== 'unreachable') throw thrown;
       this.#lost ??= thrown;

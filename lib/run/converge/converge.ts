@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../../connection/abort.ts';
 import type { Answer } from '../../host/look.ts';
-import type { Apply, Assessment, Change, Task, Wait } from '../../model/task.ts';
+import type { Reply } from '../../model/fact.ts';
+import { continuationTitle } from '../../model/flow/with-result.ts';
+import type { Apply, Assessment, Change, ScriptResult, Task, Wait } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import { withConsequences } from '../predict/consequences.ts';
@@ -16,6 +18,7 @@ import { exitFailure, failed, interruptedApply, lastLines, unanswered, withPendi
 import { type AroundTask, describeChange, type TaskOutcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import { Results } from './results.ts';
+import { isCondition, resultOf } from './script-result.ts';
 import { StepMarkers } from './step-markers.ts';
 import type { Turns } from './turns.ts';
 import { waitUntilNothingDiffers } from './wait.ts';
@@ -42,6 +45,10 @@ export interface ConvergeOptions extends TaskHosts {
   readonly onApply?: (task: Task, apply: Apply) => void;
   readonly around?: AroundTask | undefined;
   readonly endsWaits?: AbortSignal | undefined;
+  /** Whether an earlier attempt has finished the whole step. */
+  readonly isOver?: boolean | undefined;
+  /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
+  readonly after?: (task: Task, result: ScriptResult) => Promise<readonly Task[]>;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }
@@ -54,7 +61,7 @@ export interface ConvergeOptions extends TaskHosts {
  * @throws PlayError `unreachable` or `aborted`; failed tasks are reported through `progress` instead
  */
 export async function converge(tasks: readonly Task[], options: ConvergeOptions): Promise<boolean> {
-  return new Convergence(tasks, options).run();
+  return new Convergence([...tasks], options).run();
 }
 
 class Convergence {
@@ -65,10 +72,15 @@ class Convergence {
   readonly #results: Results;
   readonly #beforeWait: BeforeWait;
   readonly #markers: StepMarkers;
+  /** All parts share this list, and see what is inserted. */
+  readonly #tasks: Task[];
+  /** For each task that has run here, the last answer of its script; null if it needed none. */
+  readonly #replies = new Map<Task, Reply | null>();
 
-  constructor(tasks: readonly Task[], options: ConvergeOptions) {
+  constructor(tasks: Task[], options: ConvergeOptions) {
     const { selected, progress } = options;
     this.#options = options;
+    this.#tasks = tasks;
     this.#markers = new StepMarkers(tasks, options.turns.steps, (text) => progress.warn(text));
     this.#prediction = new Prediction(options.pendingChanges);
     this.#results = new Results(tasks.length, progress);
@@ -114,7 +126,55 @@ class Convergence {
       if (task.flushesHandlers && !check && !(await this.#beforeWait.flush(index))) return false;
       if (task.wait !== undefined && !check && !(await this.#beforeWait.runDue(index))) return false;
     }
-    return this.#results.report(index, await this.#timed(index, task));
+    const outcome = await this.#timed(index, task);
+    if (!this.#results.report(index, outcome)) return false;
+    return task.continuation && selected(task) ? this.#continue(index, task, outcome) : true;
+  }
+
+  /** Inserts the tasks of `withResult`. If they can't be known, one result stands for them. @returns false if that is a failure */
+  async #continue(index: number, task: Task, outcome: TaskOutcome): Promise<boolean> {
+    const { check, after, isOver } = this.#options;
+    if (isOver || (!check && outcome.status === 'skipped')) return true;
+    const { continuation: _, ...rest } = task;
+    const standIn = {
+      ...rest,
+      type: 'result',
+      title: continuationTitle(task),
+      options: {},
+      claims: {},
+      resources: [],
+    };
+    const report = (own: Outcome) => {
+      this.#insert(index + 1, [standIn]);
+      return this.#results.report(index + 1, { ...own, durationMs: 0 });
+    };
+    const isKnown = outcome.status === 'ok' && !(outcome.reply && this.#prediction.awaited(task));
+    if (check && !isKnown)
+      return report(this.#prediction.unknown(standIn, 'check mode does not know its result'));
+    try {
+      const more = (await after?.(task, resultOf(task, outcome, this.#replies.has(task)))) ?? [];
+      const isHandler = ({ type }: Task) => type === 'handler';
+      this.#insert(
+        index + 1,
+        more.filter((each) => !isHandler(each)),
+      );
+      this.#insert(this.#tasks.length, more.filter(isHandler));
+      return true;
+    } catch (thrown) {
+      const error = asPlayError(thrown, 'failed', { task: standIn.title });
+      if (error.kind === 'aborted' || error.kind === 'unreachable') throw error;
+      return report({ status: this.#blocks.isRescued ? 'rescued' : 'failed', changes: [], error });
+    }
+  }
+
+  #insert(at: number, tasks: readonly Task[]): void {
+    if (tasks.length === 0) return;
+    this.#tasks.splice(at, 0, ...tasks);
+    for (const each of [this.#answers, this.#results, this.#beforeWait])
+      each.inserted({ at, count: tasks.length });
+    this.#blocks.insert(at, tasks);
+    this.#markers.add(tasks);
+    this.#options.progress.inserted?.(at, tasks);
   }
 
   async #timed(index: number, task: Task): Promise<TaskOutcome> {
@@ -132,8 +192,11 @@ class Convergence {
     const { check, progress, signal } = this.#options;
     const { attempts = 1, delay = 0 } = task.options.retry ?? {};
     for (let attempt = 1; ; attempt += 1) {
+      this.#replies.set(task, null);
       const outcome = await this.#task(index, task);
-      if (outcome.status !== 'failed' || attempt >= attempts || check) return outcome;
+      const reply = this.#replies.get(task);
+      if (outcome.status !== 'failed' || attempt >= attempts || check)
+        return reply ? { ...outcome, reply } : outcome;
       progress.applied(index);
       progress.warn(
         `"${task.title}" failed: ${outcome.error?.what}; attempt ${attempt + 1} of ${attempts} begins in ${delay} s`,
@@ -150,6 +213,11 @@ class Convergence {
       return { status: 'skipped', changes: [], reason };
     }
     try {
+      if (task.say) {
+        const text = task.say();
+        this.#options.progress.show?.(index, text);
+        return { status: 'ok', changes: [] };
+      }
       this.#options.turns.downloads.reserve(task, this.#options.host);
       const assessment = await this.#assess(index, task);
       const { changes } = assessment;
@@ -169,6 +237,7 @@ class Convergence {
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', { task: task.title });
       if (error.kind !== 'failed') throw error;
+      if (task.say) return { status: 'failed', changes: [], error };
       if (this.#options.check) return this.#prediction.failed(task, error);
       if (await this.#answers.endSeries())
         this.#options.progress.warn(
@@ -251,6 +320,7 @@ class Convergence {
       });
     }
     if (reply === 'died') throw failed('the shell that made the change was killed', {});
+    this.#replies.set(task, reply);
     const { failure = exitFailure, hasChanged = () => true } = task.judge ?? {};
     const what = failure(reply);
     if (what !== undefined) throw failed(what, { why: lastLines(reply) });
@@ -295,6 +365,7 @@ class Convergence {
     if (answer === undefined || typeof answer === 'string')
       throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
     const reply = this.#markers.visible(task, answer);
+    if (task.continuation && isCondition(task)) this.#replies.set(task, reply);
     return task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
   }
 

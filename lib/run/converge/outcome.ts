@@ -1,3 +1,4 @@
+import type { Reply } from '../../model/fact.ts';
 import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
 import type { Change, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
@@ -9,6 +10,8 @@ export interface TaskOutcome {
   readonly error?: PlayError;
   readonly reason?: string;
   readonly basis?: Basis;
+  /** What its last script has answered, with secrets. Missing if none ran. */
+  readonly reply?: Reply | undefined;
   readonly durationMs: number;
 }
 
@@ -29,6 +32,8 @@ export interface AroundStep {
   readonly task: AroundTask;
   /** Ends the tasks that wait, with its reason. Running changes continue. */
   readonly endsWaits?: AbortSignal | undefined;
+  /** Whether an earlier attempt has finished the whole step. */
+  readonly isOver?: boolean | undefined;
   /** Called before the change of a task is sent. */
   applying?(task: Task): void;
   /** Called when the step has ended without a failure of the host. */

@@ -1,5 +1,6 @@
 import { notified } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
+import { type Insertion, shift } from './shift.ts';
 
 /**
  * The pending handlers of one host's step, identified by their index in the list of tasks. Only handlers that a task before a
@@ -24,6 +25,10 @@ export class PendingHandlers {
       const place = this.#tasks.findIndex(({ type, title }) => type === 'handler' && title === name);
       if (place >= 0) this.#due.add(place);
     }
+  }
+
+  inserted(insertion: Insertion): void {
+    shift(insertion, this.#due, this.#ran);
   }
 
   ran(handler: number): void {
@@ -54,6 +59,11 @@ export class PendingHandlers {
       const task = this.#tasks[each];
       return each > index && task !== undefined && this.#selected(task);
     });
+  }
+
+  /** Whether a task after this index has a continuation, whose tasks may notify any handler. */
+  isContinuedAfter(index: number): boolean {
+    return this.#tasks.some((task, place) => place >= index && task.continuation && this.#selected(task));
   }
 
   #notifiers(handler: number): readonly number[] {

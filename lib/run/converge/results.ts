@@ -1,9 +1,10 @@
 import { hasFailed, type TaskOutcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
+import { type Insertion, shift } from './shift.ts';
 
 /** Reports the result of each task of one host's step once, even if a handler runs before a wait and again at the end. */
 export class Results {
-  readonly #count: number;
+  #count: number;
   readonly #progress: Progress;
   readonly #reported = new Set<number>();
   /** Results that are not reported yet. */
@@ -12,6 +13,11 @@ export class Results {
   constructor(count: number, progress: Progress) {
     this.#count = count;
     this.#progress = progress;
+  }
+
+  inserted(insertion: Insertion): void {
+    shift(insertion, this.#reported, this.#held);
+    this.#count += insertion.count;
   }
 
   isReported(index: number): boolean {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Reply } from '../../model/fact.ts';
-import { isHandlerTask, notified } from '../../model/handler.ts';
+import { type HandlerTask, isHandlerTask, notified } from '../../model/handler.ts';
 import { readMarkers } from '../../model/handler-marker.ts';
 import type { Task } from '../../model/task.ts';
 import { lines, quote, type Script } from '../../util/sh.ts';
@@ -35,15 +35,21 @@ export class StepOrder {
 
 /** The markers of one step's handlers. It leaves those of overlapping steps alone: their changes may not be complete. */
 export class StepMarkers {
-  readonly #handlers;
-  readonly #step: RunningStep | undefined;
+  readonly #handlers = new Map<string, HandlerTask>();
+  readonly #order: StepOrder;
+  #step: RunningStep | undefined;
   readonly #warn: (text: string) => void;
   readonly #named = new Set<string>();
 
   constructor(tasks: readonly Task[], order: StepOrder, warn: (text: string) => void) {
-    this.#handlers = new Map(tasks.filter(isHandlerTask).map((task) => [task.title, task]));
-    this.#step = this.#handlers.size > 0 ? order.begin() : undefined;
+    this.#order = order;
     this.#warn = warn;
+    this.add(tasks);
+  }
+
+  add(tasks: readonly Task[]): void {
+    for (const task of tasks.filter(isHandlerTask)) this.#handlers.set(task.title, task);
+    if (this.#handlers.size > 0) this.#step ??= this.#order.begin();
   }
 
   /** The script that marks a task's handlers as pending. It must run before the task's change. */

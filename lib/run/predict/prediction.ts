@@ -43,7 +43,7 @@ export class Prediction {
     const hasChanged = changes.length > 0 ? task.judge?.hasChanged : undefined;
     if (hasChanged === false)
       return { status: 'skipped', changes: [], reason: 'it changes nothing, and check mode does not run it' };
-    if (hasChanged) return this.#unknown(task, 'it would run, and its result says whether that is a change');
+    if (hasChanged) return this.unknown(task, 'it would run, and its result says whether that is a change');
     const isPending = task.type === 'handler' && this.#wouldNotify.has(task.title);
     const notifier = task.type === 'handler' ? this.#mayNotify.get(task.title) : undefined;
     if (changes.length === 0 && !isPending && notifier !== undefined) {
@@ -61,10 +61,11 @@ export class Prediction {
   failed(task: Task, error: PlayError): Outcome {
     const awaited = this.awaited(task);
     if (awaited === undefined) return { status: 'failed', changes: [], error };
-    return this.#unknown(task, `${error.what}; it may depend on "${awaited}"`);
+    return this.unknown(task, `${error.what}; it may depend on "${awaited}"`);
   }
 
-  #unknown(task: Task, reason: string): Outcome {
+  /** Records a task whose result can't be predicted. */
+  unknown(task: Task, reason: string): Outcome {
     this.#record('unknown', task);
     for (const { name } of notified(task)) this.#mayNotify.set(name, task.title);
     return { status: 'unknown', changes: [], reason };

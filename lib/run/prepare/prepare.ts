@@ -2,6 +2,7 @@ import type { Vars } from '../../inventory/inventory.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
+import { flatTasks } from '../../model/flow/task-list.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
@@ -79,7 +80,7 @@ export async function prepareRun(
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
   // Also those of plays that are left out: a host may print their secrets.
   const listed = playbook.plays.flatMap(({ tasks, undo }) =>
-    [tasks, undo].flatMap((each) => (typeof each === 'object' ? each : [])),
+    [tasks, undo].flatMap((each) => (typeof each === 'object' ? flatTasks(each) : [])),
   );
   validateAll(listed.map((task) => () => renewed(task)));
   const vars = checked.plays.flatMap(({ roles }) =>

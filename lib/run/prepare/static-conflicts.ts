@@ -1,5 +1,6 @@
 import { isRescue } from '../../model/flow/block.ts';
 import { renewed } from '../../model/flow/renewal.ts';
+import { flatTasks } from '../../model/flow/task-list.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { RunOptions } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';
@@ -15,7 +16,9 @@ export function refuseStaticConflicts(plays: readonly PlannedPlay[], options: Ru
   if (options.roles?.length || options.startAtTask !== undefined) return;
   for (const { name, play } of plays) {
     if (play.tasks === undefined || typeof play.tasks === 'function') continue;
-    const selected = play.tasks.filter(selectedBy(play.tags ?? [], options.tags, options.skipTags));
+    const selected = flatTasks(play.tasks).filter(
+      selectedBy(play.tags ?? [], options.tags, options.skipTags),
+    );
     try {
       new ClaimBook().add(
         selected.filter((task) => task.options.on === undefined && !isRescue(task)).map(renewed),

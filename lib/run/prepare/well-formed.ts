@@ -1,3 +1,4 @@
+import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { Playbook } from '../../model/play.ts';
 import { isRoleUse } from '../../model/role.ts';
@@ -42,9 +43,7 @@ export function asLayout(layout: unknown, step: string): Layout<CheckedVars> {
 /** Checks the tasks for a host. @throws PlayError `failed` if they are not a list of tasks */
 export function asTasks(tasks: unknown, step: string): readonly Task[] {
   const why = notTasks(tasks);
-  if (why === undefined) return tasks as readonly Task[];
-  // The mistake is reported below; it must not also cause an unhandled rejection.
-  if (tasks instanceof Promise) tasks.catch(() => {});
+  if (why === undefined) return flatTasks(tasks as TaskList);
   throw malformed(`${step} returns ${why}`);
 }
 
@@ -105,10 +104,11 @@ function refuseRole(role: unknown, where: string): void {
 /** Describes a value that is not a list of tasks; undefined if it is one. */
 function notTasks(tasks: unknown): string | undefined {
   if (!Array.isArray(tasks)) return `${kindOf(tasks)}, not a list of tasks`;
-  const index = tasks.findIndex((task) => !(task?.probe?.script instanceof Script));
+  const index = tasks.findIndex((task) =>
+    Array.isArray(task) ? notTasks(task) : task !== false && !(task?.probe?.script instanceof Script),
+  );
   if (index < 0) return undefined;
-  if (Array.isArray(tasks[index]))
-    return `a list whose item ${index + 1} is another list: insert its tasks with ...`;
+  if (Array.isArray(tasks[index])) return `a list whose item ${index + 1} is ${notTasks(tasks[index])}`;
   const otherVersion = foreignVersion(tasks[index]?.probe?.script, 'script');
   return otherVersion === undefined
     ? `a list whose item ${index + 1} is ${kindOf(tasks[index])}, not a task`

@@ -21,7 +21,10 @@ export type Ask = (host: string, probes: readonly Probe[]) => Promise<readonly A
 export interface AheadStep {
   readonly step: (context: StepContext<CheckedVars>) => Layout<CheckedVars> | Promise<Layout<CheckedVars>>;
   readonly view: StepView;
-  probes(layout: Layout<CheckedVars>): ReadonlyMap<string, readonly Probe[]>;
+  probes(
+    layout: Layout<CheckedVars>,
+    query: <T>(host: string, fact: Fact<T>) => Promise<T>,
+  ): ReadonlyMap<string, readonly Probe[] | Promise<readonly Probe[]>>;
 }
 
 /**
@@ -67,7 +70,11 @@ class Trial {
   async layOut({ step, view, probes }: AheadStep): Promise<void> {
     const layout = await step(stepContext(view, this.#mode));
     if (this.#over) return;
-    for (const [host, wanted] of probes(layout)) for (const probe of wanted) void this.#enqueue(host, probe);
+    await Promise.allSettled(
+      [...probes(layout, (host, fact) => this.#read(host, fact))].map(async ([host, wanted]) => {
+        for (const probe of await wanted) void this.#enqueue(host, probe);
+      }),
+    );
   }
 
   get #mode(): StepMode {
@@ -106,18 +113,19 @@ class Trial {
     fact: Fact<T>,
   ): Promise<ReadonlyMap<string, T>> {
     if (fact.fresh) return never();
-    const answers = await Promise.all(
-      hosts.map(async ({ name }) => {
-        const reply = await this.#answer(name, fact);
-        if (reply === undefined || typeof reply === 'string') return never();
-        try {
-          return [name, fact.parse(reply)] as const;
-        } catch {
-          return never();
-        }
-      }),
+    return new Map(
+      await Promise.all(hosts.map(async ({ name }) => [name, await this.#read(name, fact)] as const)),
     );
-    return new Map(answers);
+  }
+
+  async #read<T>(host: string, fact: Fact<T>): Promise<T> {
+    const reply = fact.fresh ? undefined : await this.#answer(host, fact);
+    if (reply === undefined || typeof reply === 'string') return never();
+    try {
+      return fact.parse(reply);
+    } catch {
+      return never();
+    }
   }
 
   async #answer(host: string, fact: Probe): Promise<Answer> {

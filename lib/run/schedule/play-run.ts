@@ -17,18 +17,19 @@ import { PendingChanges } from '../predict/pending-changes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { taskSlips } from '../prepare/slips/task-slips.ts';
 import { FINISHED, type Omissions, type WhyOmitted } from '../prepare/steps/omissions.ts';
-import { joined, type Stage, stagesOf } from '../prepare/steps/stage.ts';
+import { joined, type Reading, type Stage, stagesOf } from '../prepare/steps/stage.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 import { expectedFacts } from '../prepare/vars/used-templates.ts';
 import { workOf } from '../prepare/work.ts';
 import { type Section, sectionsOf } from './branches.ts';
+import { Continuations } from './continuations.ts';
 import { AD_HOC_FORKS, doWork } from './do-work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
-import { type Ask, lookAhead } from './look-ahead.ts';
+import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
 import { MadeChanges } from './made-changes.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
-import { realMode } from './real-mode.ts';
+import { readFact, realMode } from './real-mode.ts';
 import type { Running } from './running.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 
@@ -47,11 +48,18 @@ export interface BatchOptions {
 }
 
 /** A step, and the tasks that it returned for each host. */
-interface LaidOutStage {
+interface LaidOutStage extends LaidOut {
   readonly stage: Stage;
   readonly shells: Shells;
-  readonly tasks: ReadonlyMap<string, readonly Task[]>;
   readonly whyOmitted: WhyOmitted;
+}
+
+interface LaidOut {
+  readonly tasks: ReadonlyMap<string, readonly Task[]>;
+  readonly layout: Layout<CheckedVars>;
+  readonly first: string | undefined;
+  /** Whether tasks are missing, because their function is async and the hosts were not to be read. */
+  readonly awaits: boolean;
 }
 
 function placeOf({ role, name }: Stage): { readonly role: string; readonly step?: string } {
@@ -128,7 +136,7 @@ export class PlayRun {
   async tasks(): Promise<readonly Task[]> {
     const tasks: Task[][] = [];
     for (const stage of stagesOf(this.#play, this.#running))
-      tasks.push([...(await this.#layOut(stage, this.#shells)).values()].flat().filter(stage.selected));
+      tasks.push([...(await this.#layOut(stage, this.#shells)).tasks.values()].flat().filter(stage.selected));
     return tasks.flat();
   }
 
@@ -151,22 +159,25 @@ export class PlayRun {
   async lookAhead(stages = stagesOf(this.#play, this.#running)): Promise<void> {
     // A single step has no other steps to share round trips with.
     if (stages.length < 2 || isInProcessPlay(this.#play.play)) return;
-    const steps = stages.map((stage) => ({
-      step: stage.step,
-      view: this.#view(stage),
-      probes: (layout: Layout<CheckedVars>) =>
-        new Map(
-          this.#hosts.left.map((host) => {
-            const tasks = stage.layOut(host, layout, this.#first(stage)).filter(stage.selected);
-            return [
-              host.name,
-              tasks
-                .filter((task) => task.options.on === undefined && !isRescue(task))
-                .map(({ probe }) => probe),
-            ];
-          }),
-        ),
-    }));
+    const steps = stages.map(
+      (stage): AheadStep => ({
+        step: stage.step,
+        view: this.#view(stage),
+        probes: (layout, query) => {
+          const first = this.#first(stage);
+          const probesOf = async (host: InventoryHost) => {
+            const reading: Reading = {
+              query: (fact) => query(host.name, fact),
+              settle: async (code) => code(),
+            };
+            return (await stage.layOutReading(host, layout, first, reading))
+              .filter((task) => stage.selected(task) && task.options.on === undefined && !isRescue(task))
+              .map(({ probe }) => probe);
+          };
+          return new Map(this.#hosts.left.map((host) => [host.name, probesOf(host)]));
+        },
+      }),
+    );
     const ask: Ask = (name, probes) =>
       this.#hosts.inTurn(async () => {
         const shell = await this.#shells.of(name);
@@ -183,19 +194,25 @@ export class PlayRun {
         );
         continue;
       }
-      for (const together of joined(section.items, this.#play.play.strategy)) {
+      const groups = [...joined(section.items, this.#play.play.strategy)];
+      for (let together = groups.shift(); together; together = groups.shift()) {
         if (this.#hosts.left.length === 0) return;
         if (this.#isStopped) for (const { name } of this.#hosts.left) this.#unfinished.add(name);
-        else await this.#runTogether(together, shells);
+        else {
+          const rest = together.slice(await this.#runTogether(together, shells));
+          if (rest.length > 0) groups.unshift(rest);
+        }
       }
     }
   }
 
-  async #runTogether(stages: readonly Stage[], shells: Shells): Promise<void> {
+  /** @returns how many of the steps have run. One that reads its hosts must wait for the changes of those before it */
+  async #runTogether(stages: readonly Stage[], shells: Shells): Promise<number> {
     const laidOut: LaidOutStage[] = [];
     for (const stage of stages) {
-      const tasks = await this.#layOut(stage, shells);
-      laidOut.push({ stage, shells, tasks, whyOmitted: this.#omits(stage, tasks) });
+      const laid = await this.#layOut(stage, shells, laidOut.length === 0);
+      if (laid.awaits) break;
+      laidOut.push({ ...laid, stage, shells, whyOmitted: this.#omits(stage, laid.tasks) });
     }
     await this.#hosts.onAll(async (host) => {
       for (const laid of laidOut) {
@@ -205,11 +222,12 @@ export class PlayRun {
         else await this.#converge(host, laid);
       }
     });
+    return laidOut.length;
   }
 
   /** Notes what a step has claimed that has run elsewhere. */
   async #recall(stage: Stage): Promise<void> {
-    const all = await this.#layOut(stage, this.#shells);
+    const { tasks: all } = await this.#layOut(stage, this.#shells, false);
     const whyOmitted = this.#omits(stage, all);
     for (const [host, tasks] of all)
       this.#claimsOf(host).add(
@@ -218,50 +236,79 @@ export class PlayRun {
   }
 
   /** The tasks of each host. Without any if the step failed. */
-  async #layOut(stage: Stage, shells: Shells): Promise<LaidOutStage['tasks']> {
+  async #layOut(stage: Stage, shells: Shells, mayRead = true): Promise<LaidOut> {
     const { options } = this.#running;
     const tasks = new Map<string, readonly Task[]>();
+    let awaits = false;
     try {
       const layout = await orAborted(this.#facts.step(stage, this.#context(stage, shells)), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.#first(stage);
       const isOwn = (task: Task) => !task.options.once || stage.selected(task);
+      const reading = (host: InventoryHost) => this.#reading(host, shells);
       await this.#hosts.onAll(async (host) => {
-        const all = await this.#facts.settle(() => stage.layOut(host, layout, first));
-        tasks.set(host.name, this.#isRest ? all.filter(isOwn) : all);
+        const all = await (mayRead
+          ? stage.layOutReading(host, layout, first, reading(host))
+          : this.#facts.settle(() => stage.layOut(host, layout, first)));
+        awaits ||= all === undefined;
+        tasks.set(host.name, (this.#isRest ? all?.filter(isOwn) : all) ?? []);
       });
       const call = {
         stage,
         layout,
         first,
         tasks,
+        reading,
         hosts: this.#hosts.left,
         context: this.#context(stage, shells),
       };
       for (const [host, error] of await taskSlips(call, call.context.warn))
         this.#hosts.drop(host, error.at(placeOf(stage)));
+      return { tasks, layout, first, awaits };
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', placeOf(stage));
       if (error.kind === 'aborted' || options.signal?.aborted) throw error;
       this.#hosts.dropAll(error);
+      return { tasks, layout: () => [], first: undefined, awaits: false };
     }
-    return tasks;
+  }
+
+  #reading({ name }: InventoryHost, shells: Shells): Reading {
+    const { signal } = this.#running.options;
+    return {
+      settle: (code) => orAborted(this.#facts.settle(code), signal),
+      query: async (fact) => {
+        try {
+          return await readFact(await shells.of(name), fact);
+        } catch (thrown) {
+          throw asPlayError(thrown, 'failed', { host: name, task: fact?.name });
+        } finally {
+          // Meanwhile a play in another branch may have set its own facts.
+          await this.#facts.gather([]);
+        }
+      },
+    };
   }
 
   async #converge(
     host: InventoryHost,
-    { stage, shells, tasks: all, whyOmitted }: LaidOutStage,
+    { stage, shells, tasks: all, whyOmitted, layout, first }: LaidOutStage,
   ): Promise<void> {
     const tasks = all.get(host.name) ?? [];
     const { options, emit } = this.#running;
     const { confirm, basisOf } = options;
     const of = { play: this.#play.name, role: stage.role, host: host.name };
     const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
-    const selected = tasks.filter(isSelected);
-    for (const task of selected)
-      if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
+    const selected: Task[] = [];
+    const select = (more: readonly Task[]) => {
+      for (const task of more.filter(isSelected)) {
+        selected.push(task);
+        if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
+      }
+    };
+    select(tasks);
     const isInProcess = isInProcessPlay(this.#play.play) && tasks.every(isInProcessTask);
-    const shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
+    let shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
     const shown = { ...of, ...placeOf(stage) };
     const progress = taskEvents(tasks, shown, this.#running, () => this.#shells.canBecome(host));
     emit({ type: 'role', ...shown, tasks: tasks.map(({ title }) => title) });
@@ -272,11 +319,14 @@ export class PlayRun {
       const own = basisOfChange(assessment, target, options.hashKey);
       return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
     };
+    const step = { stage, layout, host, first, reading: this.#reading(host, shells), warn: progress.warn };
+    const continuations = new Continuations(step, tasks);
     const proposal = (task: Task, changes: readonly Change[]) => ({
       ...of,
       task: shownTitle(task),
       changes,
       isRescue: isRescue(task),
+      follows: continuations.follows(task),
     });
     const branch = [this.#running.branch, ...(stage.branches ?? []).map((part) => part.branch)].join();
     const around = this.#running.around?.({ ...of, branch });
@@ -297,11 +347,19 @@ export class PlayRun {
       isConfirmed: (...given) => confirm === undefined || confirm.isCertain?.(proposal(...given)) === true,
       around: around?.task,
       endsWaits: around?.endsWaits,
+      isOver: around?.isOver,
+      async after(task, result) {
+        const more = await continuations.after(task, result);
+        select(more);
+        shell = await shells.forTasks(host.name, selected);
+        return more;
+      },
       progress,
       signal: options.signal,
     };
-    const ok = await (shell
-      ? converge(tasks, { ...how, shell })
+    const opened = shell;
+    const ok = await (opened
+      ? converge(tasks, { ...how, shell: (on) => (shell ?? opened)(on) })
       : convergeInProcess(tasks.filter(isInProcessTask), how));
     if (ok) around?.ended?.();
     if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });

@@ -36,6 +36,15 @@ export function realMode(access: RunAccess): StepMode {
   };
 }
 
+/** @throws if the fact can't be read or parsed */
+export async function readFact<T>(shell: Shell, fact: Fact<T>): Promise<T> {
+  const seconds = fact.timeLimit ?? shell.lookSeconds;
+  const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
+  if (typeof reply === 'object') return fact.parse(reply);
+  const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
+  throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
+}
+
 async function answerOf<T>(
   access: RunAccess,
   host: string,
@@ -43,14 +52,7 @@ async function answerOf<T>(
   required: boolean,
 ): Promise<readonly [string, T] | undefined> {
   try {
-    const shell = await access.shell(host);
-    const seconds = fact.timeLimit ?? shell.lookSeconds;
-    const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
-    if (reply === undefined || typeof reply === 'string') {
-      const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
-      throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
-    }
-    return [host, fact.parse(reply)];
+    return [host, await readFact(await access.shell(host), fact)];
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { host, task: fact.name });
     if (error.kind === 'aborted') throw error;

@@ -13,7 +13,7 @@ import type { Running } from './running.ts';
  * @param canBecome whether `-b` would let the tasks run as another user
  */
 export function taskEvents(
-  tasks: readonly Task[],
+  given: readonly Task[],
   of: Pick<TaskRef, 'play' | 'role' | 'step' | 'host'>,
   {
     emit,
@@ -24,10 +24,12 @@ export function taskEvents(
   }: Pick<Running, 'redactor' | 'secretFiles' | 'emit' | 'ids' | 'options'>,
   canBecome: () => boolean,
 ): Progress {
-  const refs = tasks.map((task): TaskRef => {
+  const tasks = [...given];
+  const refOf = (task: Task): TaskRef => {
     ids.last += 1;
     return { id: `${of.play}/${ids.last}`, ...of, task: shownTitle(task) };
-  });
+  };
+  const refs = tasks.map(refOf);
   const at = (index: number): TaskRef => {
     const ref = refs[index];
     if (ref === undefined) throw new RangeError(`no task ${index}`);
@@ -43,6 +45,15 @@ export function taskEvents(
       )
       .join('\n');
   return {
+    inserted(index, more) {
+      tasks.splice(index, 0, ...more);
+      refs.splice(index, 0, ...more.map(refOf));
+      emit({ type: 'role', ...of, tasks: more.map(({ title }) => title) });
+    },
+    show(index, text) {
+      const { play, role, host, task } = at(index);
+      emit({ type: 'report', play, role, title: `${host}: ${task}`, text, data: { host, text } });
+    },
     applying: (index) => emit({ type: 'applying', ...at(index) }),
     applied: (index) => emit({ type: 'applied', ...at(index) }),
     warn: (text) => emit({ type: 'warning', host: of.host, text }),

@@ -65,6 +65,7 @@ export class Finished {
       this.#noted += 1;
     };
     return {
+      isOver,
       task: async (task, work) => {
         const key = keyOf([...step, task.title, counted(titles, task.title), task.download && hostname()]);
         const earlier = own[key];

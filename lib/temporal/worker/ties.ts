@@ -32,6 +32,7 @@ export interface Ties {
 /** Why a task needs the other hosts of its play on the same worker. */
 export function tieOf(task: Task): string | undefined {
   const { once, on } = task.options;
+  if (task.continuation) return 'has tasks that depend on the result of another';
   if (once) return 'has a task with once';
   if (on !== undefined) return 'has a task with on';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
@@ -95,14 +96,22 @@ export async function tiesOf(planned: PlannedPlay, { options, extra }: PreparedR
   return ties;
 }
 
-function inspect(ties: Ties, stage: Stage, host: InventoryHost, layOut: () => readonly Task[]): void {
+function inspect(
+  ties: Ties,
+  stage: Stage,
+  host: InventoryHost,
+  layOut: () => readonly Task[] | undefined,
+): void {
   try {
-    const { value: tasks = [], missing = new Set() } = factBook().attempt(layOut);
+    const { value: tasks = [], missing = new Set() } = factBook().attempt(
+      () => layOut() ?? unknown(ties, 'has an async function of tasks'),
+    );
     ties.needsFacts ||= missing.size > 0;
     if ([...missing].some((name) => name !== host.name)) ties.why ??= 'reads the facts of other hosts';
     for (const task of tasks.filter(stage.selected)) {
       const { on } = task.options;
       ties.why ??= tieOf(task);
+      if (task.continuation) unknown(ties, 'has tasks that depend on the result of another');
       ties.isShared ||= takesTurns(task);
       ties.writesHere ||= task.download !== undefined || on === 'localhost';
       ties.readsHere ||= hasSource(task);
@@ -111,10 +120,16 @@ function inspect(ties: Ties, stage: Stage, host: InventoryHost, layOut: () => re
   } catch (thrown) {
     if (isTemplateRefusal(thrown) || isSecretRefusal(thrown)) throw thrown;
     // It may need a value that an earlier play sets, or a file that one makes.
-    ties.why ??= 'has tasks that are not known before it begins';
-    ties.isShared = true;
-    ties.readsHere = true;
+    unknown(ties, 'has tasks that are not known before it begins');
   }
+}
+
+/** Tasks that are not known may need anything. */
+function unknown(ties: Ties, why: string): readonly Task[] {
+  ties.why ??= why;
+  ties.isShared = true;
+  ties.readsHere = true;
+  return [];
 }
 
 function hasSource(task: Task): boolean {

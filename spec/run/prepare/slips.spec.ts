@@ -60,7 +60,7 @@ describe('an unknown key', () => {
     assert.deepEqual(warnings, ['team', 'note', 'tags']);
   });
 
-  const others = ['closedPorts', 'packageOf', 'packagePlan', 'reload', 'restart'];
+  const others = ['closedPorts', 'debug', 'fail', 'packageOf', 'packagePlan', 'reload', 'restart'];
   const usual =
     'path name names title that run to url files maxAge full purge when user ports rules port zone allow';
   for (const [name, make] of Object.entries(shipped)) {

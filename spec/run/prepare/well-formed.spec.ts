@@ -82,7 +82,10 @@ describe('a malformed playbook', () => {
       inPlay({ tasks: two }).what,
       'tasks of play "p" is a list whose item 2 is undefined, not a task',
     );
-    assert.match(inPlay({ tasks: [[]] }).what, /item 1 is another list: insert its tasks with \.\.\.$/);
+    assert.match(
+      inPlay({ tasks: [[], [false, 0]] }).what,
+      /item 2 is a list whose item 2 is a number, not a task$/,
+    );
     assert.match(inPlay({ undo: two }).what, /undo of play "p"/);
     assert.match(inPlay({ hosts: undefined }).what, /hosts of play "p" is undefined/);
     assert.equal(mistake({ plays: [undefined] }).what, 'plays[0] is undefined, not a play');
@@ -121,8 +124,8 @@ describe('a step with an invalid result', () => {
       'step 1 of role r in play "p1" returns undefined, not a list of tasks',
     );
     assert.equal(
-      await failure(() => () => [false]),
-      'step 1 of role r in play "p1" returns a list whose item 1 is false, not a task',
+      await failure(() => () => [true]),
+      'step 1 of role r in play "p1" returns a list whose item 1 is true, not a task',
     );
   });
 

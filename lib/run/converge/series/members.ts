@@ -63,12 +63,21 @@ export function membersOf(
   return members[0]?.change ? members.slice(0, end) : [];
 }
 
-function canJoin({ isVerifiable, always, wait, judge, download, probe, options }: Task): boolean {
+function canJoin({
+  isVerifiable,
+  always,
+  wait,
+  judge,
+  download,
+  continuation,
+  probe,
+  options,
+}: Task): boolean {
   const { on, as = probe.as, oneAtATime, timeLimit, retry } = options;
   return (
     isVerifiable === true &&
     !always &&
-    (wait ?? judge ?? download ?? on ?? as ?? oneAtATime ?? timeLimit ?? retry) === undefined
+    (wait ?? judge ?? download ?? continuation ?? on ?? as ?? oneAtATime ?? timeLimit ?? retry) === undefined
   );
 }
 

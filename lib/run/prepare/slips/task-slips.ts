@@ -7,7 +7,7 @@ import { inputError, type PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
-import type { Stage } from '../steps/stage.ts';
+import type { Reading, Stage } from '../steps/stage.ts';
 import { findUnsetVars } from './unset-vars.ts';
 import { watchContext, watchHost } from './watch.ts';
 
@@ -21,6 +21,8 @@ interface StepCall {
   /** The host with the tasks that run once. */
   readonly first: string | undefined;
   readonly tasks: ReadonlyMap<string, readonly Task[]>;
+  /** Missing before the run. */
+  reading?(host: InventoryHost): Reading;
 }
 
 /** A step is called for each batch, and some also before the run. */
@@ -28,7 +30,7 @@ const shown = perRun(() => new Set<string>());
 
 /** Warns about unknown keys of the tasks, once in a run. @returns by host, the error for an unset variable that has become text */
 export function taskSlips(
-  { stage, context, layout, hosts, first, tasks }: StepCall,
+  { stage, context, layout, hosts, first, tasks, reading }: StepCall,
   warn: (text: string) => void,
 ): Promise<ReadonlyMap<string, PlayError>> {
   const known = shown();
@@ -42,11 +44,15 @@ export function taskSlips(
       context && stage.hasContext
         ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
         : layout;
-    return (name) =>
-      hosts
-        .filter((host) => host.name === name)
-        .flatMap((host) => stage.layOut(host, (view) => again(watchHost(view, onUnset)), first))
-        .filter(stage.selected);
+    const watched: typeof layout = (view) => again(watchHost(view, onUnset));
+    return async (name) => {
+      const host = hosts.find((each) => each.name === name);
+      if (host === undefined) return [];
+      const own = reading
+        ? stage.layOutReading(host, watched, first, reading(host))
+        : stage.layOut(host, watched, first);
+      return ((await own) ?? []).filter(stage.selected);
+    };
   });
 }
 
@@ -59,7 +65,7 @@ export function layOutEarly(
   host: InventoryHost,
 ): readonly Task[] {
   try {
-    return stage.layOut(host, layout, first);
+    return stage.layOut(host, layout, first) ?? [];
   } catch (thrown) {
     if (!(thrown instanceof UnsetValue)) throw thrown;
     const unset = new Set<string>();

@@ -12,7 +12,7 @@ import { didYouMean } from '../../../util/text/nearest.ts';
 import type { OnUnset } from './watch.ts';
 
 /** Calls the code again. Its result returns the tasks of a host, or throws. */
-export type Replay = (onUnset: OnUnset) => Promise<(host: string) => readonly Task[]>;
+export type Replay = (onUnset: OnUnset) => Promise<(host: string) => Promise<readonly Task[]>>;
 
 /** One place in the code that reads an unset variable. */
 interface Read {
@@ -38,13 +38,13 @@ export async function findUnsetVars(
   if (suspects.length === 0) return found;
   const textsWith = async (onUnset: OnUnset) => {
     const tasksOf = await replay(onUnset);
-    return suspects.map(({ host }) => {
-      try {
-        return textOf(tasksOf(host));
-      } catch {
-        return undefined;
-      }
-    });
+    return Promise.all(
+      suspects.map(({ host }) =>
+        tasksOf(host)
+          .then(textOf)
+          .catch(() => undefined),
+      ),
+    );
   };
   const reads = new Map<string, Read>();
   const trial = (key?: string, value?: unknown) =>

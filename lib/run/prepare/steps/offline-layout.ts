@@ -28,7 +28,7 @@ export async function* portionsOf(
 export interface OfflineLayout {
   /** True if a run has the same tasks: the step queries no facts and uses no handoffs. */
   readonly isComplete: boolean;
-  /** Whether the tasks of a host are missing, because its function reads facts. */
+  /** Whether the tasks of a host are missing, because its function reads facts, or they depend on a result. */
   readonly needsFacts: boolean;
 }
 
@@ -52,8 +52,9 @@ export async function layOutOffline(
     for (const host of hosts) {
       const { value, missing } = factBook().attempt(() => stage.layOut(host, layout, first));
       for (const task of value ?? []) onTask(task);
-      found.isComplete &&= !missing;
-      found.needsFacts ||= value === undefined;
+      found.needsFacts ||=
+        value === undefined || value.some((task) => task.continuation && stage.selected(task));
+      found.isComplete &&= !missing && value?.every((task) => !task.continuation) === true;
     }
   return found;
 }

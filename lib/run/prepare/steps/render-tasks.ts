@@ -45,7 +45,7 @@ export function renderTasks(tasks: readonly Task[], rendering: Rendering): reado
 }
 
 function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: Rendering): Task {
-  const { template, title, options, blocks } = task;
+  const { template, title, options, blocks, continuation, follows } = task;
   const { source, path } = template;
   const about = {
     template_path: source,
@@ -61,7 +61,14 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
       host,
       inventory,
     });
-    return { ...task.withText(text), title, options, ...(blocks && { blocks }) };
+    return {
+      ...task.withText(text),
+      title,
+      options,
+      ...(blocks && { blocks }),
+      ...(continuation && { continuation }),
+      ...(follows && { follows }),
+    };
   } catch (thrown) {
     throw asPlayError(thrown, 'input', { host: host.name, task: title });
   }

@@ -2,6 +2,8 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { BranchPart } from '../../../model/flow/branch.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
+import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
+import { continuationTitle, following } from '../../../model/flow/with-result.ts';
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
@@ -16,6 +18,14 @@ import { taskHost, taskVars } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
 import { renderTasks, runVars } from './render-tasks.ts';
 import type { TagBook } from './tag-book.ts';
+
+/** How the function of a host's tasks reads the host. */
+export interface Reading extends HostQuery {
+  /** The result of the code when it has all facts that it asks for. */
+  settle<T>(code: () => T | Promise<T>): Promise<T>;
+  /** For the function of `withResult`: its task, and the tasks that the step has so far. */
+  readonly after?: { readonly source: Task; readonly tasks: readonly Task[] };
+}
 
 /** One step of a role in a play, or the play's own tasks. */
 export interface Stage {
@@ -37,8 +47,17 @@ export interface Stage {
   readonly validate?: ((context: StepContext<CheckedVars>) => void) | undefined;
   /** @throws PlayError `failed` if the step returns neither a function nor nothing */
   step(context: StepContext<CheckedVars>): Promise<Layout<CheckedVars>>;
-  /** A host's tasks, followed by the handlers that they notify. Tasks with `once` only if `host` is `first`. */
-  layOut(host: InventoryHost, layout: Layout<CheckedVars>, first: string | undefined): readonly Task[];
+  /**
+   * A host's tasks, followed by the handlers that they notify. Tasks with `once` only if `host` is `first`. Undefined if the
+   * function is async.
+   */
+  layOut(
+    host: InventoryHost,
+    layout: Layout<CheckedVars>,
+    first: string | undefined,
+  ): readonly Task[] | undefined;
+  /** The same for any function. */
+  layOutReading(...given: [...Parameters<Stage['layOut']>, reading: Reading]): Promise<readonly Task[]>;
   /** False for a task that the tags exclude. */
   readonly selected: (task: Task) => boolean;
 }
@@ -90,7 +109,7 @@ export function stagesOf(
     vars: (host) => taskVars(play, host, extra),
     step: () => layout,
     hasContext: false,
-    isSameForAll: typeof tasks !== 'function' && !tasks.some(isTemplatedTask),
+    isSameForAll: typeof tasks !== 'function' && !flatTasks(tasks).some(isTemplatedTask),
     selected: tags.selectedBy(play.tags ?? []),
   });
   return [...stages, own];
@@ -110,7 +129,7 @@ export function joined(
   return groups;
 }
 
-interface Source extends Omit<Stage, 'step' | 'layOut'>, Omit<Staging, 'tags'> {
+interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
   /** For a play's own tasks: its name. */
   readonly play?: string;
   /** The name for errors. */
@@ -120,25 +139,52 @@ interface Source extends Omit<Stage, 'step' | 'layOut'>, Omit<Staging, 'tags'> {
 }
 
 function stageOf({ title, play, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
+  const call = (host: InventoryHost, layout: Layout<CheckedVars>, query: Reading['query']): unknown =>
+    layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
+  const finish = (
+    host: InventoryHost,
+    given: unknown,
+    first: string | undefined,
+    after?: Reading['after'],
+  ) => {
+    const all = after
+      ? asTasks(given, `the function for the ${continuationTitle(after.source)}`).map((task) =>
+          following(renewed(task), after.source),
+        )
+      : asTasks(given, title).map(renewed);
+    const own = all.filter(
+      (task) => (!task.options.once || host.name === first) && !(options.drift && task.always),
+    );
+    const tasks = renderTasks(own, {
+      host,
+      inventory: options.inventory,
+      extra: extra.vars,
+      layers: () => [rest.vars(host), runVars(planned, host, options)],
+      selected: rest.selected,
+    });
+    secretFiles?.add(tasks);
+    return withHandlers(rest.role, tasks, play, after?.tasks);
+  };
   return {
     ...rest,
     step: async (context) => (context.hosts.length === 0 ? () => [] : asLayout(await step(context), title)),
     layOut(host, layout, first) {
       if (!rest.includes(host)) return [];
-      const vars = rest.vars(host);
-      const all = asTasks(layout(planned.views.withVars(host, vars)), title).map(renewed);
-      const own = all.filter(
-        (task) => (!task.options.once || host.name === first) && !(options.drift && task.always),
-      );
-      const tasks = renderTasks(own, {
-        host,
-        inventory: options.inventory,
-        extra: extra.vars,
-        layers: () => [vars, runVars(planned, host, options)],
-        selected: rest.selected,
+      const given = call(host, layout, () => new Promise(() => {}));
+      if (!(given instanceof Promise)) return finish(host, given, first);
+      // The run calls the function again, and reports its error.
+      given.catch(() => {});
+      return undefined;
+    },
+    async layOutReading(host, layout, first, { query, settle, after }) {
+      if (!rest.includes(host)) return [];
+      const made = await settle<readonly Task[] | (() => readonly Task[])>(() => {
+        const given = call(host, layout, query);
+        return given instanceof Promise
+          ? given.then((list) => () => finish(host, list, first, after))
+          : finish(host, given, first, after);
       });
-      secretFiles?.add(tasks);
-      return withHandlers(rest.role, tasks, play);
+      return typeof made === 'function' ? settle(made) : made;
     },
   };
 }

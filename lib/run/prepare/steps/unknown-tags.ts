@@ -1,4 +1,5 @@
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
+import { flatTasks } from '../../../model/flow/task-list.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
@@ -42,10 +43,12 @@ export function addDeclaredTags({ plays }: Playbook, tags: TagBook): void {
   for (const { tags: own = [], roles = [], tasks } of plays) {
     tags.add(own);
     for (const role of roles) tags.add(role.tags);
-    if (Array.isArray(tasks)) for (const task of tasks) tags.add(task.options.tags ?? []);
+    if (Array.isArray(tasks)) for (const task of flatTasks(tasks)) tags.add(task.options.tags ?? []);
   }
 }
 
-function canAddTags({ roles = [], tasks }: Play): boolean {
-  return roles.length > 0 || typeof tasks === 'function';
+function canAddTags({ roles = [], tasks = [] }: Play): boolean {
+  return (
+    roles.length > 0 || typeof tasks === 'function' || flatTasks(tasks).some((task) => task.continuation)
+  );
 }

@@ -27,12 +27,23 @@ export class PlayFacts {
   }
 
   /** The result of the code when it has all facts that it asks for. */
-  async settle<T>(code: () => T): Promise<T> {
+  async settle<T>(code: () => T | Promise<T>): Promise<T> {
+    const book = factBook();
+    const asked = new Set<string>();
     for (;;) {
-      factBook().use(this.#known);
-      const attempt = factBook().attempt(code);
-      if (attempt.missing === undefined) return attempt.value;
-      await this.gather(attempt.missing);
+      book.use(this.#known);
+      const refused = book.refused.length;
+      const { value, missing } = book.attempt(code);
+      try {
+        if (missing === undefined) return await value;
+        if (value instanceof Promise) value.catch(() => {});
+      } catch (thrown) {
+        // After an await, the code is outside of the attempt, and stops at the first missing fact.
+        const before = asked.size;
+        for (const name of book.refused.slice(refused)) asked.add(name);
+        if (asked.size === before) throw thrown;
+      }
+      await this.gather(missing ?? asked);
     }
   }
 

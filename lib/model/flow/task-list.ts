@@ -1,0 +1,23 @@
+import type { Fact } from '../fact.ts';
+import type { Task } from '../task.ts';
+
+/** Tasks as they are written: lists may be nested, and `false` stands for no task, as in `[isNew && file({ … })]`. */
+export type TaskList = readonly (Task | false | TaskList)[];
+
+/** What the function of a host's tasks can read. */
+export interface HostQuery {
+  /**
+   * Reads a fact from this host, before the first task of the step. All steps share round trips for it, and so do the facts in
+   * one `Promise.all`. If it can't be read, the host fails.
+   */
+  query<T>(fact: Fact<T>): Promise<T>;
+}
+
+/** Returns the tasks of one host. It may be `async`, and await `host.query(fact)`. */
+export type TaskFunction<H> = (host: H & HostQuery) => TaskList | Promise<TaskList>;
+
+/** The tasks of a list, in order. */
+export function flatTasks(list: TaskList): readonly Task[] {
+  const items: readonly unknown[] = list;
+  return items.flat(Number.POSITIVE_INFINITY as 1).filter((item) => item !== false) as Task[];
+}

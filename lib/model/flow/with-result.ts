@@ -1,0 +1,35 @@
+import { callerPlace } from '../../util/caller.ts';
+import { inputError } from '../../util/errors.ts';
+import type { ScriptResult, Task } from '../task.ts';
+import type { TaskList } from './task-list.ts';
+
+/**
+ * Runs a task, and then the tasks that a function makes of its result, as with Ansible's `register`:
+ * `...withResult(action({ … }), ({ stdout }) => [file({ path, content: stdout })])`. They have the task's tags and blocks, and
+ * share the handlers of its step. Check mode runs no script, so it reports them as `unknown`, unless the task has nothing to do.
+ * @throws PlayError `input` if it does not get one task and a function
+ */
+export function withResult(
+  task: Task,
+  next: (result: ScriptResult) => TaskList | Promise<TaskList>,
+): readonly Task[] {
+  if (task?.probe === undefined || task.continuation !== undefined || typeof next !== 'function')
+    throw inputError('withResult takes one task and one function', {
+      where: callerPlace(withResult),
+      next: 'write ...withResult(action({ … }), ({ code, stdout }) => [ … tasks … ])',
+    });
+  return [{ ...task, continuation: next }];
+}
+
+/** The title that stands for the tasks of {@link withResult} while they are not known. */
+export function continuationTitle({ title }: Task): string {
+  return `tasks that depend on "${title}"`;
+}
+
+/** A task that `withResult` has made of the result of another one. */
+export function following(task: Task, source: Task): Task {
+  const tags = [...(source.options.tags ?? []), ...(task.options.tags ?? [])];
+  const blocks = [...(source.blocks ?? []), ...(task.blocks ?? [])];
+  const follows = [...(source.follows ?? []), continuationTitle(source)];
+  return { ...task, options: { ...task.options, tags }, blocks, follows };
+}

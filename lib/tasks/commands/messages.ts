@@ -1,0 +1,48 @@
+import { checkTaskOptions, type Task, type TaskOptions } from '../../model/task.ts';
+import { PlayError } from '../../util/errors.ts';
+import { sh } from '../../util/sh.ts';
+
+/**
+ * Fails the host with a message, also in check mode. A condition goes before it: `isFull && fail('…')`.
+ * @example
+ * fail('the release does not answer, so it was rolled back')
+ */
+export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {}): Task {
+  if (typeof message !== 'string' || message.trim() === '')
+    throw new Error("fail needs a text: write fail('the reason')");
+  return saying('fail', options, message, () => {
+    throw new PlayError({ kind: 'failed', what: message });
+  });
+}
+
+/**
+ * Shows a text, or any other value as JSON, also in check mode. Secrets are shown as `***`. It changes nothing.
+ * @example
+ * debug({ port: 8080, users: ['ann'] }, { title: 'the settings' })
+ */
+export function debug(value: unknown, options: Omit<TaskOptions, 'notify'> = {}): Task {
+  const text = typeof value === 'string' ? value : (JSON.stringify(value, plain, 2) ?? String(value));
+  return saying('debug', options, undefined, () => text);
+}
+
+/** JSON would show these as `{}`, or throw. */
+function plain(_key: string, value: unknown): unknown {
+  if (value instanceof Map) return Object.fromEntries(value);
+  if (value instanceof Set) return [...value];
+  return typeof value === 'bigint' || value instanceof Error ? String(value) : value;
+}
+
+function saying(type: string, options: TaskOptions, given: unknown, say: () => string): Task {
+  return {
+    type,
+    say,
+    title: options.title ?? type,
+    always: false,
+    options,
+    warnings: checkTaskOptions(options, type),
+    given: () => [given],
+    claims: {},
+    probe: { script: sh`:` },
+    assess: () => ({ state: undefined, changes: [], apply: () => ({ script: sh`:` }) }),
+  };
+}
