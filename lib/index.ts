@@ -34,7 +34,7 @@ export type {
   VarDefinition,
   Vars,
 } from './inventory/inventory.ts';
-export { type LoadOptions, loadInventory, parseInventory } from './inventory/load.ts';
+export { type InventorySource, type LoadOptions, loadInventory, parseInventory } from './inventory/load.ts';
 export { selectHosts, type Warn } from './inventory/patterns/patterns.ts';
 export type { LoadModule } from './inventory/sources/module.ts';
 export { type ExtraVars, parseExtraVars } from './inventory/vars/extra-vars.ts';
@@ -144,6 +144,7 @@ export { type Prepared, prepare } from './run/prepare/prepare.ts';
 export type { ListedPlay } from './run/prepare/steps/listing.ts';
 export type { RunError } from './run/result.ts';
 export { type RunResult, run } from './run/run.ts';
+export type { TaskResult } from './run/task-results.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';

@@ -230,7 +230,7 @@ export class HostSession {
 
   #linesOfApply({ onLine, series }: Pick<ApplyOptions, 'onLine' | 'series'>): OnLine {
     return (id, stream, line) => {
-      if (!id.startsWith('apply') || line === '') return;
+      if (!id.startsWith('apply')) return;
       const clean = this.#redactor.clean(line);
       if (!series?.take(id, stream, clean)) onLine(stream, clean);
     };

@@ -1,16 +1,19 @@
 import { stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
+import { interruptible, runSignal } from '../util/interrupt.ts';
+import { isMap } from '../util/kinds.ts';
 import { readAll } from '../util/mistakes.ts';
 import { inNewScope } from '../util/run-scope.ts';
 import { keepPasswords, useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import type { AnsibleConfig } from './ansible-cfg/config.ts';
+import type { InventoryData, InventoryFunction } from './define-inventory.ts';
 import type { HashBehaviour, Inventory } from './inventory.ts';
 import { draftOf, inventoryOf } from './parts.ts';
 import { dataPart, type Part, refuse, textPart } from './sources/formats.ts';
 import { hostListPart } from './sources/host-list.ts';
-import { callModule, type LoadModule } from './sources/module.ts';
+import { callInventory, callModule, type LoadModule } from './sources/module.ts';
 import { plainFile, toData } from './sources/plain-data.ts';
 import { readInput } from './sources/read-input.ts';
 import { runScript } from './sources/script.ts';
@@ -23,6 +26,12 @@ const SECONDS = 60;
 /** How the settings of an inventory script begin, as in `ec2.ini`: with `name = value` where a host would be. */
 const SETTINGS = /^\s*\[[^:\]]+\]\s+[\w.-]+ *=/;
 const CODE = /\.[cm]?[jt]s$/;
+
+/** The place of an inventory that has no file, in errors. */
+const DATA = 'the data of the inventory';
+
+/** A path, a list of hosts such as `web1,web2,`, the groups themselves, or a function that returns them. */
+export type InventorySource = string | InventoryData | InventoryFunction;
 
 /** How to load an inventory. */
 export interface LoadOptions {
@@ -38,27 +47,44 @@ export interface LoadOptions {
   readonly ansible?: AnsibleConfig | undefined;
   /** The vault passwords for this inventory, and for its runs unless they have their own. */
   readonly vault?: VaultOptions | undefined;
+  /** Ends scripts and questions for passwords, and the wait for a function. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Reads an inventory from one or several sources; later ones override earlier ones. Each is a file in YAML, JSON or INI, an
  * executable script, a TypeScript file, a folder of those, or a list of hosts such as `web1,web2,`. Files in `group_vars` and
  * `host_vars` next to them are read, too. A host's `place()` of a variable it doesn't have is where the host was first named.
- * @throws PlayError of kind `input` with file, line and column; further mistakes are in its `others`.
+ * A source can also be data, or a function as for `defineInventory`: its strings are literal, and its secrets stay secrets.
+ * @throws PlayError of kind `input` with file, line and column; further mistakes are in its `others`. `aborted` for the signal.
  */
 export async function loadInventory(
-  given: string | readonly string[],
+  given: InventorySource | readonly InventorySource[],
   options: LoadOptions = {},
 ): Promise<Inventory> {
-  const { vault } = options;
-  if (vault === undefined) return readInventory(given, options);
-  return inNewScope(() => useRunPasswords(vault).then(() => readInventory(given, options)));
+  const { vault, signal = runSignal() } = options;
+  const sources = [given].flat();
+  if (vault === undefined && options.signal === undefined) return readInventory(sources, options);
+  return inNewScope(() =>
+    interruptible(signal, async () => {
+      if (vault) await useRunPasswords(vault);
+      return readInventory(sources, options);
+    }),
+  );
 }
 
-async function readInventory(given: string | readonly string[], options: LoadOptions): Promise<Inventory> {
+async function readInventory(given: readonly InventorySource[], options: LoadOptions): Promise<Inventory> {
   const { ansible, hashBehaviour = ansible?.settings.hashBehaviour } = options;
-  const sources = await readAll([given].flat().map((each) => findSource(each, ansible?.ignoredSuffixes)));
-  const parts = (await readAll(sources.map((source) => readSource(source, options)))).flat();
+  const found = await readAll(
+    given.map(async (each) =>
+      typeof each === 'string' ? findSource(each, ansible?.ignoredSuffixes) : { data: each },
+    ),
+  );
+  const reading = found.map((each) =>
+    'data' in each ? readData(each.data, options) : readSource(each, options),
+  );
+  const parts = (await readAll(reading)).flat();
+  const sources = found.flatMap((each) => ('data' in each ? [] : each));
   const draft = draftOf(parts);
   draft.warnings.push(...(ansible?.warnings ?? []));
   const folders = await readFolders(
@@ -76,15 +102,28 @@ async function readInventory(given: string | readonly string[], options: LoadOpt
   return inventory;
 }
 
-/** Reads an inventory in YAML, JSON or INI from a string; `file` is its name in errors. */
-export function parseInventory(text: string, file: string): Inventory {
-  const parts = [textPart(text, file)];
+/** Reads an inventory in YAML, JSON or INI from a string, or takes data as {@link loadInventory} does; `file` is its name in errors. */
+export function parseInventory(text: string | InventoryData, file: string): Inventory {
+  const parts = [typeof text === 'string' ? textPart(text, file) : valuePart('data', text, file)];
   return inventoryOf(draftOf(parts), { parts, sources: [file], folders: { inventory: [], playbook: [] } });
 }
 
 function readSource({ given, files }: Source, options: LoadOptions): Promise<readonly Part[]> {
   if (files === undefined) return Promise.resolve([hostListPart(given)]);
   return readAll(files.map((file) => readFile(file, file !== given, options)));
+}
+
+async function readData(source: unknown, { seconds = SECONDS }: LoadOptions): Promise<readonly Part[]> {
+  if (typeof source === 'function')
+    return [valuePart('data', await callInventory(() => source(), DATA, seconds), DATA)];
+  if (isMap(source) && !(source instanceof Promise) && !(source['hosts'] instanceof Map))
+    return [valuePart('data', source, DATA)];
+  throw inputError(
+    'a source of an inventory must be a path, a list of hosts, groups by name, or a function',
+    {
+      next: "as in loadInventory({ all: { hosts: { web1: null } } }); await a promise, and don't load an inventory twice",
+    },
+  );
 }
 
 async function readFile(
@@ -124,8 +163,12 @@ async function scriptPart(file: string, seconds: number): Promise<Part> {
 }
 
 async function modulePart(file: string, seconds: number, load: LoadModule | undefined): Promise<Part> {
+  return valuePart('module', await callModule(file, seconds, load), file);
+}
+
+function valuePart(kind: 'module' | 'data', value: unknown, file: string): Part {
   const mistakes: PlayError[] = [];
-  const data = toData(await callModule(file, seconds, load), { file }, mistakes);
+  const data = toData(value, { file }, mistakes);
   refuse(mistakes);
-  return dataPart('module', plainFile(data, { file }, false), file);
+  return dataPart(kind, plainFile(data, { file }, false), file);
 }

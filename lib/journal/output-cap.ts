@@ -13,6 +13,8 @@ interface Output {
   readonly tail: Line[];
   tailSize: number;
   omitted: number;
+  /** Whether a line was shortened. */
+  isCut: boolean;
 }
 
 /** About the characters of an event in addition to its line. */
@@ -39,27 +41,29 @@ export class OutputCap {
   take({ at, event }: RecordedEvent): void {
     if (event.type === 'output') {
       if (event.transfer) return;
-      this.#add({ at, event: { ...event, line: this.#cut(event.line, LIMITS.outputLine) } });
+      const line = this.#cut(event.line, LIMITS.outputLine);
+      this.#add({ at, event: { ...event, line } }, line !== event.line);
       return;
     }
-    if (event.type === 'task') this.#close(event.id);
+    if (event.type === 'task') this.close(event.id);
     if (event.type === 'recap' || event.type === 'error') this.end();
     this.#pass({ at, event: event.type === 'script' ? this.#script(event) : event });
   }
 
   /** Passes on the tails of tasks that have not ended. */
   end(): void {
-    for (const id of this.#open.keys()) this.#close(id);
+    for (const id of this.#open.keys()) this.close(id);
   }
 
   get #isFull(): boolean {
     return this.#kept > LIMITS.runOutput;
   }
 
-  #add(line: Line): void {
+  #add(line: Line, isCut: boolean): void {
     const { id, line: text } = line.event;
-    const output = this.#open.get(id) ?? { lines: 0, size: 0, tail: [], tailSize: 0, omitted: 0 };
+    const output = this.#open.get(id) ?? { lines: 0, size: 0, tail: [], tailSize: 0, omitted: 0, isCut };
     this.#open.set(id, output);
+    output.isCut ||= isCut;
     output.lines += 1;
     output.size += text.length;
     this.#kept += text.length + EVENT_SIZE;
@@ -78,12 +82,14 @@ export class OutputCap {
     }
   }
 
-  #close(id: string): void {
-    const { tail = [], omitted = 0 } = this.#open.get(id) ?? {};
+  /** Passes on the tail of a task's output. @returns whether a part of that output was left out */
+  close(id: string): boolean {
+    const { tail = [], omitted = 0, isCut = false } = this.#open.get(id) ?? {};
     this.#open.delete(id);
     const [first] = tail;
     if (first && omitted > 0) this.#pass({ ...first, event: { ...first.event, line: omission(omitted) } });
     for (const line of tail) this.#pass(line);
+    return isCut || omitted > 0;
   }
 
   #script(event: Extract<RunEvent, { type: 'script' }>): RunEvent {

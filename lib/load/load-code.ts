@@ -1,4 +1,5 @@
 import { defaultCacheDir } from '../run/options.ts';
+import { refuseBundled } from '../util/package.ts';
 import { importCode, isSyntaxError, isTypeScript } from './import-code.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { typeCheck } from './type-check.ts';
@@ -26,6 +27,7 @@ export async function withTypes<T extends { readonly files: readonly string[] }>
   misspelt: (loaded: T) => readonly MisspeltVar[] = () => [],
 ): Promise<T> {
   const loaded = await loading.catch(async (thrown: unknown) => {
+    refuseBundled();
     // The type checker explains a misspelt name better than the error that it causes.
     if (isTypeScript(path) && !isSyntaxError((thrown as Error).cause)) await typeCheck([path], cacheDir);
     throw thrown;

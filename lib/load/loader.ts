@@ -1,5 +1,6 @@
 import type { PlayError } from '../util/errors.ts';
 import { inputError } from '../util/errors.ts';
+import { orInterrupted } from '../util/interrupt.ts';
 
 /** Seconds that a playbook may take to load. */
 const LOAD_SECONDS = 60;
@@ -50,7 +51,7 @@ export function loadSeconds(): number {
 function withTimeLimit<T>(file: string, load: () => Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = loadTimer(file, reject);
-    load()
+    orInterrupted(load())
       .then(resolve, reject)
       .finally(() => clearTimeout(timer));
   });

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import type { Inventory } from '../inventory/inventory.ts';
-import { loadInventory } from '../inventory/load.ts';
+import { type InventorySource, loadInventory } from '../inventory/load.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { formatSize } from '../util/text/size.ts';
 import { playbookFolder } from './find-playbook.ts';
@@ -27,11 +27,16 @@ export function noInventory(usage: string): PlayError {
  * @throws PlayError `input`
  */
 export async function openInventory(
-  given: string | readonly string[],
+  given: InventorySource | readonly InventorySource[],
   playbook = '',
   user?: string,
 ): Promise<Inventory> {
-  await Promise.all([given].flat().map(announceLarge));
+  await Promise.all(
+    [given]
+      .flat()
+      .filter((each) => typeof each === 'string')
+      .map(announceLarge),
+  );
   const ansible = readAnsibleConfig();
   if (ansible.summary !== undefined) loader().notice(ansible.summary);
   const vars = new Map(ansible.vars);

@@ -5,7 +5,8 @@ import { readFile, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { privateFolder, writePrivate } from '../util/files/private-file.ts';
-import { exportedTypes, packageRoot, version } from '../util/package.ts';
+import { endingWithRun } from '../util/interrupt.ts';
+import { exportedTypes, packageRoot, refuseBundled, version } from '../util/package.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { typeErrors } from './type-errors.ts';
 
@@ -28,6 +29,7 @@ export async function typeCheck(
   misspelt: readonly MisspeltVar[] = [],
 ): Promise<void> {
   if (files.length === 0) return;
+  refuseBundled();
   const folder = join(cacheDir, 'types');
   const good = join(folder, `${await digestOf(files)}.ok`);
   if (await isGood(good)) return;
@@ -107,7 +109,7 @@ function compile(config: string): Promise<Compiled> {
   const require = createRequire(import.meta.url);
   const tsc = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc');
   return new Promise((resolve, reject) => {
-    execFile(
+    const child = execFile(
       process.execPath,
       [tsc, '-p', config, '--pretty', 'false', '--listFiles'],
       { maxBuffer: 1 << 26, cwd: '/' },
@@ -118,6 +120,7 @@ function compile(config: string): Promise<Compiled> {
         else resolve(error ? compiled : { ...compiled, errors: '' });
       },
     );
+    endingWithRun(child);
   });
 }
 

@@ -5,7 +5,7 @@ import { perRun } from '../util/run-scope.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
-import { renewable } from './flow/renewal.ts';
+import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
 import { refuseReplaced } from './replaced-secret.ts';
@@ -350,6 +350,7 @@ export function defineTask<Want, State>(
 ): (want: Want, options?: TaskOptions) => Task {
   return function make(given, options = {}): Task {
     const warnings = [...checkArguments(given, type, OPTIONS), ...checkTaskOptions(options, type.name)];
+    if (wouldWait(make, [given, options])) return draftOf(type, make, given, options, warnings);
     const want = checked(type, given, options, make);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
@@ -394,6 +395,44 @@ export function defineTask<Want, State>(
       },
     });
   };
+}
+
+/** The fields that a draft lacks. Reading one makes the task. */
+const UNKNOWN = [
+  'wait',
+  'judge',
+  'download',
+  'given',
+  'claims',
+  'resources',
+  'isVerifiable',
+  'predicts',
+  'accounts',
+  'probe',
+] as const;
+
+/** A task whose secret comes from a command. The run makes it when it has read the secret, so that the process never waits. */
+function draftOf<Want, State>(
+  type: TaskType<Want, State>,
+  make: (want: Want, options?: TaskOptions) => Task,
+  given: Want,
+  options: TaskOptions,
+  warnings: readonly string[],
+): Task {
+  const want = type.localPaths?.(given, (path) => localPath(callerFolder(), path)) ?? given;
+  const made = () => renewed(draft) as Task;
+  const assess: Task['assess'] = (...args) => made().assess(...args);
+  const title = options.title ?? type.title(want);
+  const draft: object = unmade(make, [want, options], {
+    type: type.name,
+    title,
+    always: type.always ?? false,
+    options,
+    warnings,
+    assess,
+  });
+  for (const field of UNKNOWN) Object.defineProperty(draft, field, { get: () => made()[field] });
+  return draft as Task;
 }
 
 /** The files and folders of the controller that the tasks of the current run read. */

@@ -81,7 +81,9 @@ class PlainLines {
       case 'script':
         return verbosity < 3 ? [] : describeScript(event).map((line) => paint('dim', line));
       case 'output':
-        return verbosity < 1 ? [] : [paint('dim', `${event.host} | ${withoutBulk(outputLine(event.line))}`)];
+        return verbosity < 1 || event.line === ''
+          ? []
+          : [paint('dim', `${event.host} | ${withoutBulk(outputLine(event.line))}`)];
       case 'task':
         return this.#task(event);
       case 'role-end':

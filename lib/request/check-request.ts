@@ -1,4 +1,6 @@
 import { BECOME_METHODS } from '../host/become/become-user.ts';
+import type { InventoryData, InventoryFunction } from '../inventory/define-inventory.ts';
+import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Reporter } from '../report/options.ts';
@@ -51,6 +53,8 @@ export interface RequestContext extends Pick<RunOptions, (typeof PASSED)[number]
   readonly reporters?: readonly Reporter[] | undefined;
   /** A playbook that the program has made. The `playbook` of the request is then only its name. */
   readonly playbook?: Playbook | ParametricPlaybook | undefined;
+  /** An inventory that the program has loaded, or its data. The `inventory` of the request is then only its name. */
+  readonly inventory?: Inventory | InventoryData | InventoryFunction | undefined;
   /** Default: this process. */
   readonly executor?: Executor | undefined;
 }
@@ -71,7 +75,11 @@ const FIELDS: Kinds<RunRequest> = {
   becomeUser: filled,
   report: filled,
   junit: filled,
-  inventory: someFilled,
+  inventory: [
+    someFilled[0],
+    `${someFilled[1]}; an inventory from data goes into the argument after the request`,
+  ],
+  ownInventory: flag,
   vaultId: someFilled,
   vaultPasswordFile: someFilled,
   roles: texts,
@@ -103,6 +111,7 @@ export function checkContext(context: RequestContext): void {
     ...Object.fromEntries(PASSED.map((key) => [key, RUN_OPTIONS[key]])),
     reporters: listOf(having('a reporter', 'onEvent', 'end')),
     playbook: object,
+    inventory: either(object, callback),
     executor: callback,
   });
 }

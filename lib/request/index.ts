@@ -8,12 +8,13 @@ import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
 import { inputError } from '../util/errors.ts';
+import { interruptible } from '../util/interrupt.ts';
 import type { RequestContext } from './check-request.ts';
 import { checkContext } from './check-request.ts';
 import type { Job, Project } from './job.ts';
 import { openJob } from './job.ts';
 import type { RequestResult } from './perform.ts';
-import { perform } from './perform.ts';
+import { performOpened } from './perform.ts';
 import type { PlanChanges } from './plans.ts';
 import { openApplying, openPlanning } from './plans.ts';
 import { refuseResume } from './resume.ts';
@@ -28,7 +29,7 @@ export type { PlanChanges, Project, RecordedRun, RequestContext, RequestResult, 
  * @throws PlayError `input` for mistakes that are found before any host is contacted
  */
 export function runRequest(request: RunRequest, context: RequestContext = {}): Promise<RequestResult> {
-  return performed(context, () => openJob(request, context));
+  return performed(request?.playbook, context, () => openJob(request, context));
 }
 
 /** Like `ts-play plan`: changes nothing, and writes what the request would change to a file. @throws PlayError `input` */
@@ -37,7 +38,7 @@ export function savePlan(
   file: string,
   context: RequestContext = {},
 ): Promise<RequestResult> {
-  return performed(context, () => openPlanning(request, file, context));
+  return performed(request?.playbook, context, () => openPlanning(request, file, context));
 }
 
 /** Like `ts-play apply`: makes the changes of a plan, and no others. @throws PlayError `input` */
@@ -46,7 +47,7 @@ export function applyPlan(
   changes: PlanChanges = {},
   context: RequestContext = {},
 ): Promise<RequestResult> {
-  return performed(context, () => openApplying(file, changes, context));
+  return performed(file, context, () => openApplying(file, changes, context));
 }
 
 /**
@@ -59,7 +60,7 @@ export function resumeRun(
   changes: Partial<RunRequest> = {},
   context: RequestContext = {},
 ): Promise<RequestResult> {
-  return performed(context, async () => {
+  return performed(`run ${run}`, context, async () => {
     const recorded = await readRun(run, changes.journal || undefined);
     refuseResume(recorded, String(run));
     const { start, file } = recorded;
@@ -77,11 +78,11 @@ export function resumeRun(
 /** Loads the configuration, the playbook, the inventory and the variables of a request. @throws PlayError `input` */
 export function loadProject(
   asked: RunRequest,
-  context: Pick<RequestContext, 'playbook' | 'vault'> = {},
+  context: Pick<RequestContext, 'playbook' | 'inventory' | 'vault' | 'signal'> = {},
 ): Promise<Project> {
   return asRun(async () => {
     checkContext(context);
-    const { request, playbook, options } = await openJob(asked, context);
+    const { request, playbook, options } = await interruptible(context.signal, () => openJob(asked, context));
     return { request, playbook, options };
   });
 }
@@ -110,9 +111,9 @@ export async function listRuns(folder?: string): Promise<readonly RunSummary[]> 
   return listJournals(folder ?? (await asRun(runsFolder)));
 }
 
-function performed(context: RequestContext, open: () => Promise<Job>): Promise<RequestResult> {
+function performed(name: string, context: RequestContext, open: () => Promise<Job>): Promise<RequestResult> {
   return asRun(async () => {
     checkContext(context);
-    return perform(await open(), context);
+    return performOpened(name, open, context);
   });
 }

@@ -37,7 +37,7 @@ export interface Job extends Project {
 }
 
 /** How to open a request. */
-export interface Opening extends Pick<RequestContext, 'playbook' | 'vault'> {
+export interface Opening extends Pick<RequestContext, 'playbook' | 'inventory' | 'vault'> {
   /** For errors: what the user typed, without options. */
   readonly usage?: string;
   /** For errors: where the request was stored. */
@@ -47,8 +47,10 @@ export interface Opening extends Pick<RequestContext, 'playbook' | 'vault'> {
 }
 
 /** Loads what a request names, within the current run. @throws PlayError `input` */
-export async function openJob(asked: RunRequest, opening: Opening): Promise<Job> {
-  checkRequest(asked);
+export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job> {
+  checkRequest(wanted);
+  // Without the mark, a resumed run or a plan would go to the hosts of the project's inventory.
+  const asked = opening.inventory === undefined ? wanted : { ...wanted, ownInventory: true };
   const { playbook: given } = asked;
   const { usage = `ts-play ${given}`, origin = 'the request' } = opening;
   const settled = await settle(asked, opening.vault);
@@ -62,7 +64,7 @@ export async function openJob(asked: RunRequest, opening: Opening): Promise<Job>
   }
   const [playbook, { inventory, extra }] = await readAll([
     opening.playbook ?? openPlaybook(given).then((loaded) => loaded.playbook),
-    readSources(settled, usage),
+    readSources(settled, usage, opening.inventory),
   ]);
   const options: RunOptions = {
     ...optionsOf(request),

@@ -8,8 +8,10 @@ import { prepareRun } from '../run/prepare/prepare.ts';
 import type { RunResult } from '../run/result.ts';
 import { resultOf } from '../run/result.ts';
 import { execute } from '../run/run.ts';
+import { unbegunEvents } from '../run/stop.ts';
 import { allEnded } from '../util/all-ended.ts';
 import { asPlayError, inputError } from '../util/errors.ts';
+import { unlessAborted } from '../util/interrupt.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import type { Executor, RequestContext } from './check-request.ts';
 import { hider, storedRequest } from './hidden.ts';
@@ -21,6 +23,27 @@ import { recordsOf } from './records.ts';
 export interface RequestResult extends RunResult, Recorded {}
 
 /**
+ * Opens a job and performs it, within the current run. If the signal aborts before the job is open, nothing is recorded.
+ * @param name that of the playbook, or of the file that names it
+ * @throws PlayError `input` for mistakes that are found before any host is contacted
+ */
+export async function performOpened(
+  name: string,
+  open: () => Promise<Job>,
+  context: RequestContext,
+): Promise<RequestResult> {
+  const job = await unlessAborted(context.signal, open);
+  if (job) return perform(job, context);
+  const { reporters = [], onEvent, signal } = context;
+  const listeners = [...reporters.map((reporter) => reporter.onEvent.bind(reporter)), onEvent];
+  const result = await resultOf(listeners, signal, async (emit, stop) => {
+    for (const event of unbegunEvents(name, false, stop)) redacting(emit, runRedactor())(event);
+  });
+  await allEnded(reporters.map((reporter) => reporter.end()));
+  return { ...result, unwritten: [] };
+}
+
+/**
  * Runs a job within the current run, and records it.
  * @param args the command line, if the run has one
  * @throws PlayError `input` for mistakes that are found before any host is contacted
@@ -30,8 +53,15 @@ export async function perform(
   context: RequestContext,
   args: readonly string[] = [],
 ): Promise<RequestResult> {
-  // The job has the playbook, and the run has the vault passwords.
-  const { reporters = [], executor, playbook: _playbook, vault: _vault, ...passed } = context;
+  // The job has the playbook and the inventory, and the run has the vault passwords.
+  const {
+    reporters = [],
+    executor,
+    playbook: _playbook,
+    inventory: _inventory,
+    vault: _vault,
+    ...passed
+  } = context;
   if (executor && job.execute)
     throw inputError("plans are made and applied in this process, so they can't have an executor");
   if (executor === undefined) refuseLogin(job, context);
@@ -70,8 +100,16 @@ export async function perform(
   return { ...result, ...recorded, exitCode, errors: [...result.errors, ...unwritten.map(eventError)] };
 }
 
-async function delegate(job: Job, executor: Executor, options: RunOptions): Promise<unknown> {
-  return executor(job.playbook, options, job.checked ?? (await checkedRequest(job, options)));
+async function delegate(
+  job: Job,
+  executor: Executor,
+  options: RunOptions & Required<Pick<RunOptions, 'signal' | 'onEvent'>>,
+): Promise<unknown> {
+  const { signal, onEvent, check = false } = options;
+  const request = job.checked ?? (await unlessAborted(signal, () => checkedRequest(job, options)));
+  if (request) return executor(job.playbook, options, request);
+  for (const event of unbegunEvents(job.request.playbook, check, signal)) onEvent(event);
+  return undefined;
 }
 
 /** The request of a job as an executor gets it, after the checks that need no host. @throws PlayError `input` */

@@ -11,7 +11,7 @@ import { inputError } from '../util/errors.ts';
 import { readAll } from '../util/mistakes.ts';
 import { useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
-import { fieldsIn } from './check-request.ts';
+import { fieldsIn, type RequestContext } from './check-request.ts';
 import { isHidden } from './hidden.ts';
 
 /** A request with the settings of its project. */
@@ -38,7 +38,11 @@ export function namesPasswords({ vaultId, vaultPasswordFile, askVaultPass }: Par
  */
 export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<Settled> {
   const settings = await projectSettings(playbookFolder(asked.playbook));
-  const defaults = fieldsIn(namesPasswords(asked) ? { ...settings, vaultId: undefined } : settings);
+  const defaults = fieldsIn({
+    ...settings,
+    ...(namesPasswords(asked) && { vaultId: undefined }),
+    ...(asked.ownInventory && { inventory: undefined }),
+  });
   const request = { playbook: asked.playbook, ...defaults, ...fieldsIn(asked) };
   const { vaultId = [], vaultPasswordFile = [], askVaultPass: ask = false } = request;
   await useRunPasswords(
@@ -48,13 +52,26 @@ export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<S
 }
 
 /** Reads the inventory and the variables of `-e`. @param usage what to type before `-i` @throws PlayError `input` */
-export async function readSources({ request, settings }: Settled, usage: string): Promise<Sources> {
-  if (request.inventory === undefined) throw noInventory(`${usage} -i inventory.yml`);
+export async function readSources(
+  { request, settings }: Settled,
+  usage: string,
+  own?: RequestContext['inventory'],
+): Promise<Sources> {
+  if (request.ownInventory && own === undefined)
+    throw inputError('the inventory of this request came from a program, and is not stored', {
+      next: `pass it again beside the request, as { inventory }; or name another one: ${usage} -i inventory.yml`,
+    });
+  const source = own ?? request.inventory;
+  if (source === undefined) throw noInventory(`${usage} -i inventory.yml`);
   const [inventory, extra] = await readAll([
-    openInventory(request.inventory, request.playbook, request.user),
+    isLoaded(source) ? source : openInventory(source, request.playbook, request.user),
     parseExtraVars(request.extraVars ?? [], process.cwd(), settings),
   ]);
   return { inventory, extra };
+}
+
+function isLoaded(source: object | string): source is Inventory {
+  return typeof source === 'object' && 'hosts' in source && source.hosts instanceof Map;
 }
 
 /** The variables of `-e`, overridden by literal ones. Errors name a parameter by its option. */

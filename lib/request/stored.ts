@@ -22,6 +22,7 @@ export function requestOf(start: RunStart, changes: Partial<RunRequest> = {}): R
   const { vaultId: _id, vaultPasswordFile: _file, askVaultPass: _ask, ...withoutVault } = stored;
   return {
     ...(namesPasswords(changes) ? withoutVault : stored),
+    ...(stored.ownInventory && changes.inventory !== undefined && { ownInventory: false }),
     ...fieldsIn({
       ...changes,
       extraVars: [...(stored.extraVars ?? []), ...(changes.extraVars ?? [])],

@@ -1,10 +1,12 @@
 import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
 import type { Listener, RunEvent } from '../model/results/events.ts';
+import { orAborted } from '../util/abort.ts';
+import { orInterrupted } from '../util/interrupt.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { Turns } from './converge/turns.ts';
 import { redacting } from './emit.ts';
-import type { Connect } from './options.ts';
+import type { Connect, Proposal } from './options.ts';
 import { sudoPassword } from './prepare/become.ts';
 import type { PreparedRun } from './prepare/prepare.ts';
 import { Handoffs } from './prepare/steps/handoffs.ts';
@@ -43,9 +45,21 @@ export function openRunning(
   const { playbook, extra, connections } = prepared;
   const redactor = runRedactor();
   const stopping = new AbortController();
-  const options = { ...prepared.options, signal: AbortSignal.any([stopping.signal, signal]) };
+  const { confirm } = prepared.options;
+  const options = {
+    ...prepared.options,
+    ...(confirm && {
+      confirm: Object.assign(
+        (proposal: Proposal) => orInterrupted(Promise.resolve(confirm(proposal))),
+        confirm,
+      ),
+    }),
+    signal: AbortSignal.any([stopping.signal, signal]),
+  };
   const emit = redacting(listener, redactor);
-  const connect: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
+  const connect = abandonable(
+    options.connect ?? (async (host, signal) => connections.route(host).open(signal)),
+  );
   const { author = makeAuthor(runName(prepared), playbook.lock?.name) } = hooks;
   const pool = new Pool({
     connect,
@@ -77,5 +91,16 @@ export function openRunning(
     secretFiles: options.diff ? new SecretFiles() : undefined,
     forks: new PQueue({ concurrency: options.forks ?? Number.POSITIVE_INFINITY }),
     ...hooks,
+  };
+}
+
+/** A connection of the user's own may ignore the signal. If it opens too late, it is closed. */
+function abandonable(connect: Connect): Connect {
+  return (host, signal) => {
+    const opening = connect(host, signal);
+    return orAborted(opening, signal).catch((thrown: unknown) => {
+      opening.then((late) => late.close()).catch(() => {});
+      throw thrown;
+    });
   };
 }

@@ -3,6 +3,7 @@ import { EXIT } from '../model/results/exit-code.ts';
 import { asPlayError, messageOf, PlayError } from '../util/errors.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { eventError } from './emit.ts';
+import { type TaskResult, TaskResults } from './task-results.ts';
 
 /** One reason why a run failed: plain data without secrets. */
 export interface RunError extends EventError {
@@ -22,7 +23,7 @@ export interface RunResult {
   readonly durationMs: number;
   readonly hosts: Readonly<Record<string, HostRecap>>;
   /** The results of all tasks on all hosts, in the order in which they ended. */
-  readonly tasks: readonly Extract<RunEvent, { type: 'task' }>[];
+  readonly tasks: readonly TaskResult[];
   /**
    * The tasks that were being applied when the run was interrupted or the connection was lost. It is unknown whether their
    * changes were made, completely or in part.
@@ -40,7 +41,7 @@ export async function resultOf(
   work: (emit: Listener, signal: AbortSignal) => Promise<unknown>,
 ): Promise<RunResult> {
   const stopping = new AbortController();
-  const tasks: RunResult['tasks'][number][] = [];
+  const tasks = new TaskResults();
   const errors: RunError[] = [];
   let recap: Extract<RunEvent, { type: 'recap' }> | undefined;
   let lastWarning = '';
@@ -56,7 +57,7 @@ export async function resultOf(
     stopping.abort(thrownByListener);
   };
   const emit: Listener = (event) => {
-    if (event.type === 'task') tasks.push(event);
+    tasks.take(event);
     if (event.type === 'recap') recap = event;
     if (event.type === 'warning') lastWarning = event.text;
     const error = errorIn(event);
@@ -81,7 +82,7 @@ export async function resultOf(
   if (errors.length === 0 && exitCode === EXIT.input) errors.push({ kind: 'input', what: lastWarning });
   if (errors.length === 0 && exitCode === EXIT.failed)
     errors.push({ kind: 'failed', what: 'hosts are not in their wanted state' });
-  return { exitCode, errors, durationMs, hosts, tasks, interrupted };
+  return { exitCode, errors, durationMs, hosts, tasks: tasks.all, interrupted };
 }
 
 function errorIn(event: RunEvent): RunError | undefined {

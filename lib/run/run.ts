@@ -2,9 +2,12 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError } from '../util/errors.ts';
+import { unlessAborted } from '../util/interrupt.ts';
+import { runRedactor } from '../util/secrets/redact.ts';
 import { asRun } from './as-run.ts';
+import { checkOptions } from './check-options.ts';
 import { conclude } from './conclude.ts';
-import { eventError } from './emit.ts';
+import { eventError, redacting } from './emit.ts';
 import { openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
@@ -12,7 +15,7 @@ import { findSecretFiles } from './prepare/steps/offline-layout.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { withLock } from './schedule/hosts/lock.ts';
 import { runPlays } from './schedule/run-plays.ts';
-import { stopOf } from './stop.ts';
+import { stopOf, unbegunEvents } from './stop.ts';
 import { Tally } from './tally.ts';
 
 export type { RunResult };
@@ -32,10 +35,25 @@ export async function execute(
   given: RunOptions,
 ): Promise<RunResult> {
   const started = performance.now();
-  const prepared = await prepareRun(requested, given);
-  return resultOf([given.onEvent], given.signal, (listener, signal) =>
-    runPrepared(prepared, listener, signal, started),
-  );
+  checkOptions(given);
+  return resultOf([given.onEvent], given.signal, async (listener, signal) => {
+    const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
+    if (prepared) return runPrepared(prepared, listener, signal, started);
+    const name = given.playbookName ?? requested.name ?? 'playbook';
+    const emit = redacting(listener, runRedactor());
+    for (const event of unbegunEvents(name, Boolean(given.check || given.drift), signal)) emit(event);
+  });
+}
+
+/** Asks for the passphrases of keys. */
+async function unlocked(prepared: PreparedRun): Promise<PreparedRun> {
+  const {
+    options: { ask, connect },
+    contacted,
+    connections,
+  } = prepared;
+  if (ask && !connect) await Promise.all([...contacted].map((host) => connections.route(host).unlock?.(ask)));
+  return prepared;
 }
 
 async function runPrepared(
@@ -44,10 +62,8 @@ async function runPrepared(
   signal: AbortSignal,
   started: number,
 ): Promise<void> {
-  const { playbook, warnings, plays, locked, connections, contacted } = prepared;
+  const { playbook, warnings, plays, locked } = prepared;
   const lock = playbook.lock && { name: playbook.lock.name, hosts: locked };
-  const { ask, connect } = prepared.options;
-  if (ask && !connect) await Promise.all([...contacted].map((host) => connections.route(host).unlock?.(ask)));
 
   const tally = new Tally();
   const counted: Listener = (event) => {

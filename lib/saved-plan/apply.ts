@@ -31,7 +31,7 @@ export function runOfPlan(plan: RecordedRun, isLimited: boolean): typeof execute
     const checked = await predict(now);
     const hosts = hostsOf(now);
     const missing = [...hostsOf(planned)].filter((host) => !hosts.has(host));
-    if (missing.length > 0 && !isLimited)
+    if (missing.length > 0 && !isLimited && !options.signal?.aborted)
       throw inputError(`hosts of the plan are missing: ${missing.join(', ')}`, {
         next: `${NEXT}, or choose hosts with --limit`,
       });

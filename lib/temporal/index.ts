@@ -1,9 +1,10 @@
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { RequestContext } from '../request/check-request.ts';
 import { checkContext } from '../request/check-request.ts';
-import { perform, type RequestResult } from '../request/perform.ts';
+import { perform, performOpened, type RequestResult } from '../request/perform.ts';
 import { asRun } from '../run/as-run.ts';
 import { inputError } from '../util/errors.ts';
+import { interruptible } from '../util/interrupt.ts';
 import { checkKinds, either, text } from '../util/kinds.ts';
 import { openForWorkers } from './client/open.ts';
 import { attachedJob, detach, executorOn, type Records } from './client/runs.ts';
@@ -28,7 +29,10 @@ export function runOnTemporal(
 ): Promise<RequestResult> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
-    return perform(await openForWorkers(request, context), { ...context, executor: executorOn(options) });
+    return performOpened(request?.playbook, () => openForWorkers(request, context), {
+      ...context,
+      executor: executorOn(options),
+    });
   });
 }
 
@@ -40,7 +44,11 @@ export function startOnTemporal(
 ): Promise<string> {
   return asRun(async () => {
     check(options, FLEET_OPTIONS, context);
-    return detach(await openForWorkers(request, context), options, context.signal);
+    return detach(
+      await interruptible(context.signal, () => openForWorkers(request, context)),
+      options,
+      context.signal,
+    );
   });
 }
 

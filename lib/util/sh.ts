@@ -3,6 +3,7 @@ import { brandClass } from './brand.ts';
 import { type Traced, traceCaller } from './caller.ts';
 import { currentScope } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
+import { withoutWaiting } from './secrets/slow-secrets.ts';
 import { asWord, isPlain, type Quoting, quotingBetween } from './shell/quoting.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
@@ -214,11 +215,11 @@ function merged(parts: readonly ScriptPart[]): readonly ScriptPart[] {
 /** A script that several runs use has each run's value of the secret. @throws PlayError `input` if it can't be read */
 function hidden(of: Secret, quoted: () => string): Hidden {
   const scope = currentScope();
-  const first = quoted();
+  const first = withoutWaiting(quoted).value;
   return {
     of,
     get code() {
-      return scope === currentScope() ? first : quoted();
+      return scope === currentScope() ? (first ?? quoted()) : quoted();
     },
   };
 }

@@ -57,6 +57,7 @@ export class VaultedSecret extends DeferredSecret {
     super({
       read: async () => utf8(await vault().openLater(text, subject, where), subject, where),
       readNow: () => utf8(vault().open(text, subject, where), subject, where),
+      isSlow: () => vault().identities.some((identity) => identity.isSlow?.()),
     });
     this.vaultText = text;
   }

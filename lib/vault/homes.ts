@@ -1,13 +1,14 @@
-import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import PQueue from 'p-queue';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
+import { orInterrupted, runSignal } from '../util/interrupt.ts';
 import { isInRun, perRun } from '../util/run-scope.ts';
 import { DeferredSecret } from '../util/secrets/deferred-secret.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import { callerFolder, ownPlace } from '../util/stack.ts';
+import { type Output, outputNow, outputOf } from './command-output.ts';
 
 /** How many commands run at the same time. */
 const COMMANDS = 8;
@@ -50,16 +51,21 @@ export function fromEnvironment(name: string, where: () => Place): Secret {
 
 export function fromCommand(command: string, where: () => Place, folder: string): Secret {
   const key = `${folder}\n${command}`;
+  const shell = {
+    program: '/bin/sh',
+    args: ['-c', command],
+    cwd: folder,
+    encoding: 'utf8',
+    stderr: 'pipe',
+  } as const;
   const made = new DeferredSecret({
-    read: () => turns.add(() => run(command, folder, where)),
-    readNow: () => {
-      const { status, signal, stdout, stderr } = spawnSync('/bin/sh', ['-c', command], {
-        cwd: folder,
-        stdio: ['inherit', 'pipe', 'pipe'],
-        encoding: 'utf8',
-      });
-      return result(command, { end: status ?? signal, stdout, stderr }, where);
+    async read() {
+      // The queue serves all runs of the process.
+      const signal = runSignal();
+      return result(command, await orInterrupted(turns.add(() => outputOf(shell, signal))), where);
     },
+    readNow: () => result(command, outputNow(shell), where),
+    isSlow: () => true,
   });
   const shared = () => {
     const first = known().get(key) ?? made;
@@ -92,40 +98,13 @@ export function fromFile(given: string, where: () => Place, folder: string): Sec
   return new DeferredSecret({ read: async () => readNow(), readNow });
 }
 
-interface Output {
-  /** The exit code, or the signal that ended the command. */
-  readonly end: number | string | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-function run(command: string, folder: string, where: () => Place): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = spawn('/bin/sh', ['-c', command], { cwd: folder, stdio: ['inherit', 'pipe', 'pipe'] });
-    let [stdout, stderr] = ['', ''];
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      stdout += text;
-    });
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      stderr += text;
-    });
-    child.on('error', reject);
-    child.on('close', (code, signal) => {
-      try {
-        resolve(result(command, { end: code ?? signal, stdout, stderr }, where));
-      } catch (error) {
-        reject(error);
-      }
-    });
-  });
-}
-
-function result(command: string, { end, stdout, stderr }: Output, where: () => Place): string {
+function result(command: string, { end, stdout, stderr, error }: Output, where: () => Place): string {
   const failed = (what: string): PlayError =>
     inputError(`the command for a secret ${what}: ${command}`, {
       where: where(),
       why: stderr.trim() || undefined,
     });
+  if (error) throw failed(`can't be started (${error.message})`);
   if (end !== 0) throw failed(`failed with ${typeof end === 'number' ? `exit code ${end}` : end}`);
   const value = withoutNewline(stdout);
   if (value === '') throw failed('printed nothing');

@@ -1,8 +1,10 @@
 import { inputError } from '../util/errors.ts';
 import { checkKinds, either, flag, hidden, listOf, text, texts } from '../util/kinds.ts';
+import { perRun } from '../util/run-scope.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { reveal, type Secret } from '../util/secrets/secret.ts';
-import { passwordFile, readPassword } from './passwords.ts';
+import { loadSecrets } from '../util/secrets/slow-secrets.ts';
+import { isExecutable, passwordFile, readPassword, runPasswordScript } from './passwords.ts';
 import { type Identity, Vault } from './vault.ts';
 
 /** Where vault passwords come from, as on the command line. */
@@ -50,6 +52,7 @@ export const NEW_PASSWORD: Questions = {
  * @throws PlayError `input` for a missing file, or if there is no terminal for a question
  */
 export async function openVault(options: VaultOptions, questions = KNOWN_PASSWORD): Promise<Vault> {
+  await loadSecrets(options.passwords ?? []);
   const identities = (options.passwords ?? []).map((password): Identity => {
     const bytes = Buffer.from(reveal(password));
     if (bytes.length === 0) throw inputError('the vault password is empty');
@@ -153,12 +156,27 @@ async function asked({ id, option }: Source, { first, again }: Questions): Promi
 function fromFile({ id, from, option }: Source, before: readonly Identity[]): Identity {
   const path = passwordFile(from, option);
   let known: Buffer | undefined;
+  // Of each run by itself: the signal of one run must not end the script for another.
+  const ofRun = perRun((): { loading?: Promise<void> | undefined } => ({}));
+  const load = async () => {
+    try {
+      known = readPassword(path, id, new Vault(before), await runPasswordScript(path, id));
+    } finally {
+      ofRun().loading = undefined;
+    }
+  };
   return {
     id: id ?? 'default',
     from,
     password: () => {
       known ??= readPassword(path, id, new Vault(before));
       return known;
+    },
+    isSlow: () => known === undefined && isExecutable(path),
+    load() {
+      const state = ofRun();
+      state.loading ??= load();
+      return state.loading;
     },
   };
 }

@@ -1,8 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, extname, resolve } from 'node:path';
 import { inputError, type Place, type PlayError } from '../util/errors.ts';
 import { expandHome } from '../util/files/home.ts';
+import { orInterrupted, runSignal } from '../util/interrupt.ts';
+import { type Output, outputNow, outputOf, type SecretCommand } from './command-output.ts';
 import { isVaultText } from './envelope.ts';
 import type { Vault } from './vault.ts';
 
@@ -30,10 +31,13 @@ export function passwordFile(given: string, option: string): string {
  * vault id as an argument.
  * @param id the vault id, if the user gave one
  * @param others decrypts a password file that is encrypted itself
+ * @param output that of the script, if it has run
  * @throws PlayError `input`
  */
-export function readPassword(path: string, id: string | undefined, others: Vault): Buffer {
-  const text = isExecutable(path) ? printed(path, id) : content(path, others);
+export function readPassword(path: string, id: string | undefined, others: Vault, output?: Output): Buffer {
+  const text = isExecutable(path)
+    ? printed(path, id, output ?? outputNow(scriptAt(path, id)))
+    : content(path, others);
   // Ansible removes the same characters.
   const password = isExecutable(path) ? text.replaceAll(/^[\r\n]+|[\r\n]+$/g, '') : text.trim();
   if (password !== '') return Buffer.from(password, 'latin1');
@@ -43,7 +47,13 @@ export function readPassword(path: string, id: string | undefined, others: Vault
   });
 }
 
-function isExecutable(path: string): boolean {
+/** Runs a password script without blocking the process. @throws PlayError `aborted` */
+export function runPasswordScript(path: string, id: string | undefined): Promise<Output> {
+  return orInterrupted(outputOf(scriptAt(path, id), runSignal()));
+}
+
+/** Whether a password file is a script. */
+export function isExecutable(path: string): boolean {
   return ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & 0o111) !== 0;
 }
 
@@ -59,22 +69,25 @@ function content(path: string, others: Vault): string {
     : text;
 }
 
-function printed(path: string, id: string | undefined): string {
-  const isClient = basename(path, extname(path)).endsWith('-client');
-  // Its messages and questions reach the terminal; those of a client are shown only if it fails.
-  const { stdout, stderr, status, signal, error } = spawnSync(
-    path,
-    isClient && id !== undefined ? ['--vault-id', id] : [],
-    { stdio: ['inherit', 'pipe', isClient ? 'pipe' : 'inherit'], encoding: 'latin1' },
-  );
+function isClient(path: string): boolean {
+  return basename(path, extname(path)).endsWith('-client');
+}
+
+/** Its messages and questions reach the terminal; those of a client are shown only if it fails. */
+function scriptAt(path: string, id: string | undefined): SecretCommand {
+  const args = isClient(path) && id !== undefined ? ['--vault-id', id] : [];
+  return { program: path, args, encoding: 'latin1', stderr: isClient(path) ? 'pipe' : 'inherit' };
+}
+
+function printed(path: string, id: string | undefined, { end, stdout, stderr, error }: Output): string {
   if (error) {
     throw unusable(path, "can't be run", error.message, 'if it contains the password itself: chmod -x FILE');
   }
-  if (status === 0) return stdout;
-  const why = (stderr ?? '').trim() || undefined;
-  if (isClient && status === UNKNOWN_ID)
+  if (end === 0) return stdout;
+  const why = stderr.trim() || undefined;
+  if (isClient(path) && end === UNKNOWN_ID)
     throw unusable(path, `has no password for the vault id "${id}"`, why);
-  throw unusable(path, status === null ? `was ended by ${signal}` : `failed with exit code ${status}`, why);
+  throw unusable(path, typeof end === 'number' ? `failed with exit code ${end}` : `was ended by ${end}`, why);
 }
 
 function unusable(path: string, what: string, why?: string, next?: string): PlayError {

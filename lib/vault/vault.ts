@@ -10,6 +10,10 @@ export interface Identity {
   readonly from: string;
   /** The password; it is read when it is first needed. @throws PlayError `input` */
   password(): Buffer;
+  /** Whether `password` would wait for a script. */
+  isSlow?(): boolean;
+  /** Runs that script in advance. */
+  load?(): Promise<void>;
 }
 
 /** A decrypted text, and the password that fitted. */
@@ -46,6 +50,7 @@ export class Vault {
   async openLater(text: string, subject: string, where: Place): Promise<Opened> {
     const envelope = read(text, subject, where);
     for (const identity of this.#ordered(envelope)) {
+      if (identity.isSlow?.()) await identity.load?.();
       await prepare(identity.password(), envelope);
       if (decrypt(identity.password(), envelope) !== undefined) break;
     }

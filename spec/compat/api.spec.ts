@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { FIXTURES } from './site.ts';
-import { removed, surfaceOf, surfaceText } from './surface.ts';
+import { newlyRequired, removed, surfaceOf, surfaceText } from './surface.ts';
 import type { Surface } from './types.ts';
 
 describe('the public API', function () {
@@ -28,6 +28,20 @@ describe('the public API', function () {
       // `Task.probe` was a script. It now has the script and the joint.
       'type ts-play Task: joint?',
     ]);
+  });
+
+  it('has only optional new fields: programs and their specs construct these types', () => {
+    assert.deepEqual(newlyRequired(snapshot('b3a84e82'), now), []);
+    // The check finds the one that is among the upgrade steps.
+    assert.ok(newlyRequired(snapshot('53eb2831'), now).includes('type ts-play RunResult: errors'));
+  });
+
+  it('may get a new form of a union, but no required field in an old one', () => {
+    const before = surfaceText({ 'type a': ['|', 'is', 'is=x'], 'type f': ['(1)', '(1)|', '(1)y?'] });
+    const grown = { 'type a': ['|', 'is', 'is=x', 'b?', '|', 'is', 'is=y', 'c'], 'type new': ['|', 'd'] };
+    assert.deepEqual(newlyRequired(before, grown), []);
+    const broken = { 'type a': ['|', 'is', 'is=x', 'b'], 'type f': ['(1)', '(1)|', '(1)y?', '(1)z'] };
+    assert.deepEqual(newlyRequired(before, broken), ['type a: b', 'type f: (1)z']);
   });
 
   it('may grow, but not lose a name or a member, or require an optional one', () => {

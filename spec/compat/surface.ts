@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
-import { declared, type Surface } from './types.ts';
+import { declared, NEXT_FORM, type Surface } from './types.ts';
 
 interface Entry {
   readonly types: string;
@@ -45,7 +45,13 @@ export async function surfaceOf(root: string): Promise<Surface> {
 /** One line for each name: the name, a colon, and its words with commas between them. */
 export function surfaceText(surface: Surface): string {
   return Object.entries(surface)
-    .map(([name, words]) => `${name}:${[...new Set(words)].sort().join(',')}\n`)
+    .map(
+      ([name, words]) =>
+        `${name}:${[...new Set(words)]
+          .filter((word) => !word.endsWith(NEXT_FORM))
+          .sort()
+          .join(',')}\n`,
+    )
     .sort()
     .join('');
 }
@@ -58,6 +64,25 @@ export function removed(text: string, now: Surface): readonly string[] {
     return words
       .split(',')
       .filter((word) => !kept.has(word) && !kept.has(`${word}?`))
+      .map((word) => `${name}: ${word}`);
+  });
+}
+
+/**
+ * The required members that the types and parameters of a text of {@link surfaceText} have got since. A new form of a union, which
+ * has a new literal value, may require anything.
+ */
+export function newlyRequired(text: string, now: Surface): readonly string[] {
+  return [...text.matchAll(/^(type [^:\n]+):(.*)$/gm)].flatMap(([, name = '', words = '']) => {
+    const known = new Set(words.split(','));
+    const forms: string[][] = [];
+    for (const word of now[name] ?? []) {
+      if (word.endsWith(NEXT_FORM)) forms.push([]);
+      else if (!known.has(word) && !known.has(`${word}?`)) forms.at(-1)?.push(word);
+    }
+    const old = forms.filter((added) => forms.length === 1 || !added.some((word) => word.includes('=')));
+    return [...new Set(old.flat())]
+      .filter((word) => /^(\(\d\))?\w+$/.test(word))
       .map((word) => `${name}: ${word}`);
   });
 }

@@ -7,6 +7,9 @@ import { packageRoot } from '../../lib/util/package.ts';
 /** Names, each with the words that describe it. An addition to the API only adds names and words. */
 export type Surface = Record<string, readonly string[]>;
 
+/** Begins the words of each object type in a union. Snapshots don't have it. */
+export const NEXT_FORM = '|';
+
 /**
  * The exports of declaration files, with the members and literal values of types and of the parameters of functions. `name?` is
  * a member that can be left out, `(2)` a second parameter.
@@ -60,7 +63,7 @@ function members(checker: Checker, type: Type | undefined): readonly string[] {
   return alternatives(type).flatMap((each) => {
     if (each.isStringLiteralType()) return literals(each);
     if (!each.isObjectType() && !each.isIntersectionType()) return [];
-    return checker
+    const words = checker
       .getPropertiesOfType(each)
       .filter(({ name }) => /^[a-z]\w*$/i.test(name))
       .filter(({ declarations }) => !declarations.some(({ path }) => path.includes('/node_modules/')))
@@ -68,6 +71,7 @@ function members(checker: Checker, type: Type | undefined): readonly string[] {
         member.flags & SymbolFlags.Optional ? `${member.name}?` : member.name,
         ...literals(checker.getTypeOfSymbol(member)).map((value) => member.name + value),
       ]);
+    return [NEXT_FORM, ...words];
   });
 }
 

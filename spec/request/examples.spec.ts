@@ -40,6 +40,10 @@ export default definePlaybook({ plays: [{ name: 'site', hosts: 'all', tasks: ({ 
     assert.match((await start('run')).stdout, /^run\n[\s\S]*\ntask\n[\s\S]*\nrecap\n$/);
   });
 
+  it('take hosts from data, and read the output of a task', async () => {
+    assert.equal((await start('uptime')).stdout, 'web1 0 Linux\n');
+  });
+
   it('resume a failed run, and write reports', async () => {
     const { stdout, stderr } = await start('deploy');
     assert.match(stderr, /task: 'fail once'/);

@@ -45,7 +45,7 @@ export function moveHost(given: Inventory | InventoryEdit, host: string, move: H
     });
   }
   refuseStranger(inventory, host, move);
-  const start = 'text' in given ? given : unedited(home.file, inventory);
+  const start = 'text' in given ? given : unedited(home, inventory);
   if (isMoved(inventory, host, move)) return start;
   // An edit is that of one file.
   for (const part of files.filter(({ file }) => start.patch === '' || file === start.file)) {
@@ -76,8 +76,8 @@ export function moveHost(given: Inventory | InventoryEdit, host: string, move: H
   return { ...start, inventory: inFolderOf(inventory, after), byHand: [...(start.byHand ?? []), advice] };
 }
 
-function unedited(file: string, inventory: Inventory): InventoryEdit {
-  return { file, text: readFileSync(file, 'utf8'), patch: '', inventory };
+function unedited({ kind, file }: Part, inventory: Inventory): InventoryEdit {
+  return { file, text: kind === 'data' ? '' : readFileSync(file, 'utf8'), patch: '', inventory };
 }
 
 /** Undefined if this part can't be edited, or does not list the host. */
@@ -134,7 +134,7 @@ function groupsListing({ tree }: Inventory, host: string, { from, to, stays }: H
 }
 
 function whyNot({ kind, file }: Part, { from, to }: HostMove): string {
-  if (kind === 'script' || kind === 'module') return 'the inventory is generated';
+  if (kind === 'script' || kind === 'module' || kind === 'data') return 'the inventory is generated';
   if (isVaultText(readFileSync(file, 'utf8'))) return 'the inventory is encrypted as a whole';
   return `no file has a line of its own for it in the group ${from}${to === undefined ? '' : `, and the hosts of ${to}`}`;
 }

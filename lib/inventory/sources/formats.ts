@@ -13,7 +13,7 @@ import { hostVarsIn, readScriptGroups } from './script-groups.ts';
 
 /** What was read from one file, one script or one list of hosts. */
 export interface Part {
-  readonly kind: 'YAML' | 'INI' | 'script' | 'module' | 'hosts';
+  readonly kind: 'YAML' | 'INI' | 'script' | 'module' | 'data' | 'hosts';
   readonly file: string;
   /** It contains nothing but comments. */
   readonly isEmpty: boolean;
@@ -70,7 +70,7 @@ function scriptPart(list: unknown, mistakes: readonly PlayError[], file: string)
 }
 
 /** An inventory with the shape of YAML. */
-export function dataPart(kind: 'YAML' | 'module', yaml: YamlFile, file: string): Part {
+export function dataPart(kind: 'YAML' | 'module' | 'data', yaml: YamlFile, file: string): Part {
   const isEmpty = yaml.data === undefined || yaml.data === null;
   return {
     kind,

@@ -2,6 +2,8 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import type { createJiti as CreateJiti } from 'jiti';
 import { asPlayError, inputError, messageOf, PlayError } from '../../util/errors.ts';
+import { orInterrupted } from '../../util/interrupt.ts';
+import { refuseBundled } from '../../util/package.ts';
 
 /** Loads a TypeScript or JavaScript file. @returns its default export */
 export type LoadModule = (file: string) => Promise<unknown>;
@@ -19,6 +21,11 @@ export async function callModule(file: string, seconds: number, load?: LoadModul
       next: 'end it with: export default defineInventory(() => ({ all: { hosts: { web1: null } } }))',
     });
   }
+  return callInventory(made as () => unknown, file, seconds);
+}
+
+/** What an inventory function returns. @param file its name in errors @throws PlayError `input` */
+export async function callInventory(make: () => unknown, file: string, seconds: number): Promise<unknown> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, failed) => {
     timer = setTimeout(() => {
@@ -27,7 +34,7 @@ export async function callModule(file: string, seconds: number, load?: LoadModul
     }, seconds * 1000);
   });
   try {
-    return await Promise.race([(made as () => unknown)(), late]);
+    return await orInterrupted(Promise.race([make(), late]));
   } catch (thrown) {
     const { what, ...rest } = asPlayError(thrown, 'input', {}).toTrouble();
     if (thrown instanceof PlayError) throw new PlayError({ ...rest, what, kind: 'input' }).at({ file });
@@ -49,6 +56,7 @@ async function importFile(file: string): Promise<unknown> {
     const jiti = createJiti(import.meta.url, { fsCache: false, interopDefault: false });
     return (await jiti.import<{ readonly default?: unknown }>(resolve(file))).default;
   } catch (error) {
+    refuseBundled();
     throw inputError('the inventory file can’t be loaded', {
       where: { file },
       why: messageOf(error),

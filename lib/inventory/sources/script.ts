@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { inputError, PlayError } from '../../util/errors.ts';
+import { endingWithRun } from '../../util/interrupt.ts';
+import { killTree } from '../../util/kill-tree.ts';
 import { refuseDeepData } from '../../util/limits.ts';
 import { hostVarsIn } from './script-groups.ts';
 
@@ -97,12 +99,9 @@ function output(
     const chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     const text = (of: keyof typeof chunks) => Buffer.concat(chunks[of]).toString();
     const where = { file };
-    const child = spawn(resolve(file), args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = endingWithRun(spawn(resolve(file), args, { stdio: ['ignore', 'pipe', 'pipe'] }));
     const timer = setTimeout(() => {
-      child.kill('SIGKILL');
-      // Processes that the script started may keep its output open.
-      child.stdout.destroy();
-      child.stderr.destroy();
+      killTree(child);
       failed(
         inputError(`the inventory script did not end within ${seconds} s`, {
           where,

@@ -1,5 +1,9 @@
 // A task reads its secrets and sources when it is made. A playbook can outlive a run, so each further run makes the task again.
+
 import { currentScope, perRun } from '../../util/run-scope.ts';
+import { hasDeferredSecrets } from '../../util/secrets/deferred-secret.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { withoutWaiting } from '../../util/secrets/slow-secrets.ts';
 import { Script } from '../../util/sh.ts';
 
 const origin: unique symbol = Symbol.for('ts-play.task.origin.1');
@@ -13,6 +17,8 @@ interface Origin {
   readonly args: readonly unknown[];
   again(): object;
 }
+
+const NO_RUN = {};
 
 const renewals = perRun(() => new WeakMap<object, object>());
 
@@ -33,21 +39,69 @@ export function renewed<T extends object>(task: T): T {
   const made = (task as { readonly [origin]?: Origin })[origin];
   if (made === undefined || made.scope === currentScope()) return task;
   if (!renewals().has(task)) {
-    revealScripts(made.args, DEPTH);
+    revealScripts(made.args);
     // Only the first warnings have the place of the user's call.
     const replaced = Object.entries(task).filter(
       ([key, value]) => key === 'warnings' || value !== Reflect.get(made.first, key),
     );
-    renewals().set(task, { ...task, ...made.again(), ...Object.fromEntries(replaced) });
+    renewals().set(task, { ...task, ...whole(made.again), ...Object.fromEntries(replaced) });
   }
   return renewals().get(task) as T;
 }
 
+/** Whether a task is being made that must not be a draft. */
+let isWhole = false;
+
+function whole<T>(make: () => T): T {
+  const outer = isWhole;
+  isWhole = true;
+  try {
+    return make();
+  } finally {
+    isWhole = outer;
+  }
+}
+
+/** Whether making the task now would block the process until a secret is read. */
+export function wouldWait<A extends readonly unknown[]>(make: (...args: A) => object, args: A): boolean {
+  if (isWhole || !hasDeferredSecrets()) return false;
+  if (!holdersIn(args, DEPTH).some((each) => each instanceof Secret || each.secrets.length > 0)) return false;
+  try {
+    const { missing } = withoutWaiting(() => {
+      revealScripts(args);
+      whole(() => make(...args));
+    });
+    return missing.size > 0;
+  } catch {
+    // The caller gets the same error, with its own stack.
+    return false;
+  }
+}
+
+/** Stands for a task that is made only by {@link renewed}. @param first the fields that are known */
+export function unmade<T extends object, A extends readonly unknown[]>(
+  make: (...args: A) => object,
+  args: NoInfer<A>,
+  first: T,
+): T {
+  return { ...first, [origin]: { scope: NO_RUN, first, args, again: () => make(...args) } satisfies Origin };
+}
+
+/** Whether the value is a task of {@link unmade}, or a copy of one. */
+export function isUnmade(task: unknown): boolean {
+  return (task as { readonly [origin]?: Origin } | undefined)?.[origin]?.scope === NO_RUN;
+}
+
 /** The run must hide the secrets of a script also if it does not run it: an earlier run has put them on the host. */
-function revealScripts(value: unknown, depth: number): void {
-  if (value instanceof Script) value.reveal();
-  else if (depth > 0 && typeof value === 'object' && value !== null && !ArrayBuffer.isView(value))
-    // Getters of variables would evaluate their templates.
-    for (const each of Object.values(Object.getOwnPropertyDescriptors(value)))
-      revealScripts(each.value, depth - 1);
+function revealScripts(args: readonly unknown[]): void {
+  for (const each of holdersIn(args, DEPTH)) if (each instanceof Script) each.reveal();
+}
+
+function holdersIn(value: unknown, depth: number): readonly (Script | Secret)[] {
+  if (value instanceof Script || value instanceof Secret) return [value];
+  if (depth === 0 || typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return [];
+  // Getters of variables would evaluate their templates.
+  return Object.values(Object.getOwnPropertyDescriptors(value)).flatMap((each) =>
+    holdersIn(each.value, depth - 1),
+  );
 }

@@ -1,6 +1,7 @@
 import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
 import type { ScriptResult, Task } from '../task.ts';
+import { isUnmade } from './renewal.ts';
 import type { TaskList } from './task-list.ts';
 
 /**
@@ -13,7 +14,8 @@ export function withResult(
   task: Task,
   next: (result: ScriptResult) => TaskList | Promise<TaskList>,
 ): readonly Task[] {
-  if (task?.probe === undefined || task.continuation !== undefined || typeof next !== 'function')
+  const isTask = isUnmade(task) || task?.probe !== undefined;
+  if (!isTask || task.continuation !== undefined || typeof next !== 'function')
     throw inputError('withResult takes one task and one function', {
       where: callerPlace(withResult),
       next: 'write ...withResult(action({ … }), ({ code, stdout }) => [ … tasks … ])',

@@ -156,7 +156,7 @@ export type RunEvent =
       readonly reason?: string | undefined;
       /** With the option `basis`, for `would change`. */
       readonly basis?: Basis | undefined;
-      /** The exit code of an ad hoc command. */
+      /** The exit code of the task's script, or of an ad hoc command. Missing if none ran, or if it did not end. */
       readonly code?: number | undefined;
       readonly durationMs: number;
     } & TaskRef)

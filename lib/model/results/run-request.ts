@@ -10,6 +10,8 @@ export interface RunRequest {
   /** The path of a playbook, or the name of a shipped one. */
   readonly playbook: string;
   readonly inventory?: string | readonly string[];
+  /** True if a program has passed the inventory beside the request. The request runs only if an inventory is given again. */
+  readonly ownInventory?: boolean;
   /** As for `-e`: `name=value`, `{json}` or `@file`. Templates in them are evaluated. */
   readonly extraVars?: readonly string[];
   /** Variables and parameters of the playbook as literal values. They override `extraVars`. */

@@ -201,7 +201,7 @@ class Convergence {
       progress.warn(
         `"${task.title}" failed: ${outcome.error?.what}; attempt ${attempt + 1} of ${attempts} begins in ${delay} s`,
       );
-      await orAborted(sleep(delay * 1000), signal);
+      await orAborted(sleep(delay * 1000, undefined, { signal }), signal);
       this.#shellOf(task).outdate();
       this.#answers.dropAfterChange();
     }

@@ -24,7 +24,11 @@ export async function waitUntilNothingDiffers(
 ): Promise<void> {
   const until = performance.now() + within * 1000;
   for (;;) {
-    await orAborted(sleep(every * 1000), ...signals);
+    const pause = new AbortController();
+    // The timer would keep the process alive.
+    await orAborted(sleep(every * 1000, undefined, { signal: pause.signal }), ...signals).finally(() =>
+      pause.abort(),
+    );
     const changes = await look();
     if (changes.length === 0) return;
     if (performance.now() < until) continue;

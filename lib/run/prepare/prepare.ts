@@ -5,9 +5,11 @@ import { renewed } from '../../model/flow/renewal.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';
+import { interruptible } from '../../util/interrupt.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
+import { loadSecrets } from '../../util/secrets/slow-secrets.ts';
 import { inheritPasswords, useRunPasswords } from '../../vault/current.ts';
 import { asRun } from '../as-run.ts';
 import { checkOptions } from '../check-options.ts';
@@ -29,12 +31,15 @@ export interface Prepared {
 
 /**
  * Makes every check of a run that needs no host, and lists its hosts and tasks. It contacts no host and writes nothing.
- * @throws PlayError `input` with all mistakes
+ * @throws PlayError `input` with all mistakes; `aborted` if the signal aborts
  */
 export function prepare(playbook: Playbook | ParametricPlaybook, options: RunOptions): Promise<Prepared> {
   return asRun(async () => {
-    const prepared = await prepareRun(playbook, { ...options, write: false });
-    return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
+    checkOptions(options);
+    return interruptible(options.signal, async () => {
+      const prepared = await prepareRun(playbook, { ...options, write: false });
+      return { plays: await listPlays(prepared), warnings: prepared.warnings.events };
+    });
   });
 }
 
@@ -65,6 +70,7 @@ export async function prepareRun(
     });
   if (asked.vault) await useRunPasswords(asked.vault);
   inheritPasswords(asked.inventory.groups);
+  await loadSecrets([asked.password, asked.becomePassword]);
   const { playbook, options: given } = await makePlaybook(
     requested,
     asked.drift ? { ...asked, check: true } : asked,

@@ -1,3 +1,4 @@
+import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { Playbook } from '../../model/play.ts';
@@ -105,7 +106,9 @@ function refuseRole(role: unknown, where: string): void {
 function notTasks(tasks: unknown): string | undefined {
   if (!Array.isArray(tasks)) return `${kindOf(tasks)}, not a list of tasks`;
   const index = tasks.findIndex((task) =>
-    Array.isArray(task) ? notTasks(task) : task !== false && !(task?.probe?.script instanceof Script),
+    Array.isArray(task)
+      ? notTasks(task)
+      : task !== false && !isUnmade(task) && !(task?.probe?.script instanceof Script),
   );
   if (index < 0) return undefined;
   if (Array.isArray(tasks[index])) return `a list whose item ${index + 1} is ${notTasks(tasks[index])}`;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Gate, GateContext } from '../../model/flow/gate.ts';
+import { orAborted } from '../../util/abort.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { Running } from './running.ts';
 
@@ -39,10 +40,13 @@ async function reasonsOf(
   const until = performance.now() + within * 1000;
   for (;;) {
     signal?.throwIfAborted();
-    const reasons = await attempt(name, () => check(context));
+    const reasons = await orAborted(
+      attempt(name, () => check(context)),
+      signal,
+    );
     // Check mode doesn't wait, because it changes nothing that could make the gate hold.
     if (reasons.length === 0 || context.check || performance.now() >= until) return reasons;
-    await sleep(INTERVAL * 1000);
+    await sleep(INTERVAL * 1000, undefined, { signal });
   }
 }
 

@@ -76,7 +76,7 @@ export function shownTitle({ title, options: { on } }: Task): string {
 }
 
 function taskResult(
-  { status, changes, error, reason, basis, durationMs }: TaskOutcome,
+  { status, changes, error, reason, basis, reply, durationMs }: TaskOutcome,
   diff: string,
   check: boolean,
 ) {
@@ -88,5 +88,6 @@ function taskResult(
     ...(error ? { error: eventError(error) } : {}),
     ...(reason === undefined ? {} : { reason }),
     ...(basis === undefined ? {} : { basis }),
+    ...(reply && { code: reply.code }),
   };
 }

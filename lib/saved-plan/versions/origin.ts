@@ -3,10 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunOptions } from '../../run/options.ts';
 import { hashOf, keyedHash } from '../../run/predict/basis.ts';
-import { packageRoot } from '../../util/package.ts';
+import { packageRoot, refuseBundled } from '../../util/package.ts';
 
 /** Identifies the code of this ts-play. The number of its version does not: a clone keeps it over many commits. */
 export function buildHash(): string {
+  refuseBundled();
   const folder = join(packageRoot, 'dist/bundle');
   const hash = createHash('sha256');
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort())

@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import { ReadStream } from 'node:tty';
 import { inputError, PlayError } from '../errors.ts';
+import { orInterrupted } from '../interrupt.ts';
 import { Secret } from './secret.ts';
 
 /** Characters that were typed before the next question was asked. */
@@ -34,7 +35,7 @@ export async function askSecret(
   input.setRawMode(true);
   writeSync(terminal, question.replaceAll(/[^\P{Cc}\n]/gu, '?'));
   try {
-    const answer = await readAnswer(input);
+    const answer = await orInterrupted(readAnswer(input));
     if (answer !== '') return new Secret(answer);
     if (usual !== undefined) return usual;
     throw inputError('no password was entered', { next: advice });

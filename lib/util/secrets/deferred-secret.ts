@@ -1,5 +1,6 @@
 import { isInRun, perRun } from '../run-scope.ts';
 import { announce, Secret } from './secret.ts';
+import { NotRead, refuseToWait } from './slow-secrets.ts';
 
 /** Where a secret comes from. It is read at most once in a run, and only if the secret is used. */
 export interface SecretSource {
@@ -7,6 +8,8 @@ export interface SecretSource {
   read(): Promise<string>;
   /** The same, but the program waits: for a secret that is used before it was loaded. */
   readNow(): string;
+  /** Whether `readNow` would wait for another process. */
+  isSlow?(): boolean;
 }
 
 type Outcome = { readonly value: string } | { readonly error: unknown };
@@ -58,9 +61,11 @@ export class DeferredSecret extends Secret {
   }
 
   #readNow(): Outcome {
+    if (this.#source.isSlow?.()) refuseToWait(this);
     try {
       return { value: this.#source.readNow() };
     } catch (error) {
+      if (error instanceof NotRead) throw error;
       return { error };
     }
   }

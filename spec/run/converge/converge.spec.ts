@@ -212,7 +212,7 @@ describe('converge', () => {
         values.set('t1', 'new');
         return 'one\n\ntwo';
       });
-      assert.deepEqual((await convergeOn(host, things(1))).lines, ['t1: one', 't1: two']);
+      assert.deepEqual((await convergeOn(host, things(1))).lines, ['t1: one', 't1: ', 't1: two']);
     });
 
     it('sends nothing if the apply function throws', async () => {

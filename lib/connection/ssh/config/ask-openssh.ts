@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import PQueue from 'p-queue';
 import { filePlace, PlayError } from '../../../util/errors.ts';
+import { endingWithRun, runSignal } from '../../../util/interrupt.ts';
 import type { Directive } from './config-file.ts';
 import { type Found, type SshOptions, setOption } from './options.ts';
 
@@ -46,15 +47,21 @@ export async function askOpenSsh(
     name,
   ];
   const key = args.join('\0');
-  const answer = known.get(key) ?? processes.add(() => print(args, question));
+  // The queue serves all runs of the process.
+  const signal = runSignal();
+  const answer = known.get(key) ?? processes.add(() => print(args, question, signal));
   known.set(key, answer);
   return read(await answer, given);
 }
 
-function print(args: readonly string[], { name, because }: Question): Promise<string> {
+function print(
+  args: readonly string[],
+  { name, because }: Question,
+  signal: AbortSignal | undefined,
+): Promise<string> {
   const place = filePlace(because.place);
   return new Promise((resolve, reject) => {
-    execFile('ssh', args, { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
+    const child = execFile('ssh', args, { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
       if (!error) return resolve(stdout);
       const isMissing = error.code === 'ENOENT';
       reject(
@@ -73,6 +80,7 @@ function print(args: readonly string[], { name, because }: Question): Promise<st
         }),
       );
     });
+    endingWithRun(child, signal);
   });
 }
 

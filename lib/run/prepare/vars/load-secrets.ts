@@ -1,10 +1,14 @@
+import { factBook } from '../../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
 import { limitHosts } from '../../../inventory/patterns/patterns.ts';
 import { hasTemplates, withoutTemplates } from '../../../inventory/vars/templates.ts';
+import { renewed } from '../../../model/flow/renewal.ts';
+import { flatTasks } from '../../../model/flow/task-list.ts';
 import type { Playbook } from '../../../model/play.ts';
 import type { VarsSchema } from '../../../model/vars/schema.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { deferredSecrets, hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
+import { loadSecretsOf } from '../../../util/secrets/slow-secrets.ts';
 import { VaultedSecret } from '../../../vault/current.ts';
 import type { Selection } from '../../options.ts';
 import { playHosts } from '../hosts-of.ts';
@@ -22,6 +26,14 @@ export async function loadUsedSecrets(
 ): Promise<void> {
   if (!hasDeferredSecrets()) return;
   refuseMalformed(playbook);
+  const listed = playbook.plays.flatMap(({ tasks, undo }) =>
+    [tasks, undo].flatMap((each) => (typeof each === 'object' ? flatTasks(each) : [])),
+  );
+  const reads = listed.map(
+    (task): (() => unknown) =>
+      () =>
+        renewed(task),
+  );
   const used: unknown[] = [];
   const wanted = selection.roles ?? [];
   for (const play of playbook.plays) {
@@ -29,9 +41,13 @@ export async function loadUsedSecrets(
     const schemas = [...uses.map(({ schema }) => schema), ...(play.vars === undefined ? [] : [play.vars])];
     const names = new Set(schemas.flatMap(namesIn));
     used.push(...uses.map(({ given }) => given));
-    for (const host of hostsOf(play.hosts, inventory, selection)) used.push(...usedOn(host, names));
+    for (const host of hostsOf(play.hosts, inventory, selection)) {
+      used.push(...usedOn(host, names));
+      reads.push(...templatesOn(host, names));
+    }
   }
   await Promise.all([...deferredSecrets(used)].map((secret) => secret.load()));
+  await loadSecretsOf(reads);
 }
 
 function namesIn({ properties }: VarsSchema): readonly string[] {
@@ -67,4 +83,12 @@ function usedOn({ vars }: InventoryHost, names: ReadonlySet<string>): readonly u
       ? [value]
       : [],
   );
+}
+
+/** Functions that evaluate these variables and those of the connection: a template may use the secret of a command. */
+function templatesOn({ vars }: InventoryHost, names: ReadonlySet<string>): readonly (() => unknown)[] {
+  const used = hasTemplates(vars)
+    ? Object.keys(vars).filter((name) => names.has(name) || name.startsWith('ansible_'))
+    : [];
+  return used.map((name) => () => factBook().attempt(() => vars[name]));
 }

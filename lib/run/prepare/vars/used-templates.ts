@@ -9,6 +9,7 @@ import { PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
+import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { layOutEarly, taskSlips } from '../slips/task-slips.ts';
@@ -55,9 +56,9 @@ export async function refuseUsedTemplates(
       for await (const some of portionsOf(stage, hosts)) {
         const tasks = new Map<string, readonly Task[]>();
         for (const host of some) {
-          const missing = mistakes.attempt(() =>
+          const missing = await withSecrets(() =>
             missingFacts(stage, () => tasks.set(host.name, layOutEarly({ stage, layout, first }, host))),
-          );
+          ).catch((thrown: unknown) => void mistakes.add(thrown));
           if (missing?.has(host.name) && !undoing.includes(stage)) expected.add(host.name);
         }
         for (const error of (await taskSlips({ stage, layout, hosts: some, first, tasks }, warn)).values())

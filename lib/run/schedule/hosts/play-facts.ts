@@ -2,6 +2,7 @@ import { gatheredFacts } from '../../../facts/gathered.ts';
 import { factBook, type Gathered } from '../../../inventory/facts/book.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
+import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import type { Stage } from '../../prepare/steps/stage.ts';
 import type { StepMode } from '../../prepare/steps/step-context.ts';
 
@@ -31,12 +32,16 @@ export class PlayFacts {
     const book = factBook();
     const asked = new Set<string>();
     for (;;) {
-      book.use(this.#known);
       const refused = book.refused.length;
-      const { value, missing } = book.attempt(code);
+      const { value, missing } = await withSecrets(() => {
+        book.use(this.#known);
+        const attempt = book.attempt(code);
+        // The result of an attempt that is repeated is dropped.
+        if (attempt.value instanceof Promise) attempt.value.catch(() => {});
+        return attempt;
+      });
       try {
         if (missing === undefined) return await value;
-        if (value instanceof Promise) value.catch(() => {});
       } catch (thrown) {
         // After an await, the code is outside of the attempt, and stops at the first missing fact.
         const before = asked.size;

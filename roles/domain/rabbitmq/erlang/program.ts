@@ -6,14 +6,22 @@ export type ErlangFunction = `${string}:${string}`;
 
 /** The definitions that these functions need, each once and followed by a comma. lib/launch/erlang.mjs makes them. */
 export function definitionsOf(functions: readonly string[]): string {
-  const load = createRequire(import.meta.url);
   const needed = functions.flatMap((id) => {
-    const [module, name = ''] = id.split(':');
-    const definitions = (load(`#erlang/${module}`) as Readonly<Record<string, readonly string[]>>)[name];
+    const [module = '', name = ''] = id.split(':');
+    const definitions = moduleOf(module)[name];
     if (definitions === undefined) throw new Error(`${module}.erl does not export ${name}`);
     return definitions;
   });
   return [...new Set(needed)].map((definition) => `${definition},\n`).join('');
+}
+
+function moduleOf(module: string): Readonly<Record<string, readonly string[]>> {
+  try {
+    return createRequire(import.meta.url)(`#erlang/${module}`);
+  } catch (cause) {
+    const advice = "if ts-play is part of a bundle, keep it external, as with esbuild's --external:ts-play";
+    throw new Error(`the compiled ${module}.erl is missing: ${advice}`, { cause });
+  }
 }
 
 /** The variable to which {@link definitionsOf} binds a function. */

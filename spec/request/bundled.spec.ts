@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { build } from 'esbuild';
+import { packageRoot } from '../../lib/util/package.ts';
+import { Workplace } from '../cli/command.ts';
+
+describe('a program that has bundled ts-play', function () {
+  this.timeout(120_000);
+
+  it('runs its own playbook, and says what to keep external for one in a file', async () => {
+    const place = new Workplace();
+    try {
+      mkdirSync(place.path('node_modules'));
+      symlinkSync(packageRoot, place.path('node_modules/ts-play'));
+      place.write({
+        'site.ts': 'export default { plays: [] };',
+        'main.mjs': `import { action, sh } from 'ts-play';
+import { runRequest } from 'ts-play/project';
+const inventory = { all: { hosts: { here: { ansible_connection: 'local' } } } };
+const playbook = { plays: [{ name: 'p', hosts: 'all', tasks: [action({ title: 'a', run: sh\`echo ran\` })] }] };
+runRequest({ playbook: 'p' }, { playbook, inventory })
+  .then(({ tasks }) => console.log(tasks[0].stdout))
+  .then(() => runRequest({ playbook: 'site.ts' }, { inventory }))
+  .catch(({ message }) => console.log(message));`,
+      });
+      const outfile = place.path('service.cjs');
+      const entryPoints = [place.path('main.mjs')];
+      await build({
+        entryPoints,
+        outfile,
+        bundle: true,
+        platform: 'node',
+        external: ['ssh2'],
+        logLevel: 'error',
+      });
+      const { cwd, env } = place.commandLine().options;
+      const options = { cwd, env: { ...env, NODE_PATH: join(packageRoot, 'node_modules') } };
+      const { stdout } = await promisify(execFile)(process.execPath, [outfile], options);
+      assert.match(stdout, /^ran\nts-play is part of a bundle.*--external:ts-play/);
+    } finally {
+      place.dispose();
+    }
+  });
+});
