@@ -101,6 +101,8 @@ export {
   type LintUse,
   type Role,
   type RoleDefinition,
+  type RoleInput,
+  type RoleTaskHost,
   type RoleUse,
   type ValidateContext,
 } from './model/role.ts';
@@ -138,6 +140,8 @@ export type {
   NetworkFacts,
   OsFacts,
 } from './model/vars/fact-types.ts';
+export type { VarsFiles } from './model/vars/role-source.ts';
+export type { SchemaOf } from './model/vars/role-types.ts';
 export type { GivenParams, GivenVars, Schema, SettingOf, VarsOf, VarsSchema } from './model/vars/schema.ts';
 export type { Connect, RunOptions, Selection } from './run/options.ts';
 export { type Prepared, prepare } from './run/prepare/prepare.ts';

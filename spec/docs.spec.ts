@@ -51,6 +51,7 @@ describe('the examples in the documentation', function () {
     const files = [
       'README.md',
       'docs/playbooks.md',
+      'docs/first-role.md',
       'docs/roles.md',
       'docs/tasks.md',
       'docs/getting-started.md',

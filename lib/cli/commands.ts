@@ -107,6 +107,12 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('./commands/schema.ts')).schemaCommand,
   },
   {
+    name: 'types',
+    description: () =>
+      "writes the types of the variables in roles' YAML files and in the inventory, for editors",
+    load: async () => (await import('./commands/types.ts')).typesCommand,
+  },
+  {
     name: 'completion',
     description: () => 'prints the completion script for bash, zsh or fish',
     load: async () => (await import('./commands/completion.ts')).completionCommand,

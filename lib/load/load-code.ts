@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
+import { rolesWithFiles } from '../model/vars/role-source.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { refuseBundled } from '../util/package.ts';
 import { importCode, isSyntaxError, isTypeScript } from './import-code.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { typeCheck } from './type-check.ts';
+import { rolesDefinedIn, varTypes } from './var-types.ts';
 
 /**
  * The default export of a TypeScript or JavaScript file that is no playbook. Its types are checked.
@@ -29,9 +32,14 @@ export async function withTypes<T extends { readonly files: readonly string[] }>
   const loaded = await loading.catch(async (thrown: unknown) => {
     refuseBundled();
     // The type checker explains a misspelt name better than the error that it causes.
-    if (isTypeScript(path) && !isSyntaxError((thrown as Error).cause)) await typeCheck([path], cacheDir);
+    if (isTypeScript(path) && !isSyntaxError((thrown as Error).cause)) {
+      const roles = [...rolesWithFiles().values()].filter(({ folder }) => existsSync(folder));
+      await typeCheck([path, ...(await varTypes(path, roles, cacheDir))], cacheDir);
+    }
     throw thrown;
   });
-  await typeCheck(loaded.files.filter(isTypeScript), cacheDir, misspelt(loaded));
+  const typed = loaded.files.filter(isTypeScript);
+  const vars = typed.length === 0 ? [] : await varTypes(path, rolesDefinedIn(loaded.files), cacheDir);
+  await typeCheck([...typed, ...vars], cacheDir, misspelt(loaded));
   return loaded;
 }

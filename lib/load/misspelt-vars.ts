@@ -21,7 +21,10 @@ export function misspeltVars(
   files: readonly string[],
 ): readonly MisspeltVar[] {
   if (!('plays' in playbook)) return [];
-  const uses = playbook.plays.flatMap(({ roles = [] }) => roles).filter(isRoleUse);
+  const uses = playbook.plays
+    .flatMap(({ roles = [] }) => roles)
+    .filter(isRoleUse)
+    .filter(({ source }) => !source?.files);
   return uses.flatMap(({ name: role, given, schema: { properties } }) =>
     Object.keys(given)
       .filter((name) => !(name in properties))

@@ -1,4 +1,5 @@
 import type { Vars } from '../inventory/inventory.ts';
+import type { RoleSource } from './vars/role-source.ts';
 import type { SettingOf, VarsSchema } from './vars/schema.ts';
 
 /** A host of the inventory. */
@@ -35,6 +36,8 @@ export interface RoleSettings<S extends VarsSchema> {
   /** Longer prefixes that begin with this one and belong to other roles. */
   readonly otherPrefixes?: readonly string[];
   readonly vars: S;
+  /** @internal */
+  readonly source?: RoleSource | undefined;
   /** Defaults that depend on the host, for example on a setting of another role. They replace those of the schema. */
   defaults?(host: HostView): CheckedVars;
 }

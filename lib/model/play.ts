@@ -1,5 +1,5 @@
 import type { ConnectionType } from '../connection/definition.ts';
-import type { Inventory, Vars } from '../inventory/inventory.ts';
+import type { Inventory } from '../inventory/inventory.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { TaskFunction, TaskList } from './flow/task-list.ts';
@@ -8,16 +8,19 @@ import type { RoleUse } from './role.ts';
 import { withOrigin } from './slips/unknown-keys.ts';
 import type { Task } from './task.ts';
 import type { HostFacts } from './vars/fact-types.ts';
+import type { HostVars } from './vars/role-types.ts';
 import type { VarsOf, VarsSchema } from './vars/schema.ts';
 
 /**
  * A host, as a play's own tasks see it. `vars` has all variables from the inventory and `-e`, or only those that the play's
  * schema declares.
  */
-export type PlayHost<V = Vars> = Omit<RoleHost<CheckedVars>, 'vars' | 'inventoryVars'> & { readonly vars: V };
+export type PlayHost<V = HostVars> = Omit<RoleHost<CheckedVars>, 'vars' | 'inventoryVars'> & {
+  readonly vars: V;
+};
 
 /** What the function of a play's tasks gets: a host with its facts. */
-export type TaskHost<V = Vars> = PlayHost<V> & {
+export type TaskHost<V = HostVars> = PlayHost<V> & {
   /** They are read from the host when a play first uses them, in one round trip. The function is then called again. */
   readonly facts: HostFacts;
 };
@@ -140,7 +143,7 @@ export function definePlaybook(playbook: Playbook<WrittenPlay>): Playbook {
 }
 
 /** The variables of a play with this schema. Without one, or with one that has a mistake, they are those of an inventory. */
-type PlayVars<S> = S extends VarsSchema ? (VarsSchema extends S ? Vars : VarsOf<S>) : Vars;
+type PlayVars<S> = S extends VarsSchema ? (VarsSchema extends S ? HostVars : VarsOf<S>) : HostVars;
 
 /** Tasks of a play: a list, or a function of each host. */
 type TasksOf<S> = TaskList | TaskFunction<TaskHost<PlayVars<S>>>;

@@ -1,12 +1,22 @@
 import { brand, isBranded } from '../util/brand.ts';
+import { callerPlace } from '../util/caller.ts';
+import { inputError } from '../util/errors.ts';
+import { isMap } from '../util/kinds.ts';
 import type { BranchPart } from './flow/branch.ts';
 import { GATE_KEYS, type Gate } from './flow/gate.ts';
+import type { TaskFunction, TaskList } from './flow/task-list.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
 import { keysOf } from './keys.ts';
+import { inRoleFolder } from './local-path.ts';
 import type { Finding, Spot } from './results/finding.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
 import type { Step, StepBody, StepContext } from './step.ts';
+import type { HostFacts } from './vars/fact-types.ts';
+import { roleSchema } from './vars/role-schema.ts';
+import { locate, type RoleSource, rolesWithFiles, type VarsFiles } from './vars/role-source.ts';
+import type { NoSchema, RoleSchema } from './vars/role-types.ts';
 import type { GivenVars, VarsOf, VarsSchema } from './vars/schema.ts';
+import { isStandardSchema, refuseIssues, type StandardSchema } from './vars/standard-schema.ts';
 
 /** What a role's `validate` can see. No host has been contacted yet. */
 export interface ValidateContext extends Pick<StepContext<unknown>, 'playHosts' | 'group'> {
@@ -35,7 +45,7 @@ export interface LintContext {
   uses(role: string): readonly LintUse<CheckedVars>[];
 }
 
-/** What {@link defineRole} takes: the name, the variables, the checks and the steps of a role. */
+/** A role in its full form: the name, the variables, the checks and the steps. */
 export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>> extends RoleSettings<S> {
   readonly description: string;
   /**
@@ -52,6 +62,48 @@ export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>> exten
   readonly steps: readonly T[];
 }
 
+/** What the function of a role's tasks gets: a host with its variables and its facts. */
+export interface RoleTaskHost<V> extends RoleHost<V> {
+  /** They are read from the host when a play first uses them, in one round trip. The function is then called again. */
+  readonly facts: HostFacts;
+}
+
+/** The parts of a role that use its variables, which have the type `V`. */
+interface RoleBehaviour<V> {
+  /** Whether the role does anything on a host. Otherwise the host needs no variables of the role. Default: always. */
+  appliesTo?(host: HostView): boolean;
+  /** Checks variables that depend on each other, before any host is contacted. Throws an Error for a mistake. */
+  validate?(hosts: readonly RoleHost<V>[], context: ValidateContext): void;
+  /** Checks the design, with all uses of the role in a playbook. The variables have already passed `validate`. */
+  lint?(uses: readonly LintUse<V>[], context: LintContext): readonly Finding[];
+  /** Conditions that must hold in every play with this role. With `preflight`, before the run changes anything. */
+  readonly gates?: readonly Gate[];
+  /** For work that needs several hosts, or an order between them. All hosts finish a step before the next one begins. */
+  readonly steps?: readonly StepBody<V>[];
+  /** The tasks of each host. They run after the steps. */
+  readonly tasks?: TaskList | TaskFunction<RoleTaskHost<V>>;
+}
+
+/** What {@link defineRole} takes. Only the name is required. The type parameters are inferred. */
+export interface RoleInput<S extends VarsSchema, Z, D, F, N extends string>
+  extends RoleBehaviour<VarsOf<RoleSchema<S, Z, D, F, N>>> {
+  /** As in `--role NAME`. */
+  readonly name: N;
+  readonly description?: string;
+  /** All names of its variables begin with this. An unknown variable with this prefix is an error. */
+  readonly prefix?: string;
+  /** Longer prefixes that begin with this one and belong to other roles. */
+  readonly otherPrefixes?: readonly string[];
+  /** The schema of its variables: JSON Schema, or one of Zod or TypeBox. Without one, the defaults give the types. */
+  readonly vars?: S | StandardSchema<Z> | { readonly type: 'object'; readonly static: Z };
+  /** Values that all others override: an object, YAML files such as `'defaults/main.yml'`, or a function of the host. */
+  readonly defaults?: D | ((host: HostView) => CheckedVars);
+  /** YAML files whose variables override the inventory, such as `'vars/{{ ansible_os_family }}.yml'`. */
+  readonly varsFiles?: F;
+  /** @internal */
+  readonly source?: RoleSource | undefined;
+}
+
 /** A role or an operation, as one play uses it. */
 export interface RoleUse {
   /** The word for it in errors. Default `role`. */
@@ -60,6 +112,8 @@ export interface RoleUse {
   readonly prefix: string;
   readonly otherPrefixes?: readonly string[];
   readonly schema: VarsSchema;
+  /** @internal */
+  readonly source?: RoleSource | undefined;
   readonly given: Readonly<Record<string, unknown>>;
   /** Defaults that depend on the host. They replace those of the schema. */
   defaults?(host: HostView): CheckedVars;
@@ -96,7 +150,9 @@ export function asRoleUse(made: RoleUse): RoleUse {
   return brand(made, 'role');
 }
 
-const KEYS = keysOf<RoleDefinition<VarsSchema>>({
+type AnyRole = RoleInput<VarsSchema, never, VarsFiles | CheckedVars, VarsFiles, string>;
+
+const KEYS = keysOf<AnyRole>({
   name: true,
   description: true,
   prefix: true,
@@ -108,6 +164,9 @@ const KEYS = keysOf<RoleDefinition<VarsSchema>>({
   lint: true,
   gates: GATE_KEYS,
   steps: true,
+  tasks: true,
+  varsFiles: true,
+  source: true,
 });
 
 /** Checks the second argument of a role or an operation. @returns warnings @throws PlayError `input` for a misspelt key */
@@ -118,31 +177,92 @@ export function checkUseOptions(options: unknown, name: string): readonly string
   });
 }
 
-/** Defines a role from the schema of its variables and its steps. */
-export function defineRole<const S extends VarsSchema>(
-  definition: RoleDefinition<S, StepBody<VarsOf<S>>>,
-): Role<S> {
-  const { name, prefix, otherPrefixes = [], vars: schema, validate, gates = [], steps } = definition;
-  const warnings = checkKeys(definition, { keys: KEYS, subject: `role ${name}` });
-  const use = (given: GivenVars<S> = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
+/**
+ * Defines a role. Its variables are typed and checked by its defaults, or by a schema.
+ * @example
+ * defineRole({
+ *   name: 'web',
+ *   defaults: { web_port: 80 },
+ *   tasks: ({ vars }) => [file({ path: '/etc/web.conf', content: `port ${vars.web_port}\n` })],
+ * })
+ */
+export function defineRole<
+  const S extends VarsSchema = NoSchema,
+  Z = never,
+  D extends string | object = never,
+  F extends VarsFiles = never,
+  N extends string = string,
+>(role: RoleInput<S, Z, D, F, N>): Role<RoleSchema<S, Z, D, F, N>> {
+  // The engine checks every host's variables against the schema first, so they have their type.
+  const written = role as unknown as AnyRole;
+  const warnings = checkKeys(written, { keys: KEYS, subject: `role ${written.name}` });
+  const definition = fullForm(written, callerPlace(defineRole));
+  const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
+  const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
     return asRoleUse({
       name,
       prefix,
       otherPrefixes,
       schema,
-      given: withCurrentNames(given as CheckedVars, schema),
+      source,
+      given: withCurrentNames(given, schema),
       tags: options.tags ?? [],
       warnings: [...warnings, ...checkUseOptions(options, name)],
       ...(definition.defaults ? { defaults: definition.defaults } : {}),
       ...(definition.appliesTo ? { appliesTo: definition.appliesTo } : {}),
-      // The engine checks every host's variables against the schema first, so they have this type.
-      validate: (hosts, context) => validate?.(hosts as readonly RoleHost<VarsOf<S>>[], context),
-      lint: (uses, context) => definition.lint?.(uses as readonly LintUse<VarsOf<S>>[], context) ?? [],
+      validate(hosts, context) {
+        if (isStandardSchema(written.vars)) refuseIssues(written.vars, schema, name, hosts);
+        validate?.(hosts, context);
+      },
+      lint: (uses, context) => definition.lint?.(uses, context) ?? [],
       gates,
-      steps: steps as unknown as readonly Step<CheckedVars>[],
+      steps,
     });
   };
-  return Object.assign(use, { definition: definition as RoleDefinition<S> });
+  return Object.assign(use, { definition }) as unknown as Role<RoleSchema<S, Z, D, F, N>>;
+}
+
+/** A definition whose variables have no type. */
+type Untyped = RoleSettings<VarsSchema> &
+  Pick<RoleUse, 'appliesTo' | 'lint' | 'gates' | 'steps'> &
+  Partial<Pick<RoleUse, 'validate'>>;
+
+/** The role with a schema, a prefix and steps. @throws PlayError `input` for a part of the wrong kind */
+function fullForm({ defaults, varsFiles, tasks, ...rest }: AnyRole, place: RoleSource['place']): Untyped {
+  const { name, description = '', prefix = '', steps = [] } = rest;
+  const refuse = (what: string, next: string) => inputError(what, { where: place, next });
+  if (typeof name !== 'string' || name === '') throw refuse('a role needs a name', "write name: 'web'");
+  const isByHost = typeof defaults === 'function';
+  const values = isMap(defaults) ? defaults : undefined;
+  const files = isByHost || values ? undefined : (defaults as VarsFiles | undefined);
+  for (const [key, paths] of Object.entries({ defaults: files, varsFiles }))
+    if (
+      paths !== undefined &&
+      ![paths].flat(2).every((each) => each === false || (typeof each === 'string' && each))
+    )
+      throw refuse(
+        `${key} of role ${name} is not a path or a list of paths`,
+        `write ${key}: 'folder/main.yml'`,
+      );
+  const own = locate(place.file, files, varsFiles);
+  const source = (!own.files && rest.source) || { name, place, hasPrefix: rest.prefix !== undefined, ...own };
+  if (source.files) rolesWithFiles().set(`${place.file} ${name}`, { ...source, name, place });
+  return {
+    ...rest,
+    ...(isByHost && { defaults }),
+    description,
+    prefix,
+    source,
+    vars: roleSchema(name, rest.vars, values, place),
+    steps: tasks === undefined ? steps : [...steps, tasksStep(tasks, source.folder)],
+  } as unknown as Untyped;
+}
+
+/** The step for a role's `tasks`. The engine gives its hosts their facts. */
+function tasksStep(tasks: NonNullable<AnyRole['tasks']>, folder: string): unknown {
+  const layout = (host: never) =>
+    typeof tasks === 'function' ? inRoleFolder(folder, () => tasks(host)) : tasks;
+  return Object.assign(() => layout, { takesFacts: true });
 }
 
 /** Adds the current name of each variable that is given by a former one. */

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { isAbsolute, resolve } from 'node:path';
+import { isAbsolute } from 'node:path';
 import { PlayError } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import type { Script } from '../util/sh.ts';
@@ -8,6 +7,7 @@ import type { Fact, Probe, Reply } from './fact.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
+import { localPath } from './local-path.ts';
 import { refuseReplaced } from './replaced-secret.ts';
 import type { Resource } from './resources/resource.ts';
 import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
@@ -438,12 +438,6 @@ function draftOf<Want, State>(
 /** The files and folders of the controller that the tasks of the current run read. */
 export const localSources = perRun(() => new Set<string>());
 
-/** A path that exists only in the working directory is taken from there, as playbooks of the first release expect. */
-function localPath(folder: string, path: string): string {
-  const beside = resolve(folder, path);
-  return existsSync(beside) || !existsSync(path) ? beside : resolve(path);
-}
-
 /** Checks the arguments and makes local paths absolute. Errors get the stack of the caller. */
 function checked<Want, State>(
   type: TaskType<Want, State>,
@@ -451,9 +445,12 @@ function checked<Want, State>(
   options: TaskOptions,
   call: (want: Want) => Task,
 ): Want {
+  const sources = type.name === 'template' ? 'templates' : 'files';
   try {
     const want = type.localPaths?.(given, (path) => {
-      const absolute = isAbsolute(path) ? path : localPath(callerFolder(), path);
+      const absolute = isAbsolute(path)
+        ? path
+        : localPath(callerFolder(), path, type.download ? undefined : sources);
       if (type.download === undefined) localSources().add(absolute);
       return absolute;
     });

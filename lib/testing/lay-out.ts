@@ -1,6 +1,16 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CheckedVars, Inventory, Reply, Report, RoleUse, Script, StepContext, Task } from '../index.ts';
+import type {
+  CheckedVars,
+  HostFacts,
+  Inventory,
+  Reply,
+  Report,
+  RoleUse,
+  Script,
+  StepContext,
+  Task,
+} from '../index.ts';
 import { noExtraVars } from '../inventory/vars/extra-vars.ts';
 import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
 import { orNoTasks } from '../model/step.ts';
@@ -8,6 +18,8 @@ import { namedHost } from '../run/prepare/hosts-of.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 import { renderTasks } from '../run/prepare/steps/render-tasks.ts';
+import { declaredVars } from '../run/prepare/vars/file-vars.ts';
+import { withHostFacts } from '../run/prepare/vars/play-vars.ts';
 
 /** The answer to a fact: stdout, a whole reply, or `null` for a host that can't answer. */
 export type FactAnswer = string | Partial<Reply> | null;
@@ -17,6 +29,8 @@ export interface LayOutOptions {
   readonly inventory: Inventory;
   /** A pattern for the hosts of the play. Default `all`. */
   readonly hosts?: string;
+  /** The facts of all hosts, for a role's `tasks`. Ansible's facts are variables: set them in the inventory. */
+  readonly facts?: Partial<HostFacts>;
   /** The recorded answers. If it is missing or returns `undefined`, a step that asks for the fact fails. */
   answer?(host: string, fact: { readonly name: string; readonly script: Script }): FactAnswer | undefined;
 }
@@ -75,10 +89,16 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
   };
   const tasks = new Map<string, Task[]>(play.hosts.map(({ name }) => [name, []]));
   for (const step of use.steps) {
-    const layout = orNoTasks(await step(context));
+    const layout = orNoTasks(await withHostFacts(step, (host) => withFacts(host, options))(context));
     for (const view of hosts) {
       const host = namedHost(view.name, inventory);
-      const rendering = { host, inventory, extra: {}, layers: () => [view.vars], selected: () => true };
+      const rendering = {
+        host,
+        inventory,
+        extra: {},
+        layers: () => [play.views.scope(host, [use], use).vars, declaredVars(view.vars)],
+        selected: () => true,
+      };
       const query: HostQuery['query'] = async (fact) => {
         const reply = replyOf(view.name, fact, options);
         if (reply === null) throw new Error(`${view.name} can't answer for "${fact.name}"`);
@@ -94,6 +114,14 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
     warnings,
     reports,
   };
+}
+
+function withFacts(host: object, { facts = {} }: LayOutOptions): object {
+  const get = (given: object, name: string | symbol) => {
+    if (typeof name === 'symbol' || name in given) return Reflect.get(given, name);
+    throw new Error(`the role reads facts.${name}: give it to layOut in the option facts`);
+  };
+  return { ...host, facts: new Proxy(facts, { get }) };
 }
 
 function replyOf(

@@ -10,7 +10,7 @@ export function varsTable({ properties, required = [] }: VarsSchema, what = 'var
     `\`${name}\``,
     typeOf(schema),
     required.includes(name) ? 'required' : defaultOf(schema),
-    schema.description,
+    schema.description ?? '',
   ]);
   const cells = [heading, ...rows].map((row) => row.map((cell) => cell.replaceAll('|', '\\|')));
   const widths = heading.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));
@@ -43,9 +43,9 @@ function typeOf(schema: Schema): string {
     case 'string':
       return schema.enum?.map((word) => `\`${word}\``).join(', ') ?? schema.format ?? 'string';
     case 'array':
-      return `array of ${typeOf(schema.items)}`;
+      return `array of ${typeOf(schema.items ?? {})}`;
     default:
-      return schema.type;
+      return String(schema.type ?? '');
   }
 }
 

@@ -43,6 +43,7 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
       play: 'ts-play site.ts',
       check: 'tsc && ts-play site.ts --syntax-check',
       ...scripts,
+      types: 'ts-play types',
       schema: 'ts-play schema > inventory.schema.json && ts-play schema --vars > vars.schema.json',
     },
     dependencies: { 'ts-play': tsPlay },

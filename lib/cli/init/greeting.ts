@@ -13,6 +13,7 @@ export function greetingProject(isHost: boolean): Project {
       'group_vars/web.yml': GROUP_VARS,
       'site.ts': PLAYBOOK,
       'roles/greeting/index.ts': ROLE,
+      'roles/greeting/templates/greeting.j2': TEMPLATE,
       'roles/greeting/greeting.spec.ts': isHost ? SPEC : HOSTLESS_SPEC,
     },
     // Node.js 20 can't run TypeScript by itself.
@@ -57,24 +58,25 @@ export default definePlaybook({
 });
 `;
 
-const ROLE = `import { defineRole, file } from 'ts-play';
+const ROLE = `import { defineRole, template } from 'ts-play';
 
 /** A text for everyone who logs in. */
 export const greeting = defineRole({
   name: 'greeting',
-  description: 'A text for everyone who logs in.',
   prefix: 'greeting_',
-  vars: {
-    type: 'object',
-    additionalProperties: false,
-    required: ['greeting_text'],
-    properties: {
-      greeting_text: { type: 'string', description: 'The text.' },
-      greeting_path: { type: 'string', default: '/etc/motd', description: 'The file with the text.' },
-    },
+  defaults: {
+    greeting_text: 'Hello',
+    greeting_path: '/etc/motd',
+    greeting_notes: [] as string[],
   },
-  steps: [() => ({ name, vars }) => [file({ path: vars.greeting_path, content: \`\${vars.greeting_text} to \${name}\\n\` })]],
+  tasks: ({ vars }) => [template({ source: 'greeting.j2', path: vars.greeting_path, mode: '0644' })],
 });
+`;
+
+const TEMPLATE = `{{ greeting_text }} to {{ inventory_hostname }}
+{% for note in greeting_notes %}
+- {{ note }}
+{% endfor %}
 `;
 
 const SPEC = `import assert from 'node:assert/strict';
@@ -115,6 +117,6 @@ import { greeting } from './index.ts';
 test('has a task for the greeting', async () => {
   const inventory = parseInventory('all: { hosts: { web1: } }', 'hosts.yml');
   const { titles } = await layOut(greeting({ greeting_text: 'Welcome' }), { inventory });
-  assert.deepEqual(titles, { web1: ['file /etc/motd'] });
+  assert.deepEqual(titles, { web1: ['template /etc/motd'] });
 });
 `;

@@ -58,7 +58,8 @@ export class HostVars {
 
   /** The value of a variable, with its templates evaluated. @throws PlayError `input` if that is not possible */
   evaluated(host: InventoryHost, name: string): unknown {
-    return this.hidden(name, this.#complete.hosts.get(host.name)?.vars[name]);
+    const vars = this.#playbook.seen?.(host.name) ?? this.#complete.hosts.get(host.name)?.vars;
+    return this.hidden(name, vars?.[name]);
   }
 
   /** All variables of a host, with the values that count. As in Ansible, the defaults of `ansible.cfg` are left out. */

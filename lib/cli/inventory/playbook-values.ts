@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import type { Vars } from '../../inventory/inventory.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { HostView } from '../../model/host-view.ts';
 import { isRoleUse, type RoleUse } from '../../model/role.ts';
@@ -7,6 +8,7 @@ import type { Sources } from '../../request/sources.ts';
 import { playHosts } from '../../run/prepare/hosts-of.ts';
 import { makePlaybook } from '../../run/prepare/make.ts';
 import { HostViews } from '../../run/prepare/vars/host-views.ts';
+import { roleFiles } from '../../run/prepare/vars/role-files.ts';
 import type { Place } from '../../util/errors.ts';
 import type { SetValue } from './explain.ts';
 
@@ -16,6 +18,8 @@ export interface PlaybookValues {
   defaults(host: string): ReadonlyMap<string, SetValue>;
   /** The values that the playbook gives to the host's roles: they override the inventory. */
   given(host: string): ReadonlyMap<string, SetValue>;
+  /** The variables that templates see in the last role of the host; undefined if it has none. */
+  seen?(host: string): Vars | undefined;
 }
 
 /** Without a playbook, there are none. */
@@ -28,6 +32,7 @@ interface PlayValues {
   readonly hosts: ReadonlyMap<string, HostView>;
   defaults(host: HostView): readonly Named[];
   given(): readonly Named[];
+  readonly uses: readonly RoleUse[];
 }
 
 /** Reads the values from the playbook's plays. A playbook with parameters needs them in `-e`. */
@@ -41,12 +46,16 @@ export async function playbookValues(
     const uses = roles.filter(isRoleUse);
     const matched = playHosts(name, hosts, inventory, () => {}).hosts;
     views.add(uses, matched);
-    const defaults = uses.flatMap((use) => defaultsOf(use, files));
-    const given = uses.flatMap((use) => givenOf(use, name, files));
+    const defaults = uses.flatMap((use) => [...defaultsOf(use, files), ...inFiles(use, 'defaults')]);
+    const given = [
+      ...uses.flatMap((use) => inFiles(use, 'vars')),
+      ...uses.flatMap((use) => givenOf(use, name, files)),
+    ];
     return {
       hosts: new Map(matched.map((host) => [host.name, views.of(host)])),
       defaults: (host) => [...defaults, ...uses.flatMap((use) => hostDefaultsOf(use, host))],
       given: () => given,
+      uses,
     };
   });
   const collect = (part: 'defaults' | 'given') => (host: string) =>
@@ -56,18 +65,35 @@ export async function playbookValues(
         return view === undefined ? [] : play[part](view);
       }),
     );
-  return { defaults: collect('defaults'), given: collect('given') };
+  const seen = (name: string) => {
+    const host = inventory.hosts.get(name);
+    const uses = plays.findLast((play) => play.hosts.has(name) && play.uses.length > 0)?.uses;
+    return host && uses && views.scope(host, uses, uses.at(-1)).vars;
+  };
+  return { defaults: collect('defaults'), given: collect('given'), seen };
 }
 
-function defaultsOf({ name: role, schema }: RoleUse, files: readonly string[]): readonly Named[] {
+/** Without the files that depend on the host: their choice may need facts. */
+function inFiles({ name: role, source }: RoleUse, kind: 'defaults' | 'vars'): readonly Named[] {
+  const from = `${kind === 'defaults' ? 'default' : 'variable'} of ${role}`;
+  return roleFiles(source)
+    [kind].flatMap(({ isByHost, candidates }) => (isByHost ? [] : candidates))
+    .flatMap(({ entries }) => [...entries.values()])
+    .map(({ key, value, place }) => [
+      key,
+      { value, place: { ...place, file: shown(place.file ?? '') }, from },
+    ]);
+}
+
+function defaultsOf({ name: role, schema, source }: RoleUse, files: readonly string[]): readonly Named[] {
+  const own = files.filter((file) => file === source?.place.file);
+  const placeOf = (variable: string) => ({
+    ...placeIn(own, variable, false),
+    ...placeIn(files, variable, true),
+  });
   return Object.entries(schema.properties).flatMap(([variable, property]) =>
     'default' in property && property.default !== undefined
-      ? [
-          [
-            variable,
-            { value: property.default, place: placeIn(files, variable, true), from: `default of ${role}` },
-          ],
-        ]
+      ? [[variable, { value: property.default, place: placeOf(variable), from: `default of ${role}` }]]
       : [],
   );
 }

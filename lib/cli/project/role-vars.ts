@@ -5,6 +5,7 @@ import type { RoleSettings } from '../../model/host-view.ts';
 import { isRoleUse } from '../../model/role.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';
 import { defaultCacheDir } from '../../run/options.ts';
+import { namesInFiles } from '../../run/prepare/vars/role-files.ts';
 import type { Shipped } from '../shipped.ts';
 import { playsOf } from './plays.ts';
 
@@ -23,7 +24,9 @@ export async function roleVarsOf(
   shipped: Pick<Shipped, 'modules'>,
 ): Promise<readonly RoleVars[]> {
   const ofPlays = ((await playsOf(loaded)) ?? []).flatMap(({ name, vars, roles = [] }) => [
-    ...roles.filter(isRoleUse).map(({ schema, ...use }) => ({ ...use, vars: schema })),
+    ...roles
+      .filter(isRoleUse)
+      .map(({ schema, ...use }) => ({ ...use, vars: withFileNames(schema, use.source) })),
     ...(vars === undefined ? [] : [{ name, prefix: '', vars }]),
   ]);
   const modules = 'plays' in loaded.playbook ? [] : await modulesOf(loaded, shipped);
@@ -39,6 +42,13 @@ export async function shippedRoleVars(shipped: Pick<Shipped, 'modules'>): Promis
 export function schemasOf(roles: readonly RoleVars[]): ReadonlyMap<string, VarSchema> {
   const all = roles.flatMap(({ vars }) => Object.entries(vars.properties));
   return new Map(all.reverse());
+}
+
+/** Editors complete the variables of a role's files. As in a run, these may have any value. */
+function withFileNames(schema: VarsSchema, source: RoleVars['source']): VarsSchema {
+  if (source?.files === undefined) return schema;
+  const names = namesInFiles(source).map((name) => [name, {}]);
+  return { ...schema, properties: { ...Object.fromEntries(names), ...schema.properties } };
 }
 
 function unique(roles: readonly RoleVars[]): readonly RoleVars[] {

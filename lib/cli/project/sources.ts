@@ -14,9 +14,9 @@ const SHARED: readonly string[] = ['--inventory', '--limit', '--extra-vars'];
 export type SourceFlags = Pick<RunFlags, 'inventory' | 'limit' | 'extraVars'>;
 
 /** Adds `-i`, `-l`, `-e` and the options for vault passwords to a command, with the same meaning and the same checks as for a run. */
-export function addSourceOptions(command: Command): Command {
+export function addSourceOptions(command: Command, wanted = SHARED): Command {
   for (const option of runProgram([]).options)
-    if (SHARED.includes(option.long ?? '')) command.addOption(option);
+    if (wanted.includes(option.long ?? '')) command.addOption(option);
   return addVaultOptions(command);
 }
 

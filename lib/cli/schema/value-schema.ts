@@ -1,4 +1,5 @@
 import type { Schema } from '../../model/vars/schema.ts';
+import { membersOf, partOf } from '../../model/vars/schema-parts.ts';
 
 /** A part of a JSON Schema (draft 7), with the additions of editors. */
 export interface JsonSchema {
@@ -13,15 +14,21 @@ const LATER = '\\{\\{|\\{%|^\\$ANSIBLE_VAULT;';
  * checked, too.
  */
 export function valueSchema(schema: Schema): JsonSchema {
-  // Roles write `{}` for a value of any type.
-  if (!('type' in schema)) return schema;
+  if (typeof schema.type !== 'string') {
+    const members = membersOf(schema);
+    if (members[0] === schema) return schema;
+    const { type: _, oneOf: __, ...rest } = schema as Schema & { readonly oneOf?: unknown };
+    return { ...rest, anyOf: members.map(valueSchema) };
+  }
   switch (schema.type) {
     case 'string':
       return stringSchema(schema);
     case 'array':
-      return orTemplate(schema, 'a list', { items: valueSchema(schema.items) });
+      return orTemplate(schema, 'a list', { items: valueSchema(partOf(schema, '0') ?? {}) });
     case 'object':
       return orTemplate(schema, 'a map', partsOf(schema));
+    case 'null':
+      return orTemplate(schema, 'empty');
     case 'boolean':
       return orTemplate(schema, 'true or false');
     default:
@@ -41,14 +48,17 @@ function orTemplate(schema: Schema, expected: string, parts: JsonSchema = {}): J
   };
 }
 
-function partsOf(schema: Schema & { readonly type: 'object' }): JsonSchema {
-  if (!('properties' in schema)) return { additionalProperties: valueSchema(schema.additionalProperties) };
-  const parts = Object.entries(schema.properties).map(([name, part]) => [name, valueSchema(part)] as const);
-  return { properties: Object.fromEntries(parts) };
+function partsOf(schema: Extract<Schema, { readonly type: 'object' }>): JsonSchema {
+  const { properties, additionalProperties: rest } = schema;
+  const parts = Object.entries(properties ?? {}).map(([name, part]) => [name, valueSchema(part)] as const);
+  return {
+    ...(properties && { properties: Object.fromEntries(parts) }),
+    ...(typeof rest === 'object' && { additionalProperties: valueSchema(rest) }),
+  };
 }
 
 /** Limits don't apply to a template. */
-function stringSchema(schema: Schema & { readonly type: 'string' }): JsonSchema {
+function stringSchema(schema: Extract<Schema, { readonly type: 'string' }>): JsonSchema {
   const {
     formerly: _,
     format: __,

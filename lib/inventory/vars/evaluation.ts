@@ -101,9 +101,31 @@ export function read(vars: Vars, name: string, raw: unknown, where: Place): Eval
 }
 
 function readInTemplate(vars: Vars, name: string): unknown {
-  const { get } = Object.getOwnPropertyDescriptor(vars, name) ?? {};
+  const { get, value } = settled(Object.getOwnPropertyDescriptor(vars, name)) ?? {};
   const source = get && getters.get(get);
-  return source ? readPart(vars, name, source.raw, source.where) : vars[name];
+  if (source) return readPart(vars, name, source.raw, source.where);
+  return get ? get.call(vars) : value;
+}
+
+/** One variable: its value, or the getter that evaluates it. */
+export type Slot = PropertyDescriptor;
+
+const switches = new WeakMap<object, () => Slot | undefined>();
+
+/** A variable whose definition is chosen when it is read. It is undefined if there is none. */
+export function switching(choose: () => Slot | undefined): Slot {
+  function get(this: Vars): unknown {
+    const slot = settled(choose());
+    return slot?.get ? slot.get.call(this) : slot?.value;
+  }
+  switches.set(get, choose);
+  return { get, enumerable: true, configurable: true };
+}
+
+/** The definition that counts, after all choices of {@link switching}. */
+export function settled(slot: Slot | undefined): Slot | undefined {
+  const choose = slot?.get && switches.get(slot.get);
+  return choose ? settled(choose()) : slot;
 }
 
 /** A map that can't be evaluated whole gives each of its values by itself: `map.a` does not depend on `map.b`. */

@@ -32,6 +32,11 @@ export function specialNumber(value: number, place: Place): number | WholeFloat 
   return source === undefined || LEADING_ZERO.test(source) ? value : toFloat(value);
 }
 
+/** How the number at this place was written, if that was with a leading zero. */
+export function octalText(place: Place): string | undefined {
+  return LEADING_ZERO.exec(sources.get(place) ?? '')?.[0];
+}
+
 /** A warning for a number for which Ansible has another value: with a leading zero, underscores or an exponent. */
 export function numberWarning(name: string, value: number | string, place: Place): string | undefined {
   const source = sources.get(place);

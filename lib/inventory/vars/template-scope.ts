@@ -15,7 +15,7 @@ import { unavailable } from './unavailable.ts';
 export interface HostScope {
   readonly host: InventoryHost;
   readonly inventory: Inventory;
-  /** Only for a template file: where to look first for the files that it names. */
+  /** Only for a template file or a role's files: where to look first for the files that it names. */
   readonly folders?: readonly string[];
 }
 

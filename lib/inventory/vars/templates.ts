@@ -1,8 +1,9 @@
 import { isTemplate } from '../../template/template.ts';
 import type { Place } from '../../util/errors.ts';
 import type { Inventory, InventoryHost, Value, Vars } from '../inventory.ts';
-import { getters, hosts, isTemplateRefusal, read, templatesIn } from './evaluation.ts';
+import { getters, hosts, isTemplateRefusal, read, type Slot, templatesIn } from './evaluation.ts';
 import { numberWarning } from './special-numbers.ts';
+import type { HostScope } from './template-scope.ts';
 
 export { isTemplate };
 
@@ -78,6 +79,14 @@ export function overlay(vars: Vars, over: Vars): Vars {
   const results = overlays.get(vars) ?? new WeakMap<object, Vars>();
   overlays.set(vars, results.set(over, merged));
   return merged;
+}
+
+/** These variables of a host. Their templates see each other. */
+export function boundVars(slots: ReadonlyMap<string, Slot>, scope: HostScope): Vars {
+  const vars: Vars = Object.defineProperties({}, Object.fromEntries(slots));
+  templated.add(vars);
+  hosts.set(vars, scope);
+  return vars;
 }
 
 /** Whether any variable contains a template. */

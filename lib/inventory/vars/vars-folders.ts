@@ -135,6 +135,7 @@ async function readLayer(folder: string, path: string, draft: Draft): Promise<La
   return { from: path, vars };
 }
 
-function isEmpty(text: string): boolean {
+/** Whether a YAML file has no variables. */
+export function isEmpty(text: string): boolean {
   return text.split('\n').every((line) => /^\s*(?:#.*|---|\.\.\.|\{\})?\s*$/.test(line));
 }

@@ -19,6 +19,7 @@ import { isSecretTag } from '../../vault/tags.ts';
 import { type Entry, typedKey } from '../entry.ts';
 import type { Value } from '../inventory.ts';
 import { booleanOf, wordsOf } from '../vars/boolean-words.ts';
+import { placedParts } from '../vars/part-places.ts';
 import { GROUPED, isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { isTemplate, markTemplates } from '../vars/templates.ts';
 import { booleanWord, isMergeKey, keyText } from './scalars.ts';
@@ -121,6 +122,10 @@ export class YamlValues {
   #list(node: YAMLSeq): Value {
     const items = node.items.map((item) => this.#readWithTemplate(item as Node | null));
     const list = items.map(({ value }) => value);
+    placedParts.set(
+      list,
+      node.items.map((item) => ({ place: this.#place(item as Node | null) })),
+    );
     this.#words.set(list, wordsOf(items));
     return markTemplates(list, items);
   }
@@ -204,6 +209,7 @@ export class YamlValues {
     const map = mapFrom([...entries.values()].map((entry) => [typedKey(entry), entry.value]));
     const all = [...entries.values()];
     this.entries.set(map, all);
+    placedParts.set(map, all);
     this.#words.set(map, wordsOf(all));
     return markTemplates(map, all);
   }

@@ -1,11 +1,12 @@
 // The types of general libraries for JSON Schema are too complex for the compiler in generic roles.
+import type { Value } from '../../inventory/inventory.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 
 interface Described {
   /** Former names. They still work in the inventory, in the playbook and with `-e`, with a warning. */
   readonly formerly?: readonly string[];
   /** One sentence for the README's table and the editor. */
-  readonly description: string;
+  readonly description?: string;
   /** Valid values, as in JSON Schema. */
   readonly examples?: readonly unknown[];
 }
@@ -18,6 +19,7 @@ export type Schema =
       readonly default?: number;
       readonly minimum?: number;
       readonly maximum?: number;
+      readonly enum?: readonly number[];
     }
   | {
       readonly type: 'string';
@@ -31,49 +33,81 @@ export type Schema =
     }
   | {
       readonly type: 'array';
-      readonly items: Schema;
+      readonly items?: Schema;
       readonly default?: readonly unknown[];
       readonly minItems?: number;
       readonly uniqueItems?: boolean;
     }
   | {
       readonly type: 'object';
-      readonly additionalProperties: Schema;
+      readonly properties?: Readonly<Record<string, Schema>>;
+      readonly required?: readonly string[];
+      /** The values of other keys; `false` refuses them. Default: any value. */
+      readonly additionalProperties?: Schema | boolean;
       readonly default?: Readonly<Record<string, unknown>>;
     }
+  | { readonly type: 'null'; readonly default?: null }
+  | { readonly type: readonly TypeName[]; readonly default?: unknown }
+  // Without any of these keys: any value.
   | {
-      readonly type: 'object';
-      readonly properties: Readonly<Record<string, Schema>>;
-      readonly required?: readonly string[];
-      readonly additionalProperties: false;
+      readonly type?: undefined;
+      readonly anyOf?: readonly Schema[];
+      readonly oneOf?: readonly Schema[];
+      readonly enum?: readonly unknown[];
+      readonly const?: unknown;
+      readonly default?: unknown;
     };
 
-/** The schema of a role's variables. Each one needs a description. */
+type TypeName = 'string' | 'integer' | 'number' | 'boolean' | 'null' | 'array' | 'object';
+
+/** The schema of a role's variables. */
 export interface VarsSchema {
   readonly type: 'object';
   readonly properties: Readonly<Record<string, Schema & Described>>;
   readonly required?: readonly string[];
-  readonly additionalProperties: false;
+  readonly additionalProperties?: false;
 }
 
 /** The TypeScript type of a value that matches its schema. */
-export type TypeOf<S> = S extends { readonly type: 'string' }
+export type TypeOf<S> = S extends { readonly '~type': infer T }
+  ? T
+  : S extends { readonly type: infer N }
+    ? Named<S, N extends readonly unknown[] ? N[number] : N>
+    : S extends { readonly anyOf: readonly (infer M)[] } | { readonly oneOf: readonly (infer M)[] }
+      ? Schema extends M
+        ? unknown
+        : TypeOf<M>
+      : Chosen<S, Value>;
+
+/** The values of the type `N`. Where a schema is known only as `Schema`, the recursion ends. */
+type Named<S, N> = N extends 'string'
   ? S extends { readonly format: 'secret' }
     ? Secret
-    : S extends { readonly enum: readonly (infer E)[] }
-      ? E
-      : string
-  : S extends { readonly type: 'boolean' }
-    ? boolean
-    : S extends { readonly type: 'integer' | 'number' }
-      ? number
-      : S extends { readonly type: 'array'; readonly items: infer I }
-        ? readonly TypeOf<I>[]
-        : S extends { readonly type: 'object'; readonly properties: infer P }
-          ? ObjectOf<P, RequiredOf<S>>
-          : S extends { readonly type: 'object'; readonly additionalProperties: infer A }
-            ? Readonly<Record<string, TypeOf<A>>>
-            : never;
+    : Chosen<S, string>
+  : N extends 'boolean'
+    ? Chosen<S, boolean>
+    : N extends 'integer' | 'number'
+      ? Chosen<S, number>
+      : N extends 'array'
+        ? readonly (S extends { readonly items: infer I } ? TypeOf<I> : Value)[]
+        : N extends 'object'
+          ? S extends { readonly properties: infer P }
+            ? S extends { readonly additionalProperties: true | object }
+              ? ObjectOf<P, RequiredOf<S>> & Readonly<Record<string, unknown>>
+              : ObjectOf<P, RequiredOf<S>>
+            : Readonly<
+                Record<
+                  string,
+                  S extends { readonly additionalProperties: infer A extends object } ? TypeOf<A> : Value
+                >
+              >
+          : null;
+
+type Chosen<S, All> = S extends { readonly enum: readonly (infer E)[] }
+  ? E
+  : S extends { readonly const: infer C }
+    ? C
+    : All;
 
 type RequiredOf<S> = S extends { readonly required: readonly (infer R)[] } ? R : never;
 

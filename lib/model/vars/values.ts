@@ -1,9 +1,11 @@
-import type { ErrorObject, ValidateFunction } from 'ajv';
+import type { ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
 import { Secret, secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars } from '../host-view.ts';
 import type { Schema, VarsSchema } from './schema.ts';
+import { mapParts, membersFor, partOf, partsOf } from './schema-parts.ts';
 import { adviceFor } from './value-advice.ts';
+import { type Broken, brokenRule } from './value-problem.ts';
 
 /** Why a value doesn't match its schema, in parts of a sentence. */
 export interface ValueProblem {
@@ -13,6 +15,8 @@ export interface ValueProblem {
   readonly missing: boolean;
   /** The name with the path to the wrong part of its value: `limits.max`. */
   readonly path: string;
+  /** The same path without the name. */
+  readonly keys?: readonly string[];
   /** For example `must be integer`. */
   readonly rule: string;
   /** The value, without secrets, and its description. */
@@ -30,8 +34,7 @@ export interface CheckedValues {
 
 type Property = VarsSchema['properties'][string];
 
-const ajv = quickAjv({ useDefaults: true, strict: false });
-ajv.addFormat('secret', true);
+const ajv = quickAjv({ useDefaults: true, strict: false, validateFormats: false, verbose: true });
 /** By the rules that they check, as JSON. Compiling takes time, and many variables have the same rules. */
 const validators = new Map<string, ValidateFunction>();
 
@@ -75,38 +78,40 @@ function hasDefaults(schema: Schema): boolean {
   return 'default' in schema || partsOf(schema).some(hasDefaults);
 }
 
-/** The schemas of an array's items or an object's properties. */
-function partsOf(schema: Schema): readonly Schema[] {
-  if (schema.type === 'array') return [schema.items];
-  if (schema.type !== 'object') return [];
-  return 'properties' in schema ? Object.values(schema.properties) : [schema.additionalProperties];
-}
-
 /** Validates a value, and adds the defaults of its parts to it. */
-function firstError(value: unknown, property: Property): ErrorObject | undefined {
+function firstError(value: unknown, schema: Schema): Broken | undefined {
   const rules = JSON.stringify({
-    ...property,
+    ...schema,
     description: undefined,
     formerly: undefined,
     default: undefined,
   });
-  const validate = validators.get(rules) ?? ajv.compile({ ...property, default: undefined });
+  const validate = validators.get(rules) ?? ajv.compile({ ...schema, default: undefined });
   validators.set(rules, validate);
-  return validate(value) ? undefined : validate.errors?.[0];
+  const errors = validate(value) ? [] : (validate.errors ?? []);
+  if (errors[0] !== undefined) return brokenRule(errors[0], errors);
+  if (/"(?:any|one)Of"/.test(rules)) addUnionDefaults(value, schema);
+  return undefined;
+}
+
+/** The validator adds no defaults within a union. Those of the first member that fits count. */
+function addUnionDefaults(value: unknown, schema: Schema | undefined): void {
+  if (schema === undefined || typeof value !== 'object') return;
+  const copy = (part: unknown): unknown => mapParts(part, copy);
+  if (schema.type !== undefined) mapParts(value, (part, key) => addUnionDefaults(part, partOf(schema, key)));
+  else {
+    const member = membersFor(schema, value).find((each) => firstError(copy(value), each) === undefined);
+    if (member !== undefined) firstError(value, member);
+  }
 }
 
 /** @param given not the value that was checked: in that one, encrypted values are plain */
-function problemOf(name: string, property: Property, error: ErrorObject, given: unknown): ValueProblem {
-  const allowed =
-    error.keyword === 'enum' ? `: ${(error.params['allowedValues'] as unknown[]).join(', ')}` : '';
-  return {
-    name,
-    missing: false,
-    path: name + error.instancePath.replaceAll('/', '.'),
-    rule: `${error.message}${allowed}`,
-    why: `it is ${shownValue(given, property)}; ${property.description}`,
-    next: adviceFor(error, given, 'default' in property),
-  };
+function problemOf(name: string, property: Property, broken: Broken, given: unknown): ValueProblem {
+  const { error, rule, keys, next = adviceFor(error, given, 'default' in property) } = broken;
+  // The value of a misspelt key may be a secret that the schema does not know as one.
+  const shown = error.keyword === 'additionalProperties' ? '' : `it is ${shownValue(given, property)}`;
+  const why = [shown, property.description].filter(Boolean).join('; ');
+  return { name, missing: false, path: [name, ...keys].join('.'), keys, rule, why, next };
 }
 
 function shownValue(value: unknown, schema: Schema): string {
@@ -121,15 +126,11 @@ function shownValue(value: unknown, schema: Schema): string {
  * expects another type.
  */
 function plain(value: unknown, schema: Schema | undefined): unknown {
-  if (value instanceof Secret) return schema?.type === 'string' ? value.reveal() : parsed(value.reveal());
-  if (Array.isArray(value)) {
-    const items = schema?.type === 'array' ? schema.items : undefined;
-    return value.map((item) => plain(item, items));
-  }
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, plain(item, schema && partOf(schema, key))]),
-  );
+  if (schema === undefined) return mapParts(value, (part) => plain(part, undefined));
+  const members = membersFor(schema, value);
+  if (!(value instanceof Secret))
+    return mapParts(value, (part, key) => plain(part, members.flatMap((each) => partOf(each, key) ?? [])[0]));
+  return members[0]?.type === 'string' ? value.reveal() : parsed(value.reveal());
 }
 
 function parsed(text: string): unknown {
@@ -140,27 +141,19 @@ function parsed(text: string): unknown {
   }
 }
 
-/** The schema of one property of an object. */
-export function partOf(schema: Schema | VarsSchema, key: string): Schema | undefined {
-  if (schema.type !== 'object') return undefined;
-  return 'properties' in schema ? schema.properties[key] : schema.additionalProperties;
-}
-
 /** A copy in which every secret of the schema is wrapped, at any depth, even if the value is not a string. */
 export function withSecrets(value: unknown, schema: Schema | VarsSchema): unknown {
   if (value instanceof Secret) return value;
-  if (schema.type === 'string') {
+  if (schema.type === 'string')
     return schema.format === 'secret' && value !== undefined ? secret(String(value)) : value;
+  if (typeof schema.type !== 'string') {
+    const fitting = membersFor(schema, value);
+    // A value of the wrong type is shown in an error.
+    const isWrong = fitting.length === 0 && value !== null;
+    return (isWrong ? partsOf(schema) : fitting).reduce<unknown>(withSecrets, value);
   }
-  if (schema.type === 'array' && Array.isArray(value))
-    return value.map((item) => withSecrets(item, schema.items));
-  if (schema.type === 'object' && typeof value === 'object' && value !== null) {
-    return Object.fromEntries(
-      Object.entries(value).map(([key, item]) => {
-        const inner = partOf(schema, key);
-        return [key, inner === undefined ? item : withSecrets(item, inner)];
-      }),
-    );
-  }
-  return value;
+  return mapParts(value, (part, key) => {
+    const inner = partOf(schema, key);
+    return inner === undefined ? part : withSecrets(part, inner);
+  });
 }

@@ -88,7 +88,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { lock, formerParams = [] } = playbook;
   const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
-  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra, taken));
+  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra, taken, warn));
   for (const { variable, param } of formerParams)
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`);
   for (const text of renamedVars(uses, [...inventory.hosts.values()], extra)) warn(text);
@@ -156,8 +156,12 @@ function planPlay(
   const roles = uses.flatMap((use) => {
     const own = mistakes.attempt(() => hosts.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
     const vars = new Map<string, CheckedVars>();
-    for (const host of own ?? [])
-      mistakes.attempt(() => vars.set(host.name, roleVars(use, host, extra, use.defaults?.(views.of(host)))));
+    for (const host of own ?? []) {
+      const scope = views.scope(host, play.roles, use);
+      mistakes.attempt(() =>
+        vars.set(host.name, roleVars(use, host, extra, scope, use.defaults?.(views.of(host)))),
+      );
+    }
     const usesFacts = factBook().reads > 0 && [...vars.values()].some(hasLateVars);
     return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }) }] : [];
   });

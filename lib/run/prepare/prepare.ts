@@ -17,8 +17,10 @@ import type { RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
 import { makePlaybook } from './make.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
+import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
+import { findTypesFile } from './vars/types/types-file.ts';
 import { Warnings } from './warnings.ts';
 import { workOf } from './work.ts';
 
@@ -82,6 +84,15 @@ export async function prepareRun(
   const warnings = new Warnings();
   await loadUsedSecrets(playbook, options.inventory, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
+  const types = findTypesFile(options.inventory.playbookFolder);
+  if (types !== undefined) {
+    const { staleTypes } = await import('./vars/types/stale-types.ts');
+    const roles = playbook.plays.flatMap(({ roles = [] }) =>
+      roles.flatMap(({ source }) => (source?.files ? source : [])),
+    );
+    const stale = staleTypes(types, roles, asked.inventory);
+    if (stale !== undefined) warnings.add(stale);
+  }
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
   // Also those of plays that are left out: a host may print their secrets.
@@ -91,7 +102,9 @@ export async function prepareRun(
   validateAll(listed.map((task) => () => renewed(task)));
   const vars = checked.plays.flatMap(({ roles }) =>
     roles.flatMap((role) =>
-      [...role.vars.values()].map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own)),
+      [...role.vars.values()]
+        .map(declaredVars)
+        .map((own) => (role.usesFacts ? withoutTemplates(own as Vars) : own)),
     ),
   );
   for (const secret of secretsIn([vars, options.password])) runRedactor().add(secret);

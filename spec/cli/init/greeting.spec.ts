@@ -4,7 +4,16 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { greetingProject } from '../../../lib/cli/init/greeting.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
+import { manual } from '../../support/manual.ts';
 import { Workplace } from '../command.ts';
+
+describe('the role of ts-play init', () => {
+  it('is the one that the manual teaches', () => {
+    const files = Object.entries(greetingProject(true).files).filter(([path]) => path.startsWith('roles/'));
+    assert.equal(files.length, 3);
+    for (const [path, text] of files) assert.ok(manual('first-role.md').includes(text), path);
+  });
+});
 
 describe('the project of ts-play init on a machine that can’t be a host', function () {
   this.timeout('3m');
@@ -13,7 +22,7 @@ describe('the project of ts-play init on a machine that can’t be a host', func
   after(() => place.dispose());
 
   it('is for a remote host, and loads and passes its spec without any tool of the system', () => {
-    for (const folder of ['group_vars', 'roles/greeting', 'node_modules'])
+    for (const folder of ['group_vars', 'roles/greeting/templates', 'node_modules'])
       mkdirSync(place.path(folder), { recursive: true });
     place.write({ ...greetingProject(false).files, 'package.json': '{ "type": "module" }' });
     symlinkSync(packageRoot, place.path('node_modules/ts-play'));

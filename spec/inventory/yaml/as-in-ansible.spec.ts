@@ -4,6 +4,7 @@ import { VarReader } from '../../../lib/connection/var-reader.ts';
 import { loadInventory, parseInventory } from '../../../lib/inventory/load.ts';
 import { parseExtraVars } from '../../../lib/inventory/vars/extra-vars.ts';
 import { readYaml } from '../../../lib/inventory/yaml/yaml-file.ts';
+import { HostViews } from '../../../lib/run/prepare/vars/host-views.ts';
 import { taskVars } from '../../../lib/run/prepare/vars/play-vars.ts';
 import type { PlayError } from '../../../lib/util/errors.ts';
 import { Tree } from '../tree.ts';
@@ -25,7 +26,9 @@ describe('the files of an Ansible user', () => {
 
   it('give the word of a boolean to a reader that wants a string', async () => {
     const vars = '{plain: &a No, alias: *a, via: "{{ plain }}", deep: {k: [off, "{{ flag }}"]}, flag: on}';
-    const host = parseInventory(`all: {hosts: {h: ${vars}}}`, 'f').hosts.get('h') ?? assert.fail();
+    const inventory = parseInventory(`all: {hosts: {h: ${vars}}}`, 'f');
+    const host = inventory.hosts.get('h') ?? assert.fail();
+    const extra = await parseExtraVars(['{extra: yes}'], '.');
     const text = { type: 'string', description: '' } as const;
     const deep = { ...text, type: 'object', additionalProperties: { type: 'array', items: text } } as const;
     const properties = {
@@ -37,7 +40,7 @@ describe('the files of an Ansible user', () => {
       flag: { ...text, type: 'boolean' },
     } as const;
     const play = { name: 'p', vars: { type: 'object', additionalProperties: false, properties } } as const;
-    assert.deepEqual(taskVars(play, host, await parseExtraVars(['{extra: yes}'], '.')), {
+    assert.deepEqual(taskVars(play, host, extra, new HostViews(inventory, extra)), {
       plain: 'No',
       alias: 'No',
       via: 'No',

@@ -1,4 +1,5 @@
 import type { Schema, VarsSchema } from '../../../lib/index.ts';
+import { partOf } from '../../../lib/model/vars/schema-parts.ts';
 
 type Property = VarsSchema['properties'][string];
 
@@ -47,12 +48,12 @@ function sample(schema: Schema, at: number, isFull: boolean): unknown {
       return schema.enum?.at(-1 - at) ?? TEXTS.find(([first]) => fits(first))?.[at];
     }
     case 'array': {
-      const item = sample(schema.items, at, isFull);
+      const item = sample(schema.items ?? {}, at, isFull);
       return item === undefined ? undefined : [item];
     }
     case 'object': {
-      if (!('properties' in schema))
-        return { [`key-${at}`]: sample(schema.additionalProperties, at, isFull) };
+      if (schema.properties === undefined)
+        return { [`key-${at}`]: sample(partOf(schema, '') ?? {}, at, isFull) };
       const parts = Object.entries(schema.properties).filter(
         ([name]) => isFull || schema.required?.includes(name),
       );

@@ -7,14 +7,16 @@ import { continuationTitle, following } from '../../../model/flow/with-result.ts
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
+import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
+import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
-import { taskHost, taskVars } from '../vars/play-vars.ts';
+import { taskHost, taskVars, withHostFacts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
 import { renderTasks, runVars } from './render-tasks.ts';
 import type { TagBook } from './tag-book.ts';
@@ -89,7 +91,8 @@ export function stagesOf(
         last: index === use.steps.length - 1,
         includes: (host) => vars.has(host.name),
         vars: (host) => vars.get(host.name) ?? {},
-        step,
+        step: withHostFacts(step),
+        use,
         hasContext: step.length > 0,
         selected: tags.selectedBy([...(play.tags ?? []), ...use.tags]),
       }),
@@ -106,7 +109,7 @@ export function stagesOf(
     title: `tasks of play "${playName}"`,
     last: true,
     includes: () => true,
-    vars: (host) => taskVars(play, host, extra),
+    vars: (host) => taskVars(play, host, extra, planned.views),
     step: () => layout,
     hasContext: false,
     isSameForAll: typeof tasks !== 'function' && !flatTasks(tasks).some(isTemplatedTask),
@@ -132,13 +135,14 @@ export function joined(
 interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
   /** For a play's own tasks: its name. */
   readonly play?: string;
+  readonly use?: RoleUse;
   /** The name for errors. */
   readonly title: string;
   readonly planned: PlannedPlay;
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, play, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
+function stageOf({ title, play, use, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
   const call = (host: InventoryHost, layout: Layout<CheckedVars>, query: Reading['query']): unknown =>
     layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
   const finish = (
@@ -159,7 +163,11 @@ function stageOf({ title, play, step, planned, options, extra, secretFiles, ...r
       host,
       inventory: options.inventory,
       extra: extra.vars,
-      layers: () => [rest.vars(host), runVars(planned, host, options)],
+      layers: () => [
+        planned.views.scope(host, planned.play.roles, use).vars,
+        declaredVars(rest.vars(host)),
+        runVars(planned, host, options),
+      ],
       selected: rest.selected,
     });
     secretFiles?.add(tasks);

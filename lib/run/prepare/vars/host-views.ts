@@ -5,6 +5,7 @@ import type { RoleUse } from '../../../model/role.ts';
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
+import { RoleScope } from './role-scope.ts';
 import { roleVar } from './vars.ts';
 
 /** The hosts of an inventory as roles see them, with the variables that the playbook gives to their roles. */
@@ -37,6 +38,14 @@ export class HostViews {
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
     return { ...this.of(host), vars };
+  }
+
+  /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
+  scope(host: InventoryHost, roles: readonly RoleUse[] = [], role?: RoleUse): RoleScope {
+    return new RoleScope(
+      { host, view: this.of(host), inventory: this.#inventory, extra: this.#extra, roles },
+      role,
+    );
   }
 
   /** All hosts of a group. Empty for an unknown group. */
@@ -100,6 +109,7 @@ export class HostViews {
     const uses = this.#uses.get(host.name) ?? [];
     const use = uses.findLast((each) => each.schema === schema && each.given[name] !== undefined);
     const unused: RoleUse = { ...role, schema, given: {}, tags: [], steps: [], validate: () => {} };
-    return roleVar(use ?? unused, host, this.#extra, name, role.defaults?.(this.of(host)));
+    const scope = this.scope(host, uses, use ?? uses.findLast((each) => each.schema === schema) ?? unused);
+    return roleVar(use ?? unused, host, this.#extra, scope, name, role.defaults?.(this.of(host)));
   }
 }

@@ -4,6 +4,7 @@ import { factBook } from '../../../inventory/facts/book.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { StepContext } from '../../../model/step.ts';
+import { declaredVars } from './file-vars.ts';
 
 /** A getter that gives the checked value as soon as `evaluate` has its facts. */
 export function lateVar(name: string, evaluate: () => unknown, checked: () => unknown): PropertyDescriptor {
@@ -15,11 +16,16 @@ export function lateVar(name: string, evaluate: () => unknown, checked: () => un
 }
 
 export function hasLateVars(vars: CheckedVars): boolean {
-  return Object.values(Object.getOwnPropertyDescriptors(vars)).some(({ get }) => get !== undefined);
+  return Object.values(Object.getOwnPropertyDescriptors(declaredVars(vars))).some(
+    ({ get }) => get !== undefined,
+  );
 }
 
 /** Checks all variables of a role, and then calls its `validate`. */
 export function validateLate(use: RoleUse, context: StepContext<CheckedVars>): void {
-  const hosts = context.hosts.map((host) => ({ ...host, vars: { ...host.vars } }));
+  const hosts = context.hosts.map((host) => {
+    const vars = { ...declaredVars(host.vars) };
+    return use.source?.files ? host : { ...host, vars };
+  });
   if (hosts.length > 0) use.validate(hosts, context);
 }

@@ -5,10 +5,13 @@ import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-var
 import { overlay } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
 import type { ParametricPlaybook, Play, Playbook, TaskHost } from '../../../model/play.ts';
+import type { Layout, Step } from '../../../model/step.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { allVars } from '../plan.ts';
+import type { HostViews } from './host-views.ts';
+import { namesInFiles } from './role-files.ts';
 import { formerNames, roleVars } from './vars.ts';
 
 /**
@@ -16,19 +19,32 @@ import { formerNames, roleVars } from './vars.ts';
  * @throws PlayError `input` with the place of a value that doesn't match the schema
  */
 export function taskVars(
-  { name, vars: schema }: Pick<Play, 'name' | 'vars'>,
+  { name, vars: schema, roles = [] }: Pick<Play, 'name' | 'vars' | 'roles'>,
   host: InventoryHost,
   extra: ExtraVars,
+  views: HostViews,
 ): Vars | CheckedVars {
-  if (schema === undefined) return addFacts(host.name, overlay(allVars(host, extra), {}));
+  const scope = views.scope(host, roles);
+  if (schema === undefined)
+    return addFacts(host.name, roles.length > 0 ? scope.vars : overlay(allVars(host, extra), {}));
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
-  return roleVars({ ...use, validate: () => {} }, host, extra);
+  return roleVars({ ...use, validate: () => {} }, host, extra, scope);
 }
 
 /** The host for the function of a play's tasks. A copy of it has no `facts`, and so does not read them. */
 export function taskHost(host: RoleHost<CheckedVars>): TaskHost {
   const get = () => requireFacts(host.name, 'facts').typed;
   return Object.defineProperty({ ...host }, 'facts', { get }) as unknown as TaskHost;
+}
+
+/** A step of a role. The one that stands for its `tasks` gets hosts with facts, like the tasks of a play. */
+export function withHostFacts(
+  step: Step<CheckedVars>,
+  withFacts: (host: RoleHost<CheckedVars>) => unknown = taskHost,
+): Step<CheckedVars> {
+  if (!('takesFacts' in step)) return step;
+  const layout = (step as unknown as () => (host: unknown) => ReturnType<Layout<CheckedVars>>)();
+  return () => (host) => layout(withFacts(host));
 }
 
 /**
@@ -52,6 +68,8 @@ export function refuseUnknownExtraVars(
       ...Object.values(properties).flatMap(formerNames),
     ]),
   );
+  for (const { source } of plays.flatMap(({ roles = [] }) => roles))
+    for (const name of namesInFiles(source)) declared.add(name);
   const hosts = [...inventory.hosts.values()];
   const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {

@@ -37,7 +37,7 @@ export async function refuseUsedTemplates(
   for (const planned of plays) {
     const { play } = planned;
     const hosts = planned.hosts.filter(
-      (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, extra)),
+      (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, extra, planned.views)),
     );
     const expected = new Set(
       planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),

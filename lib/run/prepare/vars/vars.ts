@@ -3,39 +3,47 @@ import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import { overridden } from '../../../inventory/vars/merge.ts';
-import { hasTemplates } from '../../../inventory/vars/templates.ts';
+import { placeOfPart } from '../../../inventory/vars/part-places.ts';
+import { hasTemplates, writtenVar } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
+import { membersFor, membersOf } from '../../../model/vars/schema-parts.ts';
 import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
+import { withFileVars } from './file-vars.ts';
 import { lateVar } from './late-vars.ts';
+import { namesInFiles } from './role-files.ts';
+import type { RoleScope } from './role-scope.ts';
+import { isNear, refuseTypo } from './typos.ts';
 import { varsWithWords, withWordText } from './word-text.ts';
 
 /**
- * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the inventory, the default.
- * A variable that needs facts is checked when it is read.
+ * One host's variables for one role. The first source that has a value counts: `-e`, the playbook, the role's files of variables,
+ * the inventory, the default. A variable that needs facts is checked when it is read.
  * @throws PlayError `input` with the place of an invalid value
  */
 export function roleVars(
   role: RoleUse,
   host: InventoryHost,
   extra: ExtraVars,
+  scope: RoleScope,
   defaults: CheckedVars = {},
 ): CheckedVars {
   const mistakes = new Mistakes();
   const given: Record<string, unknown> = {};
   const late: PropertyDescriptorMap = {};
+  const reading = { role, host, extra, scope };
   for (const [name, schema] of Object.entries(role.schema.properties)) {
     mistakes.attempt(() => {
-      const { value, missing } = factBook().attempt(() => givenValue(name, schema, role, host, extra));
+      const { value, missing } = factBook().attempt(() => givenValue(name, schema, reading));
       if (missing)
         late[name] = lateVar(
           name,
-          () => givenValue(name, schema, role, host, extra),
-          () => roleVar(role, host, extra, name, defaults),
+          () => givenValue(name, schema, reading),
+          () => roleVar(role, host, extra, scope, name, defaults),
         );
       else given[name] = value === undefined ? defaults[name] : value;
     });
@@ -43,10 +51,25 @@ export function roleVars(
   const { values = {}, problems = [] } = mistakes.attempt(() => checkValues(role.schema, given)) ?? {};
   // A variable whose template has failed is not missing.
   const isUnread = (name: string) => name in role.schema.properties && !(name in given);
-  for (const problem of problems)
-    if (!isUnread(problem.name)) mistakes.add(variableError(role, host, extra, problem));
+  for (const problem of problems) if (!isUnread(problem.name)) mistakes.add(variableError(reading, problem));
   mistakes.refuse();
-  return Object.defineProperties(values, late);
+  const checked = Object.defineProperties(values, late);
+  if (role.source?.files === undefined) return checked;
+  return withFileVars(checked, {
+    host: host.name,
+    source: role.source,
+    scope,
+    read: (name, schema) => givenValue(name, schema, reading),
+    refusal: (problem) => variableError(reading, problem),
+  });
+}
+
+/** Where the variables of a role come from on one host. */
+interface Reading {
+  readonly role: RoleUse;
+  readonly host: InventoryHost;
+  readonly extra: ExtraVars;
+  readonly scope: RoleScope;
 }
 
 /**
@@ -57,13 +80,13 @@ export function roleVar(
   role: RoleUse,
   host: InventoryHost,
   extra: ExtraVars,
+  scope: RoleScope,
   name: string,
   defaults?: CheckedVars,
 ): unknown {
   const { [name]: property } = role.schema.properties;
-  if (property === undefined) return undefined;
-  const schema = { type: 'object', additionalProperties: false, properties: { [name]: property } } as const;
-  return roleVars({ ...role, schema }, host, extra, defaults)[name];
+  const schema = { type: 'object', properties: property === undefined ? {} : { [name]: property } } as const;
+  return roleVars({ ...role, schema }, host, extra, scope, defaults)[name];
 }
 
 /**
@@ -76,11 +99,18 @@ export function refuseUnknownVars(
   hosts: readonly InventoryHost[],
   extra: ExtraVars,
   taken: readonly string[] = [],
+  warn: (text: string) => void = () => {},
 ): void {
-  const known = new Set(roles.flatMap(({ schema }) => Object.keys(schema.properties)));
+  const known = new Set(roles.flatMap(namesOf));
   const former = new Set(
     roles.flatMap(({ schema }) => Object.values(schema.properties).flatMap(formerNames)),
   );
+  const unprefixed = new Map(
+    roles.flatMap((role) =>
+      role.source?.hasPrefix === false ? namesOf(role).map((name) => [name, role]) : [],
+    ),
+  );
+  const isSet = (name: string) => [extra, ...hosts].some(({ vars }) => Object.hasOwn(vars, name));
   const mistakes = new Mistakes();
   // Most hosts have the same variables.
   const checked = new Set(taken);
@@ -99,13 +129,13 @@ export function refuseUnknownVars(
     }
     if (known.has(name) || former.has(name)) return;
     const owner = roles.find((role) => isOwn(role, name)) ?? roles.find((role) => isMisspelt(name, role));
-    if (owner === undefined) return;
+    if (owner === undefined) return refuseTypo(name, place, unprefixed, isSet, warn);
     throw inputError(`unknown variable ${name} for role ${owner.name}`, {
       where: place(),
       next:
         didYouMean(name, known) ??
         didYouMean(name, former) ??
-        `the role's variables are: ${Object.keys(owner.schema.properties).join(', ')}`,
+        `the role's variables are: ${namesOf(owner).join(', ')}`,
     });
   };
   for (const name of Object.keys(extra.vars)) check(name, () => extraVarPlace(extra, name));
@@ -114,17 +144,27 @@ export function refuseUnknownVars(
   }
   for (const role of roles) {
     for (const name of Object.keys(role.given)) {
-      if (!(name in role.schema.properties) && !isFormer(name, role.schema)) {
+      if (name in role.schema.properties || isFormer(name, role.schema)) continue;
+      const names = namesOf(role);
+      // The templates of a role with files may use variables that no file has.
+      if (
+        role.source?.files === undefined ||
+        (!names.includes(name) && names.some((each) => isNear(name, each)))
+      ) {
         mistakes.add(
           inputError(`unknown variable ${name} for role ${role.name}`, {
             where: { file: 'the playbook' },
-            next: didYouMean(name, Object.keys(role.schema.properties)),
+            next: didYouMean(name, names),
           }),
         );
       }
     }
   }
   mistakes.refuse();
+}
+
+function namesOf({ schema, source }: RoleUse): readonly string[] {
+  return [...Object.keys(schema.properties), ...namesInFiles(source)];
 }
 
 /** The parameter of this operation that replaced a variable, for messages. */
@@ -204,16 +244,17 @@ export function extraVar(
 function givenValue(
   name: string,
   schema: Schema & { readonly formerly?: readonly string[] },
-  role: RoleUse,
-  host: InventoryHost,
-  extra: ExtraVars,
+  { role, host, extra, scope }: Reading,
 ): unknown {
-  const fromExtra = extraVar(extra, name, schema, host);
-  if (fromExtra !== undefined) return fromExtra;
+  // Only a template needs the variables of the roles.
+  const seen = (vars: Vars, written: string) =>
+    writtenVar(vars, written).template === undefined ? host : { ...host, vars: scope.vars };
+  const inExtra = writtenName(extra.vars, name, schema);
+  if (inExtra !== undefined) return extraVar(extra, name, schema, seen(extra.vars, inExtra));
   if (role.given[name] !== undefined) return role.given[name];
+  if (role.source?.files && scope.entryOf(name)) return scope.vars[name];
   const own = writtenName(host.vars, name, schema);
-  if (own === undefined) return undefined;
-  return hostVar(host, extra, own, schema);
+  return own === undefined ? undefined : hostVar(seen(host.vars, own), extra, own, schema);
 }
 
 /** A variable as its schema reads it. A value from INI has no type of its own: `true` is a string there, and `3.10` a number. */
@@ -244,18 +285,20 @@ function writtenName(
 export function fromText(text: string, schema: Schema): Value {
   if (schema.type === 'string') return text;
   try {
-    return JSON.parse(text) as Value;
+    const value = JSON.parse(text) as Value;
+    const members = membersOf(schema);
+    const isText = members.some(({ type }) => type === 'string');
+    // In a union with strings, text stays text unless it is exactly a value of another member.
+    return isText && (JSON.stringify(value) !== text || membersFor(schema, value).length === 0)
+      ? text
+      : value;
   } catch {
     return text;
   }
 }
 
-function variableError(
-  role: RoleUse,
-  host: InventoryHost,
-  extra: ExtraVars,
-  problem: ValueProblem,
-): PlayError {
+function variableError(reading: Reading, problem: ValueProblem): PlayError {
+  const { role, host } = reading;
   const { name, missing } = problem;
   const kind = role.kind ?? 'role';
   if (missing) {
@@ -266,16 +309,23 @@ function variableError(
     });
   }
   return inputError(`variable ${problem.path} of ${kind} ${role.name} ${problem.rule}`, {
-    where: { host: host.name, ...placeOf(name, role, host, extra) },
-    why: problem.why,
+    where: { host: host.name, ...placeOf(problem, reading) },
+    why: problem.why || undefined,
     next: problem.next,
   });
 }
 
-function placeOf(name: string, role: RoleUse, host: InventoryHost, extra: ExtraVars): Place {
+/** The place of the wrong part of a value. */
+function placeOf({ name, keys = [] }: ValueProblem, { role, host, extra, scope }: Reading): Place {
   const schema = role.schema.properties[name] ?? {};
   const written = writtenName(extra.vars, name, schema);
-  if (written !== undefined) return extraVarPlace(extra, written);
+  if (written !== undefined) {
+    const place = extraVarPlace(extra, written);
+    return (place.line && placeOfPart(writtenVar(extra.vars, written).value, keys)) || place;
+  }
   if (role.given[name] !== undefined) return { file: 'the playbook' };
-  return host.place(writtenName(host.vars, name, schema) ?? name);
+  const entry = role.source?.files && scope.entryOf(name);
+  if (entry) return placeOfPart(entry.value, keys) ?? entry.place;
+  const own = writtenName(host.vars, name, schema) ?? name;
+  return placeOfPart(writtenVar(host.vars, own).value, keys) ?? host.place(own);
 }

@@ -4,7 +4,7 @@ import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { overridden } from '../../../inventory/vars/merge.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
-import { partOf } from '../../../model/vars/values.ts';
+import { partOf } from '../../../model/vars/schema-parts.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 
 /** The variables of a host and of `-e`, with unquoted `yes`, `no`, `on` and `off` as text, also through templates. */
@@ -29,9 +29,7 @@ export function withWordText(
   if (schema === undefined || typeof value !== 'object' || value === null || value instanceof Secret)
     return value;
   const part = (key: string, item: Value) =>
-    withWordText(item, schema.type === 'array' ? schema.items : partOf(schema, key), () =>
-      Reflect.get(Object(words()), key),
-    ) ?? item;
+    withWordText(item, partOf(schema, key), () => Reflect.get(Object(words()), key)) ?? item;
   if (Array.isArray(value)) return value.map((item, index) => part(String(index), item));
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(key, item)]));
 }

@@ -1,0 +1,60 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import { Command } from 'commander';
+import { findPlaybook } from '../../load/find-playbook.ts';
+import { loadPlaybook } from '../../load/load-playbook.ts';
+import { rolesDefinedIn } from '../../load/var-types.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { readSources, settle } from '../../request/sources.ts';
+import { defaultCacheDir } from '../../run/options.ts';
+import { readTypes, sourcesFor, staleTypes } from '../../run/prepare/vars/types/stale-types.ts';
+import { inventoryPartOf, inventoryText, typesText } from '../../run/prepare/vars/types/type-text.ts';
+import { TYPES_FILE } from '../../run/prepare/vars/types/types-file.ts';
+import { inputError } from '../../util/errors.ts';
+import type { CommandContext } from '../context.ts';
+import { requestFields } from '../options/request.ts';
+import { writeOut } from '../process/terminal.ts';
+import { findPlaybooks } from '../project/playbooks.ts';
+import { addSourceOptions, type SourceFlags } from '../project/sources.ts';
+
+/** `ts-play types`. */
+export function typesCommand({ shipped, exit }: CommandContext): Command {
+  const command = new Command('types')
+    .argument('[playbooks...]', 'default: all in this folder and in playbooks/')
+    .option('--check', 'write nothing; exit code 2 if the file is missing or stale')
+    .action(
+      async (given: readonly string[], { check, ...flags }: SourceFlags & { readonly check?: true }) => {
+        const paths = given.length > 0 ? given : findPlaybooks(process.cwd());
+        const settled = await settle({ playbook: paths[0] ?? '', ...requestFields(flags) });
+        if (paths.length === 0 && settled.request.inventory === undefined)
+          throw inputError('there is no playbook in this folder or in playbooks/, and no inventory', {
+            next: 'name them: ts-play types site.ts -i inventory.yml',
+          });
+        const modules: string[] = [];
+        for (const path of paths)
+          modules.push(...(await loadPlaybook(findPlaybook(path), defaultCacheDir(), shipped)).files);
+        const roles = rolesDefinedIn(modules);
+        const inventory =
+          settled.request.inventory === undefined ? undefined : (await readSources(settled, '')).inventory;
+        const file = resolve(TYPES_FILE);
+        const before = existsSync(file) ? readTypes(file) : undefined;
+        // Without an inventory, the types of the last one stay.
+        const text = typesText(
+          roles,
+          inventory ? inventoryText(inventory, sourcesFor(file, inventory)) : inventoryPartOf(before ?? ''),
+        );
+        const name = relative('.', file);
+        if (text === before) return writeOut(`${name} is up to date\n`);
+        if (!check) {
+          writeFileSync(file, text);
+          return writeOut(`wrote ${name}${inventory ? '' : '; add -i for the variables of an inventory'}\n`);
+        }
+        const stale = before === undefined ? undefined : staleTypes(file, roles, inventory);
+        writeOut(
+          `${stale ?? `${name} is ${before === undefined ? 'missing' : 'stale'}: run ts-play types`}\n`,
+        );
+        exit(EXIT.failed);
+      },
+    );
+  return addSourceOptions(command, ['--inventory']);
+}

@@ -1,0 +1,32 @@
+// The type check has the types of roles as their files are now, so a run does not depend on `ts-play types` for them.
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type RoleSource, rolesWithFiles } from '../model/vars/role-source.ts';
+import { findTypesFile } from '../run/prepare/vars/types/types-file.ts';
+import { privateFolder, writePrivate } from '../util/files/private-file.ts';
+
+/** The roles with files of variables that these modules have defined. */
+export function rolesDefinedIn(files: readonly string[]): readonly RoleSource[] {
+  return [...rolesWithFiles().values()].filter(({ place }) => files.includes(place.file ?? ''));
+}
+
+/**
+ * The file with the types of variables for the check of a playbook; none if it needs none.
+ * @throws PlayError `input` for a mistake in the files of a role
+ */
+export async function varTypes(
+  playbook: string,
+  roles: readonly RoleSource[],
+  cacheDir: string,
+): Promise<readonly string[]> {
+  const written = findTypesFile(dirname(playbook));
+  if (roles.length === 0 && written === undefined) return [];
+  const { inventoryPartOf, typesText } = await import('../run/prepare/vars/types/type-text.ts');
+  const { readTypes } = await import('../run/prepare/vars/types/stale-types.ts');
+  const text = typesText(roles, written === undefined ? '' : inventoryPartOf(readTypes(written)));
+  const file = join(cacheDir, 'types', `vars-${createHash('sha256').update(text).digest('hex')}.d.ts`);
+  privateFolder(dirname(file));
+  if (!existsSync(file)) writePrivate(file, text);
+  return [file];
+}

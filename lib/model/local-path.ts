@@ -1,0 +1,31 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+/** Shared by all copies of the library. */
+const KEY = Symbol.for('ts-play.role-folder.1');
+
+function roleFolder(): AsyncLocalStorage<string> {
+  if (!(KEY in globalThis)) Reflect.defineProperty(globalThis, KEY, { value: new AsyncLocalStorage() });
+  return Reflect.get(globalThis, KEY);
+}
+
+/** Calls code whose tasks find their sources in the folder of a role, whichever file makes them. */
+export function inRoleFolder<T>(folder: string, code: () => T): T {
+  return roleFolder().run(folder, code);
+}
+
+/**
+ * The absolute path of a file on the controller. One that exists only in the working directory is taken from there, as playbooks
+ * of the first release expect.
+ * @param folder that of the file that makes the task
+ * @param subfolder where Ansible keeps such sources; none for a file that the task writes
+ */
+export function localPath(folder: string, path: string, subfolder?: 'templates' | 'files'): string {
+  const beside = resolve(folder, path);
+  const usual = [beside, resolve(path)];
+  if (subfolder === undefined) return usual.find(existsSync) ?? beside;
+  const role = roleFolder().getStore();
+  const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];
+  return [...ofRole, ...usual, resolve(folder, subfolder, path)].find(existsSync) ?? beside;
+}

@@ -1,0 +1,43 @@
+import { groupBy } from '../../util/group-by.ts';
+import { isMap } from '../../util/kinds.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import type { Schema } from './schema.ts';
+import { jsonType } from './schema-parts.ts';
+
+/** How the samples are read. */
+export interface Inference {
+  /** Whether a map may lack keys of the samples, and have others. */
+  readonly isOpen?: boolean;
+  /** The samples that a text stands for, if it is a template. `undefined` among them is a value of any type. */
+  readonly resolve?: (text: string) => readonly unknown[];
+}
+
+/** The keys of a map that is a record of settings. Others, as in `{ 'vm.swappiness': 1 }` or `{ LANG: 'C' }`, are data. */
+const FIELD = /^[a-z_]\w*$/;
+
+/** The schema of all values that are like these. Nothing is known of an empty list, an empty map or null. */
+export function inferSchema(given: readonly unknown[], how: Inference = {}): Schema {
+  const samples = given.flatMap((each) => (typeof each === 'string' && how.resolve?.(each)) || [each]);
+  if (samples.includes(undefined) || samples.every((each) => each === null)) return {};
+  const groups = groupBy(samples, (each) => (each instanceof Secret ? 'secret' : jsonType(each)));
+  const members = [...groups].map(([type, own]) => memberOf(type, own, how));
+  const [only, second] = members;
+  return only !== undefined && second === undefined ? only : { anyOf: members };
+}
+
+function memberOf(type: string, samples: readonly unknown[], how: Inference): Schema {
+  if (type === 'secret') return { type: 'string', format: 'secret' };
+  if (type === 'array') return { type, items: inferSchema(samples.flat(), how) };
+  if (type === 'object') return mapOf(samples.filter(isMap), how);
+  return type === 'string' || type === 'number' || type === 'boolean' || type === 'null' ? { type } : {};
+}
+
+function mapOf(samples: readonly Readonly<Record<string, unknown>>[], how: Inference): Schema {
+  const keys = [...new Set(samples.flatMap(Object.keys))];
+  if (keys.length === 0) return { type: 'object' };
+  const valuesOf = (key: string) => samples.flatMap((each) => (key in each ? [each[key]] : []));
+  const properties = Object.fromEntries(keys.map((key) => [key, inferSchema(valuesOf(key), how)]));
+  if (how.isOpen || !keys.every((key) => FIELD.test(key))) return { type: 'object', properties };
+  const required = keys.filter((key) => samples.every((each) => each[key] !== undefined));
+  return { type: 'object', properties, required, additionalProperties: false };
+}

@@ -1,0 +1,100 @@
+// Schemas of other libraries, through Standard JSON Schema: https://standardschema.dev/json-schema
+import { inputError, messageOf, type Place } from '../../util/errors.ts';
+import { isMap } from '../../util/kinds.ts';
+import { Mistakes } from '../../util/mistakes.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import type { CheckedVars, RoleHost } from '../host-view.ts';
+import type { VarsSchema } from './schema.ts';
+import { mapParts } from './schema-parts.ts';
+
+type Convert = (options: { readonly target: 'draft-07' }) => Record<string, unknown>;
+
+/** A schema of Zod, or of another library with this interface. `T` is the type of its values. */
+export interface StandardSchema<T = unknown> {
+  readonly '~standard': {
+    readonly types?: { readonly output: T } | undefined;
+    readonly jsonSchema: { readonly input: Convert; readonly output: Convert };
+    readonly validate?: (value: unknown) => unknown;
+  };
+}
+
+interface Issue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[];
+}
+
+/** Some libraries make their schemas functions. */
+export function isStandardSchema(value: unknown): value is StandardSchema {
+  return '~standard' in Object(value);
+}
+
+/** @throws PlayError `input` for a schema that JSON Schema can't express, such as one that converts values */
+export function jsonSchemaOf({ '~standard': standard }: StandardSchema, role: string, where: Place): unknown {
+  if (standard.jsonSchema === undefined)
+    throw inputError(`vars of role ${role} can't be converted to JSON Schema`, {
+      where,
+      next: 'use a library with Standard JSON Schema, such as Zod from 4.2 on, or write JSON Schema',
+    });
+  try {
+    // It fails for conversions, which would not run.
+    standard.jsonSchema.output({ target: 'draft-07' });
+    const root = standard.jsonSchema.input({ target: 'draft-07' });
+    return inlined(root, root, ['#']);
+  } catch (cause) {
+    throw inputError(`vars of role ${role} can't be converted to JSON Schema`, {
+      where,
+      why: messageOf(cause),
+      next: 'describe the values as an inventory has them, and convert them in the tasks',
+    });
+  }
+}
+
+/**
+ * Without references, so that each variable can be checked by itself. An object refuses the keys that the library would drop.
+ * @param open the references that lead here: the library itself checks a part that contains itself
+ */
+function inlined(part: unknown, root: object, open: readonly string[]): unknown {
+  if (!isMap(part)) return mapParts(part, (item) => inlined(item, root, open));
+  const { $ref, ...rest } = part;
+  if (typeof $ref === 'string') {
+    if (open.includes($ref)) return rest;
+    const keys = $ref.split('/').slice(1);
+    const target = keys.reduce<unknown>((each, key) => Reflect.get(Object(each), key), root);
+    return inlined({ ...Object(target), ...rest }, root, [...open, $ref]);
+  }
+  const isObject = part['type'] === 'object' && isMap(part['properties']);
+  const whole = isObject ? { additionalProperties: false, ...part } : part;
+  return mapParts(whole, (item, key) => (key === 'default' && !isObject ? item : inlined(item, root, open)));
+}
+
+/** Applies the rules that JSON Schema has lost, such as Zod's `refine`. @throws PlayError `input` */
+export function refuseIssues(
+  { '~standard': { validate } }: StandardSchema,
+  { properties }: VarsSchema,
+  role: string,
+  hosts: readonly RoleHost<CheckedVars>[],
+): void {
+  const mistakes = new Mistakes();
+  for (const { name, vars } of hosts) {
+    const set = Object.keys(properties).filter((key) => vars[key] !== undefined);
+    const result = validate?.(Object.fromEntries(set.map((key) => [key, revealed(vars[key])])));
+    if (result instanceof Promise)
+      throw inputError(`vars of role ${role} has an asynchronous rule`, { next: 'make it synchronous' });
+    const { issues = [] }: { readonly issues?: readonly Issue[] } = Object(result);
+    for (const { message, path = [] } of issues) {
+      const keys = path.map((each) => String(typeof each === 'object' ? each.key : each));
+      const subject = keys.length === 0 ? 'the variables' : `variable ${keys.join('.')}`;
+      mistakes.add(
+        inputError(`${subject} of role ${role}: ${message}`, {
+          where: { host: name },
+          next: 'correct the value',
+        }),
+      );
+    }
+  }
+  mistakes.refuse();
+}
+
+function revealed(value: unknown): unknown {
+  return value instanceof Secret ? value.reveal() : mapParts(value, revealed);
+}

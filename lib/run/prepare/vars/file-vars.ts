@@ -1,0 +1,74 @@
+// The variables of a role with Ansible's files. As there, one that nobody reads may have any value, and templates see a value as it
+// is. Only code needs a type, so a value is checked when code reads it.
+import { addFacts } from '../../../inventory/facts/variables.ts';
+import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
+import { asRefusal } from '../../../inventory/vars/evaluation.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { RoleSource } from '../../../model/vars/role-source.ts';
+import type { Schema } from '../../../model/vars/schema.ts';
+import { mapParts, membersFor, membersOf, partOf } from '../../../model/vars/schema-parts.ts';
+import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
+import type { PlayError } from '../../../util/errors.ts';
+import { typesInFiles } from './file-types.ts';
+import type { RoleScope } from './role-scope.ts';
+
+const declared = new WeakMap<CheckedVars, CheckedVars>();
+
+/** The variables of a role that its schema has. Reading the others may fail. */
+export function declaredVars(vars: CheckedVars): CheckedVars {
+  return declared.get(vars) ?? vars;
+}
+
+/** How the variables of one host are read. */
+interface Reading {
+  readonly host: string;
+  readonly source: RoleSource;
+  readonly scope: RoleScope;
+  /** The value, with text from `-e` or INI as the schema reads it. */
+  read(name: string, schema: Schema): unknown;
+  refusal(problem: ValueProblem): PlayError;
+}
+
+/** The checked variables of a role's schema, with getters for all others and for the facts. */
+export function withFileVars(checked: CheckedVars, reading: Reading): CheckedVars {
+  const vars = {};
+  for (const name of Object.keys(reading.scope.vars))
+    Object.defineProperty(vars, name, {
+      get: () => typed(name, reading),
+      enumerable: true,
+      configurable: true,
+    });
+  Object.defineProperties(vars, Object.getOwnPropertyDescriptors(checked));
+  declared.set(vars, checked);
+  return addFacts(reading.host, vars);
+}
+
+function typed(name: string, { source, scope, read, refusal }: Reading): unknown {
+  const schema = typesInFiles(source).get(name);
+  if (schema === undefined || Object.keys(schema).length === 0) return scope.vars[name];
+  const value = read(name, schema);
+  if (value === undefined || value === null) return value;
+  const description = `its type comes from the role's files, and a schema in vars can give it another`;
+  const properties = { [name]: { ...schema, description } };
+  const { values, problems } = checkValues(
+    { type: 'object', properties },
+    { [name]: converted(value, schema) },
+  );
+  if (problems[0] !== undefined) throw asRefusal(refusal(problems[0]));
+  return values[name];
+}
+
+/** Ansible's modules take `2048` for a string, and `"80"` for a number. Only what loses nothing is converted. */
+function converted(value: unknown, schema: Schema | undefined): unknown {
+  if (schema === undefined) return value;
+  const [member] = membersFor(schema, value);
+  if (typeof value === 'object')
+    return mapParts(value, (part, key) => converted(part, member && partOf(member, key)));
+  const types = membersOf(schema).map(({ type }) => type);
+  if (types.some((type) => type === typeof value)) return value;
+  if (types.includes('string') && Number.isInteger(value)) return String(value);
+  if (typeof value !== 'string') return value;
+  if (types.includes('number') && String(Number(value)) === value) return Number(value);
+  const word = /^(?:true|false)$/i.test(value) ? value.toLowerCase() === 'true' : booleanOf(value);
+  return types.includes('boolean') ? (word ?? value) : value;
+}

@@ -1,0 +1,86 @@
+// Writes the file with the types of variables that have no schema.
+import { FACTS } from '../../../../inventory/facts/names.ts';
+import type { Inventory } from '../../../../inventory/inventory.ts';
+import { writtenVar } from '../../../../inventory/vars/templates.ts';
+import type { RoleSource } from '../../../../model/vars/role-source.ts';
+import type { Schema } from '../../../../model/vars/schema.ts';
+import { membersOf } from '../../../../model/vars/schema-parts.ts';
+import { typesInFiles, typesOf } from '../file-types.ts';
+
+const HEAD = `// Written by "ts-play types" (format 1). Run it again after a change of variables; don't edit this file.\n`;
+const INVENTORY = '// The inventory: ';
+const NUMBER_FACT = /_mb$|^processor_|_[ug]id$|_(?:user|group)_id$|_seconds$/;
+const OTHER_FACT =
+  /^(?:all_|default_|system_capabilities$|(?:apparmor|date_time|dns|env|fips|interfaces|local|lsb|memory_mb|mounts|selinux)$)/;
+
+/** The whole file. @param inventory from {@link inventoryText} or {@link inventoryPartOf} */
+export function typesText(roles: readonly RoleSource[], inventory: string): string {
+  const own = [...new Map(roles.map((role) => [role.name, role])).values()].map(roleText).sort();
+  const facts = FACTS.map((name) => [name, factType(name)] as const);
+  return [
+    HEAD,
+    `interface TsPlayRoles {\n${own.join('')}}\n`,
+    'interface TsPlayVars {',
+    `  readonly ansible_facts: { ${facts.map(([name, type]) => `readonly ${name}: ${type}; `).join('')}${REST} };`,
+    ...facts.map(([name, type]) => `  readonly ansible_${name}: ${type};`),
+    '}\n',
+    inventory,
+  ].join('\n');
+}
+
+/** The part for one role. */
+export function roleText(role: RoleSource): string {
+  return `  ${JSON.stringify(role.name)}: {\n${membersText(typesInFiles(role), '    ')}  };\n`;
+}
+
+/** The part for the variables that an inventory sets. @param sources its files, relative to the file of types */
+export function inventoryText({ hosts }: Inventory, sources: readonly string[]): string {
+  const written = [...hosts.values()].flatMap(({ vars }) =>
+    Object.keys(vars)
+      .filter((name) => !name.startsWith('ansible_'))
+      .map((name) => [name, writtenVar(vars, name).value] as const),
+  );
+  return `${inventoryHead(sources)}interface TsPlayVars {\n${membersText(typesOf(written), '  ')}}\n`;
+}
+
+/** The first line of that part. */
+export function inventoryHead(sources: readonly string[]): string {
+  return `${INVENTORY}${JSON.stringify(sources)}\n`;
+}
+
+/** That part of a file; empty if it has none. */
+export function inventoryPartOf(text: string): string {
+  const start = text.indexOf(INVENTORY);
+  return start < 0 ? '' : text.slice(start);
+}
+
+function factType(name: string): string {
+  if (OTHER_FACT.test(name)) return UNKNOWN;
+  return NUMBER_FACT.test(name) ? 'number' : 'string';
+}
+
+/** A stricter type would refuse all code that uses the items of a list whose default is empty. */
+const UNKNOWN = 'any';
+const REST = `readonly [key: string]: ${UNKNOWN}`;
+
+function membersText(types: ReadonlyMap<string, Schema>, indent: string): string {
+  return [...types]
+    .map(([name, schema]) => `${indent}${memberText(name, schema)};\n`)
+    .sort()
+    .join('');
+}
+
+function memberText(name: string, schema: Schema): string {
+  return `readonly ${/^[A-Za-z_]\w*$/.test(name) ? name : JSON.stringify(name)}: ${typeText(schema)}`;
+}
+
+function typeText(schema: Schema): string {
+  if (schema.type === 'array') return `ReadonlyArray<${typeText(schema.items ?? {})}>`;
+  if (schema.type === 'object') {
+    const members = Object.entries(schema.properties ?? {}).map(([name, part]) => memberText(name, part));
+    return `{ ${[...members.sort(), REST].join('; ')} }`;
+  }
+  if (schema.type === 'string' && schema.format === 'secret') return `import('ts-play').Secret`;
+  if (typeof schema.type === 'string') return schema.type;
+  return 'anyOf' in schema ? membersOf(schema).map(typeText).sort().join(' | ') : UNKNOWN;
+}

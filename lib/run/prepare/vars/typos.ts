@@ -1,0 +1,39 @@
+import { distance } from 'fastest-levenshtein';
+import type { RoleUse } from '../../../model/role.ts';
+import { filePlace, inputError, type Place } from '../../../util/errors.ts';
+
+/** Whether two names differ in one letter, or in the order of two. `web_host` is no typo of `web_port`, nor is `web_port2`. */
+export function isNear(name: string, meant: string): boolean {
+  const letters = (text: string) => [...text].sort().join('');
+  const words = (text: string) => text.replaceAll(/\d|^_+/g, '');
+  if (name.length < 5 || Math.abs(name.length - meant.length) > 1 || words(name) === words(meant))
+    return false;
+  const edits = distance(name, meant);
+  return edits === 1 || (edits === 2 && letters(name) === letters(meant));
+}
+
+/**
+ * Refuses a variable that is almost one of a role without a prefix. For a role with Ansible's files it is a warning: its templates
+ * may use more variables than its files have.
+ * @param known the roles, by the names of their variables
+ * @param isSet whether the user sets a variable, and so knows how it is spelt
+ * @throws PlayError `input`
+ */
+export function refuseTypo(
+  name: string,
+  place: () => Place,
+  known: ReadonlyMap<string, RoleUse>,
+  isSet: (name: string) => boolean,
+  warn: (text: string) => void,
+): void {
+  const [meant, role] = [...known].find(([each]) => isNear(name, each) && !isSet(each)) ?? [];
+  if (role === undefined) return;
+  const what = `unknown variable ${name} for role ${role.name}`;
+  if (role.source?.files === undefined)
+    throw inputError(what, {
+      where: place(),
+      why: "if it is a variable of your own, give the role prefix: ''",
+      next: `did you mean "${meant}"?`,
+    });
+  warn(`${what} (${filePlace(place())}): did you mean "${meant}"?`);
+}
