@@ -83,7 +83,13 @@ export {
   type WrittenPlay,
 } from './model/play.ts';
 export { predicted } from './model/resources/predicted.ts';
-export type { Properties, PropertiesOf, Resource, ResourceKinds } from './model/resources/resource.ts';
+export type {
+  Properties,
+  PropertiesOf,
+  Resource,
+  ResourceKinds,
+  SideEffects,
+} from './model/resources/resource.ts';
 export type {
   EventError,
   HostRecap,

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { type Script, sh } from '../util/sh.ts';
 import { identifyChange } from './change-identity.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
+import { withClaims } from './resources/claims.ts';
 import type { Handler, Task } from './task.ts';
 
 /** A handler as a task. Its state is its markers: without one there is nothing to do. */
@@ -68,6 +69,7 @@ export function handlerTask(
   const { name, timeLimit, oneAtATime } = handler;
   const markers = new Markers(role, name);
   const script = hash(role, name, identifyChange({ script: handler.script, user: undefined }));
+  // Markers on hosts have this hash, so the first claim of a type must keep its name.
   const identify = ({ claims, resources, title, probe }: Task) =>
     hash(role, name, play, Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${probe.script}`);
   const owns = (marker: Marker) =>
@@ -76,6 +78,8 @@ export function handlerTask(
       (task) =>
         notified(task).some((each) => each.name === name) && marker.notifiers.includes(identify(task)),
     );
+  // Check mode runs a pending handler once, also if several plays would.
+  const claims = { ...handler.claims, [`handler ${script}`]: 'run' };
   return {
     type: 'handler',
     title: name,
@@ -84,8 +88,8 @@ export function handlerTask(
       ...(timeLimit === undefined ? {} : { timeLimit }),
       ...(oneAtATime === undefined ? {} : { oneAtATime }),
     },
-    // Check mode runs a pending handler once, also if several plays would.
-    claims: { ...handler.claims, [`handler ${script}`]: 'run' },
+    claims,
+    resources: withClaims([], claims),
     probe: { script: markers.probe },
     owns,
     mark: (notifier, step) => markers.write({ script, step }, identify(notifier)),

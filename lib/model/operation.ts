@@ -1,4 +1,4 @@
-import { callerPlace } from '../util/caller.ts';
+import { callerPlace, traceCaller } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
@@ -65,6 +65,7 @@ export function defineOperation<const S extends VarsSchema>(
 ): Operation<S> {
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
+  const definedAt = traceCaller(defineOperation);
   const use = (...given: Given<S>): RoleUse => {
     const [values = {}, { tags = [] } = {}] = given as readonly [NoVars?, Options?];
     const unknown = Object.keys(values).find((key) => !(key in schema.properties));
@@ -93,6 +94,7 @@ export function defineOperation<const S extends VarsSchema>(
     const params = checked as VarsOf<S>;
     return partOf(name, definition.steps(params), {
       params: schema,
+      definedAt,
       tags,
       warnings: [...warnings, ...checkUseOptions(given[1], name)],
       gates: definition.gates?.(params) ?? [],
@@ -104,13 +106,13 @@ export function defineOperation<const S extends VarsSchema>(
 
 /** A part of a play that has only steps, no variables or parameters: `roles: [playSteps('greeting', [step])]`. */
 export function playSteps(name: string, steps: readonly StepBody<NoVars>[]): RoleUse {
-  return partOf(name, steps, { tags: [], validate: () => {} });
+  return partOf(name, steps, { tags: [], validate: () => {}, definedAt: traceCaller(playSteps) });
 }
 
 function partOf(
   name: string,
   bodies: readonly StepBody<NoVars>[],
-  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings'>,
+  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'definedAt'>,
 ): RoleUse {
   const steps = bodies as readonly Step<NoVars>[];
   return asRoleUse({ kind: 'operation', name, prefix: '', schema: NO_VARS, given: {}, steps, ...rest });

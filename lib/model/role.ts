@@ -1,5 +1,5 @@
 import { brand, isBranded } from '../util/brand.ts';
-import { callerPlace } from '../util/caller.ts';
+import { callerPlace, type Traced, traceCaller } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { isMap } from '../util/kinds.ts';
 import type { BranchPart } from './flow/branch.ts';
@@ -120,6 +120,8 @@ export interface RoleUse {
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
+  /** @internal The call that has defined it. */
+  readonly definedAt?: Traced;
   /** Warnings about unknown keys. */
   readonly warnings?: readonly string[];
   /** The branches that contain the role, outermost first. Set by `parallel`. */
@@ -198,9 +200,11 @@ export function defineRole<
   const warnings = checkKeys(written, { keys: KEYS, subject: `role ${written.name}` });
   const definition = fullForm(written, callerPlace(defineRole));
   const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
+  const definedAt = traceCaller(defineRole);
   const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
     return asRoleUse({
       name,
+      definedAt,
       prefix,
       otherPrefixes,
       schema,

@@ -9,8 +9,14 @@ import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
 import { localPath } from './local-path.ts';
 import { refuseReplaced } from './replaced-secret.ts';
-import type { Resource } from './resources/resource.ts';
+import { type Claims, claimsOf, withClaims } from './resources/claims.ts';
+import type { Pending } from './resources/pending.ts';
+import { predicted as predictedOf } from './resources/predicted.ts';
+import type { Resource, SideEffects } from './resources/resource.ts';
+import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
 import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
+
+export type { Claims, Pending };
 
 /** One difference between the actual and the wanted state. */
 export interface Change {
@@ -72,22 +78,6 @@ export function uploadedPath(upload: { readonly sha256: string }): string {
 }
 
 /**
- * What a task manages on its host, by name, with the wanted state in a word. Two tasks with different wanted states for the
- * same thing would overwrite each other on every run, so the engine refuses them.
- */
-export type Claims = Readonly<Record<string, string>>;
-
-/** An earlier task on the same host that check mode did not apply, and what it manages. */
-export interface Pending {
-  readonly task: string;
-  /** The name of its task type, as in `file`. */
-  readonly type?: string;
-  readonly claims: Claims;
-  /** Its resources, and then what it leaves. Read them with `predicted`. */
-  readonly resources?: readonly Resource[] | undefined;
-}
-
-/**
  * A task type. Its functions are pure: only the engine does I/O.
  * `Want` is the type of the arguments, `State` that of the actual state, which the fact reads from the host.
  */
@@ -106,19 +96,32 @@ export interface TaskType<Want, State> {
   download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
-  /** What the task manages, in one word each. A resource with the same kind and id takes precedence. */
+  /** What the task manages, in one word each. @deprecated Use `resources`. */
   claims?(want: Want): Claims;
   /** What the task manages, by property. Two tasks of a play that want different values of one property are refused. */
   resources?(want: Want): readonly Resource[];
-  /** For check mode: further properties that resources have after the change, such as the text of an edited file. */
+  /** What only the host's state tells: further resources, and properties after the change, such as the text of an edited file. */
   leaves?(state: State, want: Want): readonly Resource[];
+  /**
+   * What its change may do beside its resources. Check mode calls later tasks `unknown` instead of `ok` if that may change their
+   * answer. `changes` is undefined if they are not known.
+   */
+  sideEffects?(want: Want, changes: readonly Change[] | undefined): SideEffects | undefined;
+  /**
+   * For wishes that only the host's state can compare, such as a service and its port: returns the state with what it needs to know
+   * about the other tasks of its step. Throws if they contradict this one.
+   * @param all the resources of the step's tasks for the host, in order, also its own
+   */
+  beside?(state: State, want: Want, all: readonly Resource[]): State;
+  /** What the user should know although the task succeeds, also in check mode. */
+  warnings?(state: State, want: Want): readonly string[];
   /**
    * For check mode: the state that the task would find after the earlier tasks, from `predicted`. Throws if that can't be
    * known. Without it, the task is ok if they would fulfil all its wishes, and is otherwise compared with the host.
    */
   predict?(state: State, want: Want, pending: readonly Pending[]): State;
   /**
-   * The accounts that its changes need, as in claims: `user app`, `group app`. Check mode fails if neither the host nor an earlier
+   * The accounts that its changes need, as in `user app` or `group app`. Check mode fails if neither the host nor an earlier
    * task has them.
    */
   accounts?(want: Want): readonly string[];
@@ -265,21 +268,30 @@ export interface Task {
   readonly follows?: readonly string[];
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];
+  /** Its resources in the older form. */
   readonly claims: Claims;
   readonly resources?: readonly Resource[] | undefined;
+  /** Set if its change may do more than its resources say. */
+  readonly sideEffects?: ((changes: readonly Change[] | undefined) => SideEffects | undefined) | undefined;
   /** Whether its assessment includes what earlier tasks would do to its resources. */
   readonly predicts?: boolean;
   /** Whether the host can verify its change, with the assessment's `expected`. */
   readonly isVerifiable?: boolean;
-  /** The accounts that its changes need, as in claims. */
+  /** The accounts that its changes need, as in `user app`. */
   readonly accounts?: readonly string[] | undefined;
   /** The script that reads its state. */
   readonly probe: Probe;
   /**
    * Determines the changes from the output of the probe. Throws if the output can't be parsed.
-   * @param predicted check mode's state after an earlier task of the same type with the same probe, from its `after`
+   * @param predicted replaces what the probe has read: the result of `after` of an earlier assessment
+   * @param step returns the resources of all tasks of its step
    */
-  assess(reply: Reply, pending: readonly Pending[], predicted?: Predicted): Assessment;
+  assess(
+    reply: Reply,
+    pending: readonly Pending[],
+    predicted?: Predicted,
+    step?: () => readonly Resource[],
+  ): Assessment;
 }
 
 /** A state that check mode predicts. Only tasks of the type that made it can read it. */
@@ -294,6 +306,8 @@ export interface Assessment {
   /** The state that the changes start from, in the form that the task type reads. */
   readonly state: unknown;
   readonly changes: readonly Change[];
+  /** What the user should know although the task succeeds. */
+  readonly warnings?: readonly string[] | undefined;
   /** Returns a fact that completes this assessment with what the changes would cause. */
   consequences?(): Fact<Assessment> | undefined;
   /** Returns the state after the changes, if the task type can predict it. */
@@ -354,7 +368,11 @@ export function defineTask<Want, State>(
     const want = checked(type, given, options, make);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
-    const resources = type.resources?.(want) ?? [];
+    const own = type.resources?.(want) ?? [];
+    const claims = { ...type.claims?.(want), ...claimsOf(own) };
+    const resources = type.claims ? withClaims(own, claims) : own;
+    const probe = { script: fact.script, as: options.as ?? fact.as, joint: fact.joint };
+    const stateId = () => wholeStateId(type.name, probe);
     return renewable(make, [want, options], {
       type: type.name,
       title: options.title ?? type.title(want),
@@ -365,27 +383,36 @@ export function defineTask<Want, State>(
       options,
       warnings,
       given: () => [want, type.title(want)],
-      claims: type.claims?.(want) ?? {},
+      claims,
       resources,
+      sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
-      probe: { script: fact.script, as: options.as ?? fact.as, joint: fact.joint },
-      assess(reply, pending, predicted) {
-        // The engine keeps the states of each task type apart.
-        const read = predicted ? (predicted.state as State) : fact.parse(reply);
-        const state = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
+      probe,
+      assess(reply, pending, predicted, step) {
+        const whole = type.after && pending.length > 0 && predictedOf(pending, WHOLE_STATE, stateId());
+        // The id keeps the states of each task type apart.
+        const left = predicted ?? (whole ? (whole['whole'] as Predicted) : undefined);
+        const read = left ? (left.state as State) : fact.parse(reply);
+        const found = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
+        const state = type.beside && step ? type.beside(found, want, step()) : found;
         const assessment = (changes: readonly Change[]): Assessment => ({
           want,
           state,
           changes,
+          ...(type.warnings && { warnings: type.warnings(state, want) }),
           consequences() {
             const more = type.consequences?.(want, changes, state, pending);
             return more && { ...more, parse: (answer) => assessment([...changes, ...more.parse(answer)]) };
           },
           after: () => type.after && { state: type.after(state, want, changes) },
           expected: () => expects?.(state),
-          leaves: () => [...resources, ...(type.leaves?.(state, want) ?? [])],
+          leaves: () => [
+            ...resources,
+            ...(type.leaves?.(state, want) ?? []),
+            ...(type.after ? [wholeState(stateId(), type.after(state, want, changes))] : []),
+          ],
           apply() {
             const made = type.apply(want, changes, state);
             return 'script' in made ? made : { script: made };

@@ -1,4 +1,4 @@
-import type { Pending } from '../task.ts';
+import type { Pending } from './pending.ts';
 import { pendingWishes, predicted } from './predicted.ts';
 
 /** Whether an account will exist after the earlier tasks that are not applied yet; undefined if they don't change that. */

@@ -1,4 +1,4 @@
-import type { Pending } from '../task.ts';
+import type { Pending } from './pending.ts';
 
 /**
  * Returns a function that summarises the tasks that check mode did not apply. Each task asks about all earlier ones, and their

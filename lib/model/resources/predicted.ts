@@ -1,9 +1,10 @@
-import type { Pending } from '../task.ts';
+import type { Pending } from './pending.ts';
 import { pendingSummary } from './pending-summary.ts';
-import { type PropertiesOf, type Wish, wishesOf } from './resource.ts';
+import type { PropertiesOf } from './resource.ts';
+import { type Wish, wishesOf } from './wishes.ts';
 
 /** The wish of an earlier task that check mode did not apply. */
-export interface PendingWish<Kind extends string> extends Pick<Wish, 'id' | 'isTyped' | 'word'> {
+export interface PendingWish<Kind extends string> extends Pick<Wish, 'id' | 'isVague' | 'claim'> {
   readonly state: PropertiesOf<Kind>;
   /** The task's index among the pending ones. */
   readonly at: number;
@@ -43,9 +44,9 @@ export function predicted<Kind extends string>(
   id: string,
 ): PropertiesOf<Kind> | undefined {
   let all: PropertiesOf<string> | undefined;
-  for (const { state, isTyped } of pendingWishes<string>(pending, kind, id)) {
+  for (const { state, isVague } of pendingWishes<string>(pending, kind, id)) {
     const isNew = state['exists'] === false || all?.['exists'] === false;
-    all = isTyped ? { ...(isNew ? {} : all), ...state } : undefined;
+    all = isVague ? undefined : { ...(isNew ? {} : all), ...state };
   }
   return all as PropertiesOf<Kind> | undefined;
 }

@@ -61,63 +61,24 @@ export interface Resource<Kind extends string = string> {
   readonly id: string;
   /** Plain data, which errors show. A string stands for `{ value }`, and `'absent'` for `{ exists: false }`. */
   readonly state: PropertiesOf<Kind> | string;
+  /** For a file: the task writes a secret to it, so no diff of the run shows its old lines. */
+  readonly isSecret?: boolean | undefined;
+  /** The whole state in one word. Only with it the resource is among the `claims` of the task, which released programs read. */
+  readonly claim?: string | undefined;
+  /** Made from a claim: its state only tells whether the thing exists. */
+  readonly isVague?: true;
   /** Whether this wish still holds after a task that wants another value of the property. Default: no. */
   tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
   /** Whether the task would remove another resource of the kind, such as a further file in its directory. */
   removes?(id: string, other: PropertiesOf<Kind>): boolean;
 }
 
-/** What a task says about the things that it manages. */
-export interface Manager {
-  readonly claims: Readonly<Record<string, string>>;
-  readonly resources?: readonly Resource[] | undefined;
-}
+/** What a change may do beside its resources: add files, accounts, units and packages, and start them; or anything. */
+export type SideEffects = 'additions' | 'anything';
 
-/** A resource or a claim of a task. */
-export interface Wish extends Pick<Resource, 'kind' | 'id'> {
-  readonly tolerates?: Resource['tolerates'] | undefined;
-  readonly removes?: Resource['removes'] | undefined;
-  /** `KIND ID`, as in claims. */
-  readonly name: string;
-  readonly state: Properties;
-  /** False for a claim without a resource: its state only tells whether the thing exists. */
-  readonly isTyped: boolean;
-  /** The word of the task's claim with this name. */
-  readonly word: string | undefined;
-}
-
-/** The resources of a task, and its other claims in the same form. */
-export function wishesOf({ claims, resources = [] }: Manager): readonly Wish[] {
-  const typed = resources.map(({ kind, id, state, tolerates, removes }): Wish => {
-    const name = `${kind} ${id}`;
-    return {
-      kind,
-      id,
-      tolerates,
-      removes,
-      name,
-      state: propertiesOf(state),
-      isTyped: true,
-      word: claims[name],
-    };
-  });
-  const names = new Set(typed.map(({ name }) => name));
-  const others = Object.entries(claims).filter(([name]) => !names.has(name));
-  return [
-    ...typed,
-    ...others.map(([name, word]) => {
-      const [kind = '', ...id] = name.split(' ');
-      return { kind, id: id.join(' '), name, state: { exists: word !== 'absent' }, isTyped: false, word };
-    }),
-  ];
-}
-
-function propertiesOf(state: Resource['state']): Properties {
-  if (typeof state !== 'object')
-    return state === 'absent' ? { exists: false } : { exists: true, value: state };
-  const given: Record<string, unknown> = {};
-  for (const name in state) if (state[name] !== undefined) given[name] = state[name];
-  return given;
+/** `KIND ID`. */
+export function nameOf({ kind, id }: Pick<Resource, 'kind' | 'id'>): string {
+  return id === '' ? kind : `${kind} ${id}`;
 }
 
 /** The directories above a path, without `/`. */

@@ -6,6 +6,7 @@ import { continuationTitle } from '../../model/flow/with-result.ts';
 import type { Apply, Assessment, Change, ScriptResult, Task, Wait } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { BasisOf } from '../predict/basis.ts';
+import { resourcesBeside } from '../predict/claims.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
@@ -31,6 +32,8 @@ export interface ConvergeOptions extends TaskHosts {
   readonly turns: Turns;
   /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
   pendingChanges(on: string | undefined): PendingChanges;
+  /** Whether the tasks are those of a role of ts-play. */
+  readonly isShipped?: boolean;
   /** False for a task that the tags exclude, or that is omitted. */
   readonly selected: (task: Task) => boolean;
   /** Why a task is omitted, if it is not because of tags. */
@@ -82,7 +85,7 @@ class Convergence {
     this.#options = options;
     this.#tasks = tasks;
     this.#markers = new StepMarkers(tasks, options.turns.steps, (text) => progress.warn(text));
-    this.#prediction = new Prediction(options.pendingChanges);
+    this.#prediction = new Prediction(options.pendingChanges, options.isShipped);
     this.#results = new Results(tasks.length, progress);
     this.#blocks = new Blocks(tasks, {
       selected,
@@ -220,7 +223,8 @@ class Convergence {
       }
       this.#options.turns.downloads.reserve(task, this.#options.host);
       const assessment = await this.#assess(index, task);
-      const { changes } = assessment;
+      const { changes, warnings = [] } = assessment;
+      for (const text of warnings) this.#options.progress.warn(text);
       if (this.#options.check) {
         await foresee(task, assessment, this.#prediction.pending(task), this.#shellOf(task));
         const whole = await withConsequences(task, assessment, this.#shellOf(task), true);
@@ -366,7 +370,8 @@ class Convergence {
       throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
     const reply = this.#markers.visible(task, answer);
     if (task.continuation && isCondition(task)) this.#replies.set(task, reply);
-    return task.assess(reply, this.#prediction.pending(task), this.#prediction.stateFor(task));
+    const step = () => resourcesBeside(task, this.#tasks.filter(this.#options.selected));
+    return task.assess(reply, this.#prediction.pending(task), undefined, step);
   }
 
   #shellOf({ options }: Task): Shell {

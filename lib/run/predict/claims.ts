@@ -1,5 +1,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { parentsOf, type Wish, wishesOf } from '../../model/resources/resource.ts';
+import { isRescue } from '../../model/flow/block.ts';
+import { parentsOf, type Resource } from '../../model/resources/resource.ts';
+import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { Secret } from '../../util/secrets/secret.ts';
@@ -32,7 +34,7 @@ export class ClaimBook {
       const wants = disagreement(other, wish);
       if (wants) throw conflict(other, wish, wants);
     }
-    if (held.some(({ state, word }) => word === wish.word && isDeepStrictEqual(state, wish.state))) return;
+    if (held.some(({ state, claim }) => claim === wish.claim && isDeepStrictEqual(state, wish.state))) return;
     this.#held.set(wish.name, [...held, wish]);
     if (wish.kind === 'file') this.#refuseRemovedFolder(wish);
   }
@@ -46,6 +48,14 @@ export class ClaimBook {
       if (folder && inside) throw conflict(folder, inside, ['absent', inside.name]);
     }
   }
+}
+
+/** The resources of the tasks that change the same host as this one. A rescue may undo what others want. */
+export function resourcesBeside(task: Task, tasks: readonly Task[]): readonly Resource[] {
+  if (isRescue(task)) return [];
+  return tasks
+    .filter((each) => each.options.on === task.options.on && !isRescue(each))
+    .flatMap(({ resources = [] }) => resources);
 }
 
 function refuseRemoved(remover: Held, other: Held): void {
@@ -64,8 +74,8 @@ export function isSameValue(a: unknown, b: unknown): boolean {
 
 /** What each of two wishes wants, if both can't hold together. */
 function disagreement(a: Wish, b: Wish): readonly string[] | undefined {
-  if (!(a.isTyped && b.isTyped) && a.word !== undefined && b.word !== undefined)
-    return a.word === b.word ? undefined : [a.word, b.word];
+  if ((a.isVague || b.isVague) && a.claim !== undefined && b.claim !== undefined)
+    return a.claim === b.claim ? undefined : [a.claim, b.claim];
   const property = Object.keys(a.state).find(
     (name) =>
       name in b.state &&
@@ -77,7 +87,8 @@ function disagreement(a: Wish, b: Wish): readonly string[] | undefined {
 
 function describe(property: string, value: unknown): string {
   if (property === 'exists') return value ? 'present' : 'absent';
-  return `${property}: ${typeof value === 'string' ? value : inspect(value)}`;
+  const text = typeof value === 'string' ? value : inspect(value);
+  return property === 'value' ? text : `${property}: ${text}`;
 }
 
 function conflict(first: Held, second: Held, wants: readonly string[]): PlayError {

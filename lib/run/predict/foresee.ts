@@ -1,7 +1,8 @@
 import { defineFact } from '../../model/fact.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingSummary } from '../../model/resources/pending-summary.ts';
-import { wishesOf } from '../../model/resources/resource.ts';
+import { WHOLE_STATE } from '../../model/resources/whole-state.ts';
+import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
 import { announce } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
@@ -11,7 +12,7 @@ import type { Shell } from '../schedule/hosts/shells.ts';
 const accountsOf = pendingSummary(
   () => ({ areKnown: true }),
   (accounts, task) => {
-    const wishes = wishesOf(task);
+    const wishes = wishesOf(task).filter(({ kind }) => kind !== WHOLE_STATE);
     accounts.areKnown &&= wishes.length > 0 && wishes.every(({ kind }) => kind !== 'package');
   },
 );

@@ -1,65 +1,78 @@
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
-import { wishesOf } from '../../model/resources/resource.ts';
-import type { Pending, Predicted, Task } from '../../model/task.ts';
+import { wishesOf } from '../../model/resources/wishes.ts';
+import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import { isSameValue } from './claims.ts';
+import { type Cause, causeOfDoubt } from './side-effects.ts';
 
-type TaskClaims = Pick<Task, 'type' | 'title' | 'claims' | 'resources' | 'predicts'>;
+/** A task that would or might change something. */
+export interface Recorded extends Pick<Task, 'type' | 'title' | 'claims' | 'resources' | 'sideEffects'> {
+  /** Undefined if they are not known. */
+  readonly changes?: readonly Change[];
+  readonly isShipped: boolean;
+}
 
 /** The changes that check mode predicted for one host, in all plays and roles of the run. */
 export class PendingChanges {
   readonly #pending: Pending[] = [];
   /** The indexes of the pending tasks that would change something for certain. */
   readonly #certain = new Set<number>();
-  readonly #states = new Map<string, Predicted>();
-  #awaited: string | undefined;
+  readonly #causes: Cause[] = [];
+  #last: string | undefined;
 
   /** The earlier tasks that would or might change something, in order. */
   get pending(): readonly Pending[] {
     return this.#pending;
   }
 
-  /** The last task that would or might change something. A later task that can't be predicted may depend on it. */
-  get awaited(): string | undefined {
-    return this.#awaited;
+  /**
+   * The earlier task on which one that can't be predicted most likely depends: the last one with one of its resources, or else
+   * with side effects, or else with any change.
+   */
+  awaited(task: Task): string | undefined {
+    if (this.#last === undefined) return undefined;
+    const places = wishesOf(task).map(
+      ({ kind, id }) => pendingWishes(this.#pending, kind, id).at(-1)?.at ?? -1,
+    );
+    const place = places.reduce((a, b) => Math.max(a, b), -1);
+    return this.#pending[place]?.task ?? this.#causes.at(-1)?.title ?? this.#last;
+  }
+
+  /** The earlier package or script that may change the answer of a task that finds no difference now. */
+  doubt(task: Task, assessment: Pick<Assessment, 'leaves'>, isShipped: boolean): string | undefined {
+    const causes = this.#causes.filter((cause) => !(isShipped && cause.isShipped));
+    return causeOfDoubt(causes, this.#pending, task, assessment)?.title;
   }
 
   /** Records a task that would change something. */
-  changed(task: TaskClaims): void {
+  changed(task: Recorded): void {
     this.#certain.add(this.#pending.length);
     this.unknown(task);
   }
 
-  /** The state that earlier tasks of the same type and with the same probe would leave. */
-  stateFor(task: Task): Predicted | undefined {
-    return this.#states.get(stateKey(task));
-  }
-
-  /** Records the state after a task. Without one, later tasks use what was read from the host. */
-  leaves(task: Task, state: Predicted | undefined): void {
-    if (state === undefined) this.#states.delete(stateKey(task));
-    else this.#states.set(stateKey(task), state);
-  }
-
   /** Records a task that might change something. */
-  unknown({ type, title, claims, resources }: TaskClaims): void {
+  unknown({ type, title, claims, resources, sideEffects, changes, isShipped }: Recorded): void {
+    const effects = sideEffects?.(changes);
+    // The scripts of the shipped roles concern only their own programs.
+    if (effects && !(isShipped && effects === 'anything'))
+      this.#causes.push({ title, at: this.#pending.length, effects, isShipped });
     this.#pending.push({ task: title, type, claims, resources });
-    this.#awaited = title;
+    this.#last = title;
   }
 
   /** Records a task of this host that would or might change another host. This host's later tasks may depend on it. */
-  elsewhere({ title }: TaskClaims): void {
-    this.#awaited = title;
+  elsewhere({ title }: Task): void {
+    this.#last = title;
   }
 
   /** Whether earlier tasks would already have made all changes of this one. */
-  covers(task: TaskClaims): boolean {
+  covers(task: Task): boolean {
     const wishes = wishesOf(task);
     return (
       wishes.length > 0 &&
-      wishes.every(({ kind, id, state, word, isTyped }) => {
+      wishes.every(({ kind, id, state, claim, isVague }) => {
         const last = pendingWishes(this.#pending, kind, id).findLast(({ at }) => this.#certain.has(at));
         if (last === undefined) return false;
-        if (!isTyped || !last.isTyped) return word !== undefined && word === last.word;
+        if (isVague || last.isVague) return claim !== undefined && claim === last.claim;
         const known = predicted(this.#pending, kind, id);
         return (
           !task.predicts && Object.entries(state).every(([name, value]) => isSameValue(known?.[name], value))
@@ -67,8 +80,4 @@ export class PendingChanges {
       })
     );
   }
-}
-
-function stateKey({ type, probe }: Task): string {
-  return `${type} ${probe.as ?? ''} ${probe.script.reveal()}`;
 }

@@ -1,10 +1,13 @@
 import { notified } from '../../model/handler.ts';
-import type { Assessment, Pending, Predicted, Task } from '../../model/task.ts';
+import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { describeChange, type TaskOutcome } from '../converge/outcome.ts';
 import type { PendingChanges } from './pending-changes.ts';
 
 type Outcome = Omit<TaskOutcome, 'durationMs'>;
+
+/** Begins the reason of a task that finds no difference, but follows a package or a script. */
+export const IN_DOUBT = 'nothing differs now';
 
 /** Predicts the results of one host's tasks in check mode. Call it for each task, in order. */
 export class Prediction {
@@ -14,9 +17,15 @@ export class Prediction {
   /** Handlers of tasks that could not be predicted, with the title of the task. */
   readonly #mayNotify = new Map<string, string>();
 
-  /** @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names */
-  constructor(pendingChanges: (on: string | undefined) => PendingChanges) {
+  readonly #isShipped: boolean;
+
+  /**
+   * @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names
+   * @param isShipped whether the tasks are those of a role of ts-play
+   */
+  constructor(pendingChanges: (on: string | undefined) => PendingChanges, isShipped = false) {
     this.#pendingChanges = pendingChanges;
+    this.#isShipped = isShipped;
   }
 
   /** The earlier tasks that would or might change the task's host. */
@@ -24,18 +33,14 @@ export class Prediction {
     return this.#of(task).pending;
   }
 
-  /** The state that earlier tasks would leave for this one, if they can predict it. */
-  stateFor(task: Task): Predicted | undefined {
-    return this.#of(task).stateFor(task);
-  }
-
   /** The earlier task that this one may depend on: on the host that it changes, or among the tasks of its own host. */
   awaited(task: Task): string | undefined {
-    return this.#of(task).awaited ?? this.#pendingChanges(undefined).awaited;
+    return this.#of(task).awaited(task) ?? this.#pendingChanges(undefined).awaited(task);
   }
 
   /** Predicts the result of a task that found these differences. */
-  of(task: Task, { changes, after, leaves }: Pick<Assessment, 'changes' | 'after' | 'leaves'>): Outcome {
+  of(task: Task, assessment: Pick<Assessment, 'changes' | 'leaves'>): Outcome {
+    const { changes, leaves } = assessment;
     if (task.wait && changes.length > 0) {
       const reason = `it would wait for: ${changes.map(describeChange).join('; ')}`;
       return { status: 'unknown', changes: [], reason };
@@ -49,10 +54,9 @@ export class Prediction {
     if (changes.length === 0 && !isPending && notifier !== undefined) {
       return { status: 'unknown', changes, reason: `it runs if "${notifier}" changes something` };
     }
-    if (!isPending && (changes.length === 0 || this.#of(task).covers(task)))
-      return { status: 'ok', changes: [] };
-    this.#record('changed', { ...task, resources: leaves?.() ?? task.resources });
-    this.#of(task).leaves(task, after?.());
+    if (!isPending && changes.length === 0) return this.#unchanged(task, assessment);
+    if (!isPending && this.#of(task).covers(task)) return { status: 'ok', changes: [] };
+    this.#record('changed', { ...task, resources: leaves?.() ?? task.resources }, changes);
     for (const handler of notified(task)) this.#wouldNotify.add(handler.name);
     return { status: 'changed', changes: isPending ? [{ what: 'pending', to: 'run' }] : changes };
   }
@@ -64,9 +68,20 @@ export class Prediction {
     return this.unknown(task, `${error.what}; it may depend on "${awaited}"`);
   }
 
+  /** Later tasks are compared with the host as it is, so the task is not recorded. */
+  #unchanged(task: Task, assessment: Pick<Assessment, 'leaves'>): Outcome {
+    const cause = this.#of(task).doubt(task, assessment, this.#isShipped);
+    if (cause === undefined) return { status: 'ok', changes: [] };
+    return this.#mayChange(task, `${IN_DOUBT}; it may depend on "${cause}"`);
+  }
+
   /** Records a task whose result can't be predicted. */
   unknown(task: Task, reason: string): Outcome {
     this.#record('unknown', task);
+    return this.#mayChange(task, reason);
+  }
+
+  #mayChange(task: Task, reason: string): Outcome {
     for (const { name } of notified(task)) this.#mayNotify.set(name, task.title);
     return { status: 'unknown', changes: [], reason };
   }
@@ -75,8 +90,8 @@ export class Prediction {
     return this.#pendingChanges(options.on);
   }
 
-  #record(what: 'changed' | 'unknown', task: Task): void {
-    this.#of(task)[what](task);
+  #record(what: 'changed' | 'unknown', task: Task, changes?: readonly Change[]): void {
+    this.#of(task)[what]({ ...task, ...(changes && { changes }), isShipped: this.#isShipped });
     if (task.options.on !== undefined) this.#pendingChanges(undefined).elsewhere(task);
   }
 }

@@ -336,6 +336,7 @@ export class PlayRun {
       check: options.check ?? false,
       turns: this.#running.turns,
       pendingChanges: (on) => this.#pendingChangesOf(on ?? host.name),
+      isShipped: stage.isShipped ?? false,
       selected: isSelected,
       whyOmitted: (task) => whyOmitted(host.name, task),
       basis: options.basis ? basis : undefined,

@@ -6,6 +6,7 @@ import type { Change } from '../../model/task.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
 import { hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { IN_DOUBT } from '../../run/predict/prediction.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { someOf } from '../../util/text/some-of.ts';
@@ -69,8 +70,11 @@ export class OtherVersion {
   /** The events of the plan, in the words of today's prediction wherever they mean the same. */
   events(now: readonly RunEvent[]): readonly RunEvent[] {
     const take = taker(now);
+    const takeDoubted = taker(now.filter((event) => event.type === 'task' && isDoubted(event)));
     return this.#planned.flatMap((event) => {
-      if (event.type !== 'task' || event.status === 'ok' || event.status === 'skipped') return event;
+      if (event.type !== 'task' || event.status === 'skipped') return event;
+      // That version did not know that a package or a script may change the answer.
+      if (event.status === 'ok') return takeDoubted(event) ?? event;
       const today = take(event);
       // The plan allows any change here, and this ts-play may predict more.
       if (event.status === 'unknown' && today?.status !== 'failed') return today ?? [];
@@ -130,6 +134,11 @@ export class OtherVersion {
     this.#uncompared.add(withoutSecrets(task.title));
     return true;
   }
+}
+
+/** Whether the task differs only if an earlier package or script makes it. So does a handler that only such tasks notify. */
+function isDoubted({ status, reason = '' }: TaskEvent): boolean {
+  return status === 'unknown' && (reason.startsWith(IN_DOUBT) || reason.startsWith('it runs if '));
 }
 
 /** Today's change may name what it replaces, where the plan does not. That follows from the host's state, which is compared. */

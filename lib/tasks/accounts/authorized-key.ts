@@ -6,9 +6,11 @@ import { accountsOf } from '../files/support/attributes.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
+import { editedResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
 import { isIgnoredBySshd, type KeyFile, keyFileFact, writeKeyFile } from './key-file.ts';
+import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts';
 import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
 
 /**
@@ -48,7 +50,14 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
       throw new Error(`key of ${user} takes either exclusive or state: 'absent'`);
     if (wantedKeys(want).length === 0) throw new Error(`key of ${user} is empty`);
   },
-  resources,
+  resources: (want) => [...resources(want), ...(want.path === undefined ? [] : [editedResource(want.path)])],
+  leaves: (state, want) => keyFileLeaves(state, edited(state.text, want), want),
+  predict: keyFileAfter,
+  beside(state, want, all) {
+    if (edited(state.text, want) !== state.text) refuseWholeFile(state, want, all);
+    return state;
+  },
+  warnings,
   accounts: ({ user, state }) => (state === 'absent' ? [] : accountsOf({ owner: user })),
   fact: ({ user, path }) => keyFileFact(user, path),
   diff,
@@ -138,9 +147,27 @@ function diff(state: KeyFile, want: AuthorizedKeyWant, pending: readonly Pending
     return changes;
   }
   requireParent(state.folder, `${state.account?.home}/.ssh`, pending);
-  return isIgnoredBySshd(state)
+  return state.account && isIgnoredBySshd(state)
     ? [...changes, { what: 'permissions', to: `private to ${want.user}` }]
     : changes;
+}
+
+function warnings(
+  { text, account, isLogin, isHomeOpen }: KeyFile,
+  want: AuthorizedKeyWant,
+): readonly string[] {
+  const [before, after] = [keysIn(text), keysIn(edited(text, want))];
+  const lost = before.filter((key) => !after.some(({ data }) => data === key.data));
+  const found = [];
+  if (isLogin && lost.length > 0 && (want.exclusive || lost.length === before.length))
+    found.push(
+      `this run logs in as ${want.user}, who loses the keys ${lost.map(describeKey).join(', ')}: if it uses one of them, the next login fails`,
+    );
+  if (isHomeOpen && want.state !== 'absent')
+    found.push(
+      `sshd ignores the keys of ${want.user}, because others can write to ${account?.home}: add permissions({ path: '${account?.home}', mode: 'go-w' })`,
+    );
+  return found;
 }
 
 function keysIn(text: string): readonly PublicKey[] {

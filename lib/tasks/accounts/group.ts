@@ -29,9 +29,13 @@ export const groupType: TaskType<GroupWant, GroupState> = {
   name: 'group',
   keys: argumentKeys('GroupWant'),
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
-  claims: ({ name, state = 'present', gid = '' }) => ({ [`group ${name}`]: `${state} ${gid}`.trim() }),
-  resources: ({ name, state, gid }) => [
-    { kind: 'group', id: name, state: { exists: state !== 'absent', gid } },
+  resources: ({ name, state = 'present', gid }) => [
+    {
+      kind: 'group',
+      id: name,
+      state: { exists: state !== 'absent', gid },
+      claim: `${state} ${gid ?? ''}`.trim(),
+    },
   ],
   validate: ({ name }) => validateName('group', name, ACCOUNT),
   fact: ({ name, state }) =>

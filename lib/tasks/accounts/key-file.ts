@@ -12,6 +12,10 @@ export interface KeyFile extends HostText {
   readonly account?: { readonly uid: number; readonly gid: number; readonly home: string };
   /** The user's `.ssh`. */
   readonly folder: Entry;
+  /** The run has logged in as this user, with SSH. */
+  readonly isLogin?: true;
+  /** All users can write to the home. */
+  readonly isHomeOpen?: true;
 }
 
 /**
@@ -27,6 +31,8 @@ enter() { cd -P "$home" && above=\${PWD%/} && cd -P .ssh && [ "$PWD" = "$above/.
 const READ = sh`if (enter && dd if=authorized_keys iflag=nofollow count=0) 2>/dev/null
 then (enter && dd if=authorized_keys iflag=nofollow 2>/dev/null) | base64
 else (export p; echo 'base64 <"$p"' | as_user); fi`;
+
+const [LOGIN, OPEN_HOME] = ['login:', 'open-home:'];
 
 /** @param path another place than the home */
 export function keyFileFact(user: string, path: string | undefined): Fact<KeyFile> {
@@ -48,14 +54,20 @@ home=\${home##*:}`,
             textProbe(sh`"$home/.ssh/authorized_keys"`, READ),
           )
         : lines(sh`echo absent`, textProbe(path)),
+      sh`[ -z "\${SSH_CONNECTION-}\${SUDO_USER-}" ] || [ "\${SUDO_USER:-\${LOGNAME-}}" != "$user" ] || echo ${LOGIN}`,
+      path === undefined &&
+        sh`[ -z "$(find "$home/" -maxdepth 0 -perm -002 2>/dev/null)" ] || echo ${OPEN_HOME}`,
     ),
     parse(reply) {
-      const [account = '', folder, ...file] = printedLines(reply);
+      const rows = printedLines(reply);
+      const [account = '', folder, ...file] = rows.filter((row) => row !== LOGIN && row !== OPEN_HOME);
       const [uid, gid, , home = ''] = account.split(':');
       return {
         ...(account !== '' && { account: { uid: Number(uid), gid: Number(gid), home } }),
         folder: parseEntry(folder, `${home}/.ssh`),
         ...parseText(file, path ?? `${home}/.ssh/authorized_keys`),
+        ...(rows.includes(LOGIN) && { isLogin: true }),
+        ...(rows.includes(OPEN_HOME) && { isHomeOpen: true }),
       };
     },
   });

@@ -26,7 +26,7 @@ export function userResource(want: UserWant): Resource<'user'> {
  * @throws Error if the task wants something that `useradd` would choose
  */
 export function userAfter(now: UserState, want: UserWant, pending: readonly Pending[]): UserState {
-  const wishes = pendingWishes(pending, 'user', want.name).filter(({ isTyped }) => isTyped);
+  const wishes = pendingWishes(pending, 'user', want.name).filter(({ isVague }) => !isVague);
   if (wishes.length === 0) return now;
   let known: { readonly [Key in keyof Account]?: Account[Key] | undefined } | undefined = now.account;
   let { hasOtherPassword = false } = now;

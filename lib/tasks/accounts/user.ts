@@ -17,13 +17,7 @@ export const userType: TaskType<UserWant, UserState> = {
   name: 'user',
   keys: argumentKeys('UserWant'),
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
-  claims: ({ name, state, passwordHash, ...rest }) => ({
-    [`user ${name}`]:
-      state === 'absent'
-        ? 'absent'
-        : JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) }),
-  }),
-  resources: (want) => [userResource(want)],
+  resources: (want) => [{ ...userResource(want), claim: claimOf(want) }],
   leaves: ({ account }, want) =>
     account ? [] : [userResource({ ...want, createHome: want.createHome ?? !want.system })],
   predict: userAfter,
@@ -39,6 +33,11 @@ export const userType: TaskType<UserWant, UserState> = {
  * user({ name: 'deploy', groups: ['adm'], shell: '/bin/bash' })
  */
 export const user = defineTask(userType);
+
+function claimOf({ name: _, state, passwordHash, ...rest }: UserWant): string {
+  if (state === 'absent') return state;
+  return JSON.stringify({ ...rest, passwordHash: passwordHash && fingerprint(passwordHash) });
+}
 
 function validate(want: UserWant): void {
   validateName('user', want.name, ACCOUNT);

@@ -20,6 +20,7 @@ export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
   keys: argumentKeys('ActionWant'),
   judge: judgeOf,
+  sideEffects: () => 'anything',
   always: true,
   title: ({ title }) => title,
   validate({ title, ...context }) {

@@ -57,6 +57,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
   keys: argumentKeys('CommandWant'),
   judge: judgeOf,
+  sideEffects: () => 'anything',
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
     validateContext(want);

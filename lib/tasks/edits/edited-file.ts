@@ -12,7 +12,7 @@ import { exists } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { expectedText } from '../support/expected.ts';
-import { leftText, pathResource, textAfter } from '../support/path-resource.ts';
+import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from './host-text.ts';
@@ -36,7 +36,7 @@ export interface FileEdit {
   readonly hasSecret: boolean;
   /** Names the part of the file that the task manages. */
   readonly part: string;
-  /** The wanted state of that part, as in claims. */
+  /** The wanted state of that part, in one word or line. */
   readonly wish: string;
   /** What a change of the text is reported as. */
   readonly change: Change;
@@ -72,15 +72,6 @@ export function editType<Want>(
       hostPath(file.path);
       validateAttributes(file);
     },
-    claims(want) {
-      const edit = editOf(want);
-      const path = hostPath(edit.file.path);
-      return {
-        [`file ${path}`]: 'lines',
-        [`line ${path} ${edit.part}`]: edit.wish,
-        ...(isHidden(edit) && { [`secret file ${path}`]: 'yes' }),
-      };
-    },
     fact(want) {
       const { path } = editOf(want).file;
       return withOwnerAliases(
@@ -95,8 +86,12 @@ export function editType<Want>(
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editOf(want), pending),
     resources(want) {
-      const { file } = editOf(want);
-      return [pathResource(file.path, { exists: true, type: 'file', content: 'lines' }, file)];
+      const edit = editOf(want);
+      const { file, part, wish } = edit;
+      return [
+        { ...editedResource(file.path, file), isSecret: isHidden(edit), claim: 'lines' },
+        { kind: 'line', id: `${hostPath(file.path)} ${part}`, state: wish, claim: wish },
+      ];
     },
     leaves({ entry, text }, want) {
       const edit = editOf(want);

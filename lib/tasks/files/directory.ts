@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import type { Resource } from '../../model/resources/resource.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
@@ -42,19 +43,7 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   name: 'directory',
   keys: argumentKeys('DirectoryWant'),
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
-  claims: ({ path, state, owner = '', group = '', mode = '' }) => ({
-    [`file ${hostPath(path)}`]:
-      state === 'absent'
-        ? 'absent'
-        : ['directory', owner && `owner ${owner}`, group && `group ${group}`, mode].filter(Boolean).join(' '),
-  }),
-  resources: (want) => [
-    pathResource(
-      want.path,
-      { exists: want.state !== 'absent', type: 'directory', recurse: want.recurse || undefined },
-      want,
-    ),
-  ],
+  resources: (want) => [resource(want)],
   predict,
   validate(want) {
     const path = hostPath(want.path);
@@ -93,6 +82,19 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
  * directory({ path: '/srv/app', owner: 'app', mode: 'u=rwX,go=rX', recurse: true })
  */
 export const directory = defineTask(directoryType);
+
+function resource(want: DirectoryWant): Resource {
+  const { path, state, owner, group, mode, recurse } = want;
+  const words = ['directory', owner && `owner ${owner}`, group && `group ${group}`, mode];
+  return {
+    ...pathResource(
+      path,
+      { exists: state !== 'absent', type: 'directory', recurse: recurse || undefined },
+      want,
+    ),
+    claim: state === 'absent' ? state : words.filter(Boolean).join(' '),
+  };
+}
 
 function absenceProbe(path: string): Script {
   return sh`p=${path}

@@ -2,7 +2,6 @@ import { type Apply, type Change, defineTask, type Pending, type TaskType } from
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { installClaim } from '../services/unit.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
@@ -74,12 +73,13 @@ export const fileType: TaskType<FileWant, FileState> = {
   name: 'file',
   keys: argumentKeys('FileWant'),
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,
-  claims: (want) => ({
-    [`file ${hostPath(want.path)}`]: claim(want),
-    ...(contentOf(want)?.secret ? { [`secret file ${hostPath(want.path)}`]: 'yes' } : {}),
-    ...installClaim(want.path, contentOf(want)?.text),
-  }),
-  resources: (want) => [fileResource(want.path, want, fingerprint(contentOf(want)?.sha256))],
+  resources: (want) => [
+    {
+      ...fileResource(want.path, want, fingerprint(contentOf(want)?.sha256)),
+      isSecret: contentOf(want)?.secret,
+      claim: claim(want),
+    },
+  ],
   leaves({ entry }, want) {
     const { sha256, inline } = contentOf(want) ?? {};
     return sha256

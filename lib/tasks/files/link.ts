@@ -29,8 +29,9 @@ export const linkType: TaskType<LinkWant, LinkState> = {
   name: 'link',
   keys: argumentKeys('LinkWant'),
   title: ({ path, to }) => `link ${path} → ${to}`,
-  claims: ({ path, to }) => ({ [`file ${hostPath(path)}`]: `link → ${to}` }),
-  resources: ({ path, to }) => [pathResource(path, { exists: true, type: 'link', content: to })],
+  resources: ({ path, to }) => [
+    { ...pathResource(path, { exists: true, type: 'link', content: to }), claim: `link → ${to}` },
+  ],
   predict,
   validate({ path, to }) {
     if (hostPath(path) === '/') throw new Error(`'/' can't be a link`);

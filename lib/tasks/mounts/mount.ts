@@ -5,7 +5,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
-import { leftText, textAfter } from '../support/path-resource.ts';
+import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
 import { entriesOf, type FstabEntry, type FstabKey, formatEntry, withEntry } from './fstab.ts';
@@ -69,6 +69,7 @@ const mountType: TaskType<MountWant, MountState> = {
         id: nameOf(want),
         state: { mounted, [fstab]: state === 'unmounted' ? undefined : line },
       },
+      ...(state === 'unmounted' ? [] : [editedResource(fstab)]),
     ];
   },
   leaves: ({ entry, text }, want) => [

@@ -6,7 +6,7 @@ import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { downloadTo, validateUrl } from '../support/download.ts';
-import type { PackageState } from './managers/manager.ts';
+import { type PackageState, packageEffects } from './managers/manager.ts';
 import { managerOf } from './managers/managers.ts';
 import { packageType } from './package.ts';
 
@@ -33,10 +33,12 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   name: 'package-files',
   keys: keysOf<PackageFilesWant>({ files: argumentKeys('PackageFileWant') }),
   title: ({ files }) => `package ${files.map((file) => packageOf(file).name).join(', ')} from files`,
-  claims: ({ files }) =>
-    Object.fromEntries(files.map((file) => [`file of package ${packageOf(file).name}`, file.sha256])),
   resources: ({ files }) =>
-    files.map((file) => ({ kind: 'package', id: packageOf(file).name, state: { exists: true } })),
+    files.flatMap((file) => [
+      { kind: 'package', id: packageOf(file).name, state: { exists: true } },
+      { kind: 'file of package', id: packageOf(file).name, state: file.sha256, claim: file.sha256 },
+    ]),
+  sideEffects: (_want, changes) => (changes ? packageEffects(changes) : 'additions'),
   localPaths: ({ files }, absolute) => ({
     files: files.map((file) => (file.path === undefined ? file : { ...file, path: absolute(file.path) })),
   }),

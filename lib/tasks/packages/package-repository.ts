@@ -8,6 +8,7 @@ import { argumentKeys } from '../support/argument-keys.ts';
 import { validateUrl } from '../support/download.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { validateName } from '../support/names.ts';
+import { fileResource } from '../support/path-resource.ts';
 import { type PinState, parsePin, pinProbe } from './managers/apt-pin.ts';
 import { aptRepository } from './managers/apt-repository.ts';
 import { dnfRepository } from './managers/dnf-repository.ts';
@@ -47,8 +48,13 @@ export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepos
   name: 'package-repository',
   keys: argumentKeys('PackageRepositoryWant'),
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
-  claims: (want) => ({ [`package repository ${want.name}`]: wishOf(want) }),
-  resources: (want) => [{ kind: 'package repository', id: want.name, state: wishOf(want) }],
+  resources: (want) => [
+    { kind: 'package repository', id: want.name, state: wishOf(want), claim: wishOf(want) },
+  ],
+  leaves: ({ manager }, want) =>
+    filesOf(manager, want).files.map(({ path }) =>
+      fileResource(path, { state: want.state }, `package repository ${want.name}`),
+    ),
   localPaths: (want, absolute) => (isKey(want.key) ? want : { ...want, key: absolute(want.key) }),
   validate,
   fact: (want) =>

@@ -11,6 +11,7 @@ import {
   type ManagerName,
   type PackageState,
   type Packages,
+  packageEffects,
 } from './managers/manager.ts';
 import { managerIn, managerOf, withManager } from './managers/managers.ts';
 
@@ -55,14 +56,6 @@ export const packageType: TaskType<PackageWant, PackageState> = {
     ['package', namesOf(want).join(', '), want.version, want.state === 'present' ? undefined : want.state]
       .filter(Boolean)
       .join(' '),
-  claims: (want) =>
-    Object.fromEntries(
-      namesOf(want).flatMap((name) => [
-        [`package ${name}`, want.state ?? 'present'],
-        ...(want.version === undefined ? [] : [[`version of package ${name}`, want.version]]),
-        ...(want.hold === undefined ? [] : [[`hold of package ${name}`, want.hold ? 'on' : 'off']]),
-      ]),
-    ),
   resources: (want) =>
     namesOf(want).map((id) => ({
       kind: 'package',
@@ -72,7 +65,10 @@ export const packageType: TaskType<PackageWant, PackageState> = {
         version: want.state === 'latest' ? want.state : want.version,
         hold: want.hold,
       },
+      claim: want.state ?? 'present',
     })),
+  sideEffects: ({ state }, changes) =>
+    changes ? packageEffects(changes) : state === 'absent' ? 'anything' : 'additions',
   predict,
   validate(want) {
     const names = namesOf(want);
@@ -138,7 +134,7 @@ function parse({ stdout }: Reply, want: PackageWant): PackageState {
 function predict(now: PackageState, want: PackageWant, pending: readonly Pending[]): PackageState {
   const wishes = namesOf(want)
     .flatMap((name) => pendingWishes(pending, 'package', name))
-    .filter(({ isTyped }) => isTyped);
+    .filter(({ isVague }) => !isVague);
   if (wishes.length === 0) return now;
   const [installed, newer] = [new Map(now.installed), new Map(now.newer)];
   const [broken, held, automatic] = [new Set(now.broken), new Set(now.held), new Set(now.automatic)];

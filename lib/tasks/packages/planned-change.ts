@@ -25,6 +25,7 @@ export function plannedType<Want>(
 ): TaskType<Want, PlannedState> {
   return {
     ...own,
+    sideEffects: () => 'anything',
     fact: (want) =>
       defineFact({
         name: `${what} of packages`,

@@ -1,12 +1,12 @@
 import type { Handler } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { UNIT, validateName } from '../support/names.ts';
-import { restartOf, shortName, unitFunctions } from './unit.ts';
+import { shortName, unitFunctions } from './unit.ts';
 
 /** Restarts a service after changes, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
 export function restart(name: string): Handler {
   const restarted = handler('restart', name, sh`launch restart`);
-  return { ...restarted, claims: { [restartOf(name)]: 'run' } };
+  return { ...restarted, claims: { [`restart of ${shortName(name)}`]: 'run' } };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { predicted } from '../../model/resources/predicted.ts';
+import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
 import {
   type Change,
   defineTask,
@@ -11,15 +11,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
-import {
-  installPending,
-  isTemplate,
-  restartOf,
-  shortName,
-  unitFunctions,
-  unitName,
-  unitPending,
-} from './unit.ts';
+import { installPending, isTemplate, shortName, unitFunctions, unitName, unitPending } from './unit.ts';
 import { type UnitState, unitFact } from './unit-state.ts';
 
 export { type UnitState, unitFact } from './unit-state.ts';
@@ -46,22 +38,17 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
   name: 'service',
   keys: argumentKeys('ServiceWant'),
   title: ({ name, state }) => `service ${shortName(name)}${state ? ` ${state}` : ''}`,
-  claims: ({ name, state, enabled, masked }) => ({
-    [`service ${shortName(name)}`]: [
-      state,
-      enabled === undefined ? '' : enabled ? 'enabled' : 'disabled',
-      masked === undefined ? '' : masked ? 'masked' : 'unmasked',
-    ]
-      .filter(Boolean)
-      .join(' '),
-  }),
   resources({ name, state, enabled, masked }) {
     const running = state && state !== 'stopped';
+    const word = (is: boolean | undefined, yes: string, no: string) => is !== undefined && (is ? yes : no);
     return [
       {
         kind: 'service',
         id: shortName(name),
         state: { running, enabled, masked: running || enabled ? false : masked },
+        claim: [state, word(enabled, 'enabled', 'disabled'), word(masked, 'masked', 'unmasked')]
+          .filter(Boolean)
+          .join(' '),
       },
     ];
   },
@@ -148,9 +135,8 @@ function diff(now: UnitState, want: ServiceWant, pending: readonly Pending[]): r
 
 /** Whether a handler that has not run yet restarts the service after all earlier tasks for it. That also starts a stopped one. */
 function isRestarted(pending: readonly Pending[], name: string): boolean {
-  const restart = restartOf(name);
-  const last = pending.findLast(({ claims }) => restart in claims || `service ${shortName(name)}` in claims);
-  return last !== undefined && restart in last.claims;
+  const last = (kind: string, id: string) => pendingWishes(pending, kind, id).at(-1)?.at ?? -1;
+  return last('restart', `of ${shortName(name)}`) > last('service', shortName(name));
 }
 
 /** Whether systemd keeps the unit in memory. It reads the files of all others when it needs them. */

@@ -1,7 +1,7 @@
-import { posix } from 'node:path';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import type { Claims, Pending } from '../../model/task.ts';
+import type { Pending } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { pathWishes } from '../support/path-resource.ts';
 
 /** A unit's full name, with `.service` as the default suffix. */
 export function unitName(name: string): string {
@@ -15,12 +15,7 @@ export function isTemplate(name: string): boolean {
   return /@\.[a-z]+$/.test(unitName(name));
 }
 
-/** The claim of a handler that restarts a unit. */
-export function restartOf(name: string): string {
-  return `restart of ${shortName(name)}`;
-}
-
-/** A unit's name without `.service`, as in claims. */
+/** A unit's name without `.service`, as in resources. */
 export function shortName(name: string): string {
   return name.replace(/\.service$/, '');
 }
@@ -83,7 +78,7 @@ export function unitPending(pending: readonly Pending[], name: string, whole: bo
   // A service task has made systemd read the files before it.
   const read = whole
     ? -1
-    : (pendingWishes(pending, 'service', shortName(name)).findLast(({ isTyped }) => isTyped)?.at ?? -1);
+    : (pendingWishes(pending, 'service', shortName(name)).findLast(({ isVague }) => !isVague)?.at ?? -1);
   return pendingWishes(pending, 'file').some(
     ({ id, state, at }) =>
       at > read &&
@@ -92,27 +87,16 @@ export function unitPending(pending: readonly Pending[], name: string, whole: bo
   );
 }
 
-/** What a unit file says about enabling the unit. Check mode needs it to predict `systemctl enable`. */
-export function installClaim(path: string, content: string | undefined): Claims {
-  if (content === undefined || !FOLDERS.includes(posix.dirname(path))) return {};
-  return { [`installation by ${path}`]: /^\[Install\]/m.test(content) ? 'possible' : 'impossible' };
-}
-
 /**
  * Whether the unit will have an `[Install]` section after the earlier tasks that are not applied yet; undefined if they don't
  * change that.
  * @param path the unit file that systemd uses now
  */
 export function installPending(pending: readonly Pending[], name: string, path: string): boolean | undefined {
-  const word = readFiles(name, path)
-    .map(
-      (file) =>
-        pending.findLast(({ claims }) => `installation by ${file}` in claims)?.claims[
-          `installation by ${file}`
-        ],
-    )
+  const text = readFiles(name, path)
+    .map((file) => pathWishes(pending, file).findLast((wish) => wish.text !== undefined)?.text)
     .find((each) => each !== undefined);
-  return word === undefined ? undefined : word === 'possible';
+  return text === undefined ? undefined : /^\[Install\]/m.test(text);
 }
 
 /** The paths of unit files that systemd would read, given the one that it uses now: it ignores those with a lower priority. */

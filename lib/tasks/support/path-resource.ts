@@ -6,6 +6,7 @@ import { bytesOf } from '../files/support/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { type Entry, exists, newEntry } from '../files/support/entry.ts';
 import { modeAfter } from '../files/support/mode.ts';
+import { fingerprint } from './fingerprint.ts';
 import { hostPath } from './paths.ts';
 import { removedAt } from './pending.ts';
 
@@ -43,6 +44,16 @@ export function fileResource(
   return want.update === false ? pathResource(path, wish) : pathResource(path, { ...wish, content }, want);
 }
 
+/** The resource of a task that changes a part of a file. Such tasks agree with each other, but not with one that writes all of it. */
+export function editedResource(path: string, attributes?: Attributes): Resource<'file'> {
+  return pathResource(path, { exists: true, type: 'file', content: 'lines' }, attributes);
+}
+
+/** The `content` of a file that has exactly this text. */
+export function contentId(text: string): string {
+  return fingerprint(sha256Of(bytesOf(text)));
+}
+
 /** What is at a path. The content is undefined if it is not known. */
 export interface PathState {
   readonly entry: Entry;
@@ -56,7 +67,7 @@ export function pathWishes(pending: readonly Pending[], path: string): readonly 
   // A claim does not say what it leaves.
   const since = Math.max(
     removedAt(pending, hostPath(path)),
-    all.findLast(({ isTyped }) => !isTyped)?.at ?? -1,
+    all.findLast(({ isVague }) => isVague)?.at ?? -1,
   );
   return all.filter(({ at }) => at > since).map(({ state }) => state);
 }
@@ -124,5 +135,5 @@ export function leftText(
   isSecret: boolean,
 ): Resource {
   const attributes = exists(before) ? {} : withOctalMode(want, isSecret ? 0o600 : 0o644);
-  return pathResource(want.path, { text, sha256: sha256Of(bytesOf(text)) }, attributes);
+  return { ...pathResource(want.path, { text, sha256: sha256Of(bytesOf(text)) }, attributes), isSecret };
 }

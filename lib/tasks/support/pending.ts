@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { pendingSummary } from '../../model/resources/pending-summary.ts';
-import { parentsOf, wishesOf } from '../../model/resources/resource.ts';
+import { parentsOf } from '../../model/resources/resource.ts';
+import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Pending } from '../../model/task.ts';
 import type { Entry } from '../files/support/entry.ts';
 

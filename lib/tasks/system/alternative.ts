@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
@@ -55,11 +56,7 @@ const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
       parse: (reply) => parse(reply, want),
     }),
   predict(now, { name }, pending) {
-    if (
-      pending.some(({ resources }) =>
-        resources?.some(({ kind, id }) => kind === 'alternatives' && id === name),
-      )
-    )
+    if (pendingWishes(pending, 'alternatives', name).length > 0)
       throw new Error(`the alternatives of ${name} are not known yet`);
     return now;
   },

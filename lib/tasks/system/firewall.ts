@@ -1,4 +1,5 @@
-import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
+import type { Resource } from '../../model/resources/resource.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
@@ -14,7 +15,7 @@ export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
   name: 'firewall',
   keys: argumentKeys('FirewallWant'),
   title,
-  claims,
+  resources,
   validate,
   fact: () => firewallsFact,
   diff: (installed, want) => changesOf(planOf(installed, want)),
@@ -57,22 +58,21 @@ function title(want: FirewallWant): string {
     .join(' ');
 }
 
-function claims(want: FirewallWant): Claims {
+function resources(want: FirewallWant): readonly Resource[] {
   const { from, state = 'open', exclusive, enabled, zone, backend = 'firewall', policy, comment } = want;
-  const name = `${zone ? `${backend} zone ${zone}` : backend}${want.direction === 'out' ? ' outgoing' : ''}`;
+  const name = `${zone ? `zone ${zone} ` : ''}${want.direction === 'out' ? 'outgoing ' : ''}`;
   const entries = [want.sources ?? [], want.richRule === undefined ? [] : parseRichRule(want.richRule).key];
   const whole = exclusive ? `open only to ${[from].flat().sort().join(', ')}` : state;
-  return Object.fromEntries([
-    ...trafficOf(want).map((traffic) => [`${name} ${trafficText(traffic)}`, state]),
-    // A task that closes the port to all senders would remove the rules of this one.
-    ...(state === 'open' ? portsOf(want).map((ports) => [`${name} ${trafficText(ports)}`, whole]) : []),
-    ...(comment
-      ? trafficOf(want).map((traffic) => [`${name} comment of ${trafficText(traffic)}`, comment])
-      : []),
-    ...entries.flat().map((entry) => [`${name} ${entry}`, want.state ?? 'present']),
-    ...(policy ? [[`${name} policy`, policy]] : []),
-    ...(enabled === undefined ? [] : [[`${backend} state`, enabled ? 'on' : 'off']]),
-  ]);
+  const words = new Map<string, string>();
+  for (const traffic of trafficOf(want)) words.set(name + trafficText(traffic), state);
+  // A task that closes the port to all senders would remove the rules of this one.
+  if (state === 'open') for (const ports of portsOf(want)) words.set(name + trafficText(ports), whole);
+  if (comment)
+    for (const each of trafficOf(want)) words.set(`${name}comment of ${trafficText(each)}`, comment);
+  for (const entry of entries.flat()) words.set(name + entry, want.state ?? 'present');
+  if (policy) words.set(`${name}policy`, policy);
+  if (enabled !== undefined) words.set('state', enabled ? 'on' : 'off');
+  return [...words].map(([id, claim]) => ({ kind: backend, id, state: { value: claim }, claim }));
 }
 
 /** One change for each rule, although it is in two chains. */

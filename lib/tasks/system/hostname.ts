@@ -1,9 +1,11 @@
 import { defineFact } from '../../model/fact.ts';
+import { predicted } from '../../model/resources/predicted.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
+import { contentId, fileResource, leftText, textAfter } from '../support/path-resource.ts';
 import { printedLines } from '../support/programs.ts';
 
 /** `/etc/hosts` is not changed. With cloud-init, also set its `preserve_hostname`, or a boot may undo the change. */
@@ -20,7 +22,17 @@ const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string
   name: 'hostname',
   keys: argumentKeys('HostnameWant'),
   title: ({ name }) => `hostname ${name}`,
-  resources: ({ name }) => [{ kind: 'hostname', id: 'of the host', state: { name } }],
+  resources: ({ name }) => [
+    { kind: 'hostname', id: 'of the host', state: { name } },
+    fileResource(FILE, {}, contentId(`${name}\n`)),
+  ],
+  leaves: ({ entry, text }, { name }) => [
+    leftText({ path: FILE }, entry, withOnly(text, isName, name), false),
+  ],
+  predict: (now, _want, pending) => ({
+    running: String(predicted(pending, 'hostname', 'of the host')?.['name'] ?? now.running),
+    ...textAfter(pending, FILE, { entry: now.entry, text: now.text }),
+  }),
   validate({ name = '' }) {
     // systemd would drop other characters at the next boot.
     if (name.length > 64 || !name.split('.').every((label) => /^(?!-)[a-z\d-]+(?<!-)$/i.test(label)))

@@ -1,4 +1,5 @@
 import { defineFact } from '../../model/fact.ts';
+import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Change, Handler, Pending, Task, TaskOptions } from '../../model/task.ts';
 import { type Apply, defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -26,8 +27,8 @@ interface RebootState {
 
 const DEFAULT_SECONDS = 600;
 const MARKED = '/run/reboot-required exists';
-/** The claim of {@link requireReboot}. */
-const REQUIRED = 'handler that requires a reboot';
+/** The id of the resource of {@link requireReboot}. */
+const REQUIRED = 'that requires a reboot';
 
 const rebootFact = defineFact<RebootState>({
   name: 'reboot required',
@@ -64,7 +65,7 @@ function validate({ within = DEFAULT_SECONDS }: RebootWant): void {
 /** In check mode, an earlier reboot removes all reasons, and a handler after it adds one. */
 function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pending[]): readonly Change[] {
   const last = pending.findLastIndex(({ type }) => type === 'reboot');
-  const isMarked = pending.slice(last + 1).some(({ claims }) => REQUIRED in claims);
+  const isMarked = pendingWishes(pending, 'handler', REQUIRED).some(({ at }) => at > last);
   const all = new Set([...(isMarked ? [MARKED] : []), ...(last < 0 ? reasons : [])]);
   return [...all].map((reason) => ({ what: 'reboot', to: reason }));
 }
@@ -107,5 +108,5 @@ export function reboot(want: RebootWant = {}, options: TaskOptions = {}): Task {
 export const requireReboot: Handler = {
   name: 'require a reboot',
   script: sh`: >/run/reboot-required`,
-  claims: { [REQUIRED]: 'run' },
+  claims: { [`handler ${REQUIRED}`]: 'run' },
 };

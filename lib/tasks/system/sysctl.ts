@@ -1,10 +1,13 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { type Change, type Claims, defineTask, type TaskType } from '../../model/task.ts';
+import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import type { Resource } from '../../model/resources/resource.ts';
+import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateName } from '../support/names.ts';
+import { editedResource, fileResource } from '../support/path-resource.ts';
 import {
   type Assignment,
   assignmentPattern,
@@ -54,7 +57,20 @@ export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   name: 'sysctl',
   keys: argumentKeys('SysctlWant'),
   title: ({ name, value }) => `sysctl ${name} = ${value}`,
-  claims,
+  resources,
+  leaves: (state, { name, value, persist = true }) =>
+    (persist ? rivals(state, plain(value)) : []).map(({ path }) =>
+      editedResource(path === MAIN_FILE ? path : persisted(name, 'zz')),
+    ),
+  predict(now, { name, persist = true, file = persisted(name) }, pending) {
+    if (persist && pendingWishes(pending, 'file', file).some(({ at }) => pending[at]?.type !== 'sysctl'))
+      throw new Error(`the content of ${file} is not known yet`);
+    const earlier = predicted(pending, 'sysctl', dotted(name));
+    if (earlier === undefined) return now;
+    const value = String(earlier['value']);
+    const running = now.running === undefined ? undefined : value;
+    return earlier[file] ? { running, persisted: value } : { ...now, running };
+  },
   validate({ name, value, persist, file }) {
     if (file !== undefined) validateFile(file);
     if (file !== undefined && persist === false)
@@ -83,10 +99,19 @@ ${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAI
  */
 export const sysctl = defineTask(sysctlType);
 
-function claims({ name, value, persist = true, file }: SysctlWant): Claims {
-  const own = { [`sysctl ${dotted(name)}`]: plain(value) };
-  if (file !== undefined) return { ...own, [`file ${file}`]: 'lines' };
-  return persist ? { ...own, [`file ${persisted(name)}`]: `sysctl ${plain(value)}` } : own;
+/** The setting has a property for the file that keeps it. */
+function resources({ name, value: given, persist = true, file }: SysctlWant): readonly Resource[] {
+  const value = plain(given);
+  const path = file ?? persisted(name);
+  const own = {
+    kind: 'sysctl',
+    id: dotted(name),
+    state: { value, [path]: persist || undefined },
+    claim: value,
+  };
+  if (!persist) return [own];
+  const claim = file === undefined ? `sysctl ${value}` : 'lines';
+  return [own, { ...fileResource(path, {}, claim), claim }];
 }
 
 function parse({ stdout }: Reply, name: string, file = persisted(name)): SysctlState {

@@ -5,6 +5,7 @@ import { textContent } from '../files/support/content.ts';
 import { relabel, replaceFile } from '../files/support/replace.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateName } from '../support/names.ts';
+import { contentId, pathResource } from '../support/path-resource.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 /** `/etc/localtime`, and `/etc/timezone` where it exists. Running services such as cron may keep the old zone until they restart. */
@@ -22,7 +23,12 @@ const timezoneType: TaskType<TimezoneWant, Readonly<Record<string, string>>> = {
   name: 'timezone',
   keys: argumentKeys('TimezoneWant'),
   title: ({ name }) => `timezone ${name}`,
-  resources: ({ name }) => [{ kind: 'timezone', id: 'of the host', state: { name } }],
+  resources: ({ name }) => [
+    { kind: 'timezone', id: 'of the host', state: { name } },
+    pathResource(LINK, { exists: true, type: 'link', content: `${ZONES}/${name}` }),
+    // Only where it exists.
+    pathResource(FILE, { content: contentId(`${name}\n`) }),
+  ],
   validate: ({ name = '' }) => validateName('time zone', name, /^(?!localtime$)\w[\w+-]*(?:\/[\w+-]+)*$/),
   fact: ({ name }) =>
     defineFact({

@@ -67,11 +67,15 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   name: 'archive',
   keys: argumentKeys('ArchiveWant'),
   title: (want) => `archive ${sourceName(want)} in ${want.to}`,
-  claims: (want) => ({
-    [`file ${hostPath(want.to)}`]: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
-  }),
   resources: (want) => [
-    pathResource(want.to, { exists: true, type: 'directory', content: `archive ${stampOf(want)}` }, want),
+    {
+      ...pathResource(
+        want.to,
+        { exists: true, type: 'directory', content: `archive ${stampOf(want)}` },
+        want,
+      ),
+      claim: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
+    },
   ],
   localPaths: absoluteSource,
   validate,

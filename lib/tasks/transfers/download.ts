@@ -56,11 +56,11 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
   name: 'download',
   keys: argumentKeys('DownloadWant'),
   title: ({ to }) => `download ${to}`,
-  claims: (want) => ({
-    [`file ${hostPath(want.to)}`]: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
-  }),
   resources: (want) => [
-    fileResource(want.to, want, fingerprint(knownSum(want) ?? JSON.stringify(want.source))),
+    {
+      ...fileResource(want.to, want, fingerprint(knownSum(want) ?? JSON.stringify(want.source))),
+      claim: `download ${knownSum(want) ?? fingerprint(JSON.stringify(want.source))}`,
+    },
   ],
   leaves: ({ source, served }, want) => [
     pathResource(

@@ -118,8 +118,9 @@ describe('service', () => {
   it('knows from a pending unit file whether systemd can enable the unit', () => {
     const path = '/etc/systemd/system/web.service';
     const written = (content: string) => {
-      const { title, claims } = file({ path, content });
-      return [{ task: title, claims }];
+      const { title, claims, assess } = file({ path, content });
+      const resources = assess({ code: 0, stdout: 'absent', stderr: '' }, []).leaves?.();
+      return [{ task: title, claims, resources }];
     };
     const without = written('[Service]\nExecStart=/bin/true\n');
     const withSection = written('[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n');

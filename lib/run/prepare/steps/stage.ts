@@ -11,6 +11,7 @@ import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
+import { isEngineError } from '../../../util/stack.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
@@ -36,6 +37,8 @@ export interface Stage {
   readonly name?: string | undefined;
   /** The branches of `parallel` that contain its role. */
   readonly branches?: readonly BranchPart[] | undefined;
+  /** In check mode: whether its role is one of ts-play. */
+  readonly isShipped?: boolean | undefined;
   /** Whether it is the last step of its role. */
   readonly last: boolean;
   /** Whether the step looks at the hosts before it returns their tasks. */
@@ -85,6 +88,7 @@ export function stagesOf(
         role: use.name,
         name: nameOfStep(step),
         branches: use.branches,
+        isShipped: options.check && use.definedAt && isEngineError(use.definedAt),
         ...common,
         validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,

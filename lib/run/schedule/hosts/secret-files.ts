@@ -1,20 +1,19 @@
+import { wishesOf } from '../../../model/resources/wishes.ts';
 import type { Task } from '../../../model/task.ts';
 
-const CLAIM = 'secret file ';
-
-/** The paths to which a task of the run writes a secret, on any host. Such a task claims `secret file PATH`. */
+/** The paths to which a task of the run writes a secret, on any host. */
 export class SecretFiles {
-  readonly #claims = new Set<string>();
+  readonly #paths = new Set<string | undefined>();
 
   add(tasks: readonly Task[]): void {
-    for (const { claims } of tasks)
-      for (const claim of Object.keys(claims)) if (claim.startsWith(CLAIM)) this.#claims.add(claim);
+    for (const { id, isSecret } of tasks.flatMap(wishesOf)) if (isSecret) this.#paths.add(id);
   }
 
-  /** Whether a task's diff is about such a file: by its path, or by the task's claim `file PATH`. */
+  /** Whether a task's diff is about such a file: by its path, or by the file that the task writes. */
   has(task: Task | undefined, path: string | undefined): boolean {
-    return [`file ${path}`, ...Object.keys(task?.claims ?? {})].some((claim) =>
-      this.#claims.has(`secret ${claim}`),
-    );
+    const files = task && this.#paths.size > 0 ? wishesOf(task).filter(({ kind }) => kind === 'file') : [];
+    // Each diff of a tree has its own path.
+    const own = files.some(({ id }) => id === path) ? [] : files;
+    return this.#paths.has(path) || own.some(({ id }) => this.#paths.has(id));
   }
 }

@@ -48,7 +48,7 @@ export function attributeChanges(now: Existing, want: Attributes): Change[] {
   return changes;
 }
 
-/** The accounts that must exist to set these attributes, as in claims. Numbers need none. */
+/** The accounts that must exist to set these attributes, as in `user app`. Numbers need none. */
 export function accountsOf({ owner, group }: Attributes): readonly string[] {
   const isName = (name: string | undefined) => name !== undefined && name !== 'root' && !/^\d+$/.test(name);
   return [...(isName(owner) ? [`user ${owner}`] : []), ...(isName(group) ? [`group ${group}`] : [])];

@@ -1,3 +1,4 @@
+import type { SideEffects } from '../../../model/resources/resource.ts';
 import type { Change } from '../../../model/task.ts';
 import type { Script } from '../../../util/sh.ts';
 
@@ -52,6 +53,13 @@ export interface Manager {
 /** The packages that these changes remove. */
 export function removedNames(changes: readonly Change[]): readonly string[] {
   return changes.flatMap(({ what, to }) => (to === 'absent' ? [what.replace(/^package /, '')] : []));
+}
+
+/** A new package adds things. An upgrade or a removal also replaces and removes them. */
+export function packageEffects(changes: readonly Change[]): SideEffects | undefined {
+  const own = changes.filter(({ what }) => what.startsWith('package '));
+  if (own.length === 0) return undefined;
+  return own.every(({ from }) => from === 'absent') ? 'additions' : 'anything';
 }
 
 /** The wanted names that have a change. */

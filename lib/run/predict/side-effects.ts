@@ -1,0 +1,42 @@
+import { pendingWishes } from '../../model/resources/predicted.ts';
+import type { SideEffects } from '../../model/resources/resource.ts';
+import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
+import type { Assessment, Pending, Task } from '../../model/task.ts';
+
+/** A pending task that may do more than its resources say. */
+export interface Cause {
+  readonly title: string;
+  /** Its index among the pending tasks. */
+  readonly at: number;
+  readonly effects: SideEffects;
+  /** Whether a role of ts-play has the task. These roles predict what their own packages and scripts do. */
+  readonly isShipped: boolean;
+}
+
+/** A package replaces what is there. In `/etc`, it keeps existing files. */
+const PACKAGED = /^\/(?:usr(?!\/local)|lib\w*|s?bin|boot|opt|var\/www)\//;
+
+/** The last of these tasks that may change the answer of one that finds no difference now. */
+export function causeOfDoubt(
+  causes: readonly Cause[],
+  pending: readonly Pending[],
+  task: Task,
+  { leaves }: Pick<Assessment, 'leaves'>,
+): Cause | undefined {
+  if (causes.length === 0 || task.type === 'handler' || task.type === 'flush handlers') return undefined;
+  const own = wishesOf(task);
+  const wishes = own.length > 0 ? own : wishesOf({ claims: {}, resources: leaves?.() });
+  return causes.findLast(({ at, effects }) => {
+    // A task in between may have set the resource.
+    const open = wishes.filter(({ kind, id }) => (pendingWishes(pending, kind, id).at(-1)?.at ?? -1) < at);
+    if (wishes.length === 0) return true;
+    return effects === 'anything' || own.length === 0 ? open.length > 0 : open.some(isUndoneByAdditions);
+  });
+}
+
+function isUndoneByAdditions({ kind, id, state, removes }: Wish): boolean {
+  if (state['masked'] === true) return false;
+  if (kind === 'file' && (removes || state['recurse'] || (state['content'] && PACKAGED.test(id))))
+    return true;
+  return ['exists', 'running', 'enabled'].some((property) => state[property] === false);
+}
