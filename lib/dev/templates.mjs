@@ -40,7 +40,7 @@ const ${fn}Type: TaskType<${type}Want, string> = {
   name: '${name}',
   keys: keysOf<${type}Want>({ path: true, text: true }),
   title: ({ path }) => \`${words(name)} \${path}\`,
-  claims: ({ path, text }) => ({ [\`file \${path}\`]: text }),
+  resources: ({ path, text }) => [{ kind: 'file', id: path, state: { exists: true, content: text } }],
   validate,
   fact: ({ path }) => textOf(path),
   diff,

@@ -96,7 +96,7 @@ export interface TaskType<Want, State> {
   download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
   title(want: Want): string;
-  /** What the task manages, in one word each. @deprecated Use `resources`. */
+  /** The older form of `resources`, into which it is translated. */
   claims?(want: Want): Claims;
   /** What the task manages, by property. Two tasks of a play that want different values of one property are refused. */
   resources?(want: Want): readonly Resource[];
@@ -110,9 +110,9 @@ export interface TaskType<Want, State> {
   /**
    * For wishes that only the host's state can compare, such as a service and its port: returns the state with what it needs to know
    * about the other tasks of its step. Throws if they contradict this one.
-   * @param all the resources of the step's tasks for the host, in order, also its own
+   * @param step returns the resources of the step's tasks for the host, in order, also its own
    */
-  beside?(state: State, want: Want, all: readonly Resource[]): State;
+  beside?(state: State, want: Want, step: () => readonly Resource[]): State;
   /** What the user should know although the task succeeds, also in check mode. */
   warnings?(state: State, want: Want): readonly string[];
   /**
@@ -396,7 +396,7 @@ export function defineTask<Want, State>(
         const left = predicted ?? (whole ? (whole['whole'] as Predicted) : undefined);
         const read = left ? (left.state as State) : fact.parse(reply);
         const found = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
-        const state = type.beside && step ? type.beside(found, want, step()) : found;
+        const state = type.beside && step ? type.beside(found, want, step) : found;
         const assessment = (changes: readonly Change[]): Assessment => ({
           want,
           state,

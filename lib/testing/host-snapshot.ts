@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { Connection } from '../connection/connection.ts';
+import { LIMITS } from '../util/limits.ts';
 import { sh } from '../util/sh.ts';
 import { capture } from './contract.ts';
 
-/** What a host has, by names such as `mode /etc/motd` and `package curl`. */
+/** What a host has, by names such as `mode /etc/motd` and `package curl`. Only regular files have `text PATH`. */
 export type Snapshot = ReadonlyMap<string, string>;
 
 const BLOCK = 512;
@@ -31,7 +32,7 @@ export async function snapshotOf(connection: Connection, paths: readonly string[
 /** The names that differ. A path that appears or disappears counts once, as its `content`. */
 export function differences(before: Snapshot, after: Snapshot): readonly string[] {
   return [...new Set([...before.keys(), ...after.keys()])]
-    .filter((name) => before.get(name) !== after.get(name))
+    .filter((name) => !name.startsWith('text ') && before.get(name) !== after.get(name))
     .filter((name) => /^(?:content|user|group|package) /.test(name) || (before.has(name) && after.has(name)));
 }
 
@@ -51,6 +52,7 @@ function* entriesOf(tar: Buffer): Generator<readonly [string, string]> {
         `content ${path}`,
         `${type} ${long('linkpath') ?? field(157, 100)} ${createHash('sha256').update(data).digest('hex')}`,
       ];
+      if (type === '0') yield [`text ${path}`, data.length > LIMITS.editedFile ? '' : data.toString()];
       yield [`owner ${path}`, `${long('uid') ?? field(108, 8)}:${long('gid') ?? field(116, 8)}`];
       yield [`mode ${path}`, field(100, 8)];
       yield [

@@ -12,6 +12,7 @@ import { globRegex } from '../util/text/glob.ts';
 import { type ContractCase, capture, type OpenConnection } from './contract.ts';
 import { differences, type Snapshot, snapshotOf } from './host-snapshot.ts';
 import { assertNoChanges } from './matchers.ts';
+import { unnamedLosses, unnamedRights } from './unnamed.ts';
 
 /** A starting state of a host, tasks, and what they must make of it. */
 export interface TaskCase {
@@ -25,7 +26,7 @@ export interface TaskCase {
   readonly shows?: readonly [Script, string];
   /**
    * All that may differ after the run: `content PATH` (also for a new or removed path), `owner PATH`, `mode PATH`, `xattrs PATH`
-   * (with ACLs), `user NAME`, `group NAME`, `package NAME`. `*` stands for any text. Default: nothing.
+   * (with ACLs), `user NAME`, `group NAME`, `package NAME`, and `set-id PATH` for a bit that no `mode` gives. `*` stands for any text. Default: nothing.
    */
   readonly changes?: readonly string[];
   /** Must match the changes that the run reports, which are lines of the form `WHAT: FROM → TO`. */
@@ -48,7 +49,7 @@ export interface TaskContractOptions {
 
 /**
  * The requirements for every task type, for each starting state: check mode changes nothing and predicts the run, the run
- * reaches the state and changes nothing else, and a second run changes nothing.
+ * reaches the state and changes nothing else, names what it removes or overwrites, and a second run changes nothing.
  * @example for (const { title, check } of taskContract(cases, { open, watch: ['/etc'] })) it(title, check);
  */
 export function taskContract(
@@ -87,6 +88,16 @@ async function verify(
   assertOnly(changes, before, after, 'the run');
   if (shows) assert.equal(await output(connection, shows[0]), shows[1]);
   if (refused ?? fails) return;
+  const changed = made.tasks.filter(({ status }) => status === 'changed');
+  const report = {
+    tasks,
+    titles: changed.map(({ task }) => task),
+    changes: changed.flatMap((each) => each.changes),
+  };
+  const lost = unnamedLosses(before, after, report);
+  assert.deepEqual(lost, [], `the run removed or overwrote without naming it: ${lost.join(', ')}`);
+  const granted = except(changes, unnamedRights(before, after, tasks));
+  assert.deepEqual(granted, [], `the run granted a right that no task names: ${granted.join(', ')}`);
   assert.equal(
     told(made),
     told(predicted),
@@ -133,8 +144,12 @@ function assertEnd({ exitCode, tasks }: RunResult, expected: RegExp | undefined,
   else assert.equal(exitCode, 0, `${name} ended with ${exitCode}\n${errors}`);
 }
 
-function assertOnly(allowed: readonly string[], before: Snapshot, after: Snapshot, name: string): void {
+function except(allowed: readonly string[], found: readonly string[]): readonly string[] {
   const patterns = allowed.map((each) => globRegex(each, 'star'));
-  const others = differences(before, after).filter((each) => !patterns.some((pattern) => pattern.test(each)));
+  return found.filter((each) => !patterns.some((pattern) => pattern.test(each)));
+}
+
+function assertOnly(allowed: readonly string[], before: Snapshot, after: Snapshot, name: string): void {
+  const others = except(allowed, differences(before, after));
   assert.deepEqual(others, [], `${name} changed ${others.join(', ')}`);
 }

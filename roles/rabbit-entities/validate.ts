@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { RoleHost, ValidateContext } from '../../lib/index.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
@@ -8,14 +9,19 @@ import { listedEntities } from './wanted.ts';
 /** Checks the variables for contradictions, before any host is contacted. @throws Error */
 export function validate(
   hosts: readonly RoleHost<Vars>[],
-  { designOnly = false }: Pick<ValidateContext, 'designOnly'> = {},
+  { designOnly = false, warn }: Pick<ValidateContext, 'designOnly' | 'warn'> = {},
 ): void {
   for (const [index, { vars }] of hosts.entries()) {
     // Brokers usually share their variables, which can have thousands of items.
     if (isDeepStrictEqual(vars, hosts[index - 1]?.vars)) continue;
     refuseTwice(listedEntities(vars));
     // The linter may run where the definitions files are missing.
-    if (!designOnly) refuseTwice(vars.rabbit_entities_definitions.flatMap(readDefinitions));
+    const missing = vars.rabbit_entities_definitions.filter((path) => designOnly && !existsSync(path));
+    for (const path of missing)
+      warn?.(`${path} of rabbit_entities_definitions is missing here, so it was not checked`);
+    refuseTwice(
+      vars.rabbit_entities_definitions.filter((path) => !missing.includes(path)).flatMap(readDefinitions),
+    );
     refuseInAbsent(vars);
   }
 }

@@ -52,6 +52,31 @@ describe('the contract of task types', function () {
     await assert.rejects(check({ tasks: unsteady(null) }), /check mode predicted/);
   });
 
+  describe('with a type that says too little', () => {
+    const silent = defineTask<{ readonly run: Script; readonly edits?: string }, number>({
+      name: 'silent',
+      title: () => 'silent',
+      resources: ({ edits }) => (edits ? [{ kind: 'file', id: edits, state: { content: 'lines' } }] : []),
+      fact: () => defineFact({ name: 'own', script: sh`test -e ${own}`, parse: ({ code }) => code }),
+      diff: (code) => (code === 0 ? [] : [{ what: 'done' }]),
+      apply: ({ run }) => sh`touch ${own}; ${run}`,
+    });
+    const changes = ['content *'];
+
+    it('notices a removed file and a removed line', async () => {
+      await assert.rejects(check({ tasks: silent({ run: sh`rm ${other}` }), changes }), { actual: [other] });
+      await assert.rejects(check({ tasks: silent({ run: sh`echo new >${other}`, edits: other }), changes }), {
+        actual: [`old (in ${other})`],
+      });
+    });
+
+    it('notices a set-user-id bit', async () => {
+      const tasks = silent({ run: sh`chmod u+s ${own}` });
+      await assert.rejects(check({ tasks }), { actual: [`set-id ${own}`] });
+      await check({ tasks, changes: [...changes, `set-id ${own}`] });
+    });
+  });
+
   it('notices a second run that changes something', () => {
     const tasks = [
       command({ run: sh`touch ${other}`, unless: sh`test -e ${other}` }),

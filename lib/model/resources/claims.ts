@@ -1,7 +1,7 @@
 // The released form of resources. Only this file knows how the two correspond.
 import { nameOf, type Resource } from './resource.ts';
 
-/** What a task manages, by `KIND ID`, with the wanted state in a word. @deprecated Use resources. */
+/** The older form of resources: by `KIND ID`, the whole wanted state in one word. */
 export type Claims = Readonly<Record<string, string>>;
 
 /** The resources, with the words of these claims, and one more for each claim that has none. */

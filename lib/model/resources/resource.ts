@@ -69,6 +69,8 @@ export interface Resource<Kind extends string = string> {
   readonly isVague?: true;
   /** Whether this wish still holds after a task that wants another value of the property. Default: no. */
   tolerates?(property: string, other: PropertiesOf<Kind>): boolean;
+  /** Whether the task only makes room for a later one of its step that wants this. Its wish then does not count. */
+  yieldsTo?(later: PropertiesOf<Kind>): boolean;
   /** Whether the task would remove another resource of the kind, such as a further file in its directory. */
   removes?(id: string, other: PropertiesOf<Kind>): boolean;
 }

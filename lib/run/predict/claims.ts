@@ -18,9 +18,13 @@ export class ClaimBook {
   readonly #filled = new Map<string, Held>();
   readonly #removers: Held[] = [];
 
-  /** @throws PlayError `failed` that names both tasks */
+  /** @param tasks those of one step @throws PlayError `failed` that names both tasks */
   add(tasks: readonly Task[]): void {
-    for (const task of tasks) for (const wish of wishesOf(task)) this.#add({ ...wish, task: task.title });
+    const all = tasks.flatMap((task) => wishesOf(task).map((wish) => ({ ...wish, task: task.title })));
+    for (const [at, wish] of all.entries()) {
+      const later = wish.yieldsTo && all.slice(at + 1).find(({ name }) => name === wish.name);
+      if (!(later && wish.yieldsTo?.(later.state))) this.#add(wish);
+    }
   }
 
   #add(wish: Held): void {

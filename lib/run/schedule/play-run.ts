@@ -8,6 +8,7 @@ import type { Layout, StepContext } from '../../model/step.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { asPlayError } from '../../util/errors.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { type ConvergeOptions, converge } from '../converge/converge.ts';
 import { convergeInProcess } from '../converge/in-process.ts';
 import { defaultCacheDir } from '../options.ts';
@@ -301,10 +302,11 @@ export class PlayRun {
     const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
     const selected: Task[] = [];
     const select = (more: readonly Task[]) => {
-      for (const task of more.filter(isSelected)) {
-        selected.push(task);
-        if (!isRescue(task)) this.#claimsOf(task.options.on ?? host.name).add([task]);
-      }
+      const added = more.filter(isSelected);
+      selected.push(...added);
+      const wishing = added.filter((task) => !isRescue(task));
+      for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
+        this.#claimsOf(name).add(own);
     };
     select(tasks);
     const isInProcess = isInProcessPlay(this.#play.play) && tasks.every(isInProcessTask);

@@ -82,7 +82,9 @@ export class OtherVersion {
       // Today's diffs may hide more secrets.
       const diff = isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
       const changes = event.changes.map((was, at) => asNamedToday(was, today.changes[at]));
-      return { ...event, task: today.task, diff, changes };
+      // What a change removes on its way follows from the host's state, too.
+      const removed = today.changes.slice(changes.length).filter(({ to }) => to === 'removed');
+      return { ...event, task: today.task, diff, changes: [...changes, ...removed] };
     });
   }
 

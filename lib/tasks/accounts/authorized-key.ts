@@ -53,8 +53,8 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
   resources: (want) => [...resources(want), ...(want.path === undefined ? [] : [editedResource(want.path)])],
   leaves: (state, want) => keyFileLeaves(state, edited(state.text, want), want),
   predict: keyFileAfter,
-  beside(state, want, all) {
-    if (edited(state.text, want) !== state.text) refuseWholeFile(state, want, all);
+  beside(state, want, step) {
+    if (edited(state.text, want) !== state.text) refuseWholeFile(state, want, step());
     return state;
   },
   warnings,

@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { type Change, defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { editType, type FileEdit } from '../edits/edited-file.ts';
 import { type HostText, shownTexts } from '../edits/host-text.ts';
+import { lostLines } from '../edits/lost-lines.ts';
 import { accountsOf } from '../files/support/attributes.ts';
 import { bytesOf, textOf } from '../files/support/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
@@ -71,11 +72,12 @@ const crontabType: TaskType<CronWant, string> = {
       parse: (reply) => parseTable(reply, want),
     }),
   diff(text, want) {
-    const { edit, changeOf, hasSecret } = editOf(want);
+    const { edit, change, lost, hasSecret } = editOf(want);
     const next = edit(text);
-    return next === text
-      ? []
-      : [{ ...changeOf(text), ...(!hasSecret && shownTexts(tableName(want), text, next, true)) }];
+    if (next === text) return [];
+    const [from] = lost(text);
+    const texts = !hasSecret && shownTexts(tableName(want), text, next, true);
+    return [{ ...change, ...(from && { from }), ...texts }];
   },
   after: (text, want) => editOf(want).edit(text),
   apply(want, _changes, text) {
@@ -107,12 +109,6 @@ const cronFileType: TaskType<CronWant, HostText> = {
   // A removal may take the file with it.
   expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),
   accounts,
-  diff(state, want, pending) {
-    const { change, changeOf } = editOf(want);
-    return editedFile
-      .diff(state, want, pending)
-      .map((each) => (each.what === change.what ? { ...each, ...changeOf(state.text) } : each));
-  },
   apply: (want, changes, state) =>
     lines(
       requireUser(want),
@@ -180,8 +176,8 @@ function removedLine(want: CronWant): string | undefined {
 }
 
 interface TableEdit extends Omit<FileEdit, 'file' | 'ifMissing'> {
-  /** The change of this table, with the jobs that it loses. */
-  changeOf(text: string): Change;
+  /** All in one item. */
+  lost(text: string): readonly string[];
 }
 
 function editOf(want: CronWant): TableEdit {
@@ -198,9 +194,12 @@ function editOf(want: CronWant): TableEdit {
     part: `${what} ${name}`,
     wish: hasSecret ? fingerprint(line) : (line ?? 'absent'),
     change,
-    changeOf(text) {
-      const replaced = value === undefined ? replacedJobs(text, job, want.file !== undefined) : [];
-      return replaced.length === 0 ? change : { ...change, from: replaced.join(', ') };
+    lost(text) {
+      const all =
+        value === undefined
+          ? replacedJobs(text, job, want.file !== undefined)
+          : lostLines(text, withVariable(text, name, line), 'name');
+      return all.length === 0 ? [] : [all.join(', ')];
     },
     edit(text) {
       const next = value === undefined ? withJob(text, job) : withVariable(text, name, line);

@@ -7,6 +7,8 @@ export interface Edit {
   readonly match?: RegExp | undefined;
   readonly insertAfter?: RegExp | undefined;
   readonly insertBefore?: RegExp | 'top' | undefined;
+  /** Of the lines that match a pattern, the first one counts instead of the last. */
+  readonly firstMatch?: boolean | undefined;
 }
 
 /**
@@ -16,7 +18,7 @@ export interface Edit {
 export function withLine(text: string, edit: Edit & { readonly line: string }): string {
   const rows = split(text);
   const texts = rows.map((row) => row.text);
-  const place = edit.match ? lastIndex(texts, edit.match) : -1;
+  const place = edit.match ? indexOf(texts, edit.match, edit) : -1;
   // An empty line needs an ending to exist.
   if (place >= 0 && edit.line === '' && rows[place]?.end === '') return spliced(text, place, 1, ['']);
   if (place >= 0) return join(rows.map((row, i) => (i === place ? { ...row, text: edit.line } : row)));
@@ -84,23 +86,25 @@ function usualEnd(rows: readonly Row[]): string {
 }
 
 /** The index that a new line gets. */
-export function insertionPoint(rows: readonly string[], { insertAfter, insertBefore }: Edit): number {
+export function insertionPoint(rows: readonly string[], edit: Edit): number {
+  const { insertAfter, insertBefore } = edit;
   if (insertBefore === 'top') return 0;
-  const before = insertBefore ? lastIndex(rows, insertBefore) : -1;
+  const before = insertBefore ? indexOf(rows, insertBefore, edit) : -1;
   if (before >= 0) return before;
-  const after = insertAfter ? lastIndex(rows, insertAfter) : -1;
+  const after = insertAfter ? indexOf(rows, insertAfter, edit) : -1;
   return after >= 0 ? after + 1 : rows.length;
 }
 
-function lastIndex(rows: readonly string[], pattern: RegExp): number {
-  return rows.findLastIndex((row) => pattern.test(row));
+function indexOf(rows: readonly string[], pattern: RegExp, { firstMatch }: Edit): number {
+  return rows[firstMatch ? 'findIndex' : 'findLastIndex']((row) => pattern.test(row));
 }
 
-/** `line` with the groups of the last line that matches, in place of `\1` and `\g<name>`; undefined if none matches. */
-export function expanded(text: string, line: string, match: RegExp): string | undefined {
-  const row = split(text).findLast((each) => match.test(each.text));
-  const found = row && match.exec(row.text);
-  return found ? withGroups(line, found, match) : undefined;
+/** `line` with the groups of the line that matches, in place of `\1` and `\g<name>`; undefined if none matches. */
+export function expanded(text: string, edit: Edit, match: RegExp): string | undefined {
+  const rows = linesOf(text);
+  const row = rows[indexOf(rows, match, edit)];
+  const found = row !== undefined && match.exec(row);
+  return found ? withGroups(edit.line ?? '', found, match) : undefined;
 }
 
 /** `line` with the groups of one match. */

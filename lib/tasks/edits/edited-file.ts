@@ -12,10 +12,12 @@ import { exists } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import type { Validate } from '../files/support/replace.ts';
 import { expectedText } from '../support/expected.ts';
+import { losses } from '../support/losses.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireParent, willExist } from '../support/pending.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from './host-text.ts';
+import { lostLines } from './lost-lines.ts';
 
 /** The arguments of every task type that changes a part of a file. */
 export interface EditedFile extends Attributes {
@@ -38,10 +40,14 @@ export interface FileEdit {
   readonly part: string;
   /** The wanted state of that part, in one word or line. */
   readonly wish: string;
+  /** Further parts that it manages, with their wanted states. */
+  readonly more?: Readonly<Record<string, string>>;
   /** What a change of the text is reported as. */
   readonly change: Change;
   /** What to do without a file. `fail` is for types that have no argument `create`. */
   readonly ifMissing: 'create' | 'nothing' | 'ask for create' | 'fail';
+  /** Names what the edit removes from this text. Default: its lines, as far as they may be shown. */
+  readonly lost?: (text: string) => readonly string[];
   /** Returns the wanted text. Throws if there is none. */
   edit(text: string): string;
 }
@@ -91,6 +97,11 @@ export function editType<Want>(
       return [
         { ...editedResource(file.path, file), isSecret: isHidden(edit), claim: 'lines' },
         { kind: 'line', id: `${hostPath(file.path)} ${part}`, state: wish, claim: wish },
+        ...Object.entries(edit.more ?? {}).map(([id, state]) => ({
+          kind: 'line',
+          id: `${hostPath(file.path)} ${id}`,
+          state,
+        })),
       ];
     },
     leaves({ entry, text }, want) {
@@ -112,8 +123,13 @@ function diff({ entry, text }: HostText, edit: FileEdit, pending: readonly Pendi
   const next = edit.edit(text);
   const isPrivate = exists(entry) && (entry.mode & 0o004) === 0;
   const texts = isHidden(edit) ? {} : shownTexts(edit.file.path, text, next, isPrivate);
-  if (exists(entry))
-    return [...(next === text ? [] : [{ ...edit.change, ...texts }]), ...attributeChanges(entry, edit.file)];
+  if (exists(entry)) {
+    const attributes = attributeChanges(entry, edit.file);
+    if (next === text) return attributes;
+    const shown = isHidden(edit) ? 'number' : isPrivate ? 'name' : 'text';
+    const [from, ...others] = edit.lost?.(text) ?? lostLines(text, next, shown);
+    return [{ ...edit.change, ...(from && { from }), ...texts }, ...attributes, ...losses('line', others)];
+  }
   if (edit.ifMissing === 'fail') throw new Error(`${path} doesn't exist`);
   if (edit.ifMissing !== 'create' && !willExist(pending, path, false))
     throw new Error(`${path} doesn't exist: set create: true to create it`);

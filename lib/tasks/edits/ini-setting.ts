@@ -8,7 +8,8 @@ import { withSetting } from './ini-text.ts';
 
 /**
  * A line `key = value`. A new one takes the place of the same key in a comment, or follows the section's last setting. A line that
- * has the value stays, whatever its spacing.
+ * has the value stays, whatever its spacing. `key: value` and values of several lines are understood; the task refuses lines that
+ * programs read in different ways.
  */
 export interface IniSettingWant extends EditedFile {
   /** Without brackets. Default: the lines above the first section. */
@@ -24,6 +25,8 @@ export interface IniSettingWant extends EditedFile {
     | null
     | readonly (string | number | Secret)[]
     | undefined;
+  /** False: the key's lines with other values stay, and `'absent'` removes only `value`. Default `true`. */
+  readonly exclusive?: boolean | undefined;
   /** What is written between key and value. Default `' = '`. */
   readonly separator?: ' = ' | '=' | undefined;
   /** Whether it must exist. Default `'present'`. */
@@ -55,9 +58,13 @@ function validate(want: IniSettingWant): void {
   validateChoice('state', state, ['present', 'absent']);
   validateChoice('separator', want.separator, [' = ', '=']);
   // A key that is unset, or has Ansible's name, must not remove the whole section.
-  if (key === undefined && (state !== 'absent' || section === '' || 'key' in want || 'option' in want))
+  if (
+    key === undefined &&
+    (state !== 'absent' || section === '' || want.exclusive === false || 'key' in want || 'option' in want)
+  )
     throw new Error(`setting in ${path} needs key`);
-  if (value === undefined && state !== 'absent') throw new Error(`setting in ${path} needs value`);
+  if (value === undefined && (state !== 'absent' || want.exclusive === false))
+    throw new Error(`setting in ${path} needs value`);
   if (/^[\s[]|\s$|[\n\r\0]/.test(section)) throw new Error(`'${section}' is not the name of a section`);
   if (key !== undefined && /^$|^[\s[#;]|\s$|[=\n\r\0]/.test(key))
     throw new Error(`'${key}' is not the name of a key`);
@@ -69,8 +76,8 @@ function nameOf({ section, key }: IniSettingWant): string {
   return [section && `[${section}]`, key].filter(Boolean).join(' ');
 }
 
-function valuesOf({ value = [], state }: IniSettingWant): readonly (string | null)[] {
-  if (state === 'absent') return [];
+function valuesOf({ value = [], state, exclusive = true }: IniSettingWant): readonly (string | null)[] {
+  if (state === 'absent' && exclusive) return [];
   if (value === null) return [null];
   return [value].flat().map((each) => (each instanceof Secret ? each.reveal() : String(each)).trim());
 }
@@ -79,14 +86,20 @@ function fileEdit(want: IniSettingWant): FileEdit {
   const { path, section = '', key, separator = ' = ', state, create = true } = want;
   const values = valuesOf(want);
   const hasSecret = want.secret === true || [want.value].flat().some((each) => each instanceof Secret);
-  const to = values.length === 0 ? 'absent' : values.join(', ');
+  const to = values.length === 0 || state === 'absent' ? 'absent' : values.join(', ');
+  const only = want.exclusive === false ? (state === 'absent' ? 'remove' : 'add') : undefined;
+  const parts = values.map((each) => [
+    `${nameOf(want)} = ${hasSecret ? fingerprint(each) : each}`,
+    state ?? 'present',
+  ]);
   return {
     file: want,
     hasSecret,
     part: nameOf(want),
-    wish: hasSecret ? fingerprint(to) : to,
+    wish: only ? 'several values' : hasSecret ? fingerprint(to) : to,
+    ...(only && { more: Object.fromEntries(parts) }),
     change: { what: 'setting', to: hasSecret ? '***' : to },
     ifMissing: ifMissing(state, create),
-    edit: (text) => withSetting(text, { path, section, key, values, separator }),
+    edit: (text) => withSetting(text, { path, section, key, values, separator, only }),
   };
 }

@@ -1,4 +1,5 @@
-import { linesOf, mapLines, spliced } from './edit.ts';
+import { mapLines, spliced } from './edit.ts';
+import { type IniLine, iniLines } from './ini-lines.ts';
 
 /** One key of an INI file, or without a key a whole section. The section above the first header is `''`. */
 export interface IniEdit {
@@ -8,65 +9,73 @@ export interface IniEdit {
   /** Null is a key without a value. Empty to remove the key or the section. */
   readonly values: readonly (string | null)[];
   readonly separator: string;
-}
-
-interface IniLine {
-  readonly at: number;
-  readonly section: string;
-  /** The index of its section's header; -1 above the first. */
-  readonly header: number;
-  readonly kind: 'header' | 'setting' | 'continuation' | 'comment';
-  readonly indent: string;
-  /** Also of a setting that is commented out or continued. */
-  readonly key?: string | undefined;
-  readonly value?: string | null;
+  /** Leaves the key's other values: these are added or removed. */
+  readonly only?: 'add' | 'remove' | undefined;
 }
 
 const BOM = '\ufeff';
 
-/** Returns the text in which the key has exactly these values. */
+/** Returns the text in which the key has these values. @throws Error if programs differ in how they read its lines */
 export function withSetting(text: string, edit: IniEdit): string {
   if (text.startsWith(BOM)) return BOM + withSetting(text.slice(1), edit);
-  const { section, key, values, separator } = edit;
-  const all = parse(text);
+  const { section, key, only } = edit;
+  const all = iniLines(text, edit.path, key);
   const inside = all.filter((line) => line.section === section);
   const own = inside.filter((line) => key === undefined || (line.key === key && line.kind !== 'comment'));
-  if (own.length === values.length && own.every((line, i) => line.value === values[i])) return text;
-  if (key !== undefined && new Set(own.map(({ header }) => header)).size > 1)
-    throw new Error(`${edit.path} has ${key} in several sections [${section}]: merge them, or use replace()`);
-  const removed = new Set(own.map(({ at }) => at));
+  const { gone, values } = differenceOf(own, edit);
+  if (gone.length + values.length === 0) return text;
+  if (key !== undefined) refuseUnclear(all, own, edit);
+  const removed = new Set(gone.map(({ at }) => at));
   const rest = mapLines(text, (line, at) => (removed.has(at) ? undefined : line));
   if (values.length === 0) return rest;
+  const [first] = own;
+  const separator = first?.separator ?? edit.separator;
   const wanted = (indent = '') =>
     values.map((value) => `${indent}${key}${value === null ? '' : separator + value}`);
-  const [first] = own;
-  if (first) return spliced(rest, first.at, 0, wanted(first.indent));
+  if (first) return spliced(rest, only ? (own.at(-1) ?? first).at + 1 : first.at, 0, wanted(first.indent));
   const indent = inside.find(({ kind }) => kind === 'setting')?.indent;
-  const commented = inside.find((line) => line.key === key);
+  const commented = inside.find((line) => line.key === key && !isWithinValue(all, line));
   if (commented) return spliced(text, commented.at, 1, wanted(indent));
   const last = inside.findLast(({ kind, header }) => kind !== 'comment' && header === inside[0]?.header);
   if (last || section === '') return spliced(text, (last?.at ?? -1) + 1, 0, wanted(indent));
   return spliced(text, all.length, 0, [`[${section}]`, ...wanted()]);
 }
 
-function parse(text: string): readonly IniLine[] {
-  let place = { section: '', header: -1 };
-  let above: IniLine | undefined;
-  return linesOf(text).map((line, at): IniLine => {
-    const indent = line.slice(0, line.length - line.trimStart().length);
-    const name = /^\[(.*?)\]\s*(?:[#;].*)?$/.exec(line.trim())?.[1];
-    if (name !== undefined) {
-      place = { section: name.trim(), header: at };
-      above = undefined;
-      return { at, indent, ...place, kind: 'header' };
-    }
-    if (/^\s*(?:[#;]|$)/.test(line))
-      return { at, indent, ...place, kind: 'comment', key: /^\s*[#;]([^=]+)=/.exec(line)?.[1]?.trim() };
-    const [key, value = null] = line.split(/=(.*)/s, 2).map((part) => part.trim());
-    // Git and Samba indent their keys, so a deeper line with `=` is a setting.
-    if (above && value === null && indent.length > above.indent.length)
-      return { at, indent, ...place, kind: 'continuation', key: above.key };
-    above = { at, indent, ...place, kind: 'setting', key, value };
-    return above;
-  });
+/** The lines to remove, and the values to write. */
+function differenceOf(own: readonly IniLine[], { values, only }: IniEdit) {
+  const single = own.filter((line, i) => line.kind === 'setting' && own[i + 1]?.kind !== 'continuation');
+  if (only === 'remove')
+    return { gone: single.filter(({ value }) => values.some((each) => each === value)), values: [] };
+  if (only === 'add')
+    return { gone: [], values: values.filter((each) => !single.some(({ value }) => value === each)) };
+  const isEqual = own.length === values.length && own.every((line, i) => line.value === values[i]);
+  return isEqual ? { gone: [], values: [] } : { gone: own, values };
+}
+
+/** Whether a setting in place of this comment would cut a value in two. */
+function isWithinValue(all: readonly IniLine[], { at }: IniLine): boolean {
+  const next = all.slice(at).find(({ kind }) => kind !== 'comment');
+  return next?.kind === 'continuation' || next?.maybePartOf !== undefined;
+}
+
+function refuseUnclear(all: readonly IniLine[], own: readonly IniLine[], edit: IniEdit): void {
+  const { path, section, key = '' } = edit;
+  if (new Set(own.map(({ header }) => header)).size > 1)
+    throw new Error(`${path} has ${key} in several sections [${section}]: merge them, or use replace()`);
+  const unclear = all.find(
+    (line) => line.maybePartOf && (own.includes(line) || own.includes(line.maybePartOf)),
+  );
+  if (unclear)
+    throw new Error(
+      `line ${unclear.at + 1} of ${path} may continue the value of ${unclear.maybePartOf?.key}: if it does not, indent both alike; otherwise use replace() or template()`,
+    );
+  if (own.length > 0) return;
+  const settings = all.filter((line) => line.section === section && line.kind === 'setting');
+  const similar = settings.find((line) => line.key?.toLowerCase() === key.toLowerCase());
+  if (similar)
+    throw new Error(
+      `line ${similar.at + 1} of ${path} has the key ${similar.key}, which many programs take for ${key}: spell the key as the file does, or use line()`,
+    );
+  const spaced = settings.find((line) => line.value === null && line.key?.split(/\s/)[0] === key);
+  if (spaced) throw new Error(`line ${spaced.at + 1} of ${path} sets ${key} without '=': use line()`);
 }

@@ -24,6 +24,8 @@ export interface LineWant extends EditedFile {
   readonly insertAfter?: string | RegExp | undefined;
   /** Where to insert a new line: before the last line that matches, or at the `top`. */
   readonly insertBefore?: string | RegExp | undefined;
+  /** Of the lines that match `match`, `insertAfter` or `insertBefore`, take the first one instead of the last. */
+  readonly firstMatch?: boolean | undefined;
   /** Create the file if it does not exist. */
   readonly create?: boolean | undefined;
 }
@@ -87,6 +89,8 @@ function validate(want: LineWant): void {
     (match === undefined || state === 'absent' || (insertAfter ?? insertBefore) !== undefined)
   )
     throw new Error(`line in ${want.path}: backrefs needs match, and neither inserts nor removes a line`);
+  if (want.firstMatch && state === 'absent')
+    throw new Error(`line in ${want.path}: state 'absent' removes every match, so it takes no firstMatch`);
   editOf(want);
 }
 
@@ -95,7 +99,7 @@ function edited(text: string, want: LineWant): string {
   if (text.startsWith('\ufeff')) return `\ufeff${edited(text.slice(1), want)}`;
   const edit = editOf(want);
   if (want.backrefs && edit.match) {
-    const filled = expanded(text, edit.line ?? '', edit.match);
+    const filled = expanded(text, edit, edit.match);
     return filled === undefined ? text : withLine(text, { ...edit, line: filled });
   }
   return want.state === 'absent' || edit.line === undefined
@@ -103,8 +107,9 @@ function edited(text: string, want: LineWant): string {
     : withLine(text, { ...edit, line: edit.line });
 }
 
-function editOf({ line: wanted, match, insertAfter, insertBefore }: LineWant): Edit {
+function editOf({ line: wanted, match, insertAfter, insertBefore, firstMatch }: LineWant): Edit {
   return {
+    firstMatch,
     line: wanted === undefined ? undefined : reveal(wanted),
     match: pattern(match),
     ...placeOf(insertAfter, insertBefore),

@@ -21,6 +21,8 @@ export interface TextBlockWant extends EditedFile {
   readonly insertAfter?: string | RegExp | undefined;
   /** Where to insert a new block: before the last line that matches, or at the `top`. */
   readonly insertBefore?: string | RegExp | undefined;
+  /** Of the lines that match `insertAfter` or `insertBefore`, take the first one instead of the last. */
+  readonly firstMatch?: boolean | undefined;
   /** Create the file if it does not exist. */
   readonly create?: boolean | undefined;
 }
@@ -67,7 +69,7 @@ function fileEdit(want: TextBlockWant): FileEdit {
   const [begin, end] = markersOf(want);
   const body = bodyOf(want);
   const block = body.length === 0 ? [] : [begin, ...body, end];
-  const place = placeOf(want.insertAfter, want.insertBefore);
+  const place = { ...placeOf(want.insertAfter, want.insertBefore), firstMatch: want.firstMatch };
   return {
     file: want,
     hasSecret: want.content instanceof Secret,

@@ -45,6 +45,12 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [resource(want)],
   predict,
+  beside(now, { path }, step) {
+    // A later task has put its link in the place of the directory.
+    const isOwn = ({ kind, id, state }: Resource) =>
+      kind === 'file' && id === hostPath(path) && isLink(state);
+    return now.kind === 'link' && step().some(isOwn) ? { kind: 'absent' } : now;
+  },
   validate(want) {
     const path = hostPath(want.path);
     validateAttributes(want);
@@ -93,7 +99,12 @@ function resource(want: DirectoryWant): Resource {
       want,
     ),
     claim: state === 'absent' ? state : words.filter(Boolean).join(' '),
+    ...(state === 'absent' && { yieldsTo: isLink }),
   };
+}
+
+function isLink(state: Resource['state']): boolean {
+  return typeof state === 'object' && state['type'] === 'link';
 }
 
 function absenceProbe(path: string): Script {

@@ -13,7 +13,7 @@ export interface LinkWant {
   readonly path: string;
   /** The link's target, absolute or relative to the link's directory; it need not exist. */
   readonly to: string;
-  /** Replace an existing file or an empty directory at the path. */
+  /** Replace an existing file or an empty directory at the path. To replace a full one, put a `directory` task that removes it before the link. */
   readonly force?: boolean | undefined;
 }
 
@@ -96,7 +96,7 @@ function diff(
   if (!want.force) throw new Error(`${want.path} is ${what}: set force: true to replace it with a link`);
   if (isFull)
     throw new Error(
-      `${want.path} is not empty: move its contents, or remove it with directory({ state: 'absent' })`,
+      `${want.path} is not empty: move its contents, or put directory({ path: '${want.path}', state: 'absent', recurse: true }) before the link`,
     );
   return [{ what: 'link', from: what, to: want.to }];
 }

@@ -100,15 +100,18 @@ if [ -e "$p/.git" ]; then
 elif [ -e "$p" ] && [ -n "$(ls -A "$p/" 2>&1 | grep -vxF lost+found)" ]; then
   ${abort(`${path} is neither empty nor a clone: move it away, or use another path`)}
 fi
-if [ -n "$head" ]; then
+unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
+branches() { for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done; }
+if [ -z "$head" ]; then
+  [ ! -e "$p/.git" ] || branches
+else
   echo "head $head"
   ${update ? sh`:` : sh`exit 0`}
   echo "branch $(git symbolic-ref -q HEAD)"
   status=$(git status --porcelain --untracked-files=no --ignore-submodules=all) || exit
   printf '%s\n' "$status" | sed -n 's/^.../modified /p'
-  unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
   unpushed HEAD '--branches --tags'
-  for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done
+  branches
   if [ -f .gitmodules ]; then
     git submodule status --recursive | sed -n 's/^[-+U]/submodule /p'
     git submodule -q foreach --recursive ${SUBMODULE_WORK.quoted()} || exit

@@ -13,6 +13,7 @@ import {
   gitEnvironment,
   type Target,
 } from './checkout.ts';
+import { localFilesFact } from './local-files.ts';
 
 /**
  * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
@@ -20,7 +21,7 @@ import {
  * stops the task.
  */
 export interface GitWant extends GitSource {
-  /** Discard local changes and commits, and untracked files that are in the way. */
+  /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
   readonly force?: boolean | undefined;
   /** Fetch only this many commits. An abbreviated commit needs all. */
   readonly depth?: number | undefined;
@@ -64,6 +65,10 @@ const gitType: TaskType<GitWant, Checkout> = {
   },
   fact: checkoutFact,
   diff,
+  consequences: (want, changes, { target }) =>
+    target && changes.some(({ what, from }) => what === 'commit' && from !== 'absent')
+      ? localFilesFact(want, target)
+      : undefined,
   apply,
 };
 
@@ -82,9 +87,9 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
   const { head, target, origin, modified } = now;
   if (!target) return [];
   const commit = { what: 'commit', from: head?.slice(0, 12) ?? 'absent', to: target.commit.slice(0, 12) };
-  if (!head) return [commit];
+  if (!head && !now.unpushed.some((name) => name === target.name)) return [commit];
   const [from, to] = [branchOf(now.branch), branchOf(target.name)];
-  const moves = !head.startsWith(target.commit);
+  const moves = !head?.startsWith(target.commit);
   const switches = to !== undefined && to !== from;
   const lost = now.unpushed.filter((name) =>
     name === 'HEAD' ? moves : name === target.name && (moves || switches),
@@ -192,7 +197,7 @@ const ALL_BRANCHES = '+refs/heads/*:refs/remotes/origin/*';
 
 /** Forced, because tags move, too. */
 function fetchTarget({ commit, name }: Target, { depth }: GitWant): Script {
-  const fetch = sh`git fetch -q --force --no-recurse-submodules`;
+  const fetch = sh`git -c fetch.pruneTags=false -c remote.origin.pruneTags=false fetch -q --force --no-recurse-submodules`;
   const branch = branchOf(name);
   const local = branch ? `refs/remotes/origin/${branch}` : name?.startsWith('refs/tags/') && name;
   const only = local ? `${name}:${local}` : (name ?? commit);

@@ -1,6 +1,14 @@
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import {
+  type CurlOption,
+  composed,
+  curlConfig,
+  loginOptions,
+  type Open,
+  validateLogin,
+} from '../support/curl-config.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireProgram } from '../support/programs.ts';
@@ -33,6 +41,8 @@ export interface HttpRequest {
   readonly insecure?: boolean | undefined;
   /** Follow up to 10 redirects. Default: for GET and HEAD. */
   readonly followRedirects?: boolean | undefined;
+  /** Ask for a compressed response, and unpack it. Default `true`. */
+  readonly decompress?: boolean | undefined;
   /** The URL of a proxy, or `false` for none. Default: that of the host's environment. */
   readonly proxy?: string | Secret | false | undefined;
   /** Seconds for one request. Default 30. */
@@ -70,23 +80,17 @@ export function requestName({ method = 'GET', url }: HttpRequest): string {
 }
 
 export function validateRequest(request: HttpRequest): void {
-  const { url, method = 'GET', headers = {}, body, json, form, timeout = 1 } = request;
+  const { url, method = 'GET', body, json, form, timeout = 1 } = request;
   if (typeof url === 'string' && /^\w+:\/\/[^/?#]*@/.test(url))
     throw new Error("the URL of a request can't contain a login: use user and password");
   const name = requestName(request);
   if (!/^https?:\/\/\S+$/.test(reveal(url))) throw new Error(`${name}: this is not an http(s) URL`);
   validateName('method in capitals', method, /^[A-Z]+$/);
-  for (const [header, value] of Object.entries(headers)) {
-    validateName('header', header, /^[\w.-]+$/);
-    if (value === undefined || /[\n\r\0]/.test(reveal(value)))
-      throw new Error(`${name}: the header ${header} must be one line of text`);
-  }
+  validateLogin(name, request);
   const bodies = [body, json, form].filter((each) => each !== undefined).length;
   if (bodies > 1) throw new Error(`${name} takes only one of body, json and form`);
   if (bodies > 0 && request.method === undefined)
     throw new Error(`${name} has a body: give the method, as in method: 'POST'`);
-  if (request.password !== undefined && request.user === undefined)
-    throw new Error(`${name} has a password, but no user`);
   if (!(timeout > 0)) throw new Error(`${name} needs more than 0 seconds for timeout`);
   for (const path of [request.ca, request.clientCert, request.clientKey])
     if (path !== undefined) hostPath(path);
@@ -129,18 +133,6 @@ export function responseOf(reply: Reply): HttpResponse {
   return response;
 }
 
-type Open = (value: string | number | Secret) => string;
-
-/** A text that is secret if one of its parts is. */
-function composed(make: (open: Open) => string): string | Secret {
-  let isSecret = false;
-  const text = make((value) => {
-    isSecret ||= value instanceof Secret;
-    return value instanceof Secret ? value.reveal() : String(value);
-  });
-  return isSecret ? new Secret(text) : text;
-}
-
 function bodyOf({ body = '', json, form }: HttpRequest, open: Open): string {
   if (form)
     return String(
@@ -156,17 +148,17 @@ function bodyOf({ body = '', json, form }: HttpRequest, open: Open): string {
 
 /** In the format of `curl --config`. */
 function configOf(request: HttpRequest, open: Open): string {
-  const { method = 'GET', headers = {}, user, password = '', proxy, body, json, form } = request;
+  const { method = 'GET', headers = {}, proxy, body, json, form } = request;
   const hasBody = json !== undefined || (body ?? form) !== undefined || /^(?:POST|PUT|PATCH)$/.test(method);
   const hasType = Object.keys(headers).some((name) => name.toLowerCase() === 'content-type');
-  const options: readonly (readonly [string, string | number | boolean | Secret | undefined])[] = [
+  const options: readonly CurlOption[] = [
     ['url', request.url],
     // With a named POST, curl would also post to the target of a 303.
     method === 'HEAD' ? ['head', true] : ['request', method !== 'POST' && method],
     ['data-binary', hasBody && '@/dev/fd/3'],
     ['header', json !== undefined && !hasType && 'Content-Type: application/json'],
-    ...Object.entries(headers).map(([name, value]) => ['header', `${name}: ${open(value)}`] as const),
-    ['user', user !== undefined && `${user}:${open(password)}`],
+    ...loginOptions(request, open),
+    ['compressed', request.decompress ?? true],
     ['cacert', request.ca],
     ['cert', request.clientCert],
     ['key', request.clientKey],
@@ -176,10 +168,5 @@ function configOf(request: HttpRequest, open: Open): string {
     proxy === false ? ['noproxy', '*'] : ['proxy', proxy],
     ['max-time', request.timeout ?? 30],
   ];
-  return options
-    .flatMap(([name, value = false]) => {
-      if (typeof value === 'boolean') return value ? [name] : [];
-      return [`${name} = ${JSON.stringify(open(value))}`];
-    })
-    .join('\n');
+  return curlConfig(options, open);
 }

@@ -3,6 +3,7 @@ import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
+import { losses } from '../support/losses.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
 import {
   changedNames,
@@ -31,6 +32,10 @@ export interface PackageWant {
    * yum have them in the list of excluded packages of dnf.conf or yum.conf.
    */
   readonly hold?: boolean | undefined;
+  /** apt, with `absent`: also delete the configuration files, even if the package was removed earlier. Each one is reported. */
+  readonly purge?: boolean | undefined;
+  /** apt: prefer this release, as in `bookworm-backports`, also for dependencies. An installed version stays, unless `state` is `latest`. */
+  readonly targetRelease?: string | undefined;
   /** The package manager that the host must have. Default: the one that is found. */
   readonly manager?: ManagerName | undefined;
   /** Refresh the package lists before installing; with `latest`, also if they are older than an hour. */
@@ -78,6 +83,8 @@ export const packageType: TaskType<PackageWant, PackageState> = {
       if (!Array.isArray(ids)) throw new Error('enableRepositories and disableRepositories must be lists');
       for (const id of ids) validateName('repository', id, /^[\w*?][\w.:*?-]*$/);
     }
+    if (want.purge && want.state !== 'absent') throw new Error("purge needs state: 'absent'");
+    if (want.targetRelease !== undefined) validateName('release', want.targetRelease, /^\w[\w.+/-]*$/);
     if (want.version !== undefined) validateName('version', want.version, VERSION);
     if ((want.version !== undefined || want.hold !== undefined) && (want.state ?? 'present') !== 'present')
       throw new Error(`version and hold need the state present, not ${want.state}`);
@@ -161,6 +168,8 @@ function diff(state: PackageState, want: PackageWant): readonly Change[] {
     );
   if (state.manager === 'yum' && want.removeConflicts)
     throw new Error("yum can't remove conflicts: add packages({ names, state: 'absent' }) before it");
+  if (state.manager !== 'apt' && want.targetRelease !== undefined)
+    throw new Error(`${state.manager} has no target release: use enableRepositories`);
   const changes: Change[] = [];
   if (want.updateCache && want.state === 'latest' && stale)
     changes.push({ what: 'package lists', from: 'old', to: 'fresh' });
@@ -170,6 +179,8 @@ function diff(state: PackageState, want: PackageWant): readonly Change[] {
     if (want.state === 'absent') {
       if (version !== undefined || broken.has(name))
         changes.push({ what, from: version || 'half installed', to: 'absent' });
+      const files = state.configured?.get(name);
+      if (files) changes.push({ what: `configuration of ${name}`, to: 'purged' }, ...losses('file', files));
     } else if (version === undefined) {
       changes.push({
         what,

@@ -11,12 +11,13 @@ const KEYS = {
   CommandWant: 'run cwd env stdin changedWhen failedWhen unless creates removes',
   UntilWant: 'that probe holds within every next',
   CronWant: 'name user file disabled state schedule run value',
-  IniSettingWant: 'section key value separator state create path secret validate backup owner group mode',
+  IniSettingWant:
+    'section key value exclusive separator state create path secret validate backup owner group mode',
   LineWant:
-    'line match backrefs state insertAfter insertBefore create path secret validate backup owner group mode',
+    'line match backrefs state insertAfter insertBefore firstMatch create path secret validate backup owner group mode',
   ReplaceWant: 'match with after before path secret validate backup owner group mode',
   TextBlockWant:
-    'content marker state insertAfter insertBefore create path secret validate backup owner group mode',
+    'content marker state insertAfter insertBefore firstMatch create path secret validate backup owner group mode',
   DirectoryWant: 'path state recurse owner group mode',
   FileWant: 'path update secret shown validate backup owner group mode content state source',
   LinkWant: 'path to force',
@@ -27,10 +28,10 @@ const KEYS = {
   GitWant: 'force depth submodules verify repo path ref update keyFile acceptHostKey user password',
   MountWant: 'path source type options dump pass state fstab',
   HttpWant:
-    'status contains holds within every changedWhen url method headers body json form user password ca clientCert clientKey insecure followRedirects proxy timeout',
+    'status contains holds within every changedWhen url method headers body json form user password ca clientCert clientKey insecure followRedirects decompress proxy timeout',
   WaitForPortWant: 'port host state within every timeout',
   PackageWant:
-    'names state version hold manager updateCache recommends markManual enableRepositories disableRepositories removeConflicts insecure',
+    'names state version hold purge targetRelease manager updateCache recommends markManual enableRepositories disableRepositories removeConflicts insecure',
   PackageAutoremoveWant: 'purge',
   PackageFilesWant: 'files',
   PackageFileWant: 'path url sha256',
@@ -46,8 +47,9 @@ const KEYS = {
   RebootWant: 'when within run',
   SysctlWant: 'name value persist file optional',
   TimezoneWant: 'name',
-  ArchiveWant: 'to owner group mode force source sha256 ca insecure timeout strip exclude args',
-  DownloadWant: 'to update source sha256 ca insecure timeout owner group mode',
+  ArchiveWant:
+    'to owner group mode force source sha256 ca insecure timeout headers user password strip exclude args',
+  DownloadWant: 'to update source sha256 ca insecure timeout headers user password owner group mode',
   FetchFileWant: 'path to optional',
   TreeWant: 'source path delete exclude follow owner group mode directoryMode backup',
 };

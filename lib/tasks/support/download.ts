@@ -1,7 +1,9 @@
 import { type Script, sh } from '../../util/sh.ts';
+import { composed, curlConfig, type Login, loginOptions } from './curl-config.ts';
+import { requireProgram } from './programs.ts';
 
-/** How the host reaches a URL. */
-export interface DownloadOptions {
+/** How the host reaches a URL. A login and headers need curl. After a redirect to another server, it sends neither the login nor `Authorization` and `Cookie`. */
+export interface DownloadOptions extends Login {
   /** The path on the host of the certificates to trust for a URL. Default: those of the system. */
   readonly ca?: string | undefined;
   /** Accept any certificate. Then only `sha256` protects the content. */
@@ -11,11 +13,13 @@ export interface DownloadOptions {
 }
 
 /** Throws if it is not an http(s) URL, or contains a login. @param what the thing at the URL, as in `an archive` */
-export function validateUrl(what: string, url: string): void {
+export function validateUrl(what: string, url: string, advice = ''): void {
   const parsed = URL.canParse(url) && !/\s/.test(url) ? new URL(url) : undefined;
   if (!parsed || !/^https?:$/.test(parsed.protocol)) throw new Error(`'${url}' is not an http(s) URL`);
   if (parsed.username || parsed.password)
-    throw new Error(`the URL of ${what} can't contain a login: every user of the host could read it`);
+    throw new Error(
+      `the URL of ${what} can't contain a login: every user of the host could read it${advice}`,
+    );
 }
 
 /**
@@ -28,9 +32,16 @@ export function downloadTo(
   sha256: string | undefined,
   file: Script,
   otherwise: string,
-  { ca, insecure, timeout = 20 }: DownloadOptions = {},
+  options: DownloadOptions = {},
 ): Script {
+  const { ca, insecure, timeout = 20 } = options;
   const curl = [timeout, ...(ca ? ['--cacert', ca] : []), ...(insecure ? ['--insecure'] : [])];
+  const login = composed((open) => curlConfig(loginOptions(options, open), open));
+  const check = sha256 === undefined ? sh`:` : verify(url, sha256, file);
+  if (login !== '')
+    return sh`${requireProgram('curl')}
+printf %s ${login} | curl -fgsSL --retry 3 --connect-timeout ${curl} -K - -o ${file} -- ${url}
+${check}`;
   const wget = [
     timeout,
     ...(ca ? ['--ca-certificate', ca] : []),
@@ -41,7 +52,7 @@ export function downloadTo(
 elif command -v wget >/dev/null; then
   wget -q -T ${wget} -O ${file} -- ${url} </dev/null
 else printf 'the host has neither curl nor wget: install one, or %s\n' ${otherwise} >&2; exit 1; fi
-${sha256 === undefined ? sh`:` : verify(url, sha256, file)}`;
+${check}`;
 }
 
 /** Ends the script if a file, a quoted shell word, has another checksum. */

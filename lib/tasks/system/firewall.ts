@@ -6,16 +6,24 @@ import { type Plan, planOf } from './firewall/plan.ts';
 import { parseRichRule } from './firewall/rich-rule.ts';
 import { type Edit, trafficText } from './firewall/rules.ts';
 import { BACKENDS, type Firewall, firewallsFact } from './firewall/state.ts';
+import { together } from './firewall/together.ts';
 import { type FirewallWant, portsOf, trafficOf, validate } from './firewall/want.ts';
 
 export { closedPorts } from './firewall/closed.ts';
 export type { FirewallWant };
+
+/** The task of a resource. */
+const wants = new WeakMap<Resource, FirewallWant>();
 
 export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
   name: 'firewall',
   keys: argumentKeys('FirewallWant'),
   title,
   resources,
+  beside(installed, want, step) {
+    const all = step().flatMap((each) => wants.get(each) ?? []);
+    return together(installed, want, new Map(all.map((each) => [each, title(each)])));
+  },
   validate,
   fact: () => firewallsFact,
   diff: (installed, want) => changesOf(planOf(installed, want)),
@@ -72,7 +80,9 @@ function resources(want: FirewallWant): readonly Resource[] {
   for (const entry of entries.flat()) words.set(name + entry, want.state ?? 'present');
   if (policy) words.set(`${name}policy`, policy);
   if (enabled !== undefined) words.set('state', enabled ? 'on' : 'off');
-  return [...words].map(([id, claim]) => ({ kind: backend, id, state: { value: claim }, claim }));
+  const all = [...words].map(([id, claim]) => ({ kind: backend, id, state: { value: claim }, claim }));
+  for (const each of all) wants.set(each, want);
+  return all;
 }
 
 /** One change for each rule, although it is in two chains. */

@@ -16,6 +16,7 @@ import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
+import { losses } from '../support/losses.ts';
 import { pathResource } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
@@ -40,7 +41,7 @@ import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpac
  * members that have one belong to the user who applies, and no other `owner` is given; so do the set-group-id bits of files with the group.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
-  /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
+  /** Absolute path; missing parents are created. A different archive replaces the whole directory, and names the files that were written there since. */
   readonly to: string;
   /** The owner of everything that is unpacked. Default: the user who applies. */
   readonly owner?: string | undefined;
@@ -61,6 +62,8 @@ export interface ArchiveState {
   /** The mount points in a directory that has another archive, as in `./data`. */
   readonly mounts?: readonly string[];
   readonly source?: SourceState;
+  /** The files that were written after another archive was unpacked, or all if none was. */
+  readonly local?: readonly string[];
 }
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
@@ -95,7 +98,11 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
     if [ -e "$f" ] || [ -L "$f" ]; then full=full; break; fi
   done
   printf '%s\n%s\n' "$full" "$stamp"
-  if [ "$stamp" != ${stampOf(want)} ]; then ${listMounts(sh`"$p"`)}; fi
+  if [ "$stamp" != ${stampOf(want)} ]; then
+    ${listMounts(sh`"$p"`)}
+    (cd "$p" && if [ -n "$stamp" ]; then set -- -newer ${STAMP}; else set --; fi &&
+      find . -xdev ! -type d "$@" 2>/dev/null | sort | sed -n 's|^\./|local |p')
+  fi
 fi`,
         ),
         parse: (reply) => parse(reply, want.to),
@@ -127,20 +134,23 @@ function validate(want: ArchiveWant): void {
 
 function parse({ stdout }: Reply, to: string): ArchiveState {
   const {
-    rows: [first, full, stamp, ...mounts],
+    rows: [first, full, stamp, ...rest],
     ...source
   } = parseSource(stdout);
+  const mounts = rest.filter((row) => row.startsWith('.'));
+  const local = rest.flatMap((row) => /^local (.*)/.exec(row)?.[1] ?? []);
   return {
     entry: parseEntry(first, to),
     full: full === 'full',
     stamp: stamp || undefined,
     ...(mounts.length > 0 && { mounts }),
     ...source,
+    ...(local.length > 0 && { local }),
   };
 }
 
 function diff(
-  { entry, stamp, full: isFull, mounts, source }: ArchiveState,
+  { entry, stamp, full: isFull, mounts, source, local = [] }: ArchiveState,
   want: ArchiveWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -160,7 +170,10 @@ function diff(
       `${want.to} contains files that no archive task unpacked: set force: true to replace them`,
     );
   }
-  return [{ what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) }];
+  return [
+    { what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) },
+    ...losses('local file', local),
+  ];
 }
 
 function apply(

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
+import { validateLogin } from '../support/curl-config.ts';
 import { type DownloadOptions, downloadTo, validateUrl, verify } from '../support/download.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
@@ -33,12 +34,19 @@ export function validateSource(what: string, want: Sourced): void {
   if ('sha256' in want) validateSha256(String(sha256));
   else if (other) throw new Error(`${what} has no argument ${other}: use sha256`);
   if ('path' in source) requireSha256(source.path, sha256 ?? localFile(source.path).sha256);
-  else if ('url' in source) validateUrl(what, source.url);
+  else if ('url' in source) validateUrl(what, source.url, '; use user and password');
   else if ('onHost' in source) hostPath(source.onHost);
   else throw new Error(`the source of ${what} needs path, url or onHost`);
   const { ca, insecure, timeout } = want;
   if (!('url' in source) && (ca ?? insecure ?? timeout) !== undefined)
     throw new Error(`ca, insecure and timeout are for a URL: remove them from ${what}`);
+  if (!('url' in source) && (want.user ?? want.password ?? want.headers) !== undefined)
+    throw new Error(
+      `user, password and headers are for a URL: remove them from ${what}; the files have an owner`,
+    );
+  if (want.user !== undefined && want.password === undefined)
+    throw new Error(`${what} has a user, but no password: give one, or use owner for the owner of the files`);
+  validateLogin(what, want);
   if (ca !== undefined) hostPath(ca);
   if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0))
     throw new Error('timeout must be a whole number of seconds above 0');

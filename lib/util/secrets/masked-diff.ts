@@ -29,9 +29,14 @@ export function maskedDiff(text: ChangedText, { isSecretFile, hasSecret }: Secre
     // The last line is removed and added again if it gets a line break.
     const isContext = kept.has(line.slice(1).replace(/\r$/, ''));
     if (isSecretFile || (isContext ? text.hidesContext : hidesRemoved)) return `${line[0]}***`;
-    return line.replaceAll(URL_PASSWORD, '$1***').replace(SECRET_SETTING, '$1***');
+    return maskedLine(line);
   });
   return [...lines.slice(0, 2), ...masked].join('\n');
+}
+
+/** An old line with `***` for what looks like a password. */
+export function maskedLine(line: string): string {
+  return line.replaceAll(URL_PASSWORD, '$1***').replace(SECRET_SETTING, '$1***');
 }
 
 /** Whether `masked` is `text` with `***` for some parts of its lines. */

@@ -21,6 +21,11 @@ export const inherent: readonly Inherent[] = [
     is: ({ status, reason }) => status === 'unknown' && /it may depend on "|^it runs if "/.test(reason ?? ''),
   },
   {
+    title: 'a task without a difference is `unknown` after a package or a script that may make one',
+    reason: 'what they do shows only when they run',
+    is: ({ status, reason }) => status === 'unknown' && /^nothing differs now/.test(reason ?? ''),
+  },
+  {
     title: '`until` is `unknown` while its condition is false',
     reason: 'others make it true',
     is: ({ status, reason }) => status === 'unknown' && /^it would wait for/.test(reason ?? ''),

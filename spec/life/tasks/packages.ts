@@ -67,6 +67,23 @@ export const packageCases: readonly TaskCase[] = [
     shows: installed('zzb 1'),
     changes: ['package zz*'],
   })),
+  ...Object.entries({ installed: sh`:`, removed: sh`dpkg -r zza` }).map(([state, more]) => ({
+    title: `packages purges a package that is ${state}`,
+    given: sh`${TOOLS}; mkdir -p b/DEBIAN b/etc; echo 1 >b/etc/zza; echo /etc/zza >b/DEBIAN/conffiles
+deb zza 1; dpkg -i r/*; ${more}`,
+    tasks: packages({ names: 'zza', state: 'absent', purge: true }),
+    reports: /file: \/etc\/zza → removed/,
+    shows: [sh`find /etc -name zza`, ''] as const,
+    changes: ['package zza', 'content /etc/zza'],
+  })),
+  {
+    title: 'packages takes a version from the target release',
+    given: sh`${TOOLS}; deb zza 2; publish next 'Suite: zznext\nNotAutomatic: yes'
+echo deb [trusted=yes] ${SERVER}/next ./ >/etc/apt/sources.list.d/zznext.list; deb zza 1; offer; apt-get install -y zza`,
+    tasks: packages({ names: 'zza', state: 'latest', targetRelease: 'zznext' }),
+    shows: installed('zza 2'),
+    changes: ['package zza'],
+  },
   {
     title: 'packages names a removal once',
     given: conflict,

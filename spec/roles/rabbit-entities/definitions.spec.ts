@@ -4,6 +4,7 @@ import {
   definitions,
   readDefinitions,
 } from '../../../roles/domain/rabbitmq/entities/definitions.ts';
+import { decoded } from '../../../roles/domain/rabbitmq/entities/definitions-text.ts';
 import { entities } from '../domain/rabbitmq/entity-state.ts';
 import { user } from '../domain/rabbitmq/nodes.ts';
 
@@ -145,6 +146,34 @@ describe('a definitions file', () => {
 
   it('never shows a password hash', () => {
     assert.ok(!JSON.stringify([all.claims, all.differences(entities())]).includes(hash));
+  });
+
+  it('is read in the encodings that editors and shells write', () => {
+    const text = '{"vhosts": [{"name": "café"}]}';
+    const wide = (mark: string) => Buffer.from(mark + text, 'utf16le');
+    for (const bytes of [Buffer.from(`\ufeff${text}`), wide(''), wide('\ufeff'), wide('\ufeff').swap16()])
+      assert.equal(decoded(bytes), text);
+    assert.throws(() => decoded(Buffer.from(`\n${text}`, 'latin1')), /line 2 is not valid UTF-8/);
+  });
+
+  it('names the usual slips, without quoting the file', () => {
+    for (const [text, reason] of [
+      ['```json\n{}\n```', /line 1, which has a Markdown code fence/],
+      ['{"a": "http://b,]",\n// c\n}', /line 2, which has a comment/],
+      ['{"a": [1,\n]}', /line 1, which has a comma/],
+      ["{'a': 1}", /has a quote other than/],
+      ['{"a": 1\n"b": 2}', /JSON in line 2$/],
+      [' ', /is empty/],
+    ] as const)
+      assert.throws(() => definedEntities(text), reason);
+  });
+
+  it('reads a switch in quotes', () => {
+    const queue = (durable: unknown) =>
+      definedEntities(JSON.stringify({ queues: [{ vhost: '/', name: 'q', durable }] }))[0]?.claims;
+    assert.deepEqual(queue('false'), queue(false));
+    assert.notDeepEqual(queue('false'), queue(true));
+    assert.throws(() => queue('no'), /durable is neither true nor false/);
   });
 
   it('is refused if it is missing or invalid', () => {

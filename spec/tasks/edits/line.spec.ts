@@ -47,6 +47,15 @@ describe('line', () => {
     assert.equal(edited('', { line: 'x', insertBefore: 'top' }), 'x\n');
   });
 
+  it('takes the first match with firstMatch', () => {
+    const [text, firstMatch] = ['a1\na2\n', true];
+    assert.equal(edited(text, { line: 'x', insertBefore: '^a', firstMatch }), 'x\na1\na2\n');
+    assert.equal(edited(text, { line: 'x', insertAfter: '^a', firstMatch }), 'a1\nx\na2\n');
+    assert.equal(edited(text, { line: 'a3', match: '^a', firstMatch }), 'a3\na2\n');
+    assert.equal(edited(text, { line: 'a\\1x', match: '^a(.)', backrefs: true, firstMatch }), 'a1x\na2\n');
+    assert.throws(() => line({ path: '/f', match: 'a', state: 'absent', firstMatch }), /every match/);
+  });
+
   it('removes every line that matches or is equal', () => {
     assert.equal(edited('a\nb\na\n', { line: 'a', state: 'absent' }), 'b\n');
     assert.equal(edited('a1\nb\na2', { match: '^a', state: 'absent' }), 'b\n');

@@ -47,6 +47,18 @@ describe('git', () => {
       /local commits in refs\/heads\/main/,
     ],
     [
+      'keeps commits that no branch holds',
+      inClone(sh`git checkout -q --detach; commit 9`),
+      {},
+      /local commits in HEAD/,
+    ],
+    [
+      'keeps the commits of a branch while an orphan is checked out',
+      inClone(sh`commit 9; git checkout -q --orphan new; git rm -qrf .`),
+      {},
+      /local commits in refs\/heads\/main/,
+    ],
+    [
       'discards both with force',
       inClone(sh`git checkout -q --detach; commit 8; echo 9 >f`),
       { force: true },
@@ -141,6 +153,13 @@ git -C ${path}/sub config protocol.file.allow always; cd ${path}; ${work}`,
         }
       });
 
+    it('foresees which files are in the way', async () => {
+      cloneThenAdvance(
+        sh`echo own >.env; echo own >other; git update-index --assume-unchanged f; echo own >f`,
+      );
+      assert.match(String(await statuses([git({ repo, path })], true)), /would overwrite: \.env, f: save/);
+    });
+
     it('updates a submodule without local work', async () => {
       cloneThenAdvance(sh`:`);
       assert.deepEqual(await statuses([git({ repo, path })]), ['changed']);
@@ -152,6 +171,7 @@ git -C ${path}/sub config protocol.file.allow always; cd ${path}; ${work}`,
       const [task] = (await runHere([git({ repo, path, force: true })])).tasks;
       const discarded = task?.changes.filter(({ to }) => to === 'discarded').map(({ from }) => from);
       assert.deepEqual(discarded, ['sub/f', 'sub']);
+      assert.deepEqual(task?.changes.at(-1), { what: 'local file', from: '.env', to: 'removed' });
       assert.equal(
         readFileSync(`${path}/.env`, 'utf8') + readFileSync(`${path}/sub/f`, 'utf8'),
         'example\n5\n',

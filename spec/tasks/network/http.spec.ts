@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { type HttpWant, http, httpFact, secret, waitForPort } from '../../../lib/index.ts';
-import { statuses } from '../../support/local-contract.ts';
+import { gzipSync } from 'node:zlib';
+import { download, type HttpWant, http, httpFact, secret, waitForPort } from '../../../lib/index.ts';
+import { emptyFolder, statuses } from '../../support/local-contract.ts';
 
 describe('http and waitForPort', function () {
   this.timeout('1m');
@@ -16,8 +17,12 @@ describe('http and waitForPort', function () {
       seen.push(
         [method, url, headers['content-type'], headers.authorization, body].filter(Boolean).join(' '),
       );
+      if (url === '/packed')
+        return response.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync('fine'));
       const status = url === '/late' && seen.length < 3 ? 503 : Number(url?.slice(1)) || 200;
-      response.writeHead(status, { location: '/' }).end(url === '/large' ? 'x'.repeat(2_000_000) : 'fine\n');
+      return response
+        .writeHead(status, { location: '/' })
+        .end(url === '/large' ? 'x'.repeat(2_000_000) : 'fine\n');
     });
   });
   beforeEach(async () => {
@@ -28,6 +33,23 @@ describe('http and waitForPort', function () {
   afterEach(() => void server.close());
   const ask = (path: string, want: Partial<HttpWant> = {}) =>
     http({ url: `http://127.0.0.1:${port}${path}`, proxy: false, ...want }, { ignoreFailure: true });
+
+  it('unpack a compressed response', async () => {
+    const tasks = [true, false].map((decompress) => ask('/packed', { contains: /^fine$/, decompress }));
+    assert.match(String(await statuses(tasks)), /^ok,ignored/);
+  });
+
+  describe('and download', () => {
+    const root = emptyFolder();
+    it('send a login and headers', async () => {
+      const source = { url: `http://127.0.0.1:${port}/` };
+      const login = { user: 'ann', password: secret('pass "word"'), headers: { 'Content-Type': 'a/b' } };
+      assert.deepEqual(await statuses([download({ source, to: `${root}/f`, ...login })]), ['changed']);
+      assert.deepEqual(seen, [`GET / a/b Basic ${btoa('ann:pass "word"')}`]);
+      assert.throws(() => download({ source, to: '/f', user: 'ann' }), /use owner/);
+      assert.throws(() => download({ source: { onHost: '/a' }, to: '/f', ...login }), /are for a URL/);
+    });
+  });
 
   it('check status and body', async () => {
     const good = [

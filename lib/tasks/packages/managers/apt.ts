@@ -24,7 +24,7 @@ import {
 /** apt and dpkg. Always reads dpkg's own database. */
 export const apt: Manager = { probe, parse, apply, installFiles, simulate, removals };
 
-function probe({ names, state, updateCache }: Packages): Script {
+function probe({ names, state, updateCache, purge, targetRelease }: Packages): Script {
   return lines(
     sh`found=$(dpkg-query -W -f '\${Package}|\${Architecture}|\${db:Status-Status}|\${db:Status-Eflag}|\${Version}|dpkg|\${db:Status-Want}|\${Multi-Arch}\n' ${names.map((name) => name.replace(/:.*/, ''))} dpkg 2>/dev/null)
 printf '%s\n' "$found"`,
@@ -43,14 +43,22 @@ done
 if [ -n "$missing" ]; then
   dpkg-query -W -f 'provides|\${db:Status-Status}|\${Provides}\n' | grep -F ${names.flatMap((name) => ['-e', name])}
 fi`,
-    state === 'latest' && sh`apt-cache policy ${names} 2>/dev/null </dev/null`,
+    purge &&
+      sh`for name in ${names}; do
+  dpkg-query -W -f '\${Conffiles}\n' "$name" 2>/dev/null | sed -nE "s, [0-9a-f]{32}.*,,; s,^ /,conffile|$name|/,p"
+done`,
+    state === 'latest' &&
+      sh`apt-cache ${[...releaseOptions(targetRelease), 'policy', ...names]} 2>/dev/null </dev/null`,
     state === 'latest' &&
       updateCache &&
       sh`if [ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -60 2>/dev/null)" ]; then echo 'lists|stale'; fi`,
   );
 }
 
-function parse(rows: readonly string[], { names }: Packages): PackageState {
+function parse(rows: readonly string[], { names, purge }: Packages): PackageState {
+  const configured = new Map<string, readonly string[]>();
+  const filesOf = (name: string) =>
+    rows.flatMap((row) => (row.startsWith(`conffile|${name}|`) ? row.slice(row.indexOf('/')) : []));
   const installed = new Map<string, string>();
   const broken = new Set<string>();
   const newer = new Map<string, string>();
@@ -76,6 +84,7 @@ function parse(rows: readonly string[], { names }: Packages): PackageState {
           automatic.add(each);
         if (status === 'installed' && flag === 'ok') installed.set(each, version);
         else if (!/^(not-installed|config-files)$/.test(status)) broken.add(each);
+        if (status !== 'not-installed') configured.set(each, filesOf(each));
         if (selected === 'hold') held.add(each);
       }
       continue;
@@ -94,18 +103,35 @@ function parse(rows: readonly string[], { names }: Packages): PackageState {
       for (const each of wanted(block, 'all')) if (installed.get(each)) newer.set(each, candidate);
   }
   for (const name of installed.keys()) broken.delete(name);
-  return { manager: 'apt', installed, broken, newer, held, stale: rows.includes('lists|stale'), automatic };
+  return {
+    manager: 'apt',
+    installed,
+    broken,
+    newer,
+    held,
+    stale: rows.includes('lists|stale'),
+    automatic,
+    ...(purge && { configured }),
+  };
 }
 
 function apply(want: Packages, changes: readonly Change[]): Script {
   const changed = changedNames(want, changes);
   const holds = changedHolds(want, changes);
   const marks = want.names.filter((name) => changes.some(({ what }) => what === `mark of ${name}`));
+  const purged = want.names.filter((name) => changes.some(({ what }) => what === `configuration of ${name}`));
   return lines(
     changed.length > 0 ? lines(prepareApt(removedNames(changes)), change(want, changed)) : definePatient,
+    // apt-get would also purge the packages that depend on these.
+    purged.length > 0 &&
+      sh`patient env DEBIAN_FRONTEND=noninteractive dpkg --purge --force-hold -- ${purged}`,
     holds.length > 0 && sh`patient apt-mark ${want.hold ? 'hold' : 'unhold'} ${holds} >/dev/null`,
     marks.length > 0 && sh`patient apt-mark manual ${marks} >/dev/null`,
   );
+}
+
+function releaseOptions(release: string | undefined): readonly string[] {
+  return release === undefined ? [] : ['-o', `APT::Default-Release=${release}`];
 }
 
 function installFiles(files: Script): Script {
@@ -126,12 +152,16 @@ function change(want: Packages, names: readonly string[]): Script {
 }
 
 /** The call of `get` or `get_held`, which is the same for a change and for its simulation. */
-function request({ state, version, recommends, insecure }: Packages, names: readonly string[]): Script {
+function request(
+  { state, version, recommends, insecure, targetRelease }: Packages,
+  names: readonly string[],
+): Script {
   // apt-get refuses to remove a held package without this option.
   if (state === 'absent') return sh`get remove --allow-change-held-packages -- ${names}`;
   const options = [
     ...(recommends === undefined ? [] : [`--${recommends ? '' : 'no-'}install-recommends`]),
     ...(insecure ? ['--allow-unauthenticated'] : []),
+    ...releaseOptions(targetRelease),
   ];
   if (version === undefined) return sh`{ ${areKnown(names)} && get install ${options} -- ${names}; }`;
   return sh`{ ${chooseVersion}

@@ -16,6 +16,8 @@ export interface Packages {
   readonly disableRepositories?: readonly string[] | undefined;
   readonly removeConflicts?: boolean | undefined;
   readonly insecure?: boolean | undefined;
+  readonly purge?: boolean | undefined;
+  readonly targetRelease?: string | undefined;
 }
 
 export interface PackageState {
@@ -32,6 +34,8 @@ export interface PackageState {
   readonly stale: boolean;
   /** Wanted names that apt installed only as dependencies, so that `apt autoremove` may remove them. */
   readonly automatic?: ReadonlySet<string>;
+  /** Only for `purge`: the wanted names that dpkg has not forgotten, with their configuration files. */
+  readonly configured?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** The exit code of a simulation that the manager refuses. */
@@ -57,7 +61,7 @@ export function removedNames(changes: readonly Change[]): readonly string[] {
 
 /** A new package adds things. An upgrade or a removal also replaces and removes them. */
 export function packageEffects(changes: readonly Change[]): SideEffects | undefined {
-  const own = changes.filter(({ what }) => what.startsWith('package '));
+  const own = changes.filter(({ what }) => /^(?:package|configuration of) /.test(what));
   if (own.length === 0) return undefined;
   return own.every(({ from }) => from === 'absent') ? 'additions' : 'anything';
 }

@@ -18,6 +18,7 @@ import {
   type Traffic,
   trafficText,
 } from './rules.ts';
+import type { Beside } from './state.ts';
 import type { FirewallWant } from './want.ts';
 
 /** A chain while it is changed in memory, with the edits so far. */
@@ -26,8 +27,10 @@ export class Draft {
   readonly edits: Edit[] = [];
   readonly #backend: Backend;
   readonly #want: FirewallWant;
+  readonly #beside: Beside | undefined;
 
-  constructor(chain: Chain, backend: Backend, want: FirewallWant) {
+  constructor(chain: Chain, backend: Backend, want: FirewallWant, beside?: Beside) {
+    this.#beside = beside;
     this.chain = chain;
     this.#backend = backend;
     this.#want = want;
@@ -39,10 +42,11 @@ export class Draft {
       (rule) =>
         !rule.allows &&
         !rule.isConditional &&
+        !this.#isException(rule) &&
         isWithin(rule, traffic) &&
         isInNetwork(traffic.from, rule.from),
     );
-    const first = decidingRule(this.chain, traffic);
+    const first = decidingRule(this.#own(), traffic);
     const isOwn = (rule: Rule) =>
       rule.allows &&
       !rule.isConditional &&
@@ -65,12 +69,15 @@ export class Draft {
 
   /** A sender gets a rule of its own, so that it stays out when a later task opens the port to more senders. */
   close(traffic: Traffic): void {
-    this.#remove((rule) => rule.allows && isWithin(rule, traffic));
+    this.#remove((rule) => rule.allows && isWithin(rule, traffic) && !this.#isException(rule));
     const isBan = traffic.from !== undefined && prefixOf(traffic.from) > 0;
     const isOwn = (rule: Rule) =>
       !rule.allows && !rule.isConditional && isWithin(traffic, rule) && isInNetwork(rule.from, traffic.from);
-    if (!isClosed(this.chain, traffic) || (isBan && !this.chain.rules.some(isOwn)))
+    if (!isClosed(this.#own(), traffic) || (isBan && !this.chain.rules.some(isOwn))) {
       this.#add('prepend', { ...traffic, allows: false });
+      for (const { protocol, ports, from } of this.chain.rules.filter((rule) => this.#isException(rule)))
+        this.#add('prepend', { protocol, ports, from, allows: true });
+    }
     this.#comment(traffic);
   }
 
@@ -83,7 +90,7 @@ export class Draft {
   closeToOthers(traffic: Traffic, senders: readonly string[]): void {
     const isOther = ({ from }: Traffic) => !senders.some((sender) => isInNetwork(from, sender));
     this.#remove((rule) => rule.allows && isWithin(rule, traffic) && isOther(rule));
-    if (isOther(traffic) && isOpen(this.chain, traffic)) this.#add('prepend', { ...traffic, allows: false });
+    if (isOther(traffic) && isOpen(this.#own(), traffic)) this.#add('prepend', { ...traffic, allows: false });
   }
 
   setPolicy(allows: boolean): void {
@@ -119,6 +126,28 @@ export class Draft {
       rules: isPresent
         ? byPriority([...chain.rules, ...rules])
         : chain.rules.filter(({ words }) => words?.[1] !== found),
+    };
+  }
+
+  /** Whether it is the rule of another task that wants the opposite for a part of the traffic. */
+  #isException(rule: Rule): boolean {
+    const { exceptions = [] } = this.#beside ?? {};
+    // The rules of ufw for all senders have the network of their IP version.
+    const senders = ({ from }: Traffic) => (from === undefined ? [from, ...this.chain.sources] : [from]);
+    return (
+      !rule.isConditional &&
+      rule.allows === (this.#want.state === 'closed') &&
+      exceptions.some((each) => senders(each).some((from) => isSame(rule, { ...each, from })))
+    );
+  }
+
+  /** The chain without the exceptions, and as open as other tasks make it. */
+  #own(): Chain {
+    const { rules, allows } = this.chain;
+    return {
+      ...this.chain,
+      rules: rules.filter((rule) => !this.#isException(rule)),
+      allows: allows || this.#beside?.needsRule === true,
     };
   }
 

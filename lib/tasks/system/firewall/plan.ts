@@ -27,8 +27,9 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan
   const { enabled, policy } = want;
   const before = choose(installed, want);
   refuseUnsupported(before, want);
+  const { beside, ...rest } = before;
   const drafts = new Map(
-    before.chains.map((chain) => [chain, new Draft(chain, BACKENDS[before.backend], want)]),
+    before.chains.map((chain) => [chain, new Draft(chain, BACKENDS[before.backend], want, beside)]),
   );
   const each = (all: readonly Traffic[], change: (draft: Draft, traffic: Traffic) => void) => {
     for (const traffic of all) {
@@ -60,7 +61,7 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan
   const [isRunning, isEnabled] = [enabled ?? before.isRunning, enabled ?? before.isEnabled];
   const plan = {
     before,
-    after: { ...before, isRunning, isEnabled, chains: [...drafts.values()].map(({ chain }) => chain) },
+    after: { ...rest, isRunning, isEnabled, chains: [...drafts.values()].map(({ chain }) => chain) },
     // The policy comes last, so that an interrupted run does not leave the task's ports closed.
     edits: [...drafts.values()]
       .flatMap(({ edits }) => edits)
@@ -71,7 +72,7 @@ export function planOf(installed: readonly Firewall[], want: FirewallWant): Plan
   return plan;
 }
 
-function choose(installed: readonly Firewall[], { backend }: FirewallWant): Firewall {
+export function choose(installed: readonly Firewall[], { backend }: FirewallWant): Firewall {
   const named = installed.filter((each) => each.backend === (backend ?? each.backend));
   const running = named.filter(({ isRunning }) => isRunning);
   const [first, second] = running.length > 0 ? running : named;
@@ -111,7 +112,7 @@ function refuseUnsupported(firewall: Firewall, want: FirewallWant): void {
   }
 }
 
-function serviceOf(firewall: Firewall, name: string): readonly Traffic[] {
+export function serviceOf(firewall: Firewall, name: string): readonly Traffic[] {
   const parts = firewall.trafficOf(name);
   if (parts.length > 0) return parts;
   const list = firewall.backend === 'ufw' ? 'ufw app list or /etc/services' : 'firewall-cmd --get-services';

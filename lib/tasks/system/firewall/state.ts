@@ -14,6 +14,15 @@ export interface Firewall extends Ruleset {
   readonly routes: readonly { readonly network: string | undefined; readonly device: string }[];
   /** The run's own connection, as the host sees it behind address translation or a bastion. */
   readonly ssh: Traffic | undefined;
+  readonly beside?: Beside | undefined;
+}
+
+/** What a task must know about the others of its step, so that their order does not matter. */
+export interface Beside {
+  /** Parts of its traffic for which another task wants the opposite. The narrower wish wins. */
+  readonly exceptions: readonly Traffic[];
+  /** Another task opens more, so it needs a rule even if the policy denies its traffic now. */
+  readonly needsRule: boolean;
 }
 
 /** sudo and su clear the environment, but an ancestor still has it. Otherwise sshd's socket has the addresses. */

@@ -1,7 +1,10 @@
 import { parseRichRule } from './rich-rule.ts';
 import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
-/** Traffic that the host's firewalld or ufw lets pass or not, now and after a reboot. */
+/**
+ * Traffic that the host's firewalld or ufw lets pass or not, now and after a reboot. The order of a step's tasks does not matter: where
+ * one's traffic is a part of another's, the narrower one wins. Tasks that contradict each other are refused before a change.
+ */
 export interface FirewallWant {
   /** A port, a range as in `'6000-6500'`, or a list of these. */
   readonly port?: number | string | readonly (number | string)[] | undefined;

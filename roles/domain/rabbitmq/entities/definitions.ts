@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { messageOf, PlayError, secret } from '../../../../lib/index.ts';
 import { combined } from './combined.ts';
+import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
 import { definedPolicy, exportedParameter, parameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
@@ -61,9 +62,9 @@ const KINDS: Readonly<
       ? undefined
       : exchange({
           ...texts(item, 'vhost', 'name', 'type'),
-          durable: item['durable'] !== false,
-          auto_delete: item['auto_delete'] === true,
-          internal: item['internal'] === true,
+          durable: flag(item, 'durable', true),
+          auto_delete: flag(item, 'auto_delete', false),
+          internal: flag(item, 'internal', false),
           arguments: table(item['arguments']),
         }),
   queues: (item) =>
@@ -72,8 +73,8 @@ const KINDS: Readonly<
       : queue({
           ...texts(item, 'vhost', 'name'),
           type: typeof item['type'] === 'string' ? item['type'] : undefined,
-          durable: item['durable'] !== false,
-          auto_delete: item['auto_delete'] === true,
+          durable: flag(item, 'durable', true),
+          auto_delete: flag(item, 'auto_delete', false),
           arguments: table(item['arguments']),
         }),
   bindings: (item) =>
@@ -148,15 +149,7 @@ function listed(
 }
 
 function parse(document: string): Item {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(document);
-  } catch (error) {
-    // The message may quote the file, which contains passwords.
-    const [, position] = /at position (\d+)/.exec(messageOf(error)) ?? [];
-    const line = document.slice(0, Number(position)).split('\n').length;
-    throw new Error(`it is not valid JSON${position === undefined ? '' : ` in line ${line}`}`);
-  }
+  const parsed = parsedJson(document);
   if (table(parsed) !== parsed) throw new Error('it is not a JSON object');
   return table(parsed);
 }
@@ -167,7 +160,7 @@ const files = new Map<string, { readonly document: string; readonly entities: re
 /** @throws PlayError `input` with the path, if the file can't be read or has no valid definitions */
 export function readDefinitions(path: string): readonly Entity[] {
   try {
-    const document = readFileSync(path, 'utf8');
+    const document = decoded(readFileSync(path));
     const known = files.get(path);
     const entities = known?.document === document ? known.entities : definedEntities(document);
     files.set(path, { document, entities });
@@ -196,6 +189,13 @@ function text(item: Item, key: string): string {
   const value = item[key];
   if (typeof value !== 'string') throw new Error(`it has no ${key}`);
   return value;
+}
+
+/** People also write a switch in quotes. */
+function flag(item: Item, key: string, byDefault: boolean): boolean {
+  const word = String(item[key] ?? byDefault);
+  if (word !== 'true' && word !== 'false') throw new Error(`its ${key} is neither true nor false`);
+  return word === 'true';
 }
 
 function texts<K extends string>(item: Item, ...keys: readonly K[]): Readonly<Record<K, string>> {

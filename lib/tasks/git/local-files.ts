@@ -1,0 +1,54 @@
+// The files of a working tree that `git status` leaves out, and that another commit would overwrite.
+import { defineFact, type Fact } from '../../model/fact.ts';
+import { parentsOf } from '../../model/resources/resource.ts';
+import type { Change } from '../../model/task.ts';
+import { lines, sh } from '../../util/sh.ts';
+import { losses } from '../support/losses.ts';
+import { type GitSource, gitEnvironment, type Target } from './checkout.ts';
+
+/**
+ * The commit is fetched to a temporary repository, and only if there are such files. If that fails, nothing is named, and git itself
+ * refuses without `force`.
+ */
+export function localFilesFact(
+  want: GitSource & { readonly force?: boolean | undefined },
+  { commit, name }: Target,
+): Fact<readonly Change[]> {
+  const { path, repo, force } = want;
+  return defineFact({
+    name: `local files in ${path}`,
+    script: lines(
+      gitEnvironment(want, true),
+      sh`cd ${path} || exit
+work=$(mktemp -d) || exit
+trap 'rm -rf -- "$work"' EXIT
+git -c core.quotePath=false ls-files -o >"$work/local"
+git -c core.quotePath=false ls-files -v | sed -n 's/^[a-zS] //p' | while IFS= read -r f; do
+  [ ! -f "$f" ] || [ "$(git hash-object -- "$f")" = "$(git rev-parse ":$f")" ] || printf '%s\n' "$f"
+done >>"$work/local"
+[ -s "$work/local" ] || exit 0
+head=$(git rev-parse HEAD) objects=$(cd "$(git rev-parse --git-path objects)" && pwd)
+git init -q --bare "$work/git" && cd "$work/git" || exit
+printf '%s\n' "$objects" >objects/info/alternates
+git cat-file -e ${commit} 2>/dev/null || git fetch -q --depth 1 -- ${repo} ${name ?? commit} </dev/null || exit
+git -c core.quotePath=false diff-tree -r --name-only --diff-filter=d "$head" ${commit} >"$work/new" || exit
+sed 's/^/new /' "$work/new"
+sed 's|/.*||' "$work/new" | sort -u >"$work/top"
+grep -F -f "$work/top" "$work/local" | sed 's/^/local /'`,
+    ),
+    parse({ stdout }) {
+      const rows = stdout.split('\n');
+      const all = (word: string) =>
+        rows.flatMap((row) => (row.startsWith(word) ? `/${row.slice(word.length).replace(/\/$/, '')}` : []));
+      const files = new Set(all('new '));
+      const folders = new Set([...files].flatMap(parentsOf));
+      const lost = all('local ')
+        .filter((each) => folders.has(each) || [each, ...parentsOf(each)].some((part) => files.has(part)))
+        .map((each) => each.slice(1));
+      if (force || lost.length === 0) return losses('local file', lost);
+      throw new Error(
+        `${path} has local files that the commit would overwrite: ${lost.slice(0, 10).join(', ')}: save them, or set force: true to discard them`,
+      );
+    },
+  });
+}

@@ -1,0 +1,56 @@
+// Options that curl reads from its stdin: every user of a host can read a command line.
+import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { validateName } from './names.ts';
+
+/** Who asks a server. */
+export interface Login {
+  /** Headers of the request, by name. */
+  readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
+  /** For basic authentication. */
+  readonly user?: string | undefined;
+  /** Of `user`. */
+  readonly password?: string | Secret | undefined;
+}
+
+export type Open = (value: string | number | Secret) => string;
+export type CurlOption = readonly [string, string | number | boolean | Secret | undefined];
+
+/** A text that is secret if one of its parts is. */
+export function composed(make: (open: Open) => string): string | Secret {
+  let isSecret = false;
+  const text = make((value) => {
+    isSecret ||= value instanceof Secret;
+    return value instanceof Secret ? value.reveal() : String(value);
+  });
+  return isSecret ? new Secret(text) : text;
+}
+
+/** @param name the request, for errors */
+export function validateLogin(name: string, { headers = {}, user, password }: Login): void {
+  for (const [header, value] of Object.entries(headers)) {
+    validateName('header', header, /^[\w.-]+$/);
+    if (value === undefined || /[\n\r\0]/.test(reveal(value)))
+      throw new Error(`${name}: the header ${header} must be one line of text`);
+  }
+  if (password !== undefined && user === undefined) throw new Error(`${name} has a password, but no user`);
+}
+
+export function loginOptions(
+  { headers = {}, user, password = '' }: Login,
+  open: Open,
+): readonly CurlOption[] {
+  return [
+    ...Object.entries(headers).map(([name, value]) => ['header', `${name}: ${open(value)}`] as const),
+    ['user', user !== undefined && `${user}:${open(password)}`],
+  ];
+}
+
+/** In the format of `curl --config`. */
+export function curlConfig(options: readonly CurlOption[], open: Open): string {
+  return options
+    .flatMap(([name, value = false]) => {
+      if (typeof value === 'boolean') return value ? [name] : [];
+      return [`${name} = ${JSON.stringify(open(value))}`];
+    })
+    .join('\n');
+}

@@ -1,0 +1,14 @@
+import type { Change } from '../../model/task.ts';
+
+/** More are only counted. */
+const MOST_NAMED = 25;
+
+/** One change for each thing that a task removes on its way. @param what as in `line` */
+export function losses(what: string, names: readonly string[]): readonly Change[] {
+  const more = names.length - MOST_NAMED;
+  return [...names.slice(0, MOST_NAMED), ...(more > 0 ? [`and ${more} more`] : [])].map((from) => ({
+    what,
+    from,
+    to: 'removed',
+  }));
+}
