@@ -432,6 +432,7 @@ const UNKNOWN = [
   'given',
   'claims',
   'resources',
+  'sideEffects',
   'isVerifiable',
   'predicts',
   'accounts',

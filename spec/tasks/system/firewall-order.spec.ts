@@ -6,7 +6,7 @@ import { chainsFor, type Firewall } from '../../../lib/tasks/system/firewall/sta
 
 const zone = 'public (default, active)\n  target: default\n\n';
 const HOSTS = {
-  ufw: '== ufw\nENABLED=yes\nrunning\n== IPv4\n\n== /etc/services\nhttp 80/tcp www\n',
+  ufw: '== ufw\nENABLED=yes\nrunning\n== IPv4\n\n== services\nhttp 80/tcp www\n',
   firewalld: `== firewalld\nenabled\nDefaultZone=public\n== running\n${zone}== permanent\n${zone}== /usr/lib\nhttp.xml:<port protocol="tcp" port="80"/>\n`,
 };
 
