@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { CommandContext } from './context.ts';
+import { groupOfCommand, withFoldedHelp } from './options/help.ts';
 import type { Shipped } from './shipped.ts';
 
 /** A command such as `ts-play lab`. Its code is loaded only when it is the one that is used. */
@@ -154,7 +155,8 @@ export async function addCommands(
   for (const { name, description, load, hidden = false } of COMMANDS) {
     const line = description(context.shipped);
     if (line === undefined) continue;
-    if (name === used) program.addCommand((await load())(context).description(line), { hidden });
-    else program.command(name, { hidden }).description(line);
+    if (name === used)
+      program.addCommand(withFoldedHelp((await load())(context).description(line)), { hidden });
+    else program.command(name, { hidden }).description(line).helpGroup(groupOfCommand(name));
   }
 }

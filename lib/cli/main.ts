@@ -7,6 +7,7 @@ import type { PlayError } from '../util/errors.ts';
 import { inProcessScope } from '../util/run-scope.ts';
 import { addCommands } from './commands.ts';
 import type { RunFlags } from './context.ts';
+import { withFoldedHelp } from './options/help.ts';
 import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded, whileLoading } from './process/guard.ts';
@@ -89,7 +90,7 @@ async function runWithParams(given: string, args: readonly string[]): Promise<nu
   let exitCode = 0;
   try {
     const { playbook } = await openPlaybook(given);
-    const program = runProgram(args);
+    const program = withFoldedHelp(runProgram(args));
     const hasParams = 'make' in playbook;
     if (hasParams) addParams(program, playbook);
     program.action(async (path: string, flags: RunFlags) => {

@@ -39,31 +39,36 @@ export interface UpOptions {
 export async function labUp(options: UpOptions): Promise<void> {
   const lab = labPaths(options.name);
   await prepareMachine(options.say);
-  await withLock(lab.lock, 900, async () => {
-    const before = await readDescription(lab);
-    if (before !== undefined) checkSameLab(lab, before, options);
-    const release = before?.release ?? options.release ?? 'bookworm';
-    const profile = before === undefined ? (options.profile ?? options.newProfile ?? bare) : before.profile;
-    const [image] = await Promise.all([
-      before?.image ?? ensureImage(release, profile ?? bare, options.say),
-      ensureSources(profile?.sources ?? [], options.say),
-    ]);
-    const hosts = Math.max(before?.hosts ?? 0, options.hosts ?? before?.hosts ?? 3);
-    const others = { ...before?.others };
-    if (options.release !== undefined && options.release !== release) {
-      const other = await ensureImage(options.release, profile ?? bare, options.say);
-      for (const host of hostNames(hosts).slice(before?.hosts))
-        others[host] = { release: options.release, image: other };
-    }
-    const description = {
-      release,
-      image,
-      hosts,
-      ...(profile === undefined ? {} : { profile }),
-      ...(Object.keys(others).length === 0 ? {} : { others }),
-    };
-    await raise(lab, description, options.say);
-  });
+  await withLock(
+    lab.lock,
+    900,
+    async () => {
+      const before = await readDescription(lab);
+      if (before !== undefined) checkSameLab(lab, before, options);
+      const release = before?.release ?? options.release ?? 'bookworm';
+      const profile = before === undefined ? (options.profile ?? options.newProfile ?? bare) : before.profile;
+      const [image] = await Promise.all([
+        before?.image ?? ensureImage(release, profile ?? bare, options.say),
+        ensureSources(profile?.sources ?? [], options.say),
+      ]);
+      const hosts = Math.max(before?.hosts ?? 0, options.hosts ?? before?.hosts ?? 3);
+      const others = { ...before?.others };
+      if (options.release !== undefined && options.release !== release) {
+        const other = await ensureImage(options.release, profile ?? bare, options.say);
+        for (const host of hostNames(hosts).slice(before?.hosts))
+          others[host] = { release: options.release, image: other };
+      }
+      const description = {
+        release,
+        image,
+        hosts,
+        ...(profile === undefined ? {} : { profile }),
+        ...(Object.keys(others).length === 0 ? {} : { others }),
+      };
+      await raise(lab, description, options.say);
+    },
+    options.say,
+  );
 }
 
 function checkSameLab(lab: LabPaths, before: Description, { release, profile, hosts = 0 }: UpOptions): void {

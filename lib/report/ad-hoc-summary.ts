@@ -25,12 +25,16 @@ export class AdHocSummary {
     const hosts = Object.values(recap.hosts);
     const count = (has: (host: (typeof hosts)[number]) => boolean) => hosts.filter(has).length;
     const { failed, unreachable } = countTroubled(hosts);
-    const changed = count((host) => host.changed > 0 && host.failed === 0 && host.unreachable === 0);
-    const ok = count((host) => host.ok > 0 && host.changed + host.failed + host.unreachable === 0);
-    const open = hosts.length - unreachable - failed - changed - ok;
+    const unknown = count((host) => host.unknown > 0 && host.failed + host.unreachable === 0);
+    const changed = count((host) => host.changed > 0 && host.unknown + host.failed + host.unreachable === 0);
+    const ok = count(
+      (host) => host.ok > 0 && host.changed + host.unknown + host.failed + host.unreachable === 0,
+    );
+    const open = hosts.length - unreachable - failed - unknown - changed - ok;
     const parts = [
       ok > 0 && paint('green', `${ok} ok`),
       changed > 0 && paint('yellow', `${changed} changed`),
+      unknown > 0 && paint('magenta', `${unknown} unknown`),
       failed > 0 && paint('red', `${failed} failed`),
       unreachable > 0 && paint('red', `${unreachable} unreachable`),
       open > 0 && paint('yellow', `${open} not finished`),

@@ -6,7 +6,8 @@ import { LineQueue } from './stream/line-queue.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
 import { describeChanges, describeError, describeScript } from './text/describe.ts';
-import { showDiff } from './text/diff.ts';
+import { ShownDiffs } from './text/diff.ts';
+import { columnsOf, fold } from './text/fold.ts';
 import { type Paint, painter, type Style } from './text/paint.ts';
 import { clean, duration, oneLine, outputLine } from './text/text.ts';
 
@@ -60,6 +61,7 @@ class AdHocView {
   readonly #results: boolean;
   readonly #paint: Paint;
   readonly #summary = new AdHocSummary();
+  readonly #diffs = new ShownDiffs();
   readonly #alike = new AlikeErrors();
   /** The hosts on which something changed. */
   readonly #changed = new Set<string>();
@@ -110,7 +112,7 @@ class AdHocView {
         return [`${paint('yellow', 'warning:')} ${host}${oneLine(event.text)}`];
       }
       case 'recap':
-        return this.#summary.lines(event, paint);
+        return this.#summary.lines(event, paint).map((line) => fold(line, columnsOf(this.#options.stderr)));
       default:
         return [];
     }
@@ -123,7 +125,7 @@ class AdHocView {
     if (!this.#results || status === 'ok') return [];
     this.#changed.add(host);
     const changes = [describeChanges(event.changes), event.reason].filter(Boolean).join(', ');
-    const shown = this.#options.diff && diff ? [showDiff(diff, this.#paint)] : [];
+    const shown = this.#options.diff && diff ? [this.#diffs.show(host, diff, this.#paint)] : [];
     return [this.#line(host, `${status}: ${oneLine(event.task)} (${changes})`, 'yellow'), ...shown];
   }
 

@@ -1,23 +1,28 @@
 import type { EventError } from '../model/results/events.ts';
+import { groupBy } from '../util/group-by.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
-import { countTroubled, type RecapEvent, type TaskEvent, taskError } from './state.ts';
+import { countTroubled, countUnknown, type RecapEvent, type TaskEvent, taskError } from './state.ts';
 import { Sink } from './stream/sink.ts';
 import { WaitingLine } from './stream/waiting-line.ts';
 import { AlikeErrors } from './text/alike.ts';
 import { describeChanges, describeError } from './text/describe.ts';
-import { showDiff } from './text/diff.ts';
+import { ShownDiffs } from './text/diff.ts';
+import { columnsOf } from './text/fold.ts';
+import { FEW_HOSTS, hostList } from './text/host-list.ts';
 import { type Paint, painter } from './text/paint.ts';
 import { duration, oneLine, plural } from './text/text.ts';
 
+type Line = string | { readonly diff: string };
+
 /** Lists what differs on each host when the run has ended. Warnings, and errors that belong to no host, go to stderr. */
 export function driftReporter(options: ReporterOptions): Reporter {
-  const stdout = new Sink(options.stdout);
+  const stdout = new Sink(options.stdout, columnsOf(options.stdout));
   const stderr = new Sink(options.stderr);
   const paint = painter(options.colour);
-  const hosts = new Map<string, string[]>();
+  const hosts = new Map<string, Line[]>();
   const waiting = new WaitingLine(options.stderr, options.clock, () => {});
   const alike = new AlikeErrors();
-  const add = (host: string, lines: readonly string[]) => {
+  const add = (host: string, lines: readonly Line[]) => {
     hosts.set(host, [...(hosts.get(host) ?? []), ...lines]);
   };
   const say = (lines: readonly string[]) => {
@@ -46,9 +51,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
         ]);
       if (event.type !== 'recap') return;
       waiting.clear();
-      for (const [host, lines] of hosts) {
-        if (lines.length > 0) for (const line of [paint('bold', host), ...lines]) stdout.line(line);
-      }
+      for (const line of listed(hosts, paint)) stdout.line(line);
       stdout.line(closingLine(event, paint));
     },
     async end() {
@@ -59,14 +62,29 @@ export function driftReporter(options: ReporterOptions): Reporter {
   };
 }
 
-function taskLines(event: TaskEvent, { diff, verbosity }: ReporterOptions, paint: Paint): readonly string[] {
+/** The lines of each host. Of many hosts, those with equal lines share them. */
+function listed(hosts: ReadonlyMap<string, readonly Line[]>, paint: Paint): readonly string[] {
+  const diffs = new ShownDiffs();
+  const groups = groupBy(hosts.keys(), (host) =>
+    hosts.size > FEW_HOSTS ? JSON.stringify(hosts.get(host)) : host,
+  );
+  return [...groups.values()].flatMap((names) => {
+    const [first = ''] = names;
+    const lines = (hosts.get(first) ?? []).map((line) =>
+      typeof line === 'string' ? line : diffs.show(first, line.diff, paint),
+    );
+    return lines.length === 0 ? [] : [paint('bold', hostList(names, Number.POSITIVE_INFINITY)), ...lines];
+  });
+}
+
+function taskLines(event: TaskEvent, { diff, verbosity }: ReporterOptions, paint: Paint): readonly Line[] {
   const title = oneLine(event.task);
   switch (event.status) {
     case 'failed':
       return errorLines(title, taskError(event), paint);
     case 'would change': {
       const changes = `  ${paint('yellow', title)}: ${describeChanges(event.changes)}`;
-      return diff && event.diff ? [changes, showDiff(event.diff, paint)] : [changes];
+      return diff && event.diff ? [changes, { diff: event.diff }] : [changes];
     }
     case 'unknown':
       return [`  ${paint('magenta', title)}: unknown: ${oneLine(event.reason ?? '')}`];
@@ -87,9 +105,11 @@ function closingLine({ hosts, durationMs }: RecapEvent, paint: Paint): string {
   const all = Object.values(hosts);
   const drifted = all.filter(({ changed, unknown }) => changed + unknown > 0).length;
   const { failed, unreachable } = countTroubled(all);
+  const unknown = countUnknown(all);
   return [
     plural(all.length, 'host'),
     drifted > 0 && paint('yellow', `${drifted} with drift`),
+    unknown > 0 && paint('magenta', `${plural(unknown, 'task')} unknown`),
     failed > 0 && paint('red', `${failed} failed`),
     unreachable > 0 && paint('red', `${unreachable} unreachable`),
     drifted + failed + unreachable === 0 && paint('green', 'no drift'),

@@ -14,7 +14,8 @@ import {
   STATUS_STYLE,
   statusWord,
 } from './text/describe.ts';
-import { showDiff } from './text/diff.ts';
+import { ShownDiffs, showDiff } from './text/diff.ts';
+import { columnsOf } from './text/fold.ts';
 import { type Paint, painter } from './text/paint.ts';
 import { clean, duration, indent, oneLine, outputLine, plural, withoutBulk } from './text/text.ts';
 import { Tracker } from './track.ts';
@@ -24,7 +25,7 @@ const MAX_UNREACHABLE = 10;
 
 /** Prints events as lines, in order, for logs and CI; nothing is redrawn. */
 export function plainReporter(options: ReporterOptions): Reporter {
-  const sink = new Sink(options.stdout);
+  const sink = new Sink(options.stdout, columnsOf(options.stdout));
   const clock = options.clock ?? Date.now;
   const lines = new PlainLines(options, painter(options.colour));
   let nextHeartbeat = 0;
@@ -48,17 +49,18 @@ export function plainReporter(options: ReporterOptions): Reporter {
 
 class PlainLines {
   readonly #tracker = new Tracker();
-  readonly #options: Pick<ReporterOptions, 'verbosity' | 'diff'>;
+  readonly #options: ReporterOptions;
   readonly #paint: Paint;
   /** The play of the last title. */
   #titled: string | undefined;
   /** The last heading of a step below that title; empty if there is none. */
   #heading = '';
+  readonly #diffs = new ShownDiffs();
   readonly #alike = new AlikeErrors();
   /** The errors of unreachable hosts that were printed. */
   readonly #printed = new Set<string>();
 
-  constructor(options: Pick<ReporterOptions, 'verbosity' | 'diff'>, paint: Paint) {
+  constructor(options: ReporterOptions, paint: Paint) {
     this.#options = options;
     this.#paint = paint;
   }
@@ -140,7 +142,9 @@ class PlainLines {
   }
 
   #context() {
-    return { check: this.#tracker.check, firstErrors: this.#tracker.firstErrors };
+    const { check, firstErrors, stops } = this.#tracker;
+    const { stdout, verbosity } = this.#options;
+    return { check, firstErrors, stops, columns: columnsOf(stdout), verbosity };
   }
 
   #task(event: TaskEvent): string[] {
@@ -155,7 +159,7 @@ class PlainLines {
       ...this.#stepHeading(event),
       `${word} ${this.#playOf(event)}${describeRef(event)}${end && ` — ${end}`}${time}`,
       ...(error ? this.#details(event.host, error) : []),
-      ...(showsDiff && diff ? [showDiff(diff, paint)] : []),
+      ...(showsDiff && diff ? [this.#diffs.show(event.host, diff, paint)] : []),
     ];
   }
 

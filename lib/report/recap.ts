@@ -1,40 +1,42 @@
-import type { HostRecap } from '../model/results/events.ts';
+import type { HostRecap, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import { groupBy } from '../util/group-by.ts';
+import { RARE, recapTable } from './recap-table.ts';
 import { countTroubled, type FirstError, type RecapEvent } from './state.ts';
-import { groupErrors } from './text/alike.ts';
+import { causesOf } from './text/alike.ts';
 import { describeRef } from './text/describe.ts';
-import type { Paint, Style } from './text/paint.ts';
-import { duration, oneLine, plural, shorten } from './text/text.ts';
+import { COLUMNS, fold, widthOf } from './text/fold.ts';
+import { FEW_HOSTS, hostList } from './text/host-list.ts';
+import type { Paint } from './text/paint.ts';
+import { clean, duration, oneLine, plural, shorten } from './text/text.ts';
 
-/** Characters for an error that is repeated in the recap; the full error was printed before. */
-const MAX_ERROR = 100;
-/** If more hosts than this have the same error, or could not be reached, they share a line. */
-const MAX_ALIKE = 10;
+export { recapTable };
 
-interface Column {
-  readonly key: keyof HostRecap;
-  readonly title: string;
-  readonly style?: Style;
-}
-
-/** These columns are shown only if a host has a value in them. */
-const RARE: readonly Column[] = [
-  { key: 'ignored', title: 'ignored', style: 'magenta' },
-  { key: 'rescued', title: 'rescued', style: 'magenta' },
-];
+/** Characters for a line of an error that is repeated in the recap; the full error was printed before. */
+const MAX_ERROR = 200;
+/** Lines of its reason. */
+const WHY_LINES = 3;
+/** Characters for the names of its hosts. */
+const MAX_NAMES = 300;
 
 /** What a recap needs in addition to its event. */
 export interface RecapContext {
   readonly check: boolean;
   readonly firstErrors: ReadonlyMap<string, FirstError>;
   readonly paint: Paint;
+  /** The gates that did not hold. */
+  readonly stops?: readonly { readonly gate: string; readonly reasons: readonly string[] }[];
+  readonly columns?: number | undefined;
+  /** Above 0, every host has a row, and is named with its error. */
+  readonly verbosity?: number;
 }
 
-/** The table, a blank line, and the closing lines: totals, first errors of failed hosts, interrupted tasks. */
+/** The table, a blank line, and the closing lines: totals, the causes of failure with their hosts, interrupted tasks. */
 export function recapText(recap: RecapEvent, context: RecapContext): string {
+  const { check, paint, columns = COLUMNS, verbosity = 0 } = context;
   const closing = closingLines(recap, context).join('\n');
-  const table = recapTable(withoutLost(recap.hosts), context.check, context.paint);
-  return table === '' ? closing : `${table}\n\n${closing}`;
+  const table = recapTable(withoutLost(recap.hosts), check, paint, columns, verbosity > 0);
+  return fold(table === '' ? closing : `${table}\n\n${closing}`, columns);
 }
 
 /** Leaves out the hosts that were never reached if there are many. The closing lines contain them. */
@@ -42,54 +44,11 @@ function withoutLost(hosts: RecapEvent['hosts']): RecapEvent['hosts'] {
   const reached = Object.entries(hosts).filter(
     ([, { unreachable, roundTrips }]) => unreachable === 0 || roundTrips > 0,
   );
-  return Object.keys(hosts).length - reached.length > MAX_ALIKE ? Object.fromEntries(reached) : hosts;
+  return Object.keys(hosts).length - reached.length > FEW_HOSTS ? Object.fromEntries(reached) : hosts;
 }
 
-/** The counts of a host, in the order in which they are shown. */
-export function recapColumns(hosts: RecapEvent['hosts'], check: boolean): readonly Column[] {
-  const recaps = Object.values(hosts);
-  return [
-    { key: 'ok', title: 'ok', style: 'green' },
-    { key: 'changed', title: check ? 'would change' : 'changed', style: 'yellow' },
-    { key: 'unknown', title: 'unknown', style: 'magenta' },
-    { key: 'failed', title: 'failed', style: 'red' },
-    ...RARE.filter(({ key }) => recaps.some((recap) => recap[key] > 0)),
-    { key: 'unreachable', title: 'unreachable', style: 'red' },
-    { key: 'skipped', title: 'skipped' },
-    { key: 'roundTrips', title: 'round trips' },
-  ];
-}
-
-/** One line per host, columns aligned; zeros are dim when colour is on. */
-export function recapTable(hosts: RecapEvent['hosts'], check: boolean, paint: Paint): string {
-  const entries = Object.entries(hosts);
-  if (entries.length === 0) return '';
-  const columns = recapColumns(hosts, check);
-  const nameWidth = Math.max('host'.length, ...entries.map(([host]) => host.length));
-  const widths = new Map(
-    columns.map(({ key, title }) => [
-      key,
-      Math.max(title.length, ...entries.map(([, recap]) => String(recap[key]).length)),
-    ]),
-  );
-  const width = ({ key }: Column) => widths.get(key) ?? 0;
-  const head = columns.map((column) => column.title.padStart(width(column)));
-  const rows = entries.map(([host, recap]) => {
-    const cells = columns.map((column) => {
-      const cell = String(recap[column.key]).padStart(width(column));
-      return paint(recap[column.key] === 0 ? 'dim' : (column.style ?? 'bold'), cell);
-    });
-    return [paint(nameStyle(recap), host.padEnd(nameWidth)), ...cells].join('  ');
-  });
-  return [paint('bold', ['host'.padEnd(nameWidth), ...head].join('  ')), ...rows].join('\n');
-}
-
-function nameStyle({ failed, unreachable, changed }: HostRecap): Style {
-  if (failed > 0 || unreachable > 0) return 'red';
-  return changed > 0 ? 'yellow' : 'green';
-}
-
-function closingLines(recap: RecapEvent, { check, firstErrors, paint }: RecapContext): string[] {
+function closingLines(recap: RecapEvent, context: RecapContext): string[] {
+  const { check, firstErrors, paint, stops = [] } = context;
   const entries = Object.entries(recap.hosts);
   const sum = (key: keyof HostRecap) => entries.reduce((total, [, host]) => total + host[key], 0);
   const { failed, unreachable } = countTroubled(Object.values(recap.hosts));
@@ -104,11 +63,11 @@ function closingLines(recap: RecapEvent, { check, firstErrors, paint }: RecapCon
     check && 'nothing was changed',
   ];
   const line = parts.filter((part) => part !== false).join(', ');
-  const texts = new Map([...firstErrors].map(([host, error]) => [host, errorLine(error)]));
-  const errors = groupErrors(texts, MAX_ALIKE).map(
-    ({ hosts, text }) => `  ${paint('red', hosts)}: ${shorten(text, MAX_ERROR)}`,
-  );
-  return [line, ...errors, ...interruptedLines(recap, paint)];
+  const gates = stops.flatMap(({ gate, reasons }) => [
+    `  ${paint('red', 'gate')} "${oneLine(gate)}" does not hold`,
+    ...whyLines(reasons.map((reason) => reason.replace(/\n.*/s, '')).join('\n')),
+  ]);
+  return [line, ...causeLines(context), ...gates, ...interruptedLines(recap, paint)];
 }
 
 function changeParts(changed: number, unknown: number, check: boolean, hasProblems: boolean, paint: Paint) {
@@ -121,9 +80,30 @@ function changeParts(changed: number, unknown: number, check: boolean, hasProble
   return [paint('green', check ? 'nothing would change' : 'nothing changed')];
 }
 
-function errorLine({ role, task, error }: FirstError): string {
-  const place = [role, task].filter((part) => part !== undefined).map(oneLine);
-  return [place.join(' | '), oneLine(error.what)].filter(Boolean).join(' — ');
+function causeLines({ firstErrors, paint, columns = COLUMNS, verbosity = 0 }: RecapContext): string[] {
+  const failures = [...firstErrors].map(([host, { role, task, error }]) => ({
+    host,
+    place: [role, task]
+      .filter((part) => part !== undefined)
+      .map(oneLine)
+      .join(' | '),
+    error,
+  }));
+  return causesOf(failures).flatMap(({ hosts, place, error }) => {
+    const who = `  ${paint('red', hostList(hosts, verbosity > 0 ? Number.POSITIVE_INFINITY : MAX_NAMES))}:`;
+    const what = shorten([place, oneLine(error.what)].filter(Boolean).join(' — '), MAX_ERROR);
+    const line = `${who} ${what}`;
+    return [...(widthOf(line) <= columns ? [line] : [who, `    ${what}`]), ...whyLines(error.why)];
+  });
+}
+
+/** The end of a reason: that is where a script says why it gives up. */
+function whyLines(why = ''): string[] {
+  const lines = clean(why).split('\n').map(oneLine).filter(Boolean);
+  const label = lines.length > WHY_LINES ? 'why: … ' : 'why: ';
+  return lines
+    .slice(-WHY_LINES)
+    .map((line, index) => `    ${index === 0 ? label : '     '}${shorten(line, MAX_ERROR)}`);
 }
 
 function interruptedLines({ interrupted, exitCode }: RecapEvent, paint: Paint): string[] {
@@ -141,7 +121,22 @@ function interruptedLines({ interrupted, exitCode }: RecapEvent, paint: Paint): 
       'yellow',
       how === undefined ? 'running when a host was lost:' : `${how}; these tasks were running:`,
     ),
-    ...interrupted.map((ref) => `  ${describeRef(ref)}`),
+    ...(interrupted.length <= FEW_HOSTS ? interrupted : byTask(interrupted)).map(
+      (ref) => `  ${describeRef(ref)}`,
+    ),
     'the next run checks unfinished tasks again',
   ];
+}
+
+/** One entry for each task, with all its hosts. */
+function byTask(refs: readonly TaskRef[]): readonly TaskRef[] {
+  return [...groupBy(refs, ({ role, task }) => `${role}\n${task}`).values()].flatMap((group) =>
+    group.slice(0, 1).map((ref) => ({
+      ...ref,
+      host: hostList(
+        group.map(({ host }) => host),
+        MAX_NAMES,
+      ),
+    })),
+  );
 }

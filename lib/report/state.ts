@@ -83,3 +83,8 @@ export function countTroubled(hosts: readonly HostRecap[]): Record<'failed' | 'u
     unreachable: hosts.filter((host) => host.unreachable > 0).length,
   };
 }
+
+/** How many tasks check mode could not predict. Every headline has this number: they may change something. */
+export function countUnknown(hosts: readonly HostRecap[]): number {
+  return hosts.reduce((sum, { unknown }) => sum + unknown, 0);
+}

@@ -23,7 +23,9 @@ export class Tracker {
   /** Hosts that are being connected to, and when that began (milliseconds). */
   readonly connecting = new Map<string, number>();
   readonly firstErrors = new Map<string, FirstError>();
-  readonly warnings: string[] = [];
+  readonly warnings: EventOf<'warning'>[] = [];
+  /** The gates that did not hold. */
+  readonly stops: EventOf<'gate'>[] = [];
   /** The last warning of each host that has not continued since then, such as why it waits. */
   readonly notices = new Map<string, string>();
   /** The reports of roles and the reasons of failed gates, in order. */
@@ -50,18 +52,19 @@ export class Tracker {
         this.#markUnreachable(event);
         return;
       case 'warning':
-        this.warnings.push(event.host === undefined ? event.text : `${event.host}: ${event.text}`);
+        this.warnings.push(event);
         if (event.host !== undefined) this.notices.set(event.host, event.text);
         return;
       case 'report':
         this.reports.push(event);
         return;
       case 'gate':
-        if (event.reasons.length > 0)
-          this.reports.push({
-            title: `${stoppedAt(event.moment, event.play)}: ${event.gate}`,
-            text: event.reasons.join('\n'),
-          });
+        if (event.reasons.length === 0) return;
+        this.stops.push(event);
+        this.reports.push({
+          title: `${stoppedAt(event.moment, event.play)}: ${event.gate}`,
+          text: event.reasons.join('\n'),
+        });
         return;
       case 'role':
         this.#planTasks(event, now);

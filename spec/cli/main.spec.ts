@@ -126,6 +126,19 @@ describe('the command line', () => {
       await refused([], /Usage: ts-play/);
     });
 
+    it('has groups and examples in its help, which fits 80 columns', async () => {
+      const { stdout } = await place.run('--help');
+      assert.match(
+        stdout,
+        /^Login:\n {2}-u, --user.*^Commands:\n Without a playbook:\n {2}exec .*^Examples:\n {2}ts-play /ms,
+      );
+      const lines = `${stdout}${(await place.run('apply', '--help')).stdout}`.split('\n');
+      assert.deepEqual(
+        lines.filter(({ length }) => length > 80),
+        [],
+      );
+    });
+
     it('suggests the correct name of a misspelt option', () =>
       refused([...site, '--chekc'], /unknown option '--chekc'[\s\S]*--check/).then(() => {}));
 

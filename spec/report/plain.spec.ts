@@ -48,10 +48,8 @@ describe('plain', () => {
     ]);
     assert.equal(lines.filter((line) => line.includes('start sshd')).length, 3);
     assert.equal(lines.filter((line) => /^unreachable: h\d+ /.test(line)).length, 10);
-    has(
-      lines,
-      '  20 hosts (h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, …): the host refused the connection on …:22',
-    );
+    has(lines, '  20 hosts (h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, h10, h11, h12, h13, h14,');
+    has(lines, '    <host> refused the connection on <address>:22');
     assert.ok(lines.length < 35, lines.join('\n'));
   });
 

@@ -59,10 +59,10 @@ describe('recap', () => {
     const error = { kind: 'failed', what: 'x'.repeat(200) } as const;
     const firstErrors = new Map([['a', { role: 'r', task: 't', error }]]);
     const hosts = { a: { ...NO_TASKS, failed: 1 }, b: { ...NO_TASKS, unreachable: 1 } };
-    const [line, first = ''] = closing(recap(hosts), { ...plain, firstErrors });
+    const [line, ...rest] = closing(recap(hosts), { ...plain, firstErrors });
     assert.equal(line, '2 hosts, 1 failed, 1 unreachable, 0.8 s');
-    assert.match(first, /^ {2}a: r \| t — x+…$/);
-    assert(first.length < 110);
+    assert.match(rest.join('\n'), /^ {2}a:\n {4}r \| t — [x\s]+…$/);
+    assert(rest.length <= 4);
   });
 
   it('does not claim that nothing changed after an interruption', () => {

@@ -1,9 +1,9 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { BECOME_METHODS } from '../../host/become/become-user.ts';
-import { EXIT } from '../../model/results/exit-code.ts';
 import { version } from '../../util/package.ts';
 import { nearest } from '../../util/text/nearest.ts';
 import { replacementOf } from './ansible-options.ts';
+import { withGroupedHelp } from './help.ts';
 import { addTemporalOptions, positive } from './temporal-options.ts';
 import { addVaultOptions, several } from './vault-options.ts';
 
@@ -64,12 +64,8 @@ export function runProgram(args: readonly string[]): Command {
     .option('--junit <file>', 'also write a JUnit report for CI servers', named)
     .option('--list-hosts', 'list the hosts of each play and stop')
     .option('--list-tasks', 'list the tasks of each play and stop')
-    .option('--syntax-check', 'check types, inventory and variables without contacting a host, and stop')
-    .addHelpText(
-      'after',
-      `\nExit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable, ${EXIT.aborted} interrupted, ${EXIT.unexpected} unexpected error.`,
-    );
-  addTemporalOptions(program, args);
+    .option('--syntax-check', 'check types, inventory and variables without contacting a host, and stop');
+  withGroupedHelp(addTemporalOptions(program, args));
   // After a playbook, --version may be one of its parameters.
   if (args.length === 0 || /^(-V|--version|-h|--help)$/.test(args[0] ?? ''))
     program.version(version(), '-V, --version');

@@ -1,6 +1,6 @@
 import type { RunSummary } from '../../journal/list.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
-import { countTroubled, type RecapEvent } from '../../report/state.ts';
+import { countTroubled, countUnknown, type RecapEvent } from '../../report/state.ts';
 import { duration, oneLine, plural } from '../../report/text/text.ts';
 import { aligned } from '../../util/text/aligned.ts';
 
@@ -31,6 +31,8 @@ function resultOf({ start: { check }, last }: RunSummary): string {
   const recap = last.event;
   const changed = Object.values(recap.hosts).reduce((sum, host) => sum + host.changed, 0);
   const parts = [endOf(recap), ...(changed > 0 ? [`${changed} ${check ? 'would change' : 'changed'}`] : [])];
+  const unknown = countUnknown(Object.values(recap.hosts));
+  if (unknown > 0) parts.push(`${unknown} unknown`);
   return `${parts.join(', ')}${how}`;
 }
 

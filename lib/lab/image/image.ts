@@ -23,17 +23,22 @@ export async function ensureImage(release: Release, profile: Profile, say: Say):
   const folder = join(imagesFolder, `${release}-${recipeKey(recipe)}`);
   await markUsed(folder);
   if (existsSync(folder)) return folder;
-  return withLock(join(imagesFolder, `${release}.lock`), 1200, async () => {
-    // Another lab may have built it while this one waited.
-    if (existsSync(folder)) return folder;
-    await removeHalfBuilt(release);
-    const started = Date.now();
-    say(`image ${release}: building, once (a minute or two)`);
-    await build(recipe, folder);
-    await removeUnused(release, folder);
-    say(`image ${release}: built in ${Math.round((Date.now() - started) / 1000)} s`);
-    return folder;
-  });
+  return withLock(
+    join(imagesFolder, `${release}.lock`),
+    1200,
+    async () => {
+      // Another lab may have built it while this one waited.
+      if (existsSync(folder)) return folder;
+      await removeHalfBuilt(release);
+      const started = Date.now();
+      say(`image ${release}: building, once (a minute or two)`);
+      await build(recipe, folder);
+      await removeUnused(release, folder);
+      say(`image ${release}: built in ${Math.round((Date.now() - started) / 1000)} s`);
+      return folder;
+    },
+    say,
+  );
 }
 
 async function build(recipe: Recipe, folder: string): Promise<void> {

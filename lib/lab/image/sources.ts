@@ -35,17 +35,22 @@ export function parseSums(text: string): { file: string; sha256: string }[] {
 /** Downloads the upstream archives of these source packages, unless they exist unchanged. */
 export async function ensureSources(wanted: readonly string[], say: Say): Promise<void> {
   if (wanted.length === 0) return;
-  await withLock(join(sourcesFolder, '.lock'), 600, async () => {
-    const present = await listSources();
-    const missing = wanted.filter((name) => !present.some(({ path }) => isArchiveOf(name, path)));
-    if (missing.length === 0) return;
-    say(`sources: fetching ${missing.join(', ')}, once`);
-    await fetchSources(missing, present);
-    const fetched = (await listSources()).filter(({ path }) =>
-      missing.some((name) => isArchiveOf(name, path)),
-    );
-    for (const { path, sha256 } of fetched) say(`sources: ${path} sha256 ${sha256}`);
-  });
+  await withLock(
+    join(sourcesFolder, '.lock'),
+    600,
+    async () => {
+      const present = await listSources();
+      const missing = wanted.filter((name) => !present.some(({ path }) => isArchiveOf(name, path)));
+      if (missing.length === 0) return;
+      say(`sources: fetching ${missing.join(', ')}, once`);
+      await fetchSources(missing, present);
+      const fetched = (await listSources()).filter(({ path }) =>
+        missing.some((name) => isArchiveOf(name, path)),
+      );
+      for (const { path, sha256 } of fetched) say(`sources: ${path} sha256 ${sha256}`);
+    },
+    say,
+  );
 }
 
 /** Whether a file is an upstream archive of the source package, in any version. */

@@ -40,7 +40,7 @@ export async function prepareMachine(say: Say): Promise<void> {
     });
   }
   // Another lab that starts at the same time may install them first.
-  await withLock(packagesLock, 600, async () => install(missingHere(), say));
+  await withLock(packagesLock, 600, async () => install(missingHere(), say), say);
 }
 
 async function install(packages: readonly string[], say: Say): Promise<void> {

@@ -1,7 +1,7 @@
 import type { HostRecap } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
-import { recapColumns } from '../recap.ts';
-import { countTroubled, type RecapEvent } from '../state.ts';
+import { recapColumns } from '../recap-table.ts';
+import { countTroubled, countUnknown, type RecapEvent } from '../state.ts';
 import { duration, plural } from '../text/numbers.ts';
 import { clean, oneLine } from '../text/text.ts';
 import { html, type Markup } from './markup.ts';
@@ -21,15 +21,14 @@ export function resultOf({ recap, start: { check }, problems }: RunRecord): {
     ...(failed > 0 ? [`${plural(failed, 'host')} failed`] : []),
     ...(unreachable > 0 ? [`${plural(unreachable, 'host')} unreachable`] : []),
   ];
-  if (parts.length > 0) return { text: parts.join(', '), isGood: false };
-  if (recap.exitCode !== EXIT.ok || problems.length > 0)
-    return { text: 'stopped by an error', isGood: false };
-  const changes = sum(hosts, 'changed');
-  if (changes === 0) return { text: check ? 'nothing would change' : 'nothing changed', isGood: true };
-  return {
-    text: check ? `${plural(changes, 'task')} would change` : `${plural(changes, 'task')} changed`,
-    isGood: true,
-  };
+  if (parts.length === 0 && (recap.exitCode !== EXIT.ok || problems.length > 0))
+    parts.push('stopped by an error');
+  const isGood = parts.length === 0;
+  const [changes, unknown] = [sum(hosts, 'changed'), countUnknown(hosts)];
+  const word = check ? 'would change' : 'changed';
+  if (isGood && changes > 0) parts.push(`${plural(changes, 'task')} ${word}`);
+  if (unknown > 0) parts.push(`${plural(unknown, 'task')} unknown`);
+  return { text: parts.join(', ') || `nothing ${word}`, isGood };
 }
 
 /** The playbook, the result and the main figures. */

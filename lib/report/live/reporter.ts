@@ -2,6 +2,7 @@ import type { RunEvent } from '../../model/results/events.ts';
 import type { Reporter, ReporterOptions } from '../options.ts';
 import { hasFailed } from '../state.ts';
 import { Sink } from '../stream/sink.ts';
+import { columnsOf, fold } from '../text/fold.ts';
 import { painter } from '../text/paint.ts';
 import { Tracker } from '../track.ts';
 import { Conditions } from './conditions.ts';
@@ -51,7 +52,8 @@ export function liveReporter(options: ReporterOptions): Reporter {
     async end() {
       conditions.end();
       const [drawn] = await Promise.allSettled([drawing]);
-      const text = summary(context(), options);
+      const columns = columnsOf(stdout);
+      const text = fold(summary(context(), { ...options, columns }), columns);
       if (text !== '') sink.line(text);
       await sink.end();
       if (drawn.status === 'rejected') throw drawn.reason;

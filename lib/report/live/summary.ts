@@ -1,3 +1,4 @@
+import { groupBy } from '../../util/group-by.ts';
 import type { ReporterOptions } from '../options.ts';
 import { recapText } from '../recap.ts';
 import {
@@ -12,21 +13,34 @@ import {
 } from '../state.ts';
 import { AlikeErrors, MAX_EXPLAINED } from '../text/alike.ts';
 import { describeCounts, describeEnd, describeError, STATUS_STYLE, statusWord } from '../text/describe.ts';
-import { showDiff } from '../text/diff.ts';
+import { ShownDiffs } from '../text/diff.ts';
+import { FEW_HOSTS, hostList } from '../text/host-list.ts';
 import { clean, duration, indent, oneLine, plural } from '../text/text.ts';
+import { linesByTask, MAX_CHANGES } from './by-task.ts';
 import { type DrawContext, failureOf, roleLine, UNFINISHED } from './host-lines.ts';
 
-/** How many changes are listed per role without `-v`; the others are only counted. */
-const MAX_CHANGES = 12;
+/** Characters for the names of the hosts with one warning. */
+const MAX_NAMES = 60;
 
-type Options = Pick<ReporterOptions, 'verbosity' | 'diff'>;
+interface Options extends Pick<ReporterOptions, 'verbosity' | 'diff'> {
+  readonly columns?: number | undefined;
+}
 
-/** The text that stays on the terminal after a run: changes and failures by play, host and role, then the recap. */
+/** With the diffs that the summary has so far. */
+interface Shown extends Options {
+  readonly diffs: ShownDiffs;
+}
+
+/** The text that stays on the terminal after a run: changes and failures by play, host and role, or with many hosts by task; then the recap. */
 export function summary(context: DrawContext, options: Options): string {
   const { tracker, paint } = context;
-  const warnings = tracker.warnings.map((text) => `${paint('yellow', '⚠')} ${oneLine(text)}`);
-  const plays = tracker.plays.map((play) => playLines(play, context, options).join('\n'));
-  const { recap, check, firstErrors } = tracker;
+  const warnings = [...groupBy(tracker.warnings, ({ text }) => text)].map(([text, same]) => {
+    const hosts = [...new Set(same.flatMap(({ host }) => host ?? []))];
+    return `${paint('yellow', '⚠')} ${hosts.length > 0 ? `${hostList(hosts, MAX_NAMES)}: ` : ''}${oneLine(text)}`;
+  });
+  const shown = { ...options, diffs: new ShownDiffs() };
+  const plays = tracker.plays.map((play) => playLines(play, context, shown).join('\n'));
+  const { recap, check, firstErrors, stops } = tracker;
   const reports = tracker.reports.map(
     ({ title, text }) => `${paint('bold', oneLine(title))}\n${clean(text)}`,
   );
@@ -34,12 +48,12 @@ export function summary(context: DrawContext, options: Options): string {
     ...plays,
     ...reports,
     warnings.join('\n'),
-    recap && recapText(recap, { check, firstErrors, paint }),
+    recap && recapText(recap, { ...options, check, firstErrors, stops, paint }),
   ];
   return parts.filter(Boolean).join('\n\n');
 }
 
-function playLines(play: PlayState, context: DrawContext, options: Options): string[] {
+function playLines(play: PlayState, context: DrawContext, options: Shown): string[] {
   const { paint, now, tracker } = context;
   const name = paint('bold', oneLine(play.play)) + (tracker.check ? ' (check mode)' : '');
   if (play.since === undefined) return [`${UNFINISHED} ${name}  ${paint('dim', 'not run')}`];
@@ -47,42 +61,62 @@ function playLines(play: PlayState, context: DrawContext, options: Options): str
   const mark = hosts.some(hasFailed) ? paint('red', '✖') : paint('green', '✔');
   const time = paint('dim', `(${duration((play.ended ?? now) - play.since)})`);
   const lost = lostAlike(hosts);
-  const shown = hosts.filter((host) => hasOwnLine(host, hosts.length) && !lost.has(host));
-  const rest = hosts.length - shown.length - lost.size;
+  const isMany = hosts.length > FEW_HOSTS;
+  const troubled = hosts.filter(
+    (host) => !lost.has(host) && (!isMany || hasFailed(host) || !hostTasks(host).every(isQuiet)),
+  );
+  const rest = hosts.length - troubled.length - lost.size;
+  const isByTask = isMany && options.verbosity === 0;
+  const news = hosts.flatMap(hostTasks).filter((task) => !isQuiet(task));
+  const lines = isByTask
+    ? [
+        ...linesByTask(news, hosts.length, context, options.diff),
+        ...troubled.filter(hasOwnError).flatMap((host) => hostSummary(host, [], context, options)),
+      ]
+    : troubled.flatMap((host) => hostSummary(host, host.roles, context, options));
   return [
     `${play.ended === undefined ? UNFINISHED : mark} ${name} ${time}`,
-    ...shown.flatMap((host) => hostSummary(host, context, options)).map((line) => indent(line, 2)),
+    ...lines.map((line) => indent(line, 2)),
     ...(lost.size > 0
-      ? [`  ${paint('red', '✖')} ${plural(lost.size, 'more host')}, unreachable for the same reasons`]
+      ? [
+          `  ${paint('red', '✖')} ${plural(lost.size, 'more host')}, ${[...lost].every(({ unreachable }) => unreachable) ? 'unreachable' : 'failed'} for the same reasons`,
+        ]
       : []),
     ...(rest > 0 ? [`  ${paint('green', '✔')} ${plural(rest, 'more host')}, nothing to report`] : []),
   ];
 }
 
-/** The hosts that were never reached, for a reason that the summary explains for others. The recap names them. */
+/** The hosts that were never reached, or many that failed outside of a task, for a reason that the summary explains for others. The recap names them. */
 function lostAlike(hosts: readonly HostState[]): ReadonlySet<HostState> {
   const alike = new AlikeErrors();
-  const lost = hosts.filter(({ unreachable, roles }) => unreachable && roles.length === 0);
+  const lost = hosts.filter(
+    (host) =>
+      (host.unreachable && host.roles.length === 0) || (hosts.length > FEW_HOSTS && hasOwnError(host)),
+  );
   return new Set(lost.filter(({ host, error }) => error && alike.add(host, error).count > MAX_EXPLAINED));
 }
 
-/** With more than ten hosts, those without changes and failures are only counted. */
-function hasOwnLine(host: HostState, hostCount: number): boolean {
-  return hostCount <= 10 || hasFailed(host) || !hostTasks(host).every(isQuiet);
+/** Whether the host has left the play for another reason than a failed task. */
+function hasOwnError(host: HostState): boolean {
+  return host.error !== undefined && !hostTasks(host).some(({ status }) => status === 'failed');
 }
 
-function hostSummary(host: HostState, context: DrawContext, options: Options): string[] {
+function hostSummary(
+  host: HostState,
+  roles: readonly RoleState[],
+  context: DrawContext,
+  options: Shown,
+): string[] {
   const { paint, tracker } = context;
   const failed = hasFailed(host);
   const done = openRole(host) ? UNFINISHED : paint('green', '✔');
   const mark = failed ? paint('red', '✖') : done;
   const counts = describeCounts(countTasks(hostTasks(host)), tracker.check, paint);
   const lines = [`${mark} ${failed ? paint('red', host.host) : host.host}: ${counts}`];
-  for (const role of host.roles) {
+  for (const role of roles) {
     lines.push(...roleSummary(role, context, options).map((line) => indent(line, 2)));
   }
-  const ownError = host.error !== undefined && !hostTasks(host).some(({ status }) => status === 'failed');
-  if (!ownError) return lines;
+  if (!hasOwnError(host)) return lines;
   const { place, error } = failureOf(host);
   const errorLines = [`${paint('red', `${place}:`)} ${oneLine(error.what)}`, ...describeError(error, paint)];
   return [...lines, ...errorLines.map((line) => indent(line, 2))];
@@ -93,7 +127,7 @@ function isQuiet({ status }: TaskEvent): boolean {
 }
 
 /** Empty for a role without changes or failures: the host's counts include it. */
-function roleSummary(role: RoleState, context: DrawContext, options: Options): string[] {
+function roleSummary(role: RoleState, context: DrawContext, options: Shown): string[] {
   const news = role.tasks.filter((task) => !isQuiet(task));
   const all = options.verbosity > 0;
   if (news.length === 0 && role.ended?.ok === true && !all) return [];
@@ -108,12 +142,12 @@ function roleSummary(role: RoleState, context: DrawContext, options: Options): s
   return [roleLine(role, context), ...lines.map((line) => indent(line, 2))];
 }
 
-function taskLines(task: TaskEvent, { tracker, paint }: DrawContext, { diff }: Options): string[] {
+function taskLines(task: TaskEvent, { tracker, paint }: DrawContext, { diff, diffs }: Shown): string[] {
   const word = paint(STATUS_STYLE[task.status], `${statusWord(task.status, tracker.check)}:`);
   const end = describeEnd(task);
   return [
     `${word} ${oneLine(task.task)}${end && ` — ${end}`}`,
     ...(task.error ? describeError(task.error, paint) : []),
-    ...(diff && task.diff ? [showDiff(task.diff, paint)] : []),
+    ...(diff && task.diff ? [diffs.show(task.host, task.diff, paint)] : []),
   ];
 }

@@ -1,5 +1,6 @@
 import type { Writable } from 'node:stream';
 import { PlayError } from '../../util/errors.ts';
+import { fold } from '../text/fold.ts';
 
 /** Error codes of a stream whose reader has ended, as in `ts-play … | head`. */
 const READER_GONE = new Set(['EPIPE', 'ERR_STREAM_DESTROYED', 'ERR_STREAM_WRITE_AFTER_END', 'ECONNRESET']);
@@ -23,19 +24,22 @@ export function cantWrite(cause: Error): PlayError {
 /** Writes lines to a stream that may be slow, full or closed, and never throws during a run. */
 export class Sink {
   readonly #stream: Writable;
+  readonly #columns: number | undefined;
   #broken: NodeJS.ErrnoException | undefined;
 
   readonly #onError = (error: NodeJS.ErrnoException): void => {
     this.#broken ??= error;
   };
 
-  constructor(stream: Writable) {
+  /** @param columns longer lines are broken */
+  constructor(stream: Writable, columns?: number) {
+    this.#columns = columns;
     this.#stream = stream;
     stream.on('error', this.#onError);
   }
 
   line(text: string): void {
-    if (this.#canWrite()) this.#stream.write(`${text}\n`);
+    if (this.#canWrite()) this.#stream.write(`${fold(text, this.#columns)}\n`);
   }
 
   /**

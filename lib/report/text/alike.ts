@@ -1,15 +1,20 @@
 import type { EventError } from '../../model/results/events.ts';
-import { plural } from './text.ts';
+import { groupBy } from '../../util/group-by.ts';
 
-/** Names of hosts in a line about all of them. */
-const MAX_NAMES = 10;
+/** With more causes than this, numbers in their reasons don't tell them apart: they are mostly times and ids. */
+const MAX_CAUSES = 5;
 
 /** After this many hosts with the same error, its reason and advice are not repeated. */
 export const MAX_EXPLAINED = 3;
 
 /** The text of an error without what differs from host to host: its name and addresses. */
-function withoutHost(text: string, host: string): string {
-  return text.replaceAll(host, 'the host').replaceAll(/\b\d+\.\d+\.\d+\.\d+\b/g, '…');
+export function withoutHost(text: string, host: string): string {
+  const isWord = (character = '') => /[a-z\d]/i.test(character);
+  return text
+    .replaceAll(host, (name, at: number) =>
+      isWord(text[at - 1]) || isWord(text[at + name.length]) ? name : '<host>',
+    )
+    .replaceAll(/\b\d+\.\d+\.\d+\.\d+\b/g, '<address>');
 }
 
 /** Counts errors that differ only in the host. */
@@ -27,24 +32,54 @@ export class AlikeErrors {
   }
 }
 
-/**
- * Errors by host, as one line each. Those that more than `max` hosts have in common become one line.
- * @param errors one line for each host
- */
-export function groupErrors(
-  errors: ReadonlyMap<string, string>,
-  max: number,
-): readonly { readonly hosts: string; readonly text: string }[] {
-  const groups = new Map<string, string[]>();
-  for (const [host, text] of errors) {
-    const key = withoutHost(text, host);
-    groups.set(key, [...(groups.get(key) ?? []), host]);
-  }
-  return [...groups].flatMap(([key, all]) => {
-    if (all.length <= max) return all.map((host) => ({ hosts: host, text: errors.get(host) ?? '' }));
-    const names = all.slice(0, MAX_NAMES).join(', ');
-    return [
-      { hosts: `${plural(all.length, 'host')} (${names}${all.length > MAX_NAMES ? ', …' : ''})`, text: key },
-    ];
+/** An error of one host. */
+export interface Failure {
+  readonly host: string;
+  /** Such as its role and task. */
+  readonly place: string;
+  readonly error: EventError;
+}
+
+/** An error with all hosts that had it. */
+export interface Cause extends Omit<Failure, 'host'> {
+  readonly hosts: readonly string[];
+}
+
+/** Groups failures by their place, their error and its reason, in the order of their first hosts. */
+export function causesOf(failures: readonly Failure[]): readonly Cause[] {
+  const grouped = (reason: (why: string) => string) =>
+    groupBy(failures, ({ host, place, error: { kind, what, why = '' } }) =>
+      [
+        withoutHost(`${place}\n${what}`, host),
+        kind === 'unreachable' ? '' : reason(withoutHost(why, host)),
+      ].join('\n'),
+    );
+  const exact = grouped((why) => why);
+  const groups =
+    exact.size <= MAX_CAUSES ? exact : grouped((why) => why.replaceAll(/\b[\da-f]*\d[\da-f]*\b|\d+/g, '0'));
+  return [...groups.values()].flatMap((group) => {
+    const text = (of: (failure: Failure) => string | undefined) => commonText(group, of);
+    const error = {
+      what: text(({ error }) => error.what),
+      where: text(({ error }) => error.where),
+      why: text(({ error }) => error.why),
+      next: text(({ error }) => error.next),
+    };
+    const hosts = [...new Set(group.map(({ host }) => host))];
+    return group
+      .slice(0, 1)
+      .map((first) => ({ hosts, place: text(({ place }) => place), error: { ...first.error, ...error } }));
   });
+}
+
+/** The text of the first host. If those of others differ, placeholders stand for its name and for addresses. */
+export function commonText<T extends { readonly host: string }>(
+  items: readonly T[],
+  textOf: (item: T) => string | undefined,
+): string {
+  const [first] = items;
+  const text = (first && textOf(first)) ?? '';
+  return first === undefined || items.every((item) => (textOf(item) ?? '') === text)
+    ? text
+    : withoutHost(text, first.host);
 }

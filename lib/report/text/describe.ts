@@ -36,9 +36,18 @@ export function describeChanges(changes: readonly Change[]): string {
 }
 
 function describeChange({ what, from, to }: Change): string {
+  const guard = from === 'not done' ? openGuard(what, oneLine(to ?? '')) : undefined;
+  if (guard !== undefined) return `run: ${guard}`;
   const name = oneLine(what);
   if (from === undefined) return to === undefined ? name : `${name} → ${value(to)}`;
   return `${name} ${value(from)} → ${to === undefined ? 'none' : value(to)}`;
+}
+
+/** Why a guard lets a command run. The change itself keeps its words, because plans store them. */
+function openGuard(guard: string, goal: string): string | undefined {
+  if (guard === 'creates') return goal.replace(/ exists$/, ' is missing');
+  if (guard === 'removes') return goal.replace(/ does not exist$/, ' exists');
+  return guard === 'unless' ? 'its "unless" does not hold' : undefined;
 }
 
 function value(text: string): string {

@@ -16,3 +16,16 @@ function paintLine(line: string, paint: Paint): string {
   if (line.startsWith('@@')) return paint('cyan', line);
   return line.startsWith('\\') || line.startsWith('…') ? paint('dim', line) : line;
 }
+
+/** Shows each diff of a run once. */
+export class ShownDiffs {
+  readonly #firstHosts = new Map<string, string>();
+
+  /** Like {@link showDiff}, or one line that names the first host with this diff. */
+  show(host: string, diff: string, paint: Paint): string {
+    const first = this.#firstHosts.get(diff);
+    if (first !== undefined) return paint('dim', `  the same diff as on ${first}`);
+    this.#firstHosts.set(diff, host);
+    return showDiff(diff, paint);
+  }
+}

@@ -12,6 +12,21 @@ describe('lab lock', () => {
   });
   afterEach(() => rm(folder, { recursive: true }));
 
+  it('says that it waits', async () => {
+    const file = join(folder, 'lock');
+    let second: Promise<void> | undefined;
+    const said = await withLock(
+      file,
+      50,
+      () =>
+        new Promise<string>((say) => {
+          second = withLock(file, 50, async () => {}, say);
+        }),
+    );
+    await second;
+    assert.equal(said, `waiting at most 50 s for another ts-play lab command, which holds ${file}`);
+  });
+
   it('allows one holder at a time', async () => {
     const file = join(folder, 'some', 'lock');
     let inside = 0;

@@ -45,7 +45,7 @@ describe('the page of a run', () => {
     assert.deepEqual(results, [
       ['good', 'nothing changed'],
       ['good', '5 tasks changed'],
-      ['good', '2 tasks would change'],
+      ['good', '2 tasks would change, 1 task unknown'],
       ['bad', '2 hosts failed'],
       ['bad', '2 hosts unreachable'],
       ['bad', 'interrupted'],

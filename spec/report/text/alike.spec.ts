@@ -55,7 +55,7 @@ describe('the errors of many hosts', () => {
       host,
       error: { kind: 'failed', what: 'exit code 1', why: index === 40 ? 'disk full' : 'no such file' },
     }));
-    const text = await draw('plain', failed);
+    const [text = ''] = (await draw('plain', failed)).split('RECAP');
     assert.equal(text.match(/no such file/g)?.length, 3);
     assert.match(text, /disk full/);
   });

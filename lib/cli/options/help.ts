@@ -1,0 +1,71 @@
+import { type Command, Help } from 'commander';
+import { EXIT } from '../../model/results/exit-code.ts';
+import { COLUMNS, fold } from '../../report/text/fold.ts';
+
+/** The options of a run by their heading. The others are below `Options:`. */
+const OPTION_GROUPS = {
+  'Selection:': 'limit role tags skip-tags start-at-task resume',
+  'Vault:': 'vault-id vault-password-file ask-vault-pass',
+  'Login:': 'user private-key ask-pass accept-new become become-user become-method ask-become-pass',
+  'Output:': 'verbose output report junit',
+  'Without a run:': 'list-hosts list-tasks syntax-check',
+  'Temporal:': 'temporal namespace queue slice worker-timeout detach',
+};
+
+/** The commands by their heading. The others are below `Project:`. */
+const COMMAND_GROUPS = {
+  'Without a playbook:': 'exec ping facts copy fetch',
+  'Before a change:': 'drift plan apply',
+  'Earlier runs:': 'runs show resume report undo',
+  'On Temporal:': 'worker attach',
+  'Experiments:': 'lab demo',
+};
+
+const END = `
+Examples:
+  ts-play init                                create a project
+  ts-play site.ts -i hosts.yml -C -D          predict the changes, with diffs
+  ts-play site.ts -i hosts.yml                make them
+  ts-play site.ts -i hosts.yml -l web1 -b     only on web1, as root
+  ts-play site.ts -i hosts.yml -e port=8080   with another value
+  ts-play plan --help                         the options of a command
+
+Exit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable,
+${EXIT.aborted} interrupted, ${EXIT.unexpected} unexpected error.`;
+
+/** Groups the help of `ts-play` itself, and adds examples. Commands that take over its options get their groups, too. */
+export function withGroupedHelp(program: Command): Command {
+  for (const option of program.options)
+    option.helpGroup(headingOf(option.name(), OPTION_GROUPS) ?? 'Options:');
+  return program.addHelpText('after', END).configureHelp({
+    // The groups of commands are the parts of one list.
+    formatHelp: (command, helper) =>
+      Help.prototype.formatHelp
+        .call(helper, command, helper)
+        .replace(/\n\n(?= \S)/, '\n\nCommands:\n')
+        .replaceAll(/\n\n(?= \S)/g, '\n'),
+  });
+}
+
+/** The heading of a command in the help. */
+export function groupOfCommand(name: string): string {
+  return ` ${headingOf(name, COMMAND_GROUPS) ?? 'Project:'}`;
+}
+
+/** Makes the help of a command and of its subcommands fit the terminal, with the texts that they add. */
+export function withFoldedHelp(command: Command): Command {
+  for (const each of command.commands) withFoldedHelp(each);
+  return command.configureOutput({
+    writeOut(text) {
+      const columns = process.stdout.columns || COLUMNS;
+      const paragraphs = text.replaceAll(/^\S.*(?:\n\S.*)*/gm, (lines) =>
+        lines.search('\n|$') > COLUMNS ? fold(lines.replaceAll('\n', ' '), columns, 0) : lines,
+      );
+      process.stdout.write(fold(paragraphs, columns));
+    },
+  });
+}
+
+function headingOf(name: string, groups: Readonly<Record<string, string>>): string | undefined {
+  return Object.entries(groups).find(([, names]) => names.split(' ').includes(name))?.[0];
+}

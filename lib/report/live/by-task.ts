@@ -1,0 +1,62 @@
+import { counted } from '../../util/counted.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { type TaskEvent, taskError } from '../state.ts';
+import { causesOf, commonText, withoutHost } from '../text/alike.ts';
+import { describeEnd, describeError, STATUS_STYLE, statusWord } from '../text/describe.ts';
+import { showDiff } from '../text/diff.ts';
+import { hostList } from '../text/host-list.ts';
+import { oneLine } from '../text/text.ts';
+import type { DrawContext } from './host-lines.ts';
+
+/** How many changes are listed per role without `-v`; the others are only counted. */
+export const MAX_CHANGES = 12;
+/** Characters for the names of hosts: one line. The recap has more of those that failed. */
+const MAX_NAMES = 60;
+
+/**
+ * The changes and then the errors of a play with many hosts: each once, with its hosts.
+ * @param total the hosts of the play
+ * @param diff also show each different diff
+ */
+export function linesByTask(
+  tasks: readonly TaskEvent[],
+  total: number,
+  { tracker, paint }: DrawContext,
+  diff: boolean,
+): string[] {
+  const head = ({ status, role, task }: TaskEvent) =>
+    `${paint(STATUS_STYLE[status], `${statusWord(status, tracker.check)}:`)} ${role} | ${oneLine(task)}`;
+  const line = (task: TaskEvent) => [head(task), describeEnd(task)].filter(Boolean).join(' — ');
+  const named = (all: readonly string[]) => {
+    const hosts = [...new Set(all)];
+    return hosts.length === total ? `all ${total} hosts` : hostList(hosts, MAX_NAMES);
+  };
+  const hasError = ({ status, error }: TaskEvent) => status === 'failed' || error !== undefined;
+  const changes = groupBy(
+    tasks.filter((task) => !hasError(task)),
+    (task) => withoutHost(line(task), task.host),
+  );
+  const listed = new Map<string, number>();
+  const kept = [...changes.values()].filter(
+    ([first]) => diff || counted(listed, `${first?.role} ${first?.status}`) <= MAX_CHANGES,
+  );
+  const changeLines = kept.flatMap((group) => [
+    commonText(group, line),
+    ...[...groupBy(group, (task) => (diff && task.diff) || '')].flatMap(([text, same]) => [
+      `  on ${named(same.map(({ host }) => host))}`,
+      ...(text ? [showDiff(text, paint)] : []),
+    ]),
+  ]);
+  if (kept.length < changes.size)
+    changeLines.push(paint('dim', `… and ${changes.size - kept.length} more (-v lists all)`));
+  const failures = tasks
+    .filter(hasError)
+    .map((task) => ({ host: task.host, place: head(task), error: taskError(task) }));
+  const errorLines = causesOf(failures).flatMap(({ hosts, place, error }) => [
+    `${place} — ${oneLine(error.what)}`,
+    `  on ${named(hosts)}`,
+    // Without a line of a file, the place only repeats the host and the task.
+    ...describeError(error.source ? error : { ...error, where: undefined }, paint),
+  ]);
+  return [...changeLines, ...errorLines];
+}

@@ -1,0 +1,50 @@
+import { stripVTControlCharacters } from 'node:util';
+import type { Stream } from '../options.ts';
+import { untab } from './text.ts';
+
+/** The columns of a log or a help text. */
+export const COLUMNS = 80;
+
+/** A colour's escape sequence, or a character. */
+const CELL = /\p{Cc}\[\d+m|./gsu;
+/** Characters that take two columns. */
+const WIDE = /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}]/gu;
+
+/** The width of a terminal; undefined for a file or a pipe, whose lines stay whole for `grep`. */
+export function columnsOf({ isTTY, columns }: Stream): number | undefined {
+  return isTTY && columns ? columns : undefined;
+}
+
+/** The columns that a line takes. */
+export function widthOf(line: string): number {
+  const text = stripVTControlCharacters(untab(line));
+  return [...text].length + (text.match(WIDE)?.length ?? 0);
+}
+
+/** Breaks long lines between words. @param hanging how much more their continuations are indented */
+export function fold(text: string, columns: number | undefined, hanging = 4): string {
+  if (columns === undefined) return text;
+  const lines = text.split('\n');
+  return lines
+    .flatMap((line) => (widthOf(line) <= columns ? line : broken(untab(line), columns, hanging)))
+    .join('\n');
+}
+
+function broken(line: string, columns: number, hanging: number): readonly string[] {
+  const margin = Math.min(stripVTControlCharacters(line).search(/\S|$/) + hanging, columns >> 1);
+  const lines: string[] = [];
+  let current = '';
+  let used = 0;
+  for (const word of line.match(/ *[^ ]+/g) ?? []) {
+    const isTooLong = margin + widthOf(word.trimStart()) > columns;
+    for (let piece of isTooLong ? (word.match(CELL) ?? []) : [word]) {
+      if (used + widthOf(piece) > columns) {
+        lines.push(current.trimEnd());
+        [current, used, piece] = [' '.repeat(margin), margin, piece.trimStart()];
+      }
+      current += piece;
+      used += widthOf(piece);
+    }
+  }
+  return [...lines, current];
+}
