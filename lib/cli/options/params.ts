@@ -102,7 +102,7 @@ function placeholder({ type }: Schema): string {
 }
 
 function described(schema: Param, required: boolean): string {
-  const { description } = schema;
+  const { description = '' } = schema;
   const isSecret = schema.type === 'string' && schema.format === 'secret';
   const notes = [
     ...(required ? ['required'] : []),
@@ -118,5 +118,5 @@ function described(schema: Param, required: boolean): string {
 function readWords(words: readonly string[], schema: Schema): Value {
   const last = words.at(-1) ?? '';
   if (schema.type !== 'array' || (words.length === 1 && last.startsWith('['))) return fromText(last, schema);
-  return words.map((word) => fromText(word, schema.items));
+  return words.map((word) => fromText(word, schema.items ?? { type: 'string' }));
 }
