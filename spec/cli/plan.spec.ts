@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { Workplace } from './command.ts';
 
-/** Each host has files of its own. The variable `surprise` adds a change that check mode can't predict. */
+/** Each host has files of its own. The variable `surprise` adds a script that claims to change nothing. */
 const SITE = `import { action, block, definePlaybook, file, line, secret, sh } from 'ts-play';
 import { greeting } from './greeting.ts';
 export default definePlaybook({
@@ -11,7 +11,7 @@ export default definePlaybook({
     tasks: ({ name, vars }) => {
       const path = (file: string) => vars.folder + '/' + name + '.' + file;
       return [
-        ...(vars.surprise ? [action({ title: 'surprise', run: sh\`echo other > \${path('conf')}\` })] : []),
+        ...(vars.surprise ? [action({ title: 'surprise', run: sh\`echo other > \${path('conf')}\`, changedWhen: false })] : []),
         file({ path: path('motd'), content: greeting + (vars.word ?? '') + '\\n' }),
         line({ path: path('conf'), line: 'a=1', create: true }, { notify: { name: 'reload ' + name, script: sh\`echo reload >> \${path('log')}\` } }),
         ...(vars.db_password ? [file({ path: path('secret'), content: secret\`\${vars.db_password as string}\` })] : []),

@@ -22,6 +22,7 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: ({ var
   action({ title: 'own', cwd: given.cwd, run: given.isHard ? sh\`echo hard "\${given.word}"\` : sh\`echo soft "\${given.word}"\` }),
   flag({}, given.as ? { as: given.as } : {}),
   cron({ name: 'job', file: at('jobs'), state: 'absent' }),
+  file({ path: at('gone'), state: 'absent' }),
 ] }] });`;
 const GIVEN = {
   mode: '0644',
@@ -68,7 +69,11 @@ describe('the plan of a ts-play that spells every script in another way', functi
     assert.equal(code, 0, stdout + stderr);
     const plan = readFileSync(place.path('plan.json'), 'utf8');
     assert.match(plan, /"from":"@daily root old"/);
-    const vague = plan.replaceAll('"from":"@daily root old"', '"from":"present"');
+    assert.match(plan, /"status":"unknown"/);
+    // Earlier versions named no job, and trusted the host after a script.
+    const vague = plan
+      .replaceAll('"from":"@daily root old"', '"from":"present"')
+      .replaceAll('"status":"unknown"', '"status":"ok"');
     place.write({ 'plan.json': vague.replaceAll(/"(script|build)":"\w+"/g, '"$1":"other"') });
   });
   beforeEach(reset);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import {
+  archive,
   authorizedKey,
   cron,
   defineTask,
@@ -16,6 +17,7 @@ import {
   timezone,
 } from '../../lib/index.ts';
 import { ClaimBook } from '../../lib/run/predict/claims.ts';
+import { STAMP } from '../../lib/tasks/transfers/replace-tree.ts';
 import { assessed } from '../support/decisions.ts';
 import { emptyFolder, meetContract, publicKey, runHere } from '../support/local-contract.ts';
 
@@ -113,6 +115,14 @@ describe('task types that share a file', () => {
       tasks: [removed, link({ path, to: 'shared' })],
       shows: [sh`readlink ${path}`, 'shared'],
       changes: [`content ${path}*`, `mode ${path}`],
+    },
+    {
+      title: 'name the files that were written into an archive that is replaced',
+      given: sh`cd ${root}; mkdir f; touch -d 2020-01-01 packed f/packed; tar -cf a.tar packed
+echo other >f/${STAMP}; touch -d 2021-01-01 f/${STAMP}; touch f/notes`,
+      tasks: archive({ source: { onHost: `${root}/a.tar` }, to: path }),
+      reports: /^archive: .*\nlocal file: notes → removed$/,
+      changes: [`content ${path}/*`],
     },
   ]);
 
