@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
-import { readdir, realpath, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { dirname, extname, join, relative, resolve } from 'node:path';
 import { findPlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { filesOfRun } from '../load/import-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { localSources } from '../model/task.ts';
-import { inputError } from '../util/errors.ts';
+import { inputError, type PlayError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { packageRoot, version } from '../util/package.ts';
 import { someOf } from '../util/text/some-of.ts';
@@ -31,37 +31,58 @@ export function digest(content: string | Buffer): string {
   return createHash('sha256').update(content).digest('hex').slice(0, 16);
 }
 
-/** The fingerprint of the current run, after it has made its tasks: code, inventories, variables and the sources of tasks. */
-export async function fingerprintOf(request: RunRequest): Promise<Fingerprint> {
+/** Says that this worker has another version of the project or of ts-play. Another worker may have the right one. */
+export class OtherCode extends Error {
+  readonly error: PlayError;
+
+  constructor(error: PlayError) {
+    super(error.what);
+    this.error = error;
+  }
+}
+
+/** The fingerprint of the current run, after it has made its tasks. */
+export function fingerprintOf(request: RunRequest): Promise<Fingerprint> {
+  return fingerprintOver(pathsOf(request));
+}
+
+/** The files and folders of the current run: code, inventories, variables and the sources of tasks. */
+export function pathsOf(request: RunRequest): readonly string[] {
+  const code = codeOf(findPlaybook(request.playbook));
   const inventories = [request.inventory ?? []].flat();
   const folders = ['.', playbookFolder(request.playbook), ...inventories.map((path) => dirname(path))];
   const data = [
     ...inventories,
     ...varsFiles(request),
     ...folders.flatMap((folder) => BESIDE.map((name) => join(folder, name))),
+    ...code.map((file) => join(dirname(file), 'templates')),
   ];
-  const paths = new Set([
-    ...codeOf(findPlaybook(request.playbook)),
-    ...[...data, ...sources()].flatMap(ownPath),
-  ]);
+  return [...new Set([...code, ...[...data, ...sources()].flatMap(ownPath)])];
+}
+
+export async function fingerprintOver(paths: readonly string[]): Promise<Fingerprint> {
   const files: Record<string, string> = {};
-  for (const path of [...paths].sort()) files[path] = await hashOf(path);
+  for (const path of paths.toSorted()) files[path] = await hashOf(path);
   return { program: programPrint(), files };
 }
 
-/** @throws PlayError `input` if this checkout differs */
+/** @throws OtherCode if this checkout differs */
 export async function refuseOther({ program, files }: Fingerprint, worker: string): Promise<void> {
   if (program !== programPrint())
-    throw inputError(`the worker ${worker} refuses the run: the fingerprint of its ts-play differs`, {
-      next: `install the same ts-play on both, and restart the worker; it has ${programPrint()}, the run needs ${program}`,
-    });
+    throw new OtherCode(
+      inputError(`the worker ${worker} refuses the run: the fingerprint of its ts-play differs`, {
+        next: `install the same ts-play on both, and restart the worker; it has ${programPrint()}, the run needs ${program}`,
+      }),
+    );
   const others: string[] = [];
   for (const [path, hash] of Object.entries(files)) if ((await hashOf(path)) !== hash) others.push(path);
   if (others.length === 0) return;
   const list = someOf(others, 5);
-  throw inputError(`the worker ${worker} refuses the run: the fingerprint of the code differs in ${list}`, {
-    next: `give both the same files, for example with git pull in ${process.cwd()} of the worker`,
-  });
+  throw new OtherCode(
+    inputError(`the worker ${worker} refuses the run: the fingerprint of the code differs in ${list}`, {
+      next: `give both the same files, for example with git pull in ${process.cwd()} of the worker`,
+    }),
+  );
 }
 
 /** Files outside the project are each machine's own. */
@@ -98,7 +119,7 @@ async function hashOf(path: string, above: readonly string[] = []): Promise<stri
   const hash = createHash('sha256');
   if (found?.isFile()) for await (const bytes of createReadStream(path)) hash.update(bytes);
   else if (found?.isDirectory()) {
-    const real = await realpath(path);
+    const real = `${found.dev} ${found.ino}`;
     const names = above.includes(real) ? [] : await readdir(path);
     for (const name of names.filter((each) => each !== '.git').sort())
       hash.update(`${name}\0${await hashOf(join(path, name), [...above, real])}`);

@@ -51,7 +51,8 @@ function ownInventory(source: string): string {
   });
 }
 
-function own(what: string, path: string): string {
+/** @throws PlayError `input` for a path outside the project */
+export function own(what: string, path: string): string {
   const inner = inProject(path);
   if (inner !== undefined) return isAbsolute(path) ? inner : path;
   throw inputError(`the ${what} ${path} is outside the project`, {

@@ -15,6 +15,15 @@ export const EVENTS = 'events';
 export const LATE = 'late';
 /** The type of failures whose detail is a {@link Failure}. */
 export const FAILURE = 'TsPlayFailure';
+/** The type of the failure with which a worker hands work back, because it has other code. */
+export const OTHER_CODE = 'OtherCode';
+/** So often the first activities of a run are offered to workers with other code. Then the run is refused. */
+export const START_OFFERS = 12;
+/** The query for the packed {@link Ticket}, and how the name begins that parts have in place of a large one. */
+export const TICKET = 'ticket';
+export const BY_NAME = '#';
+/** The most bytes of one input, result or heartbeat. Temporal refuses 2 MB. */
+export const MOST_PAYLOAD = 1_900_000;
 /** After so many seconds without a heartbeat, a worker counts as lost. */
 export const WORKER_TIMEOUT = 20;
 /** How many seconds a run waits for the first sign of a worker. */
@@ -57,6 +66,8 @@ export interface Ticket extends Pick<Submission, 'request' | 'finished'> {
   readonly queue: string;
   /** A hash of the hosts of all plays: an inventory script may give others to each worker. */
   readonly hosts?: string;
+  /** Tells two runs of one request apart. */
+  readonly id?: string;
 }
 
 /** Events of one attempt of a part. */
@@ -101,13 +112,29 @@ export interface PlayOutline {
 /** A run, as the first worker has planned it. */
 export interface Outline {
   readonly ticket: string;
+  /** Only for a large ticket: what the activities get in its place. */
+  readonly ticketName?: string | undefined;
   readonly hosts: readonly string[];
+  /** The queue of the workflow. */
+  readonly queue?: string;
   readonly queues: readonly string[];
   /** For each host, the position of its queue. */
   readonly zones: readonly number[];
   readonly plays: readonly PlayOutline[];
   readonly forks: number;
   readonly isCheck: boolean;
+}
+
+/** The ticket as activities get it. */
+export const ticketName = (outline: Outline): string => outline.ticketName ?? outline.ticket;
+
+/** The hosts of a play, as positions in {@link Outline.hosts}. */
+export function positionsOf({ hosts }: PlayOutline): readonly number[] {
+  let at = 0;
+  return hosts.map((step) => {
+    at += step;
+    return at;
+  });
 }
 
 /** A play on a slice of its hosts. `survey` only looks for tasks that tie hosts together. */
@@ -167,7 +194,7 @@ export interface PartResult {
 /** Why a run has stopped, or did not begin. The chunk has the whole errors. */
 export interface Failure {
   readonly exitCode: number;
-  readonly error?: Pick<EventError, 'kind' | 'what' | 'next'>;
+  readonly error?: Pick<EventError, 'kind' | 'what' | 'where' | 'why' | 'next'>;
   readonly chunk?: Chunk;
   /** The last events of the workflow. */
   readonly events?: readonly RunEvent[];
@@ -185,7 +212,7 @@ export interface Activities {
 }
 
 /** The error for a queue that nobody serves. Clients complete the command. */
-export function noWorker(queue: string): NonNullable<Failure['error']> {
+export function noWorker(queue: string): Pick<EventError, 'kind' | 'what' | 'next'> {
   return {
     kind: 'input',
     what: `no worker serves the task queue "${queue}"`,
@@ -194,7 +221,10 @@ export function noWorker(queue: string): NonNullable<Failure['error']> {
 }
 
 /** The error for work that one worker must do, on hosts that no single one serves. */
-export function acrossZones(why: string, queues: readonly string[]): NonNullable<Failure['error']> {
+export function acrossZones(
+  why: string,
+  queues: readonly string[],
+): Pick<EventError, 'kind' | 'what' | 'next'> {
   return {
     kind: 'input',
     what: `${why}, so it needs one worker, but its hosts have the task queues ${queues.join(', ')}`,

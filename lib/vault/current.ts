@@ -13,6 +13,7 @@ import {
 import type { Opened, Vault } from './vault.ts';
 
 let byDefault: Vault | undefined;
+let defaultOptions: VaultOptions | undefined;
 const ofRun = perRun((): { vault?: Vault | undefined } => ({}));
 const ofEnvironment = perRun(vaultOfEnvironment);
 /** The passwords that something was loaded with. */
@@ -27,6 +28,12 @@ const decryptedTexts = new Set<string>();
  */
 export async function useVaultPasswords(options: VaultOptions): Promise<void> {
   byDefault = await openVault(withEnvironment(options));
+  defaultOptions = options;
+}
+
+/** What {@link useVaultPasswords} was given, for a process that works for this one. */
+export function defaultVaultOptions(): VaultOptions | undefined {
+  return defaultOptions;
 }
 
 /** Sets the passwords of the current run. Without any, it has the default ones. @throws PlayError `input` */

@@ -87,7 +87,8 @@ export function fromFile(given: string, where: () => Place, folder: string): Sec
     if ((stats.mode & 0o077) !== 0) throw refuse('can be read by other users', `chmod 600 ${path}`);
     let text: string;
     try {
-      text = readFileSync(path, 'utf8');
+      // A worker on Temporal keeps and hashes the files that are named by a string.
+      text = readFileSync(Buffer.from(path), 'utf8');
     } catch (error) {
       throw refuse(`can't be read: ${(error as NodeJS.ErrnoException).code}`);
     }

@@ -60,7 +60,8 @@ export function isExecutable(path: string): boolean {
 function content(path: string, others: Vault): string {
   let text: string;
   try {
-    text = readFileSync(path, 'latin1');
+    // A worker on Temporal keeps and hashes the files that are named by a string.
+    text = readFileSync(Buffer.from(path), 'latin1');
   } catch (error) {
     throw unusable(path, "can't be read", (error as Error).message);
   }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
 import { BUNDLED, localHosts, type Program, useFleet } from './support/fleet.ts';
 import { ownWorker } from './support/own-worker.ts';
 import { until } from './support/server.ts';
@@ -219,14 +220,62 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
     assert.match(client.stderr, /^the workflow was terminated: change freeze$/m);
   });
 
+  it('says who has cancelled it', async () => {
+    const client = await begun();
+    fleet().server.command('workflow', 'cancel', '-w', client.id);
+    await Promise.all([client.ended, stopped()]);
+    assert.equal(client.code, 130, client.output);
+    assert.match(client.stderr, /^the workflow was cancelled by \S+/m);
+  });
+
+  let users: Program | undefined;
+  const ownOnce = () => {
+    users ??= ownWorker(fleet());
+    return users;
+  };
+  const ownRequest = () => ({ playbook: 'work.ts', inventory: 'inventory.yml', vars: { out: fleet().out } });
+  async function ownBegun(id: string, type: string, more: unknown): Promise<void> {
+    ownOnce();
+    const input = [ownRequest(), more].flatMap((each) => ['--input', JSON.stringify(each)]);
+    fleet().server.command('workflow', 'start', '-w', id, '--type', type, '--task-queue', 'own', ...input);
+    await until('the script runs', () => existsSync(join(fleet().out, 'h1.begun')));
+  }
+
+  for (const [how, title] of [
+    ['scope', 'the scope of runPlaybook is cancelled'],
+    ['complete', 'the workflow of runPlaybook completes without it'],
+  ] as const)
+    it(`stops its scripts if ${title}`, async () => {
+      await ownBegun(how, 'leave', how);
+      fleet().server.command('workflow', 'signal', '-w', how, '--name', 'end');
+      await stopped();
+      assert.deepEqual(fleet().lines('h1'), [`first ${name}`]);
+    });
+
+  it("stops its scripts if a user's worker with createActivities shuts down", async () => {
+    const program = `import { createRequire } from 'node:module';
+import { createActivities } from '${packageRoot}/dist/bundle/temporal.js';
+const { NativeConnection, Worker } = createRequire('${packageRoot}/')('@temporalio/worker');
+const connection = await NativeConnection.connect({ address: process.argv[1] });
+await (await Worker.create({ connection, taskQueue: 'activities', activities: createActivities() })).run();
+await connection.close();`;
+    const activities = fleet().node(['--input-type=module', '-e', program, fleet().server.address]);
+    await ownBegun('shutdown', 'release', { taskQueue: 'activities' });
+    activities.child.kill('SIGTERM');
+    await Promise.all([stopped(), activities.ended]);
+    assert.deepEqual([activities.code, fleet().lines('h1').length], [0, 1], activities.output);
+  });
+
   it("is cancelled with a user's workflow that calls runPlaybook", async () => {
-    const request = { playbook: 'work.ts', inventory: 'inventory.yml', vars: { out: fleet().out } };
-    const own = ownWorker(fleet());
+    const [request, own] = [ownRequest(), ownOnce()];
     for (const type of ['TRY_CANCEL', 'WAIT_CANCELLATION_COMPLETED']) {
       fleet().clear();
       const workflow = (...args: readonly string[]) =>
         fleet().server.command('workflow', ...args, '-w', type);
-      const input = [request, type].flatMap((each) => ['--input', JSON.stringify(each)]);
+      const input = [request, { cancellationType: type }].flatMap((each) => [
+        '--input',
+        JSON.stringify(each),
+      ]);
       workflow('start', '--type', 'release', '--task-queue', 'own', ...input);
       await until(
         'the script runs',

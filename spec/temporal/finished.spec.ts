@@ -24,11 +24,11 @@ async function attempted(
     checkpoint,
     save,
     fence: async () => {},
-    context: { info: { attempt: 1 } },
+    number: 1,
   } as unknown as Attempt;
   const finished = new Finished(attempt);
   const place = { play: 'p', role: 'r', host: 'h', branch: '' };
-  const step = finished.around(place, atMostOnce(attempt, false, async () => undefined)(place));
+  const step = finished.around(place, atMostOnce(attempt, false, async () => undefined)(place), tasks);
   const [sent, shown]: [string[], string[]] = [[], []];
   for (const task of tasks) {
     const work = async () => {
@@ -52,6 +52,15 @@ describe('the next attempt of a part on Temporal', () => {
     assert.deepEqual((await attempted(stored, [remove, dump, create])).sent, [create.title]);
     const { shown } = await attempted(stored, [remove, dump, create], undefined, 'ok');
     assert.deepEqual(shown, ['changed', 'changed', 'changed']);
+  });
+
+  it('keeps to the first tasks of a step whose facts have changed', async () => {
+    const { stored } = await attempted(first, [dump, create], create);
+    const { sent, shown } = await attempted(stored, [remove, dump, create]);
+    assert.deepEqual([sent, shown], [[create.title], ['skipped', 'changed', 'changed']]);
+    const early = (await attempted(first, [create, dump], create)).stored;
+    assert.deepEqual((await attempted(early, [dump])).sent, [dump.title]);
+    await assert.rejects(attempted(early, []), /its outcome is unknown: .* other tasks/);
   });
 
   it('continues after a worker of b3a84e82, but changes nothing that precedes its action', async () => {

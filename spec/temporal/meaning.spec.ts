@@ -6,7 +6,7 @@ import type { RunRequest } from '../../lib/model/results/run-request.ts';
 import { type RequestResult, runRequest } from '../../roles/project.ts';
 import { runOnTemporal } from '../../roles/temporal.ts';
 import { type Case, caseOf, INVENTORY, PLAYBOOK } from './support/cases.ts';
-import { UNBUNDLED, useFleet } from './support/fleet.ts';
+import { UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
 const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 10);
@@ -16,17 +16,10 @@ const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestCo
 describe('a run through workers', function () {
   this.timeout(180_000);
   const fleet = useFleet(UNBUNDLED, ...SHORT_HISTORIES);
-  const [folder, env] = [process.cwd(), { ...process.env }];
+  workInProject(fleet);
   before(async () => {
     fleet().write({ 'random.ts': PLAYBOOK, 'inventory.yml': INVENTORY });
     await Promise.all(['a', 'b'].map((name) => fleet().worker(name)));
-    process.chdir(fleet().project);
-    Object.assign(process.env, fleet().env);
-  });
-  after(() => {
-    process.chdir(folder);
-    for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
-    Object.assign(process.env, env);
   });
 
   /** All that must be the same, and the reasons for unsliced plays. */
@@ -59,7 +52,7 @@ describe('a run through workers', function () {
       hosts: Object.entries(result.hosts).map(([host, { roundTrips: _, ...counts }]) => [host, counts]),
       tasks: result.tasks
         .toSorted((one, other) => one.host.localeCompare(other.host))
-        .map(({ host, play, role, task, status, changes, error }) => [
+        .map(({ host, play, role, task, status, changes, error, code, stdout }) => [
           host,
           play,
           role,
@@ -67,6 +60,8 @@ describe('a run through workers', function () {
           status,
           changes,
           error?.what,
+          code,
+          stdout,
         ]),
       plays: events.filter(
         (event) =>

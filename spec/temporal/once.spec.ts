@@ -26,7 +26,7 @@ function attemptAfter(
   const log: string[] = [];
   const attempt = {
     checkpoint: { outcomes },
-    context: { info: { attempt: 3 } },
+    number: 3,
     fence: async () => void log.push('fence'),
     save: async () => {
       log.push(`save ${Object.values(outcomes['h'] ?? {})}`);

@@ -3,8 +3,9 @@ import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 import { Client, Connection } from '@temporalio/client';
-import { DefaultLogger, NativeConnection, Runtime, Worker } from '@temporalio/worker';
+import { NativeConnection, Worker } from '@temporalio/worker';
 import { encryptVault } from '../../lib/index.ts';
+import { installRuntime } from '../../lib/temporal/worker/serve.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
 import { localHosts, UNBUNDLED, useFleet } from './support/fleet.ts';
@@ -220,10 +221,10 @@ describe('ts-play --temporal', function () {
   it('has an activity for the workflow of the manual', async () => {
     const [, code = ''] = /^```ts\n\/\/ workflows.ts\n(.*?)^```/ms.exec(manual('temporal.md')) ?? [];
     const folder = join(fleet().folder, 'own');
-    fleet().write({ 'workflows.ts': code.replaceAll('site.ts', 'who.ts') }, folder);
+    fleet().write({ 'workflows.ts': code.replace("'site.ts'", "'who.ts', junit: 'run.xml'") }, folder);
     symlinkSync(join(packageRoot, 'node_modules'), join(folder, 'node_modules'));
     fleet().write({ 'h1.fails': '' }, fleet().out);
-    Runtime.install({ logger: new DefaultLogger('ERROR'), shutdownSignals: [] });
+    installRuntime();
     const connection = await NativeConnection.connect({ address: fleet().server.address });
     const worker = await Worker.create({
       connection,
@@ -236,8 +237,11 @@ describe('ts-play --temporal', function () {
       ),
     );
     await connection.close();
-    assert.deepEqual(result, { exitCode: 2, changed: ['h2'], failed: ['h1'], unreachable: [] });
+    const { errors, ...summary } = result;
+    assert.deepEqual(summary, { exitCode: 2, changed: ['h2'], failed: ['h1'], unreachable: [] });
+    assert.match(JSON.stringify(errors), /^\[\{"kind":"failed","host":"h1","task":"who","what":"[^"]* 1"/);
     assert.deepEqual(workersOf('h1', 'h2', 'h3'), ['main', 'main', '']);
+    assert.match(readFileSync(join(checkout(), 'run.xml'), 'utf8'), /tests="2" failures="1"/);
   });
 
   async function withClient<T>(work: (client: Client) => Promise<T>): Promise<T> {

@@ -36,6 +36,8 @@ export interface AroundStep {
   readonly isOver?: boolean | undefined;
   /** Called before the change of a task is sent. */
   applying?(task: Task): void;
+  /** Called for a task whose change may be sent before its turn, in a series. */
+  joining?(task: Task): void;
   /** Called when the step has ended without a failure of the host. */
   ended?(): void;
 }

@@ -331,7 +331,7 @@ export class PlayRun {
       follows: continuations.follows(task),
     });
     const branch = [this.#running.branch, ...(stage.branches ?? []).map((part) => part.branch)].join();
-    const around = this.#running.around?.({ ...of, branch });
+    const around = this.#running.around?.({ ...of, branch }, selected);
     const how: Omit<ConvergeOptions, 'shell'> = {
       host: host.name,
       changes: (on) => this.#running.pool.changes(on ?? host.name),
@@ -347,7 +347,10 @@ export class PlayRun {
         around?.applying?.(task);
       },
       confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
-      isConfirmed: (...given) => confirm === undefined || confirm.isCertain?.(proposal(...given)) === true,
+      isConfirmed: (...given) => {
+        around?.joining?.(given[0]);
+        return confirm === undefined || confirm.isCertain?.(proposal(...given)) === true;
+      },
       around: around?.task,
       endsWaits: around?.endsWaits,
       isOver: around?.isOver,

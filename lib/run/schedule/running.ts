@@ -3,6 +3,7 @@ import type { Author } from '../../host/lease/apply-record.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
+import type { Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
 import type { AroundStep, StepPlace } from '../converge/outcome.ts';
@@ -46,5 +47,5 @@ export interface Running {
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
   /** For executors: what surrounds a step on a host. */
-  readonly around?: ((of: StepPlace) => AroundStep) | undefined;
+  readonly around?: ((of: StepPlace, tasks: readonly Task[]) => AroundStep) | undefined;
 }

@@ -1,7 +1,15 @@
 import type { Listener, RunEvent } from '../../model/results/events.ts';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { PlayError } from '../../util/errors.ts';
-import { type Chunk, EVENTS, FAILURE, type Failure, type Part } from '../protocol.ts';
+import {
+  type Chunk,
+  EVENTS,
+  FAILURE,
+  type Failure,
+  type Outline,
+  type Part,
+  positionsOf,
+} from '../protocol.ts';
 import { userKey } from '../sealed.ts';
 import { decoded, type Execution, type HistoryEvent, historyOf } from './history.ts';
 import { Merge } from './merge.ts';
@@ -37,6 +45,7 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
   };
   const warn = (text: string) => (held === undefined ? merge.emit({ type: 'warning', text }) : undefined);
   const watch = new Watch(reached, execution.workflowId, how, warn);
+  let cancelled: string | undefined;
   const times = { first: 0, last: 0 };
   const end = (exitCode: number, events: readonly RunEvent[] = []) => {
     begin();
@@ -52,22 +61,34 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
       times.first ||= times.last;
       const scheduled = event.activityTaskScheduledEventAttributes;
       const signalled = event.workflowExecutionSignaledEventAttributes;
-      const { chunk } = decoded<{ chunk?: Chunk }>(event.activityTaskCompletedEventAttributes?.result) ?? {};
+      const { chunk, outline } =
+        decoded<{ chunk?: Chunk; outline?: Outline }>(event.activityTaskCompletedEventAttributes?.result) ??
+        {};
       const sent = signalled?.signalName === EVENTS ? decoded<Chunk>(signalled.input) : undefined;
       if (scheduled?.activityType?.name === 'tsPlayPart') {
         if (how.isDetached) return;
         begin();
         for (const each of decoded<Part>(scheduled.input)?.events ?? []) merge.emit(each);
-      } else if (chunk?.part === 0) held = [...merge.read(chunk)];
+      } else if (chunk?.part === 0) held = merge.read(chunk).map((each) => withHosts(each, outline));
       else if (chunk) merge.take(chunk, true);
       else if (sent) merge.take(sent, false);
+      const cancel = event.workflowExecutionCancelRequestedEventAttributes;
+      // Who has pressed Ctrl-C knows the reason.
+      if (cancel && !how.signal?.aborted)
+        cancelled = `the workflow was cancelled by ${cancel.identity || 'a workflow'}${cancel.cause ? `: ${cancel.cause}` : ''}`;
       const ending = endingOf(event, reached.server.address);
       if (ending === undefined) continue;
       const errors = errorsOf(ending, merge);
       if (held !== undefined && errors.length > 0) throw asThrown(errors);
       if (held?.length === 0)
-        throw new PlayError({ kind: 'aborted', what: 'the run was cancelled before it began' });
-      return end(ending.exitCode, [...(ending.events ?? []), ...errors]);
+        throw new PlayError({
+          kind: 'aborted',
+          what: 'the run was cancelled before it began',
+          why: cancelled,
+        });
+      const what = ending.exitCode === EXIT.aborted ? cancelled : undefined;
+      const reason = what ? [{ type: 'error', error: { kind: 'aborted', what } } as const] : [];
+      return end(ending.exitCode, [...(ending.events ?? []), ...errors, ...reason]);
     }
     const error = watch.error;
     if (held !== undefined) throw error;
@@ -75,6 +96,14 @@ export async function follow(reached: Reached, execution: Execution, how: Follow
   } finally {
     await watch.end();
   }
+}
+
+/** The first event of a large run leaves the hosts to the outline, which has each name once. */
+function withHosts(event: RunEvent, outline: Outline | undefined): RunEvent {
+  if (event.type !== 'run' || event.plays.length > 0 || outline === undefined) return event;
+  const hostsOf = (play: Outline['plays'][number]) =>
+    positionsOf(play).flatMap((at) => outline.hosts[at] ?? []);
+  return { ...event, plays: outline.plays.map((play) => ({ play: play.name, hosts: hostsOf(play) })) };
 }
 
 /** How the workflow has ended, if this is its last event. */

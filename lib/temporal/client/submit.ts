@@ -11,7 +11,14 @@ import { inputError } from '../../util/errors.ts';
 import { fingerprintOf } from '../fingerprint.ts';
 import type { FleetOptions } from '../options.ts';
 import { confined } from '../project-files.ts';
-import { DEFAULT_QUEUE, type Finished, type Submission, VERSION, WORKFLOW } from '../protocol.ts';
+import {
+  DEFAULT_QUEUE,
+  type Finished,
+  MOST_PAYLOAD,
+  type Submission,
+  VERSION,
+  WORKFLOW,
+} from '../protocol.ts';
 import { CALL_MS, unusable } from '../sdk.ts';
 import { pack, publicKeyOf, userKey } from '../sealed.ts';
 import { isController, queueOf } from '../zones.ts';
@@ -51,7 +58,15 @@ export async function submit(
     throw inputError('a variable of the command line is secret, and secrets are not sent through Temporal', {
       next: 'encrypt it in a file of the project with ts-play vault, and give that: -e @secrets.yml',
     });
-  const { journal: _journal, report: _report, junit: _junit, resume: _resume, limit, ...rest } = request;
+  const {
+    journal: _journal,
+    report: _report,
+    junit: _junit,
+    resume: _resume,
+    askVaultPass: _ask,
+    limit,
+    ...rest
+  } = request;
   const sent = confined({
     ...rest,
     ...(limit !== undefined && { limit: expanded(limit) }),
@@ -71,6 +86,11 @@ export async function submit(
     slice,
     workerTimeout,
   };
+  const bytes = Buffer.byteLength(JSON.stringify(submission));
+  if (bytes > MOST_PAYLOAD)
+    throw inputError(`the request has ${(bytes / 1e6).toFixed(1)} MB, and Temporal takes less than 2 MB`, {
+      next: 'keep large variables in a file of the project (-e @FILE), and many hosts in a group',
+    });
   const name = basename(request.playbook, extname(request.playbook)).replaceAll(/\W+/g, '-');
   const workflowId = `${name.replace(/^-/, '')}-${randomBytes(5).toString('hex')}`;
   const how = { workflowId, taskQueue: queue ?? firstQueue(plays), args: [submission] };

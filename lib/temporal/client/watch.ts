@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, PlayError } from '../../util/errors.ts';
-import { noWorker, WORKER_WAIT } from '../protocol.ts';
+import { noWorker, OTHER_CODE, WORKER_WAIT } from '../protocol.ts';
 import { CALL_MS } from '../sdk.ts';
 import type { HistoryEvent } from './history.ts';
 import type { Reached } from './reach.ts';
@@ -23,7 +23,8 @@ export class Watch {
   #timer: NodeJS.Timeout | undefined;
   #queue = '';
   #isPlanning = false;
-  #hasWarned = false;
+  /** What it has said to be missing since the last event. */
+  #warned: 'worker' | 'code' | undefined;
   #withdrawn: Promise<unknown> | undefined;
 
   constructor(
@@ -63,7 +64,7 @@ export class Watch {
   take(event: HistoryEvent): void {
     this.#queue ||= event.workflowExecutionStartedEventAttributes?.taskQueue?.name ?? '';
     this.#isPlanning ||= Boolean(event.activityTaskScheduledEventAttributes);
-    this.#hasWarned = false;
+    this.#warned = undefined;
     if (this.#isPlanning || !this.#isOwn) this.#after(SILENT_SECONDS, () => this.#lookForWorkers());
     else
       this.#after(event.workflowTaskStartedEventAttributes ? TASK_SECONDS : WORKER_WAIT, () =>
@@ -119,10 +120,17 @@ export class Watch {
       ? pendingActivities.every(({ state }) => state === SCHEDULED)
       : pendingWorkflowTask;
     if (this.signal.aborted) return;
-    if (isWaiting && !this.#hasWarned) {
-      const queue = pendingActivities?.[0]?.activityOptions?.taskQueue?.name || this.#queue;
+    const refused = pendingActivities?.find(
+      ({ lastFailure, attempt, state }) =>
+        lastFailure?.applicationFailureInfo?.type === OTHER_CODE && (attempt ?? 0) > 2 && state === SCHEDULED,
+    );
+    const queue = pendingActivities?.[0]?.activityOptions?.taskQueue?.name || this.#queue;
+    if (refused && this.#warned !== 'code') {
+      this.#warn(`waiting for a worker with the code of this run: ${refused.lastFailure?.message}`);
+      this.#warned = 'code';
+    } else if (isWaiting && this.#warned === undefined) {
       this.#warn(`waiting for a free worker of the task queue "${queue}"; ${this.#noWorker(queue).next}`);
-      this.#hasWarned = true;
+      this.#warned = 'worker';
     }
     this.#after(SILENT_SECONDS, () => this.#lookForWorkers());
   }

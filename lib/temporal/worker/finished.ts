@@ -48,8 +48,11 @@ export class Finished {
     await this.#attempt.fence();
   }
 
-  /** @param inner knows the outcomes of actions and of tasks that have failed */
-  around({ play, role, host, branch }: StepPlace, inner: Once): AroundStep {
+  /**
+   * @param inner knows the outcomes of actions and of tasks that have failed
+   * @throws PlayError if the step now lacks a task that an earlier attempt still had to do
+   */
+  around({ play, role, host, branch }: StepPlace, inner: Once, tasks: readonly Task[] = []): AroundStep {
     if (this.#unknown.has(host)) return withoutRecord(inner);
     const own = this.#hosts[host] ?? {};
     this.#hosts[host] = own;
@@ -60,6 +63,17 @@ export class Finished {
     const titles = new Map<string, number>();
     const keys: string[] = [];
     const current = new Map<Task, string>();
+    const left = { ...own };
+    const keyAt = (title: string, count: number, place?: string) => keyOf([...step, title, count, place]);
+    // The changes of a lost worker can alter the facts from which a step makes its tasks. Its first list holds.
+    const listKey = keyOf([...step, 'tasks']);
+    const listed = () => {
+      const counts = new Map<string, number>();
+      return tasks.map(({ title }) => keyAt(title, counted(counts, title)));
+    };
+    const first = own[listKey]?.split(' ');
+    const now = first ? listed() : [];
+    if (first?.some((key) => own[key] === undefined && !now.includes(key))) throw withoutRest();
     const note = (key: string, state: string) => {
       own[key] = state;
       this.#noted += 1;
@@ -67,8 +81,12 @@ export class Finished {
     return {
       isOver,
       task: async (task, work) => {
-        const key = keyOf([...step, task.title, counted(titles, task.title), task.download && hostname()]);
-        const earlier = own[key];
+        const count = counted(titles, task.title);
+        const key = keyAt(task.title, count, task.download && hostname());
+        const earlier = left[key];
+        const plain = first && keyAt(task.title, count);
+        if (plain && now.includes(plain) && !first.includes(plain))
+          return { status: 'skipped', changes: [], reason: 'the step did not have it when it began' };
         // The markers on the host say whether a handler of an unfinished step is pending.
         const isFinished =
           (isOver && !task.download) ||
@@ -90,17 +108,30 @@ export class Finished {
         return isChanged ? { ...outcome, status: 'changed' } : outcome;
       },
       applying(task) {
+        if (own[listKey] === undefined && tasks.length > 0) note(listKey, listed().join(' '));
         const key = current.get(task);
         // The result of a judged script says whether it has changed something.
         if (key !== undefined && !task.always && task.judge?.hasChanged === undefined) note(key, BEGUN);
       },
+      joining(task) {
+        if (!current.has(task)) note(keyAt(task.title, (titles.get(task.title) ?? 0) + 1), BEGUN);
+      },
       ended: () => {
+        delete own[listKey];
         note(keyOf(step), OK);
         const isKept = (key: string) => own[key] === CHANGED && this.#changes <= MOST_CHANGES;
         for (const key of keys) if (!isKept(key)) delete own[key];
       },
     };
   }
+}
+
+function withoutRest(): PlayError {
+  return new PlayError({
+    kind: 'failed',
+    what: 'its outcome is unknown: its worker was lost in a step, which now makes other tasks from the changed host',
+    next: 'check which tasks of the step are missing on the host, then run the playbook again',
+  });
 }
 
 /** Without a record of what has finished, a task that needs a change before an action that has run may undo its work. */

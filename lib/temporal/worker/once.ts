@@ -59,7 +59,7 @@ export function atMostOnce(
       const isAction = task.always && !isCheck;
       if (isAction) {
         await attempt.fence();
-        if (!(await note(`${BEGUN} ${attempt.context.info.attempt}`))) {
+        if (!(await note(`${BEGUN} ${attempt.number}`))) {
           void note(UNSENT);
           throw handedOver();
         }

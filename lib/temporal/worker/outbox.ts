@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../model/results/events.ts';
-import { type Chunk, EVENTS, type Part } from '../protocol.ts';
+import type { Chunk, Part } from '../protocol.ts';
 import { seal } from '../sealed.ts';
 import type { Attempt } from './attempt.ts';
 
@@ -26,6 +26,7 @@ export class Outbox {
   #sending: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   #hasWarned = false;
+  #hasLost = false;
 
   constructor(attempt: Attempt, part: Pick<Part, 'number' | 'share'>, key: string) {
     this.#attempt = attempt;
@@ -49,12 +50,15 @@ export class Outbox {
   }
 
   async send(chunk: Chunk): Promise<void> {
-    const { context, checkpoint } = this.#attempt;
-    const { workflowId = '' } = context.info.workflowExecution ?? {};
-    checkpoint.signals += 1;
+    this.#attempt.checkpoint.signals += 1;
     // The next attempt must know the failures that a client has seen.
-    if (await this.#attempt.save())
-      await this.#attempt.persist(() => context.client.workflow.getHandle(workflowId).signal(EVENTS, chunk));
+    const isSent = (await this.#attempt.save()) && (await this.#attempt.worker.send(chunk));
+    this.#hasLost ||= !isSent;
+  }
+
+  /** Whether events were dropped, because the attempt was replaced or the server was away. */
+  get hasLost(): boolean {
+    return this.#hasLost;
   }
 
   #schedule(): void {
@@ -82,7 +86,7 @@ export class Outbox {
   }
 
   #chunks(given: readonly RunEvent[]): readonly Chunk[] {
-    const { checkpoint, context } = this.#attempt;
+    const { checkpoint, number } = this.#attempt;
     const events = checkpoint.bytes > ROOM.bytes / this.#part.share ? this.#withoutDetails(given) : given;
     let sealed = seal(events, this.#key);
     const size = () => sealed.events.length + sealed.texts.length;
@@ -92,7 +96,7 @@ export class Outbox {
     if (size() > 3 * CHUNK_SIZE) sealed = seal(JSON.parse(JSON.stringify(events, shortened)), this.#key);
     checkpoint.bytes += size();
     this.#sequence += 1;
-    return [{ part: this.#part.number, attempt: context.info.attempt, sequence: this.#sequence, ...sealed }];
+    return [{ part: this.#part.number, attempt: number, sequence: this.#sequence, ...sealed }];
   }
 
   #withoutDetails(events: readonly RunEvent[]): readonly RunEvent[] {

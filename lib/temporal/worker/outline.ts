@@ -41,6 +41,7 @@ export async function outlineOf(prepared: PreparedRun, queue: string): Promise<O
   const queues = [...new Set([...own, ...[...spans.values()].map((span) => span.queue)])];
   return {
     hosts: hosts.map(({ name }) => name),
+    queue,
     queues,
     zones: own.map((name) => queues.indexOf(name)),
     plays: plays.map((play, at) => ({ ...playOutline(play, positions), span: spans.get(at) })),

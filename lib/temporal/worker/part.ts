@@ -138,8 +138,8 @@ async function predictAgain(
 
 /** A tie that appears only after a change can't hold in a slice. */
 function withoutTies(around: Running['around']): NonNullable<Running['around']> {
-  return (of) => {
-    const inner = around?.(of);
+  return (...given) => {
+    const inner = around?.(...given);
     const guarded: AroundTask = (task, work) => {
       const tie = tieOf(task);
       if (tie === undefined) return inner?.task(task, work) ?? work();

@@ -1,37 +1,32 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, statSync } from 'node:fs';
-import { hostname } from 'node:os';
 import PQueue from 'p-queue';
 import type { RunRequest } from '../../model/results/run-request.ts';
 import { checkRequest } from '../../request/check-request.ts';
 import { type Job, openJob } from '../../request/job.ts';
-import { asRun } from '../../run/as-run.ts';
 import type { OmitOptions } from '../../run/options.ts';
 import { type PreparedRun, prepareRun } from '../../run/prepare/prepare.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';
 import { inputError } from '../../util/errors.ts';
 import { expandHome } from '../../util/files/home.ts';
 import { hasPasswords, type VaultOptions } from '../../vault/identities.ts';
-import { digest, refuseOther } from '../fingerprint.ts';
+import { digest, fingerprintOver, pathsOf, refuseOther } from '../fingerprint.ts';
 import { confined, inProject } from '../project-files.ts';
-import type { Finished, Ticket } from '../protocol.ts';
+import type { Fingerprint, Finished, Ticket } from '../protocol.ts';
 import { unpack } from '../sealed.ts';
-
-/** How long a worker keeps a run, with its secrets, after its last part, in milliseconds. */
-const KEEP_MS = 30_000;
-
-/** How errors name this worker. */
-export const workerName = (): string => `${process.pid}@${hostname()}`;
+import type { KeptFiles } from './kept/files.ts';
+import type { Setup } from './process/messages.ts';
 
 /**
  * Loads a request from the project of this worker, within the current run.
  * @param vault the worker's own passwords
  * @throws PlayError `input`
  */
-export async function openOwn(given: RunRequest, vault: VaultOptions = {}): Promise<Job> {
+async function openOwn(given: RunRequest, vault: VaultOptions = {}): Promise<Job> {
   checkRequest(given);
-  const { vaultId, vaultPasswordFile, askVaultPass: _ask, privateKey, ...rest } = confined(given);
-  const unsupported = (['askPass', 'askBecomePass', 'resume'] as const).find((name) => rest[name]);
+  const { vaultId, vaultPasswordFile, privateKey, ...rest } = confined(given);
+  const unsupported = (['askPass', 'askBecomePass', 'askVaultPass', 'resume'] as const).find(
+    (name) => rest[name],
+  );
   if (unsupported) throw inputError(`a request for a worker can't have ${unsupported}`);
   const vaultIds = [vaultId ?? []].flat().filter((id) => isUsable(id.slice(id.lastIndexOf('@') + 1)));
   const passwordFiles = [vaultPasswordFile ?? []].flat().filter(isUsable);
@@ -54,50 +49,63 @@ export function hostsPrint({ plays }: PreparedRun): string {
   );
 }
 
-/** A run, as a worker keeps it for its parts. */
+/** A run, as its process keeps it for its parts. */
 export interface Loaded {
   readonly ticket: Ticket;
   readonly prepared: PreparedRun;
   /** The turns of the hosts of all its slices on this worker. */
   readonly forks: PQueue;
-  /** Calls `work` with the secrets and caches of the run. */
-  within<T>(work: () => T): T;
 }
 
-/** The runs that a worker has loaded. A part would otherwise read the whole inventory. */
-export class LoadedRuns {
+/** The run of this process, with its version of the project. It is loaded once. */
+export class OwnRun {
+  readonly worker: string;
+  readonly files: KeptFiles;
   readonly #vault: VaultOptions | undefined;
-  readonly #runs = new Map<string, { loading: Promise<Loaded>; users: number; timer?: NodeJS.Timeout }>();
+  #job: Job | undefined;
+  #loading: Promise<Loaded> | undefined;
 
-  constructor(vault: VaultOptions | undefined) {
+  constructor({ worker, vault }: Pick<Setup, 'worker' | 'vault'>, files: KeptFiles) {
+    this.worker = worker;
+    this.files = files;
     this.#vault = vault;
   }
 
-  async use<T>(run: string, ticket: string, work: (loaded: Loaded) => Promise<T>): Promise<T> {
-    const key = digest(`${run}\n${ticket}`);
-    const entry = this.#runs.get(key) ?? { loading: asRun(() => this.#load(unpack(ticket))), users: 0 };
-    this.#runs.set(key, entry);
-    clearTimeout(entry.timer);
-    entry.users += 1;
-    try {
-      const loaded = await entry.loading;
-      return await loaded.within(() => work(loaded));
-    } finally {
-      entry.users -= 1;
-      if (entry.users === 0) entry.timer = setTimeout(() => this.#runs.delete(key), KEEP_MS).unref();
+  /** @param fingerprint of the version that it must have @throws OtherCode, or PlayError `input` */
+  async open(request: RunRequest, fingerprint: Fingerprint | undefined): Promise<Job> {
+    if (fingerprint) {
+      this.files.keep(Object.keys(fingerprint.files));
+      await refuseOther(fingerprint, this.worker);
     }
+    this.#job = await openOwn(request, this.#vault);
+    return this.#job;
+  }
+
+  /** Keeps the project of a request whose tasks are made. @returns its fingerprint, with the other files that the run has read */
+  async keep(request: RunRequest, given?: Fingerprint): Promise<Fingerprint> {
+    const paths = [
+      ...new Set([...(given ? Object.keys(given.files) : pathsOf(request)), ...this.files.read]),
+    ];
+    this.files.keep(paths);
+    const { program, files } = await fingerprintOver(
+      paths.filter((path) => given?.files[path] === undefined),
+    );
+    return { program, files: { ...given?.files, ...files } };
+  }
+
+  load(ticket: string): Promise<Loaded> {
+    this.#loading ??= this.#load(unpack(ticket));
+    return this.#loading;
   }
 
   async #load(ticket: Ticket): Promise<Loaded> {
-    await refuseOther(ticket.fingerprint, workerName());
-    const { playbook, options } = await openOwn(ticket.request, this.#vault);
+    const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
     const prepared = await prepareRun(playbook, { ...options, ...omitted(ticket.finished) }, true);
     if (hostsPrint(prepared) !== ticket.hosts)
-      throw inputError(`the worker ${workerName()} refuses the run: its inventory has other hosts`, {
+      throw inputError(`the worker ${this.worker} refuses the run: its inventory has other hosts`, {
         next: 'make the inventory script print the same hosts on all workers, and run the playbook again',
       });
-    const forks = new PQueue({ concurrency: options.forks ?? FORKS });
-    return { ticket, prepared, forks, within: AsyncLocalStorage.snapshot() };
+    return { ticket, prepared, forks: new PQueue({ concurrency: options.forks ?? FORKS }) };
   }
 }
 

@@ -6,7 +6,7 @@ import { TEMPORAL_OPTIONS, type TemporalOptions } from '../options.ts';
 import { controlQueue, DEFAULT_QUEUE } from '../protocol.ts';
 import { sdk, unusable } from '../sdk.ts';
 import { fleetActivities } from './activities.ts';
-import { workerName } from './project.ts';
+import { workerName } from './process/run-process.ts';
 import { type ActivityOptions, createActivities } from './run-playbook.ts';
 import { workflowBundle } from './workflow-bundle.ts';
 
@@ -38,7 +38,7 @@ export async function runWorker(options: WorkerOptions = {}): Promise<void> {
   const connection = await NativeConnection.connect(server.connection).catch((thrown: unknown) => {
     throw unusable(server, thrown);
   });
-  const { tsPlayPart, ...short } = fleetActivities(vault, signal);
+  const { tsPlayPart, end, ...short } = fleetActivities(vault, signal);
   const common = {
     connection,
     namespace: server.namespace,
@@ -75,12 +75,13 @@ export async function runWorker(options: WorkerOptions = {}): Promise<void> {
   );
   const results = await Promise.allSettled(running);
   signal.removeEventListener('abort', stop);
+  await end();
   await connection.close();
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
 /** Without the SDK's handlers of signals, and its chatter. A program may have installed its own. */
-function installRuntime(): void {
+export function installRuntime(): void {
   const { Runtime, DefaultLogger, IllegalStateError, makeTelemetryFilterString } = sdk('worker');
   try {
     Runtime.install({

@@ -8,14 +8,14 @@ import {
   noWorker,
   type Part,
   type PartResult,
+  START_OFFERS,
   type Submission,
   WORKER_TIMEOUT,
   WORKER_WAIT,
 } from '../protocol.ts';
 
-/** A part that ends its worker would otherwise end all of them, again and again. */
-const MOST_ATTEMPTS = 25;
-const retry = { initialInterval: 500, backoffCoefficient: 1, maximumAttempts: MOST_ATTEMPTS };
+/** Work that is handed back counts as an attempt, so the workers limit those of a part. */
+const retry = { initialInterval: 500, backoffCoefficient: 1 };
 
 /** The failure that ends a run with this error. */
 export function stopped(
@@ -38,7 +38,7 @@ export async function control<T>(
     startToCloseTimeout: '1 hour',
     // Reading a large inventory blocks the worker.
     heartbeatTimeout: workerTimeout * 2000,
-    retry: { ...retry, maximumAttempts: 5 },
+    retry: { ...retry, maximumAttempts: START_OFFERS },
   });
   for (let tries = 1; ; tries += 1) {
     const since = Date.now();

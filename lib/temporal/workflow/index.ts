@@ -9,7 +9,17 @@ import {
 import { EXIT } from '../../model/results/exit-code.ts';
 import { conclude } from '../../run/conclude.ts';
 import { someOf } from '../../util/text/some-of.ts';
-import { EVENTS, FAILURE, LATE, type Outcomes, type Submission, VERSION } from '../protocol.ts';
+import {
+  DEFAULT_QUEUE,
+  EVENTS,
+  FAILURE,
+  LATE,
+  type Outcomes,
+  type Submission,
+  TICKET,
+  ticketName,
+  VERSION,
+} from '../protocol.ts';
 import { control, stopped } from './calls.ts';
 import { runPlays } from './plays.ts';
 import { type Progress, Waves } from './waves.ts';
@@ -34,6 +44,7 @@ export async function tsPlay(submission: Submission, progress?: Progress): Promi
       next: 'write {"request": {"playbook": "site.ts", "inventory": "inventory.yml"}}',
     });
 
+  if (progress) setHandler(defineQuery(TICKET), () => progress.outline.ticket);
   const waves = new Waves(submission, progress ?? (await planned(submission)));
   await runPlays(waves);
   const { drifted, failed, mistake } = waves;
@@ -53,9 +64,12 @@ export async function tsPlay(submission: Submission, progress?: Progress): Promi
 async function planned(submission: Submission): Promise<Pick<Progress, 'outline'>> {
   const { taskQueue } = workflowInfo();
   const { outline } = await control(submission, taskQueue, (on) => on.tsPlayPlan(submission, taskQueue));
-  const others = outline.queues.filter((queue) => queue !== taskQueue);
+  setHandler(defineQuery(TICKET), () => outline.ticket);
+  // The SDK replays a history on a queue of its own, and outlines of earlier releases don't name theirs.
+  const own = outline.queue ?? (taskQueue.startsWith('fake_replay_queue') ? DEFAULT_QUEUE : taskQueue);
+  const others = outline.queues.filter((queue) => queue !== own);
   await Promise.all(
-    others.map((queue) => control(submission, queue, (on) => on.tsPlayCheck(outline.ticket))),
+    others.map((queue) => control(submission, queue, (on) => on.tsPlayCheck(ticketName(outline)))),
   );
   return { outline };
 }

@@ -1,5 +1,12 @@
 import { Roll, type RollWork, warnOfStop } from '../../run/schedule/roll.ts';
-import { acrossZones, type Outline, type PlayOutline, type SliceWork, type Span } from '../protocol.ts';
+import {
+  acrossZones,
+  type Outline,
+  type PlayOutline,
+  positionsOf,
+  type SliceWork,
+  type Span,
+} from '../protocol.ts';
 import { stopped } from './calls.ts';
 import type { Job, Waves } from './waves.ts';
 
@@ -156,11 +163,7 @@ function slices(
 }
 
 function hostsOf(play: PlayOutline, { hosts, queues, zones }: Outline): readonly Host[] {
-  let at = 0;
-  return play.hosts.map((step) => {
-    at += step;
-    return { name: hosts[at] ?? '', queue: queues[zones[at] ?? 0] ?? '' };
-  });
+  return positionsOf(play).map((at) => ({ name: hosts[at] ?? '', queue: queues[zones[at] ?? 0] ?? '' }));
 }
 
 function batchesOf(hosts: readonly Host[], sizes: readonly number[]): readonly (readonly Host[])[] {

@@ -8,12 +8,15 @@ import {
   type SliceWork,
   type SpanWork,
   type Submission,
+  ticketName,
   VERSION,
 } from '../protocol.ts';
 import { runPart } from './calls.ts';
 
 /** The most parts of one queue that are scheduled or running. */
 const WINDOW = 50;
+/** The same for all queues. Temporal allows 2,000 pending activities, and 4 MB for those that begin together. */
+const MOST_PARTS = 400;
 
 /** A part that has not been scheduled yet. */
 export interface Job {
@@ -43,6 +46,12 @@ export interface Progress {
   /** For each host of the outline: 1 if it was reached, and 2 more if it has drifted. */
   readonly marks?: string;
   readonly events?: readonly RunEvent[];
+}
+
+/** What the workflow needs of its input once it has the ticket, which has all of it. */
+function planned({ request, slice, workerTimeout }: Submission): Submission {
+  const { limit: _limit, vars: _vars, extraVars: _extraVars, ...rest } = request;
+  return { request: rest, slice, workerTimeout };
 }
 
 const NOTHING: WaveResult = { failed: [], unfinished: [] };
@@ -105,7 +114,7 @@ export class Waves {
       const hosts = others.reduce((sum, each) => sum + each.hosts.length, 0);
       // A local run can lose as many hosts before it stops.
       if (hosts >= this.outline.forks + (room() ?? Number.POSITIVE_INFINITY)) return false;
-      return others.filter((each) => each.queue === queue).length < WINDOW;
+      return others.length < MOST_PARTS && others.filter((each) => each.queue === queue).length < WINDOW;
     };
     do {
       const isStopped = errors.length > 0 || (room() ?? 0) < 0 || scope.consideredCancelled;
@@ -114,7 +123,7 @@ export class Waves {
       if (!isStopped && isFull && done.size < jobs.length) {
         await Promise.all(running.values());
         if (errors.length === 0 && !scope.consideredCancelled)
-          await continueAsNew(this.submission, this.#progress(wave, done));
+          await continueAsNew(planned(this.submission), this.#progress(wave, done));
       } else if (!isStopped)
         for (const [at, job] of jobs.entries()) {
           if (done.has(at) || !canStart(job)) continue;
@@ -140,7 +149,7 @@ export class Waves {
     this.#parts += 1;
     const part = {
       version: VERSION,
-      ticket: this.outline.ticket,
+      ticket: ticketName(this.outline),
       number: this.#parts,
       work: { ...work, mayFail },
       drifted: work.kind === 'span' ? [...this.drifted] : hosts.filter((host) => this.drifted.has(host)),

@@ -8,17 +8,18 @@ import { prepareClone } from '../../../lib/launch/setup.mjs';
  * Calls `work` with a fleet whose server runs.
  * @template T
  * @param {(fleet: Fleet) => Promise<T>} work
+ * @param {{ start?: string[], settings?: string[] }} options what starts ts-play, and further options of the server
  */
-export async function withFleet(work) {
+export async function withFleet(work, { start, settings = [] } = {}) {
   await prepareClone({ specs: true });
   const support = new URL('../../../dist/spec/temporal/support', import.meta.url);
   const { NO_SERVER, temporalProgram } = await import(`${support}/server.js`);
   const program = temporalProgram();
   if (program === undefined) throw new Error(`runs on Temporal can't be measured: ${NO_SERVER}`);
   /** @type {Fleet} */
-  const fleet = new (await import(`${support}/fleet.js`)).Fleet(program);
+  const fleet = new (await import(`${support}/fleet.js`)).Fleet(program, start);
   try {
-    await fleet.server.start();
+    await fleet.server.start(...settings);
     return await work(fleet);
   } finally {
     await fleet.end();

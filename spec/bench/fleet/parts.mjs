@@ -59,6 +59,17 @@ export async function fleetOverSsh({ lab, temp, rounds }) {
   ];
 }
 
+/** The most megabytes that a process and its children have had. @param {string} pid @returns {number} */
+function peakOf(pid) {
+  try {
+    const own = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1024;
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    return children.reduce((sum, child) => sum + peakOf(child), own);
+  } catch {
+    return 0;
+  }
+}
+
 /** @param {{ rounds: number, say: (text: string) => void }} given */
 export function simulatedFleet({ rounds, say }) {
   return withFleet(async (fleet) => {
@@ -79,13 +90,14 @@ export function simulatedFleet({ rounds, say }) {
       runs += 1;
       const queue = ['--queue', `bench-${runs}`];
       const workers = await Promise.all(Array.from({ length: count }, () => fleet.worker('', queue)));
+      let megabytes = 0;
+      // The process of the run ends with it.
+      const timer = setInterval(() => {
+        megabytes = Math.max(megabytes, ...workers.map(({ child }) => peakOf(String(child.pid))));
+      }, 500);
       const ms = await timed(() =>
         fleet.submit(['many.ts', '-i', `${size}.yml`, '-f', String(forks), ...queue]),
-      );
-      const peaks = workers.map(
-        ({ child }) => /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1],
-      );
-      const megabytes = Math.max(...peaks.map(Number)) / 1024;
+      ).finally(() => clearInterval(timer));
       for (const { child } of workers) child.kill();
       say(`${size} hosts, ${count} workers: ${times([ms])}, ${Math.round(megabytes)} MB`);
       return { ms, megabytes };

@@ -48,7 +48,7 @@ export default defineParametricPlaybook({
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
           case 'turns': return [action({ title, run: log }, { oneAtATime: 'turn' })];
           case 'facts': return facts?.() ? [action({ title, run: log }, { once: on.length > 1 })] : [];
-          default: return [action({ title, run: log })];
+          default: return [action({ title, run: sh\`\${log}; echo \${title}\` })];
         }
       });
     const made: Play[] = plays.map(({ steps, tasks, hasUndo, hasGate, handoff, ...rest }: Record<string, never>, at: number): Play => ({
@@ -83,14 +83,19 @@ export interface Case {
   readonly slice: number;
 }
 
-/** The same seed gives the same case. */
-export function caseOf(seed: number): Case {
+/** Numbers from 0 to before 1. */
+export function randomOf(seed: number): () => number {
   let state = Math.imul(seed, 0x9e3779b1);
-  const random = () => {
+  return () => {
     state = (state + 0x6d2b79f5) | 0;
     const mixed = Math.imul(state ^ (state >>> 15), state | 1);
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
   };
+}
+
+/** The same seed gives the same case. */
+export function caseOf(seed: number): Case {
+  const random = randomOf(seed);
   const pick = <T>(...all: readonly [T, ...T[]]): T => all[Math.floor(random() * all.length)] ?? all[0];
   const some = <T>(most: number, make: () => T) =>
     Array.from({ length: 1 + Math.floor(random() * most) }, make);

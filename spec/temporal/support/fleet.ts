@@ -1,10 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -16,6 +19,18 @@ import { NO_SERVER, Server, temporalProgram, until } from './server.ts';
 
 export const BUNDLED = [join(packageRoot, 'lib/bin.mjs')];
 export const UNBUNDLED = [join(packageRoot, 'dist/spec/temporal/support/program.js')];
+
+/** The fleets share the bundle of the workflow, which takes most of a worker's start. Its name has its hash. */
+const WORKFLOWS = join(packageRoot, 'node_modules/.cache/ts-play-workflows');
+
+function copyWorkflows(from: string, to: string): void {
+  for (const folder of [from, to]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+  for (const name of readdirSync(from)) {
+    if (!/^temporal-\w+\.js$/.test(name) || existsSync(join(to, name))) continue;
+    copyFileSync(join(from, name), join(to, `${name}.${process.pid}`));
+    renameSync(join(to, `${name}.${process.pid}`), join(to, name));
+  }
+}
 
 /** A process of ts-play. */
 export class Program {
@@ -122,9 +137,12 @@ export class Fleet {
 
   /** Local hosts see the name of their worker as `$WORKER`. */
   async worker(name: string, args: readonly string[] = [], place: Place = {}): Promise<Program> {
+    const cache = join(this.folder, 'cache/playbooks');
+    copyWorkflows(WORKFLOWS, cache);
     const worker = this.submit(['worker', ...args], { ...place, env: { WORKER: name, ...place.env } });
     await until('the worker is ready', () => worker.stdout.includes('ready') || worker.code !== undefined);
     if (worker.code !== undefined) throw new Error(worker.output);
+    copyWorkflows(cache, WORKFLOWS);
     return worker;
   }
 
@@ -158,6 +176,20 @@ export function useFleet(start: readonly string[], ...settings: readonly string[
     if (fleet === undefined) throw new Error('the fleet has not started');
     return fleet;
   };
+}
+
+/** For a `describe` whose client is this process. */
+export function workInProject(fleet: () => Fleet): void {
+  const [folder, env] = [process.cwd(), { ...process.env }];
+  before(() => {
+    process.chdir(fleet().project);
+    Object.assign(process.env, fleet().env);
+  });
+  after(() => {
+    process.chdir(folder);
+    for (const name of Object.keys(process.env)) if (!(name in env)) delete process.env[name];
+    Object.assign(process.env, env);
+  });
 }
 
 /** An inventory of hosts that are all this machine. */

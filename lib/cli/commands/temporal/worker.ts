@@ -1,11 +1,14 @@
 import { setFlagsFromString } from 'node:v8';
 import { Command } from 'commander';
 import { EXIT } from '../../../model/results/exit-code.ts';
+import { isRunProcess } from '../../../temporal/worker/process/run-process.ts';
+import { serveRun } from '../../../temporal/worker/process/serve-run.ts';
 import { runWorker } from '../../../temporal/worker/serve.ts';
 import { inputError } from '../../../util/errors.ts';
 import { openVault } from '../../../vault/identities.ts';
 import { addServerOptions, positive, type TemporalFlags } from '../../options/temporal-options.ts';
 import { addVaultOptions, type VaultFlags, vaultOptions } from '../../options/vault-options.ts';
+import { whileUnderWay } from '../../process/guard.ts';
 import { writeErr, writeOut } from '../../process/terminal.ts';
 
 interface WorkerFlags extends TemporalFlags, VaultFlags {
@@ -24,6 +27,9 @@ export function workerCommand(): Command {
   return addVaultOptions(command)
     .addHelpText('after', HELP)
     .action(async (flags: WorkerFlags) => {
+      // By default, V8 lets garbage grow to three times the inventory and all else that a run keeps.
+      setFlagsFromString('--heap-growing-percent=50');
+      if (isRunProcess()) return serveRun(whileUnderWay);
       const { temporal: address, namespace, queue, slots } = flags;
       const vault = vaultOptions(flags);
       if (vault.ask || vault.vaultIds?.some((id) => /(^|@)prompt$/.test(id)))
@@ -31,8 +37,6 @@ export function workerCommand(): Command {
           next: 'give it a file: --vault-password-file FILE',
         });
       await openVault(vault);
-      // By default, V8 lets garbage grow to three times the inventory and all else that a worker keeps.
-      setFlagsFromString('--heap-growing-percent=50');
       const stop = new AbortController();
       for (const name of ['SIGINT', 'SIGTERM'])
         process.on(name, () => {

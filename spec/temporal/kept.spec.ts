@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { Workplace } from '../cli/command.ts';
+
+const lib = (path: string) => new URL(`../../lib/${path}.js`, import.meta.url).href;
+
+/** `pull` stands for a program that does not belong to the run. Each line of the result is what one call gives. */
+const PROGRAM = `import { execSync, exec } from 'node:child_process';
+import fs, { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFile, stat, appendFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { readPassword } from '${lib('vault/passwords')}';
+import { localSources } from '${lib('model/task')}';
+import { KeptFiles } from '${lib('temporal/worker/kept/files')}';
+import { redirectReads } from '${lib('temporal/worker/kept/redirect')}';
+const [real, pause] = [execSync, () => new Promise((done) => setTimeout(done, 60))];
+const pull = (script) => real(script);
+await pause();
+const files = new KeptFiles(process.argv[2]);
+redirectReads(files);
+files.keep(['www', 'absent', 'built', 'made', 'own', 'gone']);
+for (const path of ['late', 'unseen', 'later', 'tree']) localSources().add(resolve(path));
+for (const path of ['read', '.hidden']) readFileSync(path);
+readPassword('password');
+for (const path of ['late', 'later', 'tree']) existsSync(path);
+await pause();
+pull('for f in www/a www/b absent read .hidden late unseen later tree/a; do echo new > $f; done; rm www/c www/link');
+await pause();
+const read = (path) => readFileSync(path, 'utf8').trim();
+const calls = {
+  changed: () => read('www/a'),
+  removed: async () => [await readFile(pathToFileURL('www/c'), 'utf8'), (await stat('www/c')).size].join(),
+  streamed: () => text(createReadStream('www/a')),
+  called: () => promisify(fs.readFile)('www/a', 'utf8'),
+  added: () => [existsSync('www/b'), existsSync('absent'), statSync('www/b', { throwIfNoEntry: false })].join(),
+  missing: () => read('www/none'),
+  listed: () => [readdirSync('www'), readdirSync('www', { withFileTypes: true }).length].join(),
+  link: () => [lstatSync('www/link').isSymbolicLink(), readlinkSync('www/link'), read('www/link')].join(),
+  known: () => [read('read'), read('late'), read('tree/a'), [...files.read]].join(),
+  unknown: () => read('unseen'),
+  others: () => [read('.hidden'), read('later')].join(),
+  written: async () => (writeFileSync('www/d', 'own'), await appendFile('own', 'own'), [read('own'), readdirSync('www')].join()),
+  built: async () => (execSync('echo own > built; rm gone'), await promisify(exec)('echo own > made'), [read('built'), read('made'), existsSync('gone')].join()),
+};
+const results = {};
+for (const [name, call] of Object.entries(calls)) results[name] = await (async () => call())().catch((error) => error.message);
+console.log(JSON.stringify(results));
+`;
+
+describe('the project in the process of a run', function () {
+  this.timeout(120_000);
+  it('is read as it was, apart from what the run has written', () => {
+    const [place, copies] = [new Workplace(), new Workplace()];
+    try {
+      for (const folder of ['www', 'tree']) mkdirSync(place.path(folder));
+      const names = 'www/a www/c tree/a built made own gone read .hidden late unseen password'.split(' ');
+      place.write({ ...Object.fromEntries(names.map((name) => [name, 'old'])), 'program.mjs': PROGRAM });
+      symlinkSync('a', place.path('www/link'));
+      symlinkSync('.', place.path('tree/loop'));
+      spawnSync('chmod', ['644', place.path('read')]);
+      const options = { cwd: place.path('.'), encoding: 'utf8' } as const;
+      const { stdout, stderr } = spawnSync(process.execPath, ['program.mjs', copies.path('.')], options);
+      assert.deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), {
+        changed: 'old',
+        removed: 'old,3',
+        streamed: 'old',
+        called: 'old',
+        added: 'false,false,',
+        missing: "ENOENT: no such file or directory, open 'www/none'",
+        listed: 'a,c,link,3',
+        link: 'true,a,old',
+        known: 'old,old,old,read,late,tree',
+        unknown: 'unseen has changed on the worker since the run began',
+        others: 'new,new',
+        written: 'oldown,a,b,d',
+        built: 'own,own,false',
+      });
+    } finally {
+      for (const each of [place, copies]) each.dispose();
+    }
+  });
+});
