@@ -259,7 +259,9 @@ const { NativeConnection, Worker } = createRequire('${packageRoot}/')('@temporal
 const connection = await NativeConnection.connect({ address: process.argv[1] });
 await (await Worker.create({ connection, taskQueue: 'activities', activities: createActivities() })).run();
 await connection.close();`;
-    const activities = fleet().node(['--input-type=module', '-e', program, fleet().server.address]);
+    const activities = fleet().node(['--input-type=module', '-e', program, fleet().server.address], {
+      env: { WORKER: 'own' },
+    });
     await ownBegun('shutdown', 'release', { taskQueue: 'activities' });
     activities.child.kill('SIGTERM');
     await Promise.all([stopped(), activities.ended]);

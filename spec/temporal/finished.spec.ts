@@ -63,6 +63,14 @@ describe('the next attempt of a part on Temporal', () => {
     await assert.rejects(attempted(early, []), /its outcome is unknown: .* other tasks/);
   });
 
+  it('fails the host if changes were on trial, but not after their verdict', async () => {
+    const tried = Object.assign({}, create, { confirmed: { of: { within: 60 }, part: 'task' as const } });
+    const tasks = [tried, { ...remove, type: 'confirm' }, dump];
+    const { stored } = await attempted(first, tasks, tried);
+    await assert.rejects(attempted(stored, tasks), /its outcome is unknown: .* within confirmed/);
+    assert.deepEqual((await attempted((await attempted(first, tasks)).stored, tasks)).sent, []);
+  });
+
   it('continues after a worker of b3a84e82, but changes nothing that precedes its action', async () => {
     const { finished: _, ...earlier } = (await attempted(first, [remove, dump, create], create)).stored;
     await assert.rejects(attempted(earlier, [remove, dump, create]), /its outcome is unknown/);

@@ -146,7 +146,7 @@ export default { plays: [{ name: 'large', hosts: 'all', tasks: ({ name, vars }) 
     await fleet().worker('other', [], { cwd: other });
     worker.child.kill('SIGTERM');
     await until('the client warns', () =>
-      /waiting for a worker with the code of this run: .* differs in conf/.test(client.output),
+      /waiting for a worker with the code of this run: .* notes\.txt/.test(client.output),
     );
     go();
     await Promise.all([fleet().worker('again'), client.ended]);

@@ -74,6 +74,9 @@ export class Finished {
     const first = own[listKey]?.split(' ');
     const now = first ? listed() : [];
     if (first?.some((key) => own[key] === undefined && !now.includes(key))) throw withoutRest();
+    // Until `confirmed` has decided, its changes have not finished: the host may have reverted them since.
+    const trialKey = keyOf([...step, 'trial']);
+    if (own[trialKey] === BEGUN) throw withoutVerdict();
     const note = (key: string, state: string) => {
       own[key] = state;
       this.#noted += 1;
@@ -100,6 +103,7 @@ export class Finished {
           );
         current.set(task, key);
         const outcome = await inner.task(task, work).finally(() => current.delete(task));
+        if (task.type === 'confirm') note(trialKey, OK);
         if (outcome.status !== 'ok' && outcome.status !== 'changed') return outcome;
         // A lost worker has made the change that this one finds.
         const isChanged = outcome.status === 'changed' || earlier === BEGUN || earlier === CHANGED;
@@ -109,6 +113,7 @@ export class Finished {
       },
       applying(task) {
         if (own[listKey] === undefined && tasks.length > 0) note(listKey, listed().join(' '));
+        if ('confirmed' in task && task.confirmed) note(trialKey, BEGUN);
         const key = current.get(task);
         // The result of a judged script says whether it has changed something.
         if (key !== undefined && !task.always && task.judge?.hasChanged === undefined) note(key, BEGUN);
@@ -117,7 +122,7 @@ export class Finished {
         if (!current.has(task)) note(keyAt(task.title, (titles.get(task.title) ?? 0) + 1), BEGUN);
       },
       ended: () => {
-        delete own[listKey];
+        for (const key of [listKey, trialKey]) delete own[key];
         note(keyOf(step), OK);
         const isKept = (key: string) => own[key] === CHANGED && this.#changes <= MOST_CHANGES;
         for (const key of keys) if (!isKept(key)) delete own[key];
@@ -131,6 +136,15 @@ function withoutRest(): PlayError {
     kind: 'failed',
     what: 'its outcome is unknown: its worker was lost in a step, which now makes other tasks from the changed host',
     next: 'check which tasks of the step are missing on the host, then run the playbook again',
+  });
+}
+
+function withoutVerdict(): PlayError {
+  return new PlayError({
+    kind: 'failed',
+    what: 'its outcome is unknown: its worker was lost or has left within confirmed',
+    why: 'the host reverts changes that were not confirmed',
+    next: 'run the playbook again',
   });
 }
 

@@ -111,7 +111,7 @@ class ServedRun {
     const run = this.#run;
     const { signal } = attempt;
     if (work.kind === 'request') return wholeRun(run, work.request, attempt);
-    if (work.kind === 'plan') 
+    if (work.kind === 'plan')
       return interruptible(signal, () => plan(run, work.submission, work.queue, work.key));
     const loaded = await orAborted(run.load(work.kind === 'load' ? work.ticket : work.part.ticket), signal);
     return work.kind === 'load' ? undefined : reported(run, loaded, work.part, attempt);
