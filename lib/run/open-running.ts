@@ -57,9 +57,9 @@ export function openRunning(
     signal: AbortSignal.any([stopping.signal, signal]),
   };
   const emit = redacting(listener, redactor);
-  const connect = abandonable(
-    options.connect ?? (async (host, signal) => connections.route(host).open(signal)),
-  );
+  const open: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
+  // Our own connections end at once, and must be left the time to clean up.
+  const connect = (options.connect ?? options.connections ?? playbook.connections) ? abandonable(open) : open;
   const { author = makeAuthor(runName(prepared), playbook.lock?.name) } = hooks;
   const pool = new Pool({
     connect,

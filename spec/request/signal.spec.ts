@@ -112,6 +112,6 @@ describe('the signal of a run', function () {
     assert.equal(read(place.path('count')), '');
     await start({ tasks: [task] })(new AbortController().signal);
     assert.deepEqual([read(place.path('out')), read(place.path('count'))], ['k7-example', 'x\n']);
-    assert.equal(task.claims[`secret file ${place.path('out')}`], 'yes');
+    assert.ok(String(task.probe.script).includes(place.path('out')));
   });
 });

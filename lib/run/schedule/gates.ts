@@ -46,7 +46,7 @@ async function reasonsOf(
     );
     // Check mode doesn't wait, because it changes nothing that could make the gate hold.
     if (reasons.length === 0 || context.check || performance.now() >= until) return reasons;
-    await sleep(INTERVAL * 1000, undefined, { signal });
+    await orAborted(sleep(INTERVAL * 1000, undefined, { signal }), signal);
   }
 }
 
