@@ -1,4 +1,13 @@
-import { defineOperation, PlayError, step } from '../../../lib/index.ts';
+import {
+  check,
+  defineOperation,
+  type NoVars,
+  PlayError,
+  type Step,
+  type StepBody,
+  sh,
+  step,
+} from '../../../lib/index.ts';
 import { clusterOf, runningMembers } from '../../domain/rabbitmq/cluster-step.ts';
 import { definedEntities, definitions } from '../../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
@@ -6,6 +15,7 @@ import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { readBackup } from './backup.ts';
 import { clusterIdOf, compare, describe, otherCluster } from './lost.ts';
+import { refuseLacking } from './needs.ts';
 import { params } from './params.ts';
 import { onController, onHosts } from './source.ts';
 
@@ -20,7 +30,7 @@ export const rabbitRestore = defineOperation({
     if (from !== undefined && !designOnly) readBackup(from, file);
   },
   steps: ({ from, file, changed, other_cluster }) => [
-    step('restore the definitions', async (context) => {
+    refusingOnce('restore the definitions', async (context) => {
       const { hosts, query, report } = context;
       const cluster = await clusterOf(context, hosts);
       if (cluster === undefined) throw noneRuns();
@@ -50,16 +60,38 @@ export const rabbitRestore = defineOperation({
       // The broker imports all of them together, in the right order.
       const entity = definitions(path, restored);
       if (restored.length === 0) return;
+      const members = runningMembers(cluster, hosts);
+      await refuseLacking(context, members, restored, state);
       // Other values, such as passwords, are lost.
       const replaces = changed && lost.different.length > 0;
       const tasks = [
-        ...(replaces ? definitionsFirst(context, runningMembers(cluster, hosts), BEFORE_RESTORE) : []),
+        ...(replaces ? definitionsFirst(context, members, BEFORE_RESTORE) : []),
         entityTask({ entity, held: () => held }),
       ];
       return ({ name }) => (name === acting ? tasks : []);
     }),
   ],
 });
+
+/** A step whose refusals fail one host. They concern the cluster, and one that is thrown would be shown for each broker. */
+function refusingOnce(name: string, body: StepBody<NoVars>): Step<NoVars> {
+  return step(name, async (context) => {
+    try {
+      return await body(context);
+    } catch (thrown) {
+      if (!(thrown instanceof PlayError) || thrown.kind !== 'failed') throw thrown;
+      const { what, why, next } = thrown;
+      const holds = () => [what, why].filter(Boolean).join(':\n');
+      const refusal = check({
+        that: 'the definitions can be restored',
+        probe: sh`:`,
+        holds,
+        ...(next && { next }),
+      });
+      return (host) => (host.name === context.hosts[0]?.name ? [refusal] : []);
+    }
+  });
+}
 
 function noneRuns(): PlayError {
   return new PlayError({

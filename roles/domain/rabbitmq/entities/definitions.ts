@@ -185,9 +185,12 @@ function table(value: unknown): Item {
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Item) : {};
 }
 
+const ONE_VHOST =
+  ', as in an export of a single virtual host. Export all of them with rabbitmqctl export_definitions, or add "vhost" to each item';
+
 function text(item: Item, key: string): string {
   const value = item[key];
-  if (typeof value !== 'string') throw new Error(`it has no ${key}`);
+  if (typeof value !== 'string') throw new Error(`it has no ${key}${key === 'vhost' ? ONE_VHOST : ''}`);
   return value;
 }
 

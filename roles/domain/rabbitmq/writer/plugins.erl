@@ -1,11 +1,19 @@
 %% The plugins of a running node.
 -module(plugins).
--export([state/0, enable/1, disable/1, dependents/2]).
+-export([state/0, enable/1, disable/1, dependents/2, provided/0]).
 -import(prelude, [text/1, texts/1]).
 
 state() ->
     Running = [{text(Name), texts(needed(Name))} || {Name, _, _} <- rabbit_misc:which_applications()],
     #{enabled => enabled(), running => maps:from_list(Running)}.
+
+%% The types of exchanges, components of parameters and keys of policies that the node knows.
+provided() ->
+    Of = fun(Class) -> [text(Name) || {Name, _} <- rabbit_registry:lookup_all(Class)] end,
+    case rabbit:is_running() of
+        true -> #{exchanges => Of(exchange), parameters => Of(runtime_parameter), policies => Of(policy_validator)};
+        false -> null
+    end.
 
 %% The exchanges and parameters that would stop working if these plugins were disabled.
 dependents(Leaving, Wanted) ->

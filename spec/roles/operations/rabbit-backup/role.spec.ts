@@ -13,6 +13,7 @@ import { entities } from '../../domain/rabbitmq/entity-state.ts';
 import { answer, appStopped, context, down, known, running } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
 import { a, b, c, health, queue } from '../../domain/rabbitmq/views.ts';
+import { throwRefusal } from '../rabbit-restore/refusal.ts';
 
 const members = [a, b, c];
 const sees = (host: string, up: readonly string[], partitions: readonly string[] = []) =>
@@ -62,7 +63,8 @@ async function play(
       ),
   });
   use.validate(hosts, made);
-  await use.steps[0]?.(made);
+  const layout = await use.steps[0]?.(made);
+  throwRefusal(hosts.flatMap((host) => layout?.(host) ?? []));
   return {
     text: reports.map(({ title, text }) => `${title}\n${text}`).join(),
     warnings: warnings.join('\n'),
@@ -159,14 +161,14 @@ describe('backups of the definitions', () => {
     const declared = [queue({ name: 'orders' }), queue({ name: 'reply', exclusive: true })];
     assert.match((await restore({}, { id: 'two', queues: declared })).text, /queue orders/);
     const used = { id: 'two', queues: [queue({ name: 'own' })] };
-    await assert.rejects(restore({}, used), { what: /another cluster/, why: /lacks its queues own$/ });
+    await assert.rejects(restore({}, used), { why: /another cluster:\n.*lacks its queues own$/ });
     assert.match((await restore({ other_cluster: true }, used)).text, /queue orders/);
   });
 
   it('of two clusters in one folder are not mixed up', async () => {
     const own = save('one');
     save('two');
-    await assert.rejects(restore(), { why: `this cluster has a backup of its own, ${own}` });
+    await assert.rejects(restore(), { why: new RegExp(`this cluster has a backup of its own, ${own}$`) });
     assert.ok((await restore({}, { id: 'two' })).warnings.endsWith(`--from ${own}`));
   });
 
@@ -182,6 +184,8 @@ describe('backups of the definitions', () => {
       why: /not valid JSON/,
       next: `take the backup before it: --from ${good}`,
     });
+    writeFileSync(bad, '{"queues":[{"name":"orders"}]}');
+    await assert.rejects(restore(), { why: /export of a single virtual host/ });
     writeFileSync(bad, '{"ts_play_backup":2}');
     await assert.rejects(restore(), { why: /newer ts-play/ });
   });

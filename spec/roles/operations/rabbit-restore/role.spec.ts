@@ -7,6 +7,7 @@ import { rabbitRestore } from '../../../../roles/operations/rabbit-restore/index
 import { entities } from '../../domain/rabbitmq/entity-state.ts';
 import { answer, context, down, known, running, user } from '../../domain/rabbitmq/nodes.ts';
 import { packed } from '../../domain/rabbitmq/packed.ts';
+import { throwRefusal } from './refusal.ts';
 
 const members = { members: ['rabbit@a', 'rabbit@b'], up: ['rabbit@a', 'rabbit@b'] };
 const nodes = { a: running('a', members), b: running('b', members) };
@@ -35,6 +36,7 @@ async function restore(
   state: Partial<Entities> = {},
   saved: Readonly<Record<string, string>> = { a: `${OLD}`, b: `${OLD}\n${NEW}` },
   brokers: Readonly<Record<string, (typeof nodes)['a']>> = nodes,
+  text = document,
 ) {
   const reports: Report[] = [];
   const read: string[] = [];
@@ -44,9 +46,11 @@ async function restore(
       const reply = (host: string) => {
         if (fact.name === 'saved definitions') return { code: 0, stdout: saved[host] ?? '', stderr: '' };
         if (fact.name === 'entities of the cluster') return packed(entities(state));
+        if (fact.name === 'what the plugins provide')
+          return packed({ exchanges: host === 'a' ? ['x-random'] : [], parameters: [], policies: ['a'] });
         if (fact.name !== 'content of the saved definitions') return answer(brokers[host] ?? down(host));
         read.push(`${host} ${/\S+\.json/.exec(String(fact.script))?.[0].replace('<', '')}`);
-        return { code: 0, stdout: gzipSync(document).toString('base64'), stderr: '' };
+        return { code: 0, stdout: gzipSync(text).toString('base64'), stderr: '' };
       };
       return new Map(asked.map(({ name }) => [name, fact.parse(reply(name))] as const));
     },
@@ -54,6 +58,7 @@ async function restore(
   const layout = await rabbitRestore(params).steps[0]?.(made);
   assert.ok(layout);
   const tasks = hosts.flatMap((host) => layout(host));
+  throwRefusal(tasks);
   const task = tasks.at(-1);
   const changes = task?.assess(packed(entities(state)), []).changes.map(({ what }) => what) ?? [];
   return {
@@ -101,14 +106,56 @@ describe('the operation rabbit-restore', () => {
 
   it('refuses definitions of another cluster, unless they are wanted', async () => {
     const state = { globalParameters: [{ name: 'internal_cluster_id', value: 'two' }] };
-    await assert.rejects(restore({}, state), /has the definitions of another cluster/);
+    await assert.rejects(restore({}, state), { why: /has the definitions of another cluster/ });
     assert.deepEqual((await restore({ other_cluster: true }, state)).changes, lost);
+  });
+
+  const from = (definitions: object, state: Partial<Entities> = {}) =>
+    restore({}, state, undefined, nodes, JSON.stringify(definitions));
+  const binding = { vhost: '/', source: 'amq.topic', destination: 'orders', destination_type: 'queue' };
+  const permission = { user: 'app', vhost: 'shop', configure: '', write: '', read: '' };
+  const LACKS: Readonly<Record<string, readonly [object, RegExp, RegExp]>> = {
+    'a plugin that one broker lacks': [
+      { exchanges: [{ vhost: '/', name: 'dice', type: 'x-random' }] },
+      /\nthe exchange type x-random on b, for exchange dice on \/$/,
+      /^add rabbitmq_random_exchange to rabbit_entities_plugins/,
+    ],
+    'the plugin of a parameter': [
+      { parameters: [{ vhost: '/', component: 'shovel', name: 'move', value: {} }] },
+      /component shovel on a, b, for parameter shovel move/,
+      /rabbitmq_shovel/,
+    ],
+    'an unknown key of a policy': [
+      { policies: [{ ...policy, definition: { a: 1, odd: 2 } }] },
+      /need:\nthe policy key odd on a, b, for policy ha on \/$/,
+      /the plugin for odd/,
+    ],
+    'an unknown virtual host and user': [
+      { permissions: [permission], queues: [{ ...queue, vhost: 'shop' }] },
+      /the virtual host shop, for permissions of app on shop, queue orders on shop\nthe user app, for/,
+      /shop to rabbit_entities_vhosts.* app to rabbit_entities_users/,
+    ],
+    'an unknown end of a binding': [
+      { bindings: [binding] },
+      /need:\nthe queue orders on \/, for [^\n]*$/,
+      /orders to rabbit_entities_queues/,
+    ],
+  };
+  for (const [name, [definitions, why, next]] of Object.entries(LACKS))
+    it(`refuses ${name} before any change`, () => assert.rejects(from(definitions), { why, next }));
+
+  it('takes what an item needs from the file or from the cluster', async () => {
+    const owners = { vhosts: [{ name: 'shop' }], users: [{ name: 'app' }] };
+    assert.equal((await from({ ...owners, permissions: [permission] })).changes.length, 3);
+    assert.equal((await from({ queues: [queue], bindings: [binding] })).changes.length, 2);
+    const queues = [{ ...queue, type: 'classic' }];
+    assert.equal((await from({ bindings: [binding] }, { queues })).changes.length, 1);
   });
 
   it('finds a given file, and refuses if there is none or if no broker runs', async () => {
     assert.deepEqual((await restore({ file: '20260101-000000.json' })).read, [`a ${OLD}`]);
-    await assert.rejects(restore({ file: '/x.json' }), /no host has \/x\.json/);
-    await assert.rejects(restore({}, {}, {}), /no host has saved definitions/);
-    await assert.rejects(restore({}, {}, {}, { a: down('a') }), /no member of the cluster runs/);
+    await assert.rejects(restore({ file: '/x.json' }), { why: /no host has \/x\.json/ });
+    await assert.rejects(restore({}, {}, {}), { why: /no host has saved definitions/ });
+    await assert.rejects(restore({}, {}, {}, { a: down('a') }), { why: /no member of the cluster runs/ });
   });
 });
