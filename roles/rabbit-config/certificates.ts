@@ -11,6 +11,7 @@ import {
   type Warn,
 } from '../domain/certificates/pair.ts';
 import { type Chain, certificatesIn, isEncrypted, keyIn, readPem } from '../domain/certificates/pem.ts';
+import { refuseWeak } from '../domain/certificates/strength.ts';
 import { clientsSettings } from '../domain/clients/settings.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { isAdvancedManaged } from './advanced.ts';
@@ -83,6 +84,7 @@ function checkNode(
     if (!hasPurpose(own, purpose)) throw refuse(`it lacks the extended key usage ${purpose}`);
   // A node also sends the intermediates that its file of authorities has.
   const path = pathOf([...chain, ...trusted]);
+  refuseWeak(path, `the chain of ${origin}`);
   report(
     path.flatMap((each) => dateFlaws([each], `in the chain of ${origin}`)).filter(({ isFatal }) => isFatal),
     warn,

@@ -4,6 +4,7 @@ import { inputError } from '../../../lib/index.ts';
 import { isSelfSigned, pathOf } from './chain.ts';
 import { dateFlaws, type Flaw } from './dates.ts';
 import { type Chain, certificatesIn, type Pem, subjectOf } from './pem.ts';
+import { refuseWeak } from './strength.ts';
 
 export type Warn = (text: string) => void;
 
@@ -41,6 +42,7 @@ export function checkPair(pair: Pair, warn: Warn): Chain {
         : 'use the key with which this certificate was requested',
     });
   }
+  refuseWeak(chain, origin);
   report(dateFlaws(chain, `in ${origin}`), warn);
   const missing = required.filter((name) => !isValidFor(own, name));
   if (missing.length > 0)

@@ -19,6 +19,9 @@ interface Wanted {
   /** Host names and IPv4 addresses. Without them it is an authority. */
   readonly names?: readonly string[];
   readonly purpose?: 'serverAuth' | 'clientAuth';
+  /** Of its key. An RSA key signs nothing. Default: P-256. */
+  readonly kind?: 'rsa1024' | 'secp256k1' | 'P-384';
+  readonly hash?: keyof typeof ECDSA;
 }
 
 function der(tag: number, ...parts: readonly Buffer[]): Buffer {
@@ -35,7 +38,7 @@ const commonName = (name: string) => sequence(der(0x31, sequence(oid('550403'), 
 const extension = (id: string, ...parts: readonly Buffer[]) => sequence(oid(id), der(4, sequence(...parts)));
 const alternative = (name: string) =>
   isIPv4(name) ? der(0x87, Buffer.from(name.split('.').map(Number))) : der(0x82, Buffer.from(name));
-const ECDSA_WITH_SHA256 = sequence(oid('2a8648ce3d040302'));
+const ECDSA = { sha1: sequence(oid('2a8648ce3d0401')), sha256: sequence(oid('2a8648ce3d040302')) };
 
 function time(days: number): Buffer {
   const digits = new Date(Date.now() + days * 86_400_000).toISOString().replaceAll(/\D/g, '');
@@ -43,8 +46,12 @@ function time(days: number): Buffer {
 }
 
 /** Makes a certificate with any dates, which `openssl req` can't. */
-export function issue(name: string, { by, days = [-1, 365], names, purpose }: Wanted = {}): Issued {
-  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+export function issue(name: string, wanted: Wanted = {}): Issued {
+  const { by, days = [-1, 365], names, purpose, kind = 'P-256', hash = 'sha256' } = wanted;
+  const { privateKey, publicKey } =
+    kind === 'rsa1024'
+      ? generateKeyPairSync('rsa', { modulusLength: 1024 })
+      : generateKeyPairSync('ec', { namedCurve: kind });
   const extensions = [
     names ? extension('551d11', ...names.map(alternative)) : extension('551d13', der(1, hex('ff'))),
     ...(purpose ? [extension('551d25', oid(`2b060105050703${purpose === 'serverAuth' ? '01' : '02'}`))] : []),
@@ -52,15 +59,15 @@ export function issue(name: string, { by, days = [-1, 365], names, purpose }: Wa
   const signed = sequence(
     der(0xa0, der(2, hex('02'))),
     der(2, hex('01'), randomBytes(8)),
-    ECDSA_WITH_SHA256,
+    ECDSA[hash],
     commonName(by?.name ?? name),
     sequence(...days.map(time)),
     commonName(name),
     publicKey.export({ type: 'spki', format: 'der' }),
     der(0xa3, sequence(...extensions)),
   );
-  const signature = sign('sha256', signed, by?.privateKey ?? privateKey);
-  const raw = sequence(signed, ECDSA_WITH_SHA256, der(3, hex('00'), signature));
+  const signature = sign(hash, signed, by?.privateKey ?? privateKey);
+  const raw = sequence(signed, ECDSA[hash], der(3, hex('00'), signature));
   return {
     name,
     privateKey,

@@ -88,6 +88,28 @@ describe('the check of certificates', () => {
       [issue('mq', { names: ['mq.example.com'] })],
       /^warning: .* only for DNS:mq.example.com.*rabbit_clients_tls_names/,
     ],
+    'a key of RSA 1024': [
+      [issue('mq', { by: middle, names, kind: 'rsa1024' }), middle],
+      /^refused: .*CN=mq .* too short \(RSA 1024\).*2048/,
+    ],
+    'a short key of another certificate in the file': [
+      [leaf, middle, issue('old', { by: root, kind: 'rsa1024' })],
+      /^refused: .*CN=old .* too short.*leave it out/,
+    ],
+    'a signature with SHA-1': [
+      [issue('mq', { by: middle, names, hash: 'sha1' }), middle],
+      /^refused: .*CN=mq .*SHA-1/,
+    ],
+    'an intermediate with SHA-1': [
+      signedBy(issue('old', { by: root, hash: 'sha1' })),
+      /^refused: .*CN=old .*SHA-1/,
+    ],
+    'a root with SHA-1': [signedBy(issue('old', { hash: 'sha1' })), /^$/],
+    'a rare curve': [
+      [issue('mq', { names, kind: 'secp256k1' })],
+      /^refused: .*TLS 1.3 lacks \(EC secp256k1\)/,
+    ],
+    'a key of P-384': [[issue('mq', { names, kind: 'P-384' })], /^$/],
     'one for clients': [[issue('mq', { names, purpose: 'clientAuth' })], /^warning: .* serverAuth/],
   };
   for (const [name, [chain, expected, key = chain[0].key]] of Object.entries(cases))

@@ -1,0 +1,50 @@
+import type { X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
+import { inputError } from '../../../lib/index.ts';
+import { type Chain, subjectOf } from './pem.ts';
+
+/** The curves that TLS 1.3 can sign with, and that clients offer by default. */
+const CURVES = ['prime256v1', 'secp384r1', 'secp521r1'];
+
+/**
+ * Refuses what OpenSSL refuses at security level 2, the default of current distributions, and keys that TLS has no use for.
+ * @param sent the server's certificate, and the others that it sends
+ * @throws PlayError `input`
+ */
+export function refuseWeak(sent: Chain, origin: string): void {
+  for (const [index, each] of sent.entries()) {
+    const flaw = weaknessOf(each) ?? (index === 0 ? unusableKeyOf(each) : undefined);
+    if (flaw === undefined) continue;
+    throw inputError(`the certificate ${subjectOf(each)} in ${origin} has ${flaw}`, {
+      why: 'current versions of OpenSSL or Erlang refuse it, in servers and in clients',
+      next: `${index === 0 ? 'get a certificate' : 'leave it out if clients have its issuer, or get a chain'} with RSA of 2048 bits or more, or with P-256, signed with SHA-256`,
+    });
+  }
+}
+
+/** Node.js does not tell the hash of a signature, so its OpenSSL judges. That ignores the signature of a root. */
+function weaknessOf(certificate: X509Certificate): string | undefined {
+  const cert = certificate.toString();
+  try {
+    // With `ca`, it does not load the public authorities.
+    createSecureContext({ ciphers: 'DEFAULT:@SECLEVEL=2', cert, ca: cert });
+    return undefined;
+  } catch (thrown) {
+    const { code } = thrown as NodeJS.ErrnoException;
+    if (code === 'ERR_SSL_CA_MD_TOO_WEAK') return 'a signature with a weak hash, such as SHA-1';
+    return code === 'ERR_SSL_EE_KEY_TOO_SMALL'
+      ? `a key that is too short (${keyOf(certificate)})`
+      : undefined;
+  }
+}
+
+function unusableKeyOf(certificate: X509Certificate): string | undefined {
+  const { asymmetricKeyType: type, asymmetricKeyDetails: details } = certificate.publicKey;
+  const isUsable = type === 'ec' ? CURVES.includes(details?.namedCurve ?? '') : type !== 'dsa';
+  return isUsable ? undefined : `a kind of key that TLS 1.3 lacks (${keyOf(certificate)})`;
+}
+
+/** As in `RSA 1024`. */
+function keyOf({ publicKey: { asymmetricKeyType: type, asymmetricKeyDetails: details } }: X509Certificate) {
+  return `${type?.toUpperCase()} ${details?.namedCurve ?? details?.modulusLength}`;
+}
