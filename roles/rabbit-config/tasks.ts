@@ -1,8 +1,10 @@
-import { defineFact, directory, file, type Handler, sh, type Task } from '../../lib/index.ts';
+import { defineFact, directory, file, sh, type Task } from '../../lib/index.ts';
 import { keepForeign } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
-import { brokerWord } from '../domain/rabbitmq/erlang/writer.ts';
-import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
+import {
+  certificatesReloaded,
+  keepingCertificates,
+} from '../domain/rabbitmq/rolling/previous-certificates.ts';
 import type { Vars } from '../domain/rabbitmq/settings/config.ts';
 import { accepted } from './accepted.ts';
 import { conf, HAS_SECRETS } from './conf.ts';
@@ -10,21 +12,6 @@ import { envTasks, interNodeOptions } from './inter-node.ts';
 import { partitionFiles, partitionsRunning } from './partition-tasks.ts';
 import type { PartitionPlan } from './partitions.ts';
 import { CONF, INTER_NODE, OWNED, TLS } from './paths.ts';
-
-/** Clears Erlang's cache of certificates and keys, so that the broker reads the new ones without a restart. */
-const forgetCertificates: Handler = {
-  name: 'reload the certificates of the broker',
-  // With TLS between nodes, the broker may reject our tools until it reads the new certificate. It does so every two
-  // minutes.
-  script: sh`n=0
-while systemctl is-active -q ${BROKER_SERVICE}; do
-  ${brokerWord<[]>('broker_config:forget_certificates')()}
-  if [ "$answer" = ok ]; then break; fi
-  n=$((n + 1))
-  if [ "$n" -ge 30 ]; then exit 1; fi
-  sleep 4
-done`,
-};
 
 /** Whether the rabbitmq.conf of a host has secrets of an earlier run, which a diff would show. */
 export const readSecrecy = defineFact({
@@ -78,8 +65,9 @@ function tlsTasks(own: Vars): readonly Task[] {
     rabbit_config_tls_ca: ca,
   } = own;
   if (certificate === undefined || key === undefined) return [];
-  const notify = { notify: forgetCertificates };
-  return [
+  const notify = { notify: certificatesReloaded() };
+  const paths = ['ca', 'key', 'certificate'].map((name) => `${TLS}/${name}.pem`);
+  return keepingCertificates(paths, [
     directory({ path: TLS, ...OWNED, mode: '0750' }),
     ...(ca === undefined
       ? []
@@ -87,5 +75,5 @@ function tlsTasks(own: Vars): readonly Task[] {
     // A broker that starts between these two tasks finds a key and a certificate that don't match, in either order.
     file({ path: `${TLS}/key.pem`, source: key, secret: true, ...OWNED, mode: '0640' }, notify),
     file({ path: `${TLS}/certificate.pem`, source: certificate, ...OWNED, mode: '0640' }, notify),
-  ];
+  ]);
 }

@@ -1,8 +1,13 @@
 %% A broker as the client of the proxies and of itself: `Visits` of visits.ts.
 -module(visits).
--export([all/1]).
+-export([all/1, tls_fault/0]).
 
 all(Tour) -> case rabbit:is_running() of true -> tour(Tour); false -> null end.
+
+%% Why a handshake at one of the broker's own ports fails, or `ok`.
+tls_fault() ->
+    Tour = #{<<"fronts">> => [], <<"withOwn">> => true, <<"certificates">> => []},
+    hd([Why || #{visits := Visits} <- [all(Tour)], #{failure := #{stage := tls, why := Why}} <- Visits] ++ [ok]).
 
 tour(#{<<"fronts">> := Fronts, <<"withOwn">> := WithOwn, <<"certificates">> := Certificates} = Given) ->
     Obstacle = obstacle(Given),

@@ -144,7 +144,7 @@ function stepsFor<V>(
       proxyStates(context, proxyGroupOf(context)),
       warnAboutPausedQueues(context, now),
     ]);
-    await noteRestarts(context, later.length === 0);
+    await noteRestarts(context, later.length + refusals.length === 0);
     const turns = now.flatMap((host, index) => {
       const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
       return turnOf(host, proxies, { ...turnFor(host), mayMove: check && index > 0, others });

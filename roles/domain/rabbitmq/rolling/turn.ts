@@ -11,6 +11,7 @@ import { keepalivedWith, maintenance, putBackHost, restarting, takeOutOfProxies 
 import { othersServe } from './last-server.ts';
 import { namesOn, needsBothSides, type Tried } from './links.ts';
 import { putBack, takeOut } from './out-of-service.ts';
+import { servesTls } from './previous-certificates.ts';
 import { controlled, hasSubstitute, type ProxyState } from './proxies.ts';
 import { isLagging } from './switching.ts';
 import { answers, onTrial, withoutAlarm } from './trial.ts';
@@ -58,7 +59,7 @@ export function turnOf(
     ...onTrial(name, {
       tasks: [
         ...restart,
-        ...putBackHost(host, except(routes.filter(isLagging)), false, proofsOf(name, routes, turn)),
+        ...putBackHost(host, except(routes.filter(isLagging)), false, proofsOf(host, routes, turn)),
       ],
       back: [...putBackHost(host, except(unused), false), finished()],
       others,
@@ -68,26 +69,28 @@ export function turnOf(
 }
 
 /** The same for a broker without a cluster. Only the proxies that use it, or are about to, must get an answer afterwards. */
-export function loneTurnOf({ name }: HostView, turn: Omit<Turn, 'mayMove' | 'others'>): readonly Task[] {
+export function loneTurnOf(host: HostView, turn: Omit<Turn, 'mayMove' | 'others'>): readonly Task[] {
+  const { name } = host;
   const routes = turn.routes.filter((route) => turn.isUntried || !route.fault || needsBothSides(route));
   const isRecorded = turn.isUntried || routes.length > 0;
   const end = isRecorded ? [finished()] : [];
   return [
     ...(isRecorded ? [recorded()] : []),
-    ...onTrial(name, { tasks: [...turn.restart, ...proofsOf(name, routes, turn)], back: end, others: [] }),
+    ...onTrial(name, { tasks: [...turn.restart, ...proofsOf(host, routes, turn)], back: end, others: [] }),
     ...end,
   ];
 }
 
 /** Waits until the broker serves clients. */
 function proofsOf(
-  host: string,
+  { name: host, setting }: HostView,
   routes: readonly Tried[],
   turn: Pick<Turn, 'check' | 'hasAlarm' | 'login'>,
 ): readonly Task[] {
   if (turn.check) return [];
   return [
     ...routes.map((route) => answers(host, route.proxy.name, isLagging(route) ? route.wanted : route.link)),
+    ...(setting(configSettings, 'rabbit_config_tls_certificate') === undefined ? [] : [servesTls(host)]),
     ...(turn.login ? [turn.login] : []),
     ...(turn.hasAlarm ? [] : [withoutAlarm(host)]),
   ];
