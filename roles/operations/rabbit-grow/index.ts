@@ -1,8 +1,23 @@
-import { defineOperation, PlayError, step, type Task, until } from '../../../lib/index.ts';
+import {
+  defineOperation,
+  type NoVars,
+  PlayError,
+  type StepContext,
+  step,
+  type Task,
+  until,
+} from '../../../lib/index.ts';
 import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
-import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
+import {
+  askGrowth,
+  growthScript,
+  leadsTooLittle,
+  parseGrowth,
+  synchronised,
+} from '../../domain/rabbitmq/facts/growth.ts';
 import { type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
 import {
   type MembersWant,
@@ -10,7 +25,6 @@ import {
   newMembers,
 } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { params } from './params.ts';
-import { rebalanced } from './tasks.ts';
 
 export { inventoryPlay } from '../../../lib/index.ts';
 export { readyToGrow } from './gates.ts';
@@ -27,35 +41,49 @@ export const rabbitGrow = defineOperation({
   },
   steps: ({ node: newHost, within, rebalance }) => [
     step('give the node its share of the queues', async (context) => {
-      const { hosts, check } = context;
       warnAboutOthers(context, 'proxies', `add a server for ${newHost}`);
-      const running = new Map([...(await healthOf(context))].filter(([, view]) => view.running));
-      const node = running.get(newHost)?.node;
-      // One of the old members acts for the whole cluster.
-      const acting = hosts.find(({ name }) => name !== newHost && running.has(name))?.name;
-      const health = running.get(acting ?? '');
-      if (node === undefined || health === undefined) {
-        if (check) return;
-        throw new PlayError({
-          kind: 'failed',
-          what: node === undefined ? `the broker of ${newHost} does not run` : 'no other broker runs',
-          next: 'systemctl status rabbitmq-server',
-          where: { host: newHost },
-        });
-      }
-      // In check mode the node has not joined, and the new members don't exist, so there is nothing to wait for.
-      const predicted = (now: Health) => afterJoining(now, [node]);
-      const members: MembersWant = check ? { node, predicted } : { node };
-      const coming = check ? newMembers(health, members).map(({ queue }) => queueTitle(queue)) : [];
+      const joined = await joinedOf(context, newHost);
+      if (joined === undefined) return;
+      const { node, acting, members } = joined;
       const tasks = [
         membersComplete(members, { timeLimit: 1800 }),
-        ...(check ? [] : [waitForAll(node, within)]),
-        ...(rebalance ? [rebalanced({ node, coming })] : []),
+        ...(context.check ? [] : [waitForAll(node, within)]),
       ];
       return ({ name }) => (name === acting ? tasks : []);
     }),
+    step('see whether the node leads a queue', async (context) => {
+      const joined = rebalance ? await joinedOf(context, newHost) : undefined;
+      if (joined === undefined) return;
+      const { node, acting, health, members } = joined;
+      const coming = context.check ? newMembers(health, members).map(({ queue }) => queueTitle(queue)) : [];
+      const growth = (await context.query([{ name: acting }], askGrowth(node))).get(acting);
+      await noteRestarts(context, growth !== undefined && leadsTooLittle(growth, coming));
+    }),
+    ...balanceSteps<NoVars>(false),
   ],
 });
+
+/** The old member that acts for the whole cluster, its view, and what the new node is to get. Undefined only in check mode. */
+async function joinedOf(context: StepContext<NoVars>, newHost: string) {
+  const { hosts, check } = context;
+  const running = new Map([...(await healthOf(context))].filter(([, view]) => view.running));
+  const node = running.get(newHost)?.node;
+  const acting = hosts.find(({ name }) => name !== newHost && running.has(name))?.name;
+  const health = running.get(acting ?? '');
+  if (node === undefined || acting === undefined || health === undefined) {
+    if (check) return undefined;
+    throw new PlayError({
+      kind: 'failed',
+      what: node === undefined ? `the broker of ${newHost} does not run` : 'no other broker runs',
+      next: 'systemctl status rabbitmq-server',
+      where: { host: newHost },
+    });
+  }
+  // In check mode the node has not joined, and the new members don't exist, so there is nothing to wait for.
+  const predicted = (now: Health) => afterJoining(now, [node]);
+  const members: MembersWant = check ? { node, predicted } : { node };
+  return { node, acting, health, members };
+}
 
 function waitForAll(node: string, within: number): Task {
   return until({

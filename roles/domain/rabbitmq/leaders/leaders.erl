@@ -40,7 +40,20 @@ move_all(Moves) ->
     lists:all(fun(#{<<"vhost">> := Vhost, <<"name">> := Name, <<"type">> := Type, <<"to">> := To}) ->
         in(0) < End andalso
             (catch move(Type, rabbit_misc:r(Vhost, queue, Name), binary_to_atom(To, utf8), Patience)) =/= false
-    end, Moves).
+    end, Moves),
+    Mirrored = [rabbit_misc:r(Vhost, queue, Name)
+                || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"type">> := <<"mirrored">>} <- Moves],
+    Mirrored =:= [] orelse timer:sleep(1000),
+    [catch trim(Id) || Id <- Mirrored].
+
+%% With `exactly`, both the new leader and RabbitMQ's transfer start a mirror, each on a node of its choice.
+%% The broker drops either of them, so both must be in sync.
+trim(Id) ->
+    IsInSync = fun() -> Queue = queue(Id), replicas:mirrors(Queue) -- replicas:synchronised(Queue) =:= [] end,
+    length(replicas:mirrors(queue(Id))) > wanted_mirrors(Id) andalso await(IsInSync, in(10))
+        andalso rabbit_mirror_queue_misc:update_mirrors(queue(Id)).
+
+wanted_mirrors(Id) -> length(element(2, rabbit_mirror_queue_misc:suggested_queue_nodes(queue(Id)))).
 
 %% A member that is behind would lose the election, and the queue would wait for that.
 move(<<"quorum">>, {resource, Vhost, _, Name} = Id, To, Patience) ->
@@ -53,7 +66,7 @@ move(<<"quorum">>, {resource, Vhost, _, Name} = Id, To, Patience) ->
 %% RabbitMQ's transfer drops all other copies without a look at the one that stays. The queue is blocked while
 %% the new mirrors synchronise, so a long one is not moved.
 move(<<"mirrored">>, Id, To, Patience) ->
-    Wanted = length(element(2, rabbit_mirror_queue_misc:suggested_queue_nodes(queue(Id)))),
+    Wanted = wanted_mirrors(Id),
     IsWhole = fun() ->
         Queue = queue(Id),
         Mirrors = replicas:mirrors(Queue),

@@ -6,7 +6,7 @@ const areMoved = defineHandoff<boolean>({
   scope: 'run',
 });
 
-/** Tells {@link balanceSteps} whether brokers stop. One that does is enough. */
+/** Tells {@link balanceSteps} whether brokers stop, or a new one leads too little. One such call is enough. */
 export async function noteRestarts({ handOff, received }: HandoffContext, hasAny: boolean): Promise<void> {
   handOff(areMoved, hasAny || (await received(areMoved, () => false)));
 }

@@ -82,7 +82,6 @@ export const writer = {
   said=$( ${queues('grow', [node, 'all'], { 'vhost-pattern': vhosts, 'queue-pattern': names, 'errors-only': true })} ) &&
   case $said in *error:*) printf '%s\n' "$said" >&2; false ;; esac
 }`,
-  rebalance: () => queues('rebalance', ['all']),
 
   /**
    * Also for a broker that is down. A package's broker needs the distribution's script: it knows the folders of the plugins, which
