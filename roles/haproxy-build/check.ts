@@ -43,7 +43,7 @@ export function checkLines(vars: HaproxyVars): readonly string[] {
   }
 }
 
-function checkUri(vars: HaproxyVars, isFormat: boolean): string {
+export function checkUri(vars: HaproxyVars, isFormat: boolean): string {
   // A single percent sign would start a variable of HAProxy's log format.
   return (
     vars.haproxy_check_uri?.replaceAll('%', isFormat ? '%%' : '%') ??
@@ -58,10 +58,17 @@ function authorization(vars: HaproxyVars): string {
 
 /** The content of check-login.map, the login for the management API; undefined when the check needs no login. */
 export function checkLogin(vars: HaproxyVars): Secret | undefined {
+  const login = basicLogin(vars)?.reveal();
+  return login === undefined
+    ? undefined
+    : secret(
+        `# Written by ts-play (role haproxy-build): changes made here are lost.\nlogin Basic ${login}\n`,
+      );
+}
+
+/** The same login as HTTP has it, in base64. */
+export function basicLogin(vars: HaproxyVars): Secret | undefined {
   const { haproxy_check: check, haproxy_check_user: user, haproxy_check_password: password } = vars;
   if (check !== 'management' || user === undefined || password === undefined) return undefined;
-  const login = Buffer.from(`${user}:${password.reveal()}`).toString('base64');
-  return secret(
-    `# Written by ts-play (role haproxy-build): changes made here are lost.\nlogin Basic ${login}\n`,
-  );
+  return secret(Buffer.from(`${user}:${password.reveal()}`).toString('base64'));
 }

@@ -8,7 +8,7 @@ import { haproxyNeeds } from '../domain/protection/proxies.ts';
 import { together } from '../domain/together.ts';
 import { onExisting } from './existing.ts';
 import { positionOf } from './hard-stop.ts';
-import { keepsBrokers } from './keeps-brokers.ts';
+import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import {
@@ -38,6 +38,7 @@ export const haproxyBuild = defineRole({
     ownFiles,
     ownConfig,
     keepsBrokers,
+    passableCheck,
     openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
   ],
