@@ -10,7 +10,8 @@ import { MADE_PARAMETER, type Thing } from '../domain/rabbitmq/entities/thing.ts
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
 import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
-import { deletedBy, listedBy } from './listed.ts';
+import { deletedBefore } from './deleted.ts';
+import { listedBy } from './listed.ts';
 import { type Context, isWhole, narrowed } from './scope.ts';
 import { type Leftover, staying } from './staying.ts';
 
@@ -60,8 +61,7 @@ async function removals(
   const held = askEntities(all.map(({ removal }) => removal));
   const state = (await context.query([host], held)).get(host.name);
   if (state === undefined) return [];
-  // Check mode has not deleted these yet.
-  const isDeleted = deletedBy(host);
+  const isDeleted = deletedBefore(context, host);
   const present = all.filter(
     ({ thing, removal }) =>
       !isDeleted(thing) && removal.differences(state).length + (removal.kept?.(state).length ?? 0) > 0,

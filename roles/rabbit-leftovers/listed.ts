@@ -2,8 +2,7 @@ import type { HostView } from '../../lib/index.ts';
 import { entryOf } from '../domain/made/recording.ts';
 import { can } from '../domain/rabbitmq/capabilities.ts';
 import { readDefinitions } from '../domain/rabbitmq/entities/definitions.ts';
-import { absentKinds, presentKinds, topicKinds } from '../domain/rabbitmq/entities/kinds.ts';
-import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
+import { presentKinds, topicKinds } from '../domain/rabbitmq/entities/kinds.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import type { Live } from '../domain/rabbitmq/facts/snapshot.ts';
 import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
@@ -67,18 +66,4 @@ function policyThings({ setting }: HostView, declared: readonly string[], live: 
       (vhost) => ({ what: 'default_queue_type', vhost }) as const,
     ),
   ];
-}
-
-/** Returns whether a list that ends in `_absent` removes a thing, by itself or with its virtual host or user. */
-export function deletedBy(host: HostView): (thing: Thing) => boolean {
-  const own = varsOf<Vars>(host, entitiesSettings);
-  const claims = new Set(
-    Object.values(absentKinds(own)).flatMap((entities) =>
-      entities.flatMap((each) => Object.keys(each.claims)),
-    ),
-  );
-  return (thing) =>
-    ('vhost' in thing && own.rabbit_entities_vhosts_absent.includes(thing.vhost)) ||
-    ('user' in thing && own.rabbit_entities_users_absent.includes(thing.user)) ||
-    Object.keys(removalOf(thing)?.claims ?? {}).some((claim) => claims.has(claim));
 }

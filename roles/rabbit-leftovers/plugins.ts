@@ -1,12 +1,11 @@
 import { defineTask, type HostView, lines } from '../../lib/index.ts';
 import { few } from '../domain/few.ts';
 import { noteOnHost } from '../domain/made/on-host.ts';
-import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import { askPlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { writer } from '../domain/rabbitmq/writer/writer.ts';
-import { deletedBy } from './listed.ts';
+import { deletedBefore } from './deleted.ts';
 import type { Context } from './scope.ts';
 
 interface Want {
@@ -28,22 +27,17 @@ const askDependents = brokerReader<[names: Want['names'], wanted: Want['wanted']
 
 /** Those of the plugins that something in the cluster still needs. Warnings name them. */
 export async function pluginsInUse(
-  { hosts, query, pending, warn }: Context,
+  context: Context,
   host: HostView,
   { names, wanted }: Want,
 ): Promise<readonly string[]> {
   if (names.length === 0) return [];
-  const all = (await query([host], askDependents.certain(names, wanted))).get(host.name) ?? [];
-  // Check mode has not deleted these yet.
-  const isDeleted = deletedBy(host);
-  const claims = hosts.flatMap(({ name }) => pending(name)).map((task) => task.claims);
-  const isGoing = (thing: Thing) =>
-    isDeleted(thing) ||
-    Object.keys(removalOf(thing)?.claims ?? {}).some((key) => claims.some((each) => each[key] === 'absent'));
+  const all = (await context.query([host], askDependents.certain(names, wanted))).get(host.name) ?? [];
+  const isGoing = deletedBefore(context, host);
   return names.filter((name) => {
     const things = all.flatMap(({ plugin, thing }) => (plugin === name && !isGoing(thing) ? thing : []));
     if (things.length > 0)
-      warn(
+      context.warn(
         `the plugin ${name} stays enabled, although the inventory no longer lists it, for ${few(things.map((each) => `the ${each.what} ${each.name} on ${each.vhost}`))}: delete what needs it, or add it to rabbit_entities_plugins`,
       );
     return things.length > 0;

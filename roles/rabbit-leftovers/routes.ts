@@ -3,7 +3,7 @@ import { claimOf } from '../domain/rabbitmq/entities/claim.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Named } from '../domain/rabbitmq/facts/entities.ts';
-import { deletedBy } from './listed.ts';
+import { deletedBefore } from './deleted.ts';
 import type { Context } from './scope.ts';
 
 /** What names an exchange as its dead-letter or alternate exchange. No binding shows that. */
@@ -20,15 +20,15 @@ const askFeeders = brokerReader<[], readonly Feeder[]>('made:feeders', { name: '
  * @param going what would be removed otherwise
  */
 export async function usedRoutes<T extends { readonly thing: Thing }>(
-  { query }: Context,
+  context: Context,
   host: HostView,
   going: readonly T[],
   others: readonly T[],
 ): Promise<readonly T[]> {
   const all = [...going, ...others];
   if (!all.some(({ thing }) => thing.what === 'exchange')) return [];
-  const isDeleted = deletedBy(host);
-  const feeders = ((await query([host], askFeeders.certain())).get(host.name) ?? []).filter(
+  const isDeleted = deletedBefore(context, host);
+  const feeders = ((await context.query([host], askFeeders.certain())).get(host.name) ?? []).filter(
     (feeder) => !isDeleted(feeder),
   );
   const byId = new Map(all.flatMap((each) => (idOf(each.thing) ? [[idOf(each.thing), each] as const] : [])));

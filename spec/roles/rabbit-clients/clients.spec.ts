@@ -66,8 +66,7 @@ function build({ vars, limit, visit, obstacle = null, answer, greeting, isConver
   const tours = new Map<string, Omit<Tour, 'password'> & { readonly password?: string }>();
   let uptime = 0;
   const replyTo = (host: string, { name, script }: Fact<unknown>): Reply => {
-    if (name === 'AMQP greetings')
-      return reply(greeting === undefined ? '' : `failed ${VIP}:5673 ${greeting}`);
+    if (name === 'AMQP greetings') return reply(greeting === undefined ? '' : `failed 0 ${greeting}`);
     if (name !== 'logins of clients') {
       uptime += isConverged ? 0 : 1;
       return reply(`${uptime}${marked?.includes(host) ? '\nfailed' : ''}`);

@@ -1,28 +1,13 @@
-import { defineFact, type Fact, type HostView, lines, sh } from '../../../../lib/index.ts';
+import { defineFact, type Fact, type HostView } from '../../../../lib/index.ts';
 import { bracketed } from '../names.ts';
 import { haproxySettings, managesHaproxy } from '../settings.ts';
+import { type Attempt, askReach } from './reach.ts';
 
 /** Where clients connect. */
-export interface Endpoint {
-  readonly address: string;
-  readonly port: number;
-  /** `tcp`: only connect, because the port may need a client's certificate. */
-  readonly speaks: 'amqp' | 'amqps' | 'tcp';
-}
+export type Endpoint = Required<Omit<Attempt, 'proxyProtocol'>>;
 
 /** Seconds for the connection and the answer. */
 const TIMEOUT = 4;
-
-// A broker answers the protocol header with a method frame (1), or with an alert (21) if it expects TLS.
-const GREET = String.raw`exec 3<>"/dev/tcp/$0/$1" || exit 1
-header() { printf 'AMQP\0\0\11\1'; }
-if [ "$2" = amqp ]; then header >&3
-elif [ "$2" = amqps ] && command -v openssl >/dev/null; then
-  exec 3< <(exec openssl s_client -quiet -connect "$3" < <(header) 2>/dev/null 3>&-)
-  trap 'kill $! 2>/dev/null' EXIT
-else exit 0; fi
-read -r -n 1 first <&3 2>/dev/null || { echo 'the connection was closed'; exit 1; }
-case $first in $'\1' | $'\25') ;; *) echo 'the answer is not AMQP'; exit 1 ;; esac`;
 
 /** As in `192.0.2.200:5673`. */
 export function endpointTitle({ address, port }: Pick<Endpoint, 'address' | 'port'>): string {
@@ -31,25 +16,19 @@ export function endpointTitle({ address, port }: Pick<Endpoint, 'address' | 'por
 
 /** Begins an AMQP connection to all endpoints at the same time. The result has the reason of each failure, by its title. */
 export function askGreetings(endpoints: readonly Endpoint[]): Fact<ReadonlyMap<string, string>> {
+  const fact = askReach(endpoints, TIMEOUT);
   return defineFact({
+    ...fact,
     name: 'AMQP greetings',
-    fresh: true,
-    script: lines(
-      sh`greet() {
-  why=$(timeout ${TIMEOUT} bash -c ${GREET} "$@" 2>&1) || printf 'failed %s %s\n' "$4" "\${why##*: }"
-}`,
-      ...endpoints.map(
-        (each) => sh`greet ${each.address} ${each.port} ${each.speaks} ${endpointTitle(each)} &`,
-      ),
-      sh`wait`,
-    ),
-    parse: ({ stdout }) =>
-      new Map(
-        [...stdout.matchAll(/^failed (\S+) ?(.*)$/gm)].map(([, title = '', why]) => [
-          title,
-          why || `no answer within ${TIMEOUT} s`,
-        ]),
-      ),
+    parse(reply) {
+      const reasons = fact.parse(reply);
+      return new Map(
+        endpoints.flatMap((each, index) => {
+          const why = reasons[index];
+          return why === undefined ? [] : [[endpointTitle(each), why] as const];
+        }),
+      );
+    },
   });
 }
 

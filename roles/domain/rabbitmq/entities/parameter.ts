@@ -65,18 +65,11 @@ export function globalParameter(wanted: GlobalParameter): Entity {
  */
 export function exportedParameter(wanted: GlobalParameter, isExport = true): Entity {
   const entity = globalParameter(wanted);
-  const meant = {
-    ...wanted,
-    value: arePairs(wanted.value) ? Object.fromEntries(wanted.value) : wanted.value,
-  };
+  const meant = { ...wanted, value: fromPairs(wanted.value) };
   const isExportOf = ({ name, value }: GlobalParameter) => {
     if (name !== wanted.name || typeof value !== 'object' || value === null) return false;
     const exported: object = JSON.parse(JSON.stringify(value, (_, each) => each ?? 'null'));
-    const { value: pairs } = wanted;
-    return same(
-      exported,
-      Array.isArray(pairs) && pairs.every(Array.isArray) ? Object.fromEntries(pairs) : pairs,
-    );
+    return same(exported, meant.value);
   };
   return {
     ...entity,
@@ -85,9 +78,10 @@ export function exportedParameter(wanted: GlobalParameter, isExport = true): Ent
   };
 }
 
-function arePairs(value: unknown): value is readonly (readonly [string, unknown])[] {
+/** A list of pairs as an object; any other value as it is. */
+function fromPairs(value: unknown): unknown {
   const isPair = (each: unknown) => Array.isArray(each) && each.length === 2 && typeof each[0] === 'string';
-  return Array.isArray(value) && value.length > 0 && value.every(isPair);
+  return Array.isArray(value) && value.length > 0 && value.every(isPair) ? Object.fromEntries(value) : value;
 }
 
 export function globalParameterAbsent(name: string): Entity {
