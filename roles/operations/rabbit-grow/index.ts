@@ -8,22 +8,13 @@ import {
   until,
 } from '../../../lib/index.ts';
 import { warnAboutOthers } from '../../domain/haproxy/settings.ts';
-import {
-  askGrowth,
-  growthScript,
-  leadsTooLittle,
-  parseGrowth,
-  synchronised,
-} from '../../domain/rabbitmq/facts/growth.ts';
-import { type Health, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
+import { growthScript, parseGrowth, synchronised } from '../../domain/rabbitmq/facts/growth.ts';
+import type { Health } from '../../domain/rabbitmq/facts/health.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { getsFirstLeader } from '../../domain/rabbitmq/leaders/balance.ts';
 import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { afterJoining } from '../../domain/rabbitmq/rules/queue-members.ts';
-import {
-  type MembersWant,
-  membersComplete,
-  newMembers,
-} from '../../domain/rabbitmq/tasks/members-complete.ts';
+import { type MembersWant, membersComplete } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { params } from './params.ts';
 
 export { inventoryPlay } from '../../../lib/index.ts';
@@ -53,17 +44,13 @@ export const rabbitGrow = defineOperation({
     }),
     step('see whether the node leads a queue', async (context) => {
       const joined = rebalance ? await joinedOf(context, newHost) : undefined;
-      if (joined === undefined) return;
-      const { node, acting, health, members } = joined;
-      const coming = context.check ? newMembers(health, members).map(({ queue }) => queueTitle(queue)) : [];
-      const growth = (await context.query([{ name: acting }], askGrowth(node))).get(acting);
-      await noteRestarts(context, growth !== undefined && leadsTooLittle(growth, coming));
+      if (joined !== undefined) await noteRestarts(context, await getsFirstLeader(context, joined.node));
     }),
     ...balanceSteps<NoVars>(false),
   ],
 });
 
-/** The old member that acts for the whole cluster, its view, and what the new node is to get. Undefined only in check mode. */
+/** The old member that acts for the whole cluster, and what the new node is to get. Undefined only in check mode. */
 async function joinedOf(context: StepContext<NoVars>, newHost: string) {
   const { hosts, check } = context;
   const running = new Map([...(await healthOf(context))].filter(([, view]) => view.running));
@@ -82,7 +69,7 @@ async function joinedOf(context: StepContext<NoVars>, newHost: string) {
   // In check mode the node has not joined, and the new members don't exist, so there is nothing to wait for.
   const predicted = (now: Health) => afterJoining(now, [node]);
   const members: MembersWant = check ? { node, predicted } : { node };
-  return { node, acting, health, members };
+  return { node, acting, members };
 }
 
 function waitForAll(node: string, within: number): Task {

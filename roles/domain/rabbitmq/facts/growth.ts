@@ -1,4 +1,4 @@
-import { defineFact, type Fact, type Reply, type Script } from '../../../../lib/index.ts';
+import type { Reply, Script } from '../../../../lib/index.ts';
 import { answerIn, brokerReader } from '../erlang/reader.ts';
 import { queueTitle } from './health.ts';
 
@@ -33,11 +33,6 @@ export function parseGrowth(reply: Reply): Growth {
   return growth;
 }
 
-/** Reads the replicated queues, and the node's replica of each. */
-export function askGrowth(node: string): Fact<Growth> {
-  return defineFact({ ...askShares(node), name: `queues of ${node}`, parse: parseGrowth });
-}
-
 /** True when the node's members of quorum queues and streams are in sync; else the reason, in words. */
 export function caughtUp({ queues, ...rest }: Growth): true | string {
   return synchronised({ ...rest, queues: queues.filter(({ type }) => type !== 'mirrored') });
@@ -47,22 +42,6 @@ export function caughtUp({ queues, ...rest }: Growth): true | string {
 export function synchronised({ node, queues }: Growth): true | string {
   const late = queues.filter(({ waits, ready }) => waits && !ready);
   return late.length === 0 || `${node} is not in sync yet for ${listed(late)}`;
-}
-
-/**
- * Whether the node leads no queue, while another node leads more than its share of queues that this node could lead. A
- * rebalance then moves some leaders to this node. Otherwise leaders stay where they are: they also move by themselves while
- * a cluster runs. Streams don't count, because not every version rebalances them.
- * @param coming titles of queues that will have a member on the node (check mode)
- */
-export function leadsTooLittle({ node, up, queues }: Growth, coming: readonly string[] = []): boolean {
-  const movable = queues.filter(({ type }) => type !== 'stream');
-  if (movable.some(({ leader }) => leader === node)) return false;
-  const fairShare = Math.ceil(movable.length / new Set([...up, node]).size);
-  const possible = movable.filter(
-    (queue) => queue.ready || queue.waits || coming.includes(queueTitle(queue)),
-  );
-  return up.some((other) => possible.filter(({ leader }) => leader === other).length > fairShare);
 }
 
 /** The names of the first five queues, and the number of the others. */

@@ -28,6 +28,13 @@ export async function balance<V>(context: StepContext<V>): Promise<Layout<V>> {
   return ({ name }) => (name === context.hosts[0]?.name ? [task] : []);
 }
 
+/** Whether a node leads no queue, and balancing would give it one. In check mode, one that has not joined yet may get one. */
+export async function getsFirstLeader<V>(context: StepContext<V>, node: string): Promise<boolean> {
+  const found = await leadersOf(context);
+  if (found === undefined || found.queues.some(({ leader }) => leader === node)) return false;
+  return found.members.includes(node) ? balancingMoves(found).some(({ to }) => to === node) : context.check;
+}
+
 /** Says why the leaders are not balanced. The cluster works all the same, so that is no failure. */
 export async function warnOfImbalance<V>(context: StepContext<V>): Promise<void> {
   const why = reasonOf(await leadersOf(context));

@@ -13,7 +13,6 @@ async function titles(leaders: readonly string[], { rebalance = true, check = fa
   const queues = leaders.map((leader, i) => ({ vhost: '/', name: `q${i}`, type: 'quorum', leader }));
   const answers = (host: string): Readonly<Record<string, object>> => ({
     "the cluster's health": health({ node: `rabbit@${host}`, running: running.includes(host) }),
-    [`queues of ${c}`]: { node: c, up: ALL, queues: queues.map((each) => ({ ...each, ready: true })) },
     'leaders of the queues': {
       ...{ members: ALL, serving: ALL, deadLetters: { sources: [], exchanges: [], led: [] } },
       queues: queues.map((each) => ({ ...each, candidates: ALL })),
@@ -34,6 +33,7 @@ describe('the operation rabbit-grow', () => {
   it('balances the leaders after the members are in sync, if the new node leads none', async () => {
     assert.match(await titles([a, a, a]), /members.*in sync; balance the queue leaders$/);
     assert.match(await titles([a, a, a], { check: true }), /members on rabbit@c; balance the queue leaders$/);
+    assert.match(await titles([a, b]), /in sync$/);
     assert.match(await titles([a, a, a, c]), /in sync$/);
     assert.match(await titles([a, a, a], { rebalance: false }), /in sync$/);
   });
