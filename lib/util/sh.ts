@@ -4,7 +4,8 @@ import { type Traced, traceCaller } from './caller.ts';
 import { currentScope } from './run-scope.ts';
 import { Secret } from './secrets/secret.ts';
 import { withoutWaiting } from './secrets/slow-secrets.ts';
-import { asWord, isPlain, type Quoting, quotingBetween } from './shell/quoting.ts';
+import { Holes } from './shell/holes.ts';
+import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
 
@@ -53,6 +54,7 @@ export class Script {
   /** @internal Use the {@link sh} tag. @param template the source, with inner scripts written out where they stand in quotes */
   static fromTemplate(source: Source, template = source): Script {
     const { literals, values } = template;
+    const holes = Holes.of(literals);
     const all: ScriptPart[] = [];
     let hasQuotes = false;
     for (const [i, literal] of literals.entries()) {
@@ -61,16 +63,16 @@ export class Script {
       const value = values[i];
       if (value instanceof Script) {
         const inner = Script.#toQuoteAgain(value);
-        if (inner && quotingOf(literals, i) !== asWord)
+        if (inner && holes.quoting(i) !== asWord)
           return Script.fromTemplate(source, inlined(template, i, inner));
         hasQuotes ||= inner !== undefined;
         all.push(...value[parts]);
         continue;
       }
       const quoting = (text: string) => {
-        if (isPlain(text)) return text;
+        if (isPlain(text)) return holes.plain(i, text);
         hasQuotes = true;
-        return quotingOf(literals, i)(text);
+        return holes.quoted(i, text, values, template !== source);
       };
       all.push(...quoteValue(value, quoting));
     }
@@ -163,22 +165,13 @@ const unescaped = new WeakMap<
   { readonly code: readonly string[]; readonly place: Traced }
 >();
 
-/** The quoting of each hole of a template, as far as a value has needed one. */
-const quotings = new WeakMap<readonly string[], Quoting[]>();
-
-function quotingOf(literals: readonly string[], hole: number): Quoting {
-  const known = quotings.get(literals) ?? [];
-  quotings.set(literals, known);
-  known[hole] ??= quotingBetween(literals.slice(0, hole + 1).join('_'), literals.slice(hole + 1).join('_'));
-  return known[hole];
-}
-
 /**
  * Shell code with every value quoted: ``sh`rm -f ${path}` ``. Inside of quotes, a value is a part of the quoted text.
  * An array becomes several words, a Script is inserted unchanged, a Secret is quoted and never shown.
  * Escapes are those of `String.raw`: `\n` in the template reaches the shell unchanged.
  */
 export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): Script {
+  if (!Array.isArray(literals?.raw)) throw new Error('sh takes no parentheses: write sh`…`');
   const known = unescaped.get(literals) ?? {
     code: literals.raw.map(unescapeTemplate),
     place: traceCaller(sh),
@@ -229,6 +222,19 @@ function quoteValue(value: Exclude<Interpolated, Script> | undefined, quoting: Q
   if (value === undefined) throw new UnsetValue('a value in a script');
   if (typeof value === 'string' || typeof value === 'number') return [quoting(String(value))];
   if (value instanceof Secret) return [hidden(value, () => quoting(value.reveal()))];
+  if (!Array.isArray(value)) {
+    const kind =
+      value === null
+        ? 'null'
+        : Object.prototype.toString.call(value).slice('[object '.length, -1).toLowerCase();
+    const remedy =
+      kind === 'promise'
+        ? 'await it'
+        : kind === 'null'
+          ? 'write a default with ??'
+          : 'convert it, as with String(…) or JSON.stringify(…)';
+    throw new Error(`a value in a script must be a text, a number or a list of them, not ${kind}: ${remedy}`);
+  }
   return value.flatMap((item, i) => [...(i === 0 ? [] : [' ']), ...quoteValue(item, quoting)]);
 }
 

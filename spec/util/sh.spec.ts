@@ -49,6 +49,9 @@ printf '[%s]' ${v}`,
     'an option of ssh': (v) => sh`ssh() { printf '[%s]' "$2"; }; ssh -i "${v}" host`,
     'a sentence that is only shown': (v) => sh`printf %.0s%s "a ${v}" "[${v}]"`,
     'a sentence for a text file': (v) => sh`{ printf %.0s%s "a ${v}" "[${v}]" >/dev/stdout; } | cat`,
+    'a sentence in a variable': (v) => sh`a="x y[${v}]"; printf %s "\${a#x y}"`,
+    'a sentence for another program': (v) => sh`app() { printf %s "\${2#x y}"; }; app --title "x y[${v}]"`,
+    'the code for a shell that a value names': (v) => sh`${'sh'} -c "printf [%s] ${v}"`,
     'a trap': (v) => sh`trap 'printf %s "[${v}]"' EXIT`,
     'a text that is piped to a shell': (v) => sh`printf %s "printf [%s] ${v}" | sh`,
     'a script in quotes': (v) => sh`printf %s "${sh`[${sh`${v}`}]`}"`,
@@ -79,18 +82,23 @@ B`;
     const places: readonly (readonly [(value: string) => Script, string, string])[] = [
       [(v) => sh`c="echo ${v}"; eval "$c"`, 'a; id', 'double quotes'],
       [(v) => sh`echo "A=${v}" >settings`, 'a; id', 'double quotes'],
-      [(v) => sh`echo 'a ${v}' | sudo tee motd.dat`, 'a b', 'single quotes'],
-      [(v) => sh`${'bash'} -c "${v}"`, 'a; id', 'double quotes'],
+      [(v) => sh`echo 'a ${v}' | sudo tee /etc/cron.d/a`, 'a b', 'single quotes'],
+      [(v) => sh`c="app ${v}"`, 'a; id', 'double quotes'],
+      [(v) => sh`c="app ${v}"; $c`, 'a; id', 'double quotes'],
+      [(v) => sh`wrapper -c "app ${v}"`, 'a; id', 'double quotes'],
+      [(v) => sh`wrapper "${sh`app ${v}`}"`, 'a; id', 'double quotes'],
+      [(v) => sh`echo "app ${v}" >job.txt; . ./job.txt`, 'a; id', 'double quotes'],
+      [(v) => sh`psql -c "select '${v}'"`, "it's", 'double quotes'],
+      [(v) => sh`psql -c "select ${v}"`, 'a b', 'double quotes'],
       [(v) => sh`a=$(echo "rm ${v}")`, 'a; id', 'double quotes'],
       [(v) => sh`echo "rm ${v}" >job; sh job`, 'a; id', 'double quotes'],
       [(v) => sh`echo "rm ${v}" >>/opt/job.sh`, 'a; id', 'double quotes'],
       [(v) => sh`echo "rm ${v}" >${'/opt/job'}`, 'a; id', 'double quotes'],
       [(v) => sh`echo $((1 + ${v}))`, '$(id)', 'arithmetic'],
-      [(v) => sh`echo "\${a:-${v}}"`, '$(id)', 'a parameter expansion'],
-      [(v) => sh`echo \`echo ${v}\``, '`id`', 'backticks'],
-      [(v) => sh`echo $'${v}'`, 'a b', "$'…'"],
+      [(v) => sh`echo "\${a:${v}}"`, '$(id)', 'a parameter expansion'],
+      [(v) => sh`sh -c "echo \\${v}"`, 'a b', 'an escape'],
       [
-        (v) => sh`cat <<E
+        (v) => sh`cat >/etc/default/a <<E
 ${v}
 E`,
         '$(id)',
@@ -108,9 +116,31 @@ E`,
       assert.throws(
         () => script(value),
         (error: Error) => error.message.includes(`can't be quoted in ${place}, after`),
+        String(script),
       );
       assert.match(script('12').reveal(), /12/);
     }
+  });
+
+  it('keeps a value in a script that a here-document writes, and words in a string of another language', () => {
+    const written = sh`cat <<'E' | tee /dev/null
+#!/bin/sh
+printf [%s] ${"it's"}
+E`;
+    assert.equal(spawnSync('/bin/sh', { input: outputOf(written), encoding: 'utf8' }).stdout, "[it's]");
+    assert.equal(outputOf(sh`awk 'BEGIN { print "${'a b'}" }'`), 'a b\n');
+  });
+
+  it('keeps a plain value apart from the code around it, unless it completes a name', () => {
+    assert.equal(outputOf(sh`a=1; printf %s "$a${'b'}" $a${2}; echo ${2}>/dev/stdout | cat`), '1b122\n');
+    assert.equal(outputOf(sh`a${1}=x a_1=y; printf %s $a${1} $a_${1}`), 'xy');
+  });
+
+  it('refuses what is no text, with the remedy', () => {
+    assert.throws(() => sh`a ${{} as never}`, /not object: convert it/);
+    assert.throws(() => sh`a ${[null] as never}`, /not null: write a default/);
+    assert.throws(() => sh`a ${Promise.resolve() as never}`, /not promise: await it/);
+    assert.throws(() => sh('a' as never), /no parentheses/);
   });
 
   it("takes bash's shift for no here-document", () => {

@@ -17,13 +17,18 @@ export interface Opened {
   readonly delimiter?: string;
   /** Of a here-document: the shell expands nothing in it. */
   readonly isLiteral?: boolean;
+  /** Of a here-document: it was announced with `<<-`. */
+  readonly stripsTabs?: boolean;
+  /** Of a here-document: the index of the end of the line that announces it. */
+  readonly lineEnd?: number;
   /** Open parentheses, and `case` without `esac`: their `)` does not end a substitution. */
   nested?: string[];
 }
 
 /** Before a digit, `<<` is a shift in bash's `(( ))`. */
 const HERE = /<<-?[ \t]*(?!\d)((?:'[^']*'|"[^"]*"|\\.|[^\s;&|<>()'"\\])+)/y;
-const CASE = /(?:case(?=\s+\S.*\sin(?:\s|$))|esac\b)/y;
+/** Both are keywords only at the start of a command. The `in` may come behind the end of the code. */
+const CASE = /(?<=(?:^|[;&|(){!\n]|\b(?:then|do|else|if|elif|while|until|in))\s*)(?:case(?=\s)|esac\b)/y;
 const PLAIN = /[\w=/.-]+/y;
 const STARTS: readonly (readonly [string, Opened['kind']])[] = [
   ['$((', 'arithmetic'],
@@ -37,6 +42,11 @@ export function openedAt(code: string): readonly Opened[] {
   const reader = new Reader(code);
   for (let at = 0; at < code.length; ) at = reader.read(at);
   return reader.stack.slice(1);
+}
+
+/** Whether this is an expansion that takes a pattern, as `#` and `%` do. */
+export function isPattern({ kind, from }: Opened, code: string): boolean {
+  return kind === 'a parameter expansion' && /^(?:\w+|[@*])[#%]/.test(code.slice(from));
 }
 
 class Reader {
@@ -66,12 +76,22 @@ class Reader {
         return this.#endOfDocument(top, at) ?? (top.isLiteral ? at + 1 : this.#expansion(at));
       case 'a parameter expansion':
         if (char === '}') return this.#close(at + 1);
-        return char === "'" && this.stack.at(-2)?.kind === 'double quotes' ? at + 1 : this.#word(at);
+        return char === "'" && this.#isInText() ? at + 1 : this.#word(at);
       case 'arithmetic':
         return this.#parenthesis(top, at, 2) ?? this.#expansion(at);
+      case 'backticks':
+        return char === '`' ? this.#close(at + 1) : at + (char === '\\' ? 2 : 1);
       default:
-        return char === '`' && top.kind === 'backticks' ? this.#close(at + 1) : this.#command(top, at);
+        return this.#command(top, at);
     }
+  }
+
+  /** Whether the open expansions are in a text in which a single quote is an ordinary character. */
+  #isInText(): boolean {
+    const outer = this.stack.findLast(
+      (each) => each.kind !== 'a parameter expansion' || isPattern(each, this.#code),
+    );
+    return outer?.kind === 'double quotes' || outer?.kind === 'a here-document';
   }
 
   #command(top: Opened, at: number): number {
@@ -81,12 +101,19 @@ class Reader {
     const [announcement, word] = this.#match(HERE, at) ?? [];
     if (announcement !== undefined && word !== undefined) {
       const delimiter = word.replace(/['"\\]/g, '');
-      this.#announced.push({ kind: 'a here-document', delimiter, isLiteral: delimiter !== word });
+      const [isLiteral, stripsTabs] = [delimiter !== word, announcement.startsWith('<<-')];
+      this.#announced.push({
+        kind: 'a here-document',
+        delimiter,
+        isLiteral,
+        stripsTabs,
+        lineEnd: code.indexOf('\n', at),
+      });
       return at + announcement.length;
     }
     if (at === top.from || /[\s;&|()]/.test(code[at - 1] ?? '')) {
       if (code[at] === '#') return this.#open('a comment', at + 1);
-      const keyword = this.#match(CASE, at)?.[0];
+      const keyword = /[ce]/.test(code[at] ?? '') && this.#match(CASE, at)?.[0];
       if (keyword === 'case') top.nested = [...(top.nested ?? []), keyword];
       if (keyword === 'esac' && top.nested?.at(-1) === 'case') top.nested.pop();
     }
@@ -104,7 +131,7 @@ class Reader {
   }
 
   #word(at: number): number {
-    if (this.#code.startsWith("$'", at)) return this.#open("$'…'", at + 2);
+    if (this.#code.startsWith("$'", at) && !this.#isInText()) return this.#open("$'…'", at + 2);
     if (this.#code[at] === "'") return this.#open('single quotes', at + 1);
     return this.#code[at] === '"' ? this.#open('double quotes', at + 1) : this.#expansion(at);
   }
@@ -117,9 +144,10 @@ class Reader {
     return start ? this.#open(start[1], at + start[0].length) : at + 1;
   }
 
-  #endOfDocument({ delimiter }: Opened, at: number): number | undefined {
+  #endOfDocument({ delimiter, stripsTabs }: Opened, at: number): number | undefined {
     const end = this.#code[at - 1] === '\n' ? this.#code.indexOf('\n', at) : -1;
-    if (end < 0 || this.#code.slice(at, end).replace(/^\t+/, '') !== delimiter) return undefined;
+    if (end < 0 || this.#code.slice(at, end).replace(stripsTabs ? /^\t+/ : /^/, '') !== delimiter)
+      return undefined;
     return this.#nextDocument(this.#close(end + 1));
   }
 

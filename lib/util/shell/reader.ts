@@ -1,12 +1,14 @@
 // Who reads a quoted text or a here-document: another shell, for which a value needs quotes of its own, or a program that takes data.
 
-/** `unknown` if it may be either. */
-export type Reader = 'shell' | 'data' | 'unknown';
+/** `program`: the value is in a string of another language. `unknown` if the text may be code or data. */
+export type Reader = 'shell' | 'data' | 'program' | 'unknown';
 
 /** A quoted text with a hole in it, and its surroundings. */
 export interface Quoted {
   /** The line up to the opening quote. */
   readonly before: string;
+  /** The text from there to the hole. */
+  readonly content: string;
   /** The text between the quotes. */
   readonly text: string;
   /** The code behind the closing quote. */
