@@ -27,7 +27,7 @@ const ALLOWED = {
   adhoc: 'facts inventory model host tasks run',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
   testing: 'inventory connection model host run index',
-  load: 'vault inventory model run index',
+  load: 'vault inventory model tasks run index',
   'saved-plan': 'model report journal run load',
   request: 'vault inventory connection model host report journal run load saved-plan',
   temporal: 'vault inventory connection model host journal run load request',

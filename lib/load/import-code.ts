@@ -3,10 +3,12 @@ import { extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti, type Jiti } from 'jiti';
 import * as library from '../index.ts';
+import { forModule } from '../model/slips/ansible-names.ts';
 import { inputError, type Place, PlayError, reasonOf } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { isInRun, perRun } from '../util/run-scope.ts';
 import { ownPlace } from '../util/stack.ts';
+import { didYouMean } from '../util/text/nearest.ts';
 import { codeCache, withPrivateCode } from './code-cache.ts';
 import { loader } from './loader.ts';
 import { missingModule } from './missing-module.ts';
@@ -117,6 +119,16 @@ function thrownBy(thrown: unknown, path: string, what: string, known: readonly s
   const missing = missingModule(thrown, where.file ?? path, known);
   if (missing !== undefined)
     return inputError(`the ${what} imports a module that does not exist`, { why, ...missing, cause: thrown });
+  const name = /_tsPlay\.(\w+)\) is not a function|'ts-play' does not provide an export named '(\w+)'/
+    .exec(why)
+    ?.slice(1)
+    .join('');
+  if (name !== undefined && !Object.hasOwn(library, name))
+    return inputError(`ts-play has no "${name}"`, {
+      where,
+      next: forModule(name) ?? didYouMean(name, Object.keys(library)) ?? 'see docs/api.md for its exports',
+      cause: thrown,
+    });
   return inputError(
     syntax ? `the ${what} is not valid TypeScript` : `the ${what} could not be loaded: it threw an error`,
     {

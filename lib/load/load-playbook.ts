@@ -1,12 +1,16 @@
+import { join } from 'node:path';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import { ownFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
+import { packageRoot } from '../util/package.ts';
 import { findPlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
 import { withTypes } from './load-code.ts';
 import type { ShippedModules } from './loader.ts';
 import { loader } from './loader.ts';
 import { misspeltVars } from './misspelt-vars.ts';
+import { textSlips } from './source/text-slips.ts';
 
 /** A playbook, and the user's files that it was loaded from. */
 export interface LoadedPlaybook {
@@ -31,6 +35,10 @@ export async function loadPlaybook(
       where: { file: path },
       next: 'end it with: export default definePlaybook({ plays: [ … ] })',
     });
+  }
+  if (!path.startsWith(join(packageRoot, 'playbooks', '/'))) {
+    for (const file of files) ownFiles.add(file);
+    sourceWarnings.set(exported, textSlips(files));
   }
   return { path, playbook: exported, files };
 }

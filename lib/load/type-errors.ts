@@ -1,11 +1,15 @@
 import { relative } from 'node:path';
 import { filePlace, inputError, type Place, type PlayError } from '../util/errors.ts';
+import { advise } from './advice/advise.ts';
+import { type Site, sites } from './advice/site.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 
 /** The maximum number of errors in one message; the others are in the list file. */
 const MOST = 10;
 /** The maximum number of reasons for each error. */
 const MOST_REASONS = 4;
+/** The most characters of a type in a message. */
+const LONGEST_TYPE = 60;
 
 interface TypeError {
   readonly where: Place;
@@ -14,6 +18,8 @@ interface TypeError {
   readonly text: string;
   /** The reasons, from the outermost to the innermost, as the compiler indents them. */
   readonly reasons: readonly string[];
+  /** What to write. */
+  readonly next?: string;
 }
 
 /**
@@ -22,13 +28,14 @@ interface TypeError {
  */
 export function typeErrors(output: string, list: string, misspelt: readonly MisspeltVar[] = []): PlayError {
   const hidden = misspelt.filter(({ name }) => !output.includes(`'${name}'`) && !output.includes(`${name}:`));
-  const errors = [...hidden.map(asError), ...read(output)];
+  const errors = [...hidden.map(asError), ...explained(output)];
   const [first, ...others] = errors;
   if (first === undefined) return inputError('the playbook has type errors', { why: output });
   if (others.length === 0) {
     return inputError(`type error in the playbook: ${first.text}`, {
       where: first.where,
       why: [...first.reasons, first.code].filter(Boolean).join('\n'),
+      next: first.next,
     });
   }
   const left = errors.length - MOST;
@@ -39,10 +46,10 @@ export function typeErrors(output: string, list: string, misspelt: readonly Miss
   });
 }
 
-function inWords({ where, code, text, reasons }: TypeError): readonly string[] {
+function inWords({ where, code, text, reasons, next }: TypeError): readonly string[] {
   const place = filePlace(where);
   const line = [place && `${place}:`, text, code && `(${code})`].filter(Boolean).join(' ');
-  return [line, ...reasons.map((reason) => `  ${reason}`)];
+  return [line, ...[...reasons, ...(next ? [next] : [])].map((reason) => `  ${reason}`)];
 }
 
 function asError({ text, where = {} }: MisspeltVar): TypeError {
@@ -53,21 +60,50 @@ function asError({ text, where = {} }: MisspeltVar): TypeError {
   };
 }
 
+/** The compiler's errors. A known mistake has one sentence and the remedy; what only follows from another error is left out. */
+export function explained(output: string): readonly TypeError[] {
+  const siteAt = sites();
+  const all = read(output);
+  const causes = all.filter(({ text, reasons }) => !TOO_DEEP.test([text, ...reasons].join()));
+  return (causes.length > 0 ? causes : all).map((error) => advised(error, siteAt(error.where)));
+}
+
+/** What the compiler says of the variables of a schema that has a mistake. */
+const TOO_DEEP = /excessively deep|infinitely circular|(?:Readonly<Record<string, string \| number .*){3}/;
+
+function advised(error: TypeError, site: Site): TypeError {
+  const { text, reasons, where } = error;
+  const advice = advise([text, ...reasons].join('\n'), site);
+  if (advice === undefined)
+    return { ...error, text: readable(text), reasons: shortened(reasons).map(readable) };
+  return {
+    ...error,
+    where: advice.where ?? where,
+    text: advice.what ?? readable(text),
+    reasons: [],
+    next: advice.next,
+  };
+}
+
 function read(output: string): readonly TypeError[] {
   const errors: (TypeError & { readonly reasons: string[] })[] = [];
   for (const line of output.split('\n')) {
     const [, file, row, column, code, text] = /^(.+?)\((\d+),(\d+)\): error (TS\d+): (.*)$/.exec(line) ?? [];
     if (file && code && text !== undefined) {
       const where = { file: shown(file), line: Number(row), column: Number(column) };
-      errors.push({ where, code, text: readable(text), reasons: [] });
-    } else if (line.startsWith(' ')) errors.at(-1)?.reasons.push(readable(line.slice(2)));
+      errors.push({ where, code, text, reasons: [] });
+    } else if (line.startsWith(' ')) errors.at(-1)?.reasons.push(line.slice(2));
   }
-  return errors.map((error) => ({ ...error, reasons: shortened(error.reasons) }));
+  return errors;
 }
 
-/** The full type of a role's variables would fill a page. */
+/** The full type of a role's variables, or of a play, would fill a page. */
 function readable(text: string): string {
-  return text.replaceAll(/(?:type )?'GivenVars<\{.*?\}>'(?![\w;])/g, "the role's variables");
+  return text
+    .replaceAll(/(?:type )?'GivenVars<\{.*?\}>'(?![\w;])/g, "the role's variables")
+    .replaceAll(/(?<=[tT]ype )'([^']*)'/g, (whole, type: string) =>
+      type.length > LONGEST_TYPE ? `'${type.slice(0, LONGEST_TYPE)}…'` : whole,
+    );
 }
 
 /** The outermost reason names the part, the innermost one says what is wrong with it. */

@@ -14,6 +14,7 @@ import type { Pending } from './resources/pending.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
+import { type OddTexts, oddTexts } from './slips/odd-texts.ts';
 import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
 
 export type { Claims, Pending };
@@ -260,6 +261,8 @@ export interface Task {
   readonly warnings?: readonly string[];
   /** @internal The arguments and the default title, to search them for unset variables. */
   given?(): unknown;
+  /** @internal Its texts that may be slips, such as `[object Object]`. */
+  readonly odd?: OddTexts | undefined;
   /** @internal For a task that needs no host: returns the text to show, or throws. */
   say?(): string;
   /** @internal From `withResult`: returns the tasks that run next. */
@@ -337,7 +340,7 @@ export interface Handler {
   readonly oneAtATime?: string;
 }
 
-const OPTIONS = keysOf<TaskOptions>({
+export const OPTIONS = keysOf<TaskOptions>({
   title: true,
   notify: keysOf<Handler>({ name: true, script: true, claims: true, timeLimit: true, oneAtATime: true }),
   tags: true,
@@ -365,7 +368,7 @@ export function defineTask<Want, State>(
   return function make(given, options = {}): Task {
     const warnings = [...checkArguments(given, type, OPTIONS), ...checkTaskOptions(options, type.name)];
     if (wouldWait(make, [given, options])) return draftOf(type, make, given, options, warnings);
-    const want = checked(type, given, options, make);
+    const want = checked(type, given, options, make, warnings);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
     const own = type.resources?.(want) ?? [];
@@ -382,6 +385,7 @@ export function defineTask<Want, State>(
       download: type.download?.(want),
       options,
       warnings,
+      odd: oddTexts([given, options]),
       given: () => [want, type.title(want)],
       claims,
       resources,
@@ -457,6 +461,7 @@ function draftOf<Want, State>(
     always: type.always ?? false,
     options,
     warnings,
+    odd: oddTexts([given, options]),
     assess,
   });
   for (const field of UNKNOWN) Object.defineProperty(draft, field, { get: () => made()[field] });
@@ -472,6 +477,7 @@ function checked<Want, State>(
   given: Want,
   options: TaskOptions,
   call: (want: Want) => Task,
+  warnings: readonly string[],
 ): Want {
   const sources = type.name === 'template' ? 'templates' : 'files';
   try {
@@ -491,7 +497,9 @@ function checked<Want, State>(
     return want ?? given;
   } catch (thrown) {
     if (!(thrown instanceof Error)) throw thrown;
-    const error = thrown instanceof PlayError ? thrown : new Error(thrown.message, { cause: thrown });
+    // An unknown key is the likely cause, as with `dest` for `path`.
+    const message = [thrown.message, ...warnings].join('; ');
+    const error = thrown instanceof PlayError ? thrown : new Error(message, { cause: thrown });
     Error.captureStackTrace(error, call);
     throw error;
   }

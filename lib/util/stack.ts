@@ -34,6 +34,15 @@ export function ownPlace(error: Error): Frame | undefined {
   return frame && inSource(frame);
 }
 
+/** The file of the code that has called the library, also in a package; undefined if ts-play's own code has. */
+export function callerFile(error: Error): string | undefined {
+  const ours = ['lib', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>
+    join(packageRoot, folder, '/'),
+  );
+  const stack = stackLines(error).replace(/^\s+at async [\s\S]*/m, '');
+  return framesOf({ stack }).find(({ file }) => !ours.some((folder) => file.startsWith(folder)))?.file;
+}
+
 /** Whether an error was made by ts-play itself: its nearest file, other than those of Node, is one of ours. */
 export function isEngineError(error: Pick<Error, 'stack'>): boolean {
   const [nearest] = framesOf(error);

@@ -39,9 +39,7 @@ export default definePlaybook({ plays: [{ name: 'marks', hosts: 'all', roles: [m
 `;
 
 /** The user's own code is wrong: only the user knows what it should do. */
-const UNADVISED = ['an error at the top', 'a syntax error', 'a type error'].map(
-  (title) => `playbooks: ${title}`,
-);
+const UNADVISED = ['an error at the top', 'a syntax error'].map((title) => `playbooks: ${title}`);
 
 const inputs = Object.entries(badInputs).flatMap(([subject, cases]) =>
   cases.map((input) => ({ ...input, title: `${subject}: ${input.title}` })),

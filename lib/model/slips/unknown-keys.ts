@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
-import { didYouMean, isSlip } from '../../util/text/nearest.ts';
+import { isSlip } from '../../util/text/nearest.ts';
 import { UnsetValue } from '../../util/unset-value.ts';
 import type { Keys } from '../keys.ts';
+import { forKey } from './ansible-names.ts';
 
 /** What an object is checked against. */
 interface Expected {
@@ -44,7 +45,7 @@ export function checkKeys(value: unknown, expected: Expected): readonly string[]
     const advice = expected.advice?.(key);
     const meant = advice ? undefined : [...keys.keys()].find((each) => isMisspelt(key, each, each in value));
     if (meant !== undefined) throw inputError(what, { where, next: `did you mean "${meant}"?`, cause: SLIP });
-    const next = advice ?? didYouMean(key, keys.keys()) ?? 'remove it';
+    const next = advice ?? forKey(key, [...keys.keys()]) ?? 'remove it';
     return [`${what}${where.file ? ` (${filePlace(where)})` : ''} has no effect: ${next}`];
   });
 }

@@ -4,6 +4,7 @@ import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { inputError } from '../../util/errors.ts';
 import { interruptible } from '../../util/interrupt.ts';
 import { Mistakes, validateAll } from '../../util/mistakes.ts';
@@ -82,6 +83,7 @@ export async function prepareRun(
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
   const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
   const warnings = new Warnings();
+  for (const text of sourceWarnings.get(requested) ?? []) warnings.add(text);
   await loadUsedSecrets(playbook, options.inventory, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
   const types = findTypesFile(options.inventory.playbookFolder);

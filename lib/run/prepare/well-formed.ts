@@ -10,6 +10,9 @@ import { inputError, PlayError } from '../../util/errors.ts';
 import { version } from '../../util/package.ts';
 import { Script } from '../../util/sh.ts';
 
+const LIST =
+  'a list has calls such as file({ … }), other lists, and false for no task: (host) => [Boolean(name) && file({ … })]';
+
 /**
  * Refuses a playbook in which a play, role or task has the wrong type. The type checker can't find this in JavaScript, after a
  * cast, or if an imported name is undefined.
@@ -45,7 +48,7 @@ export function asLayout(layout: unknown, step: string): Layout<CheckedVars> {
 export function asTasks(tasks: unknown, step: string): readonly Task[] {
   const why = notTasks(tasks);
   if (why === undefined) return flatTasks(tasks as TaskList);
-  throw malformed(`${step} returns ${why}`);
+  throw malformed(`${step} returns ${why}`, Array.isArray(tasks) ? LIST : undefined);
 }
 
 function refusePlay(play: Readonly<Record<string, unknown>>, where: string): void {
@@ -59,7 +62,7 @@ function refusePlay(play: Readonly<Record<string, unknown>>, where: string): voi
   for (const [index, role] of roles.entries()) refuseRole(role, `roles[${index}] of ${where}`);
   for (const [name, value] of Object.entries({ tasks, undo })) {
     const why = typeof value === 'function' ? undefined : notTasks(value);
-    if (why !== undefined) throw inputError(`${name} of ${where} is ${why}`);
+    if (why !== undefined) throw inputError(`${name} of ${where} is ${why}`, { next: LIST });
   }
 }
 
@@ -127,10 +130,10 @@ function kindOf(value: unknown): string {
   return `${typeof value === 'object' ? 'an' : 'a'} ${typeof value}`;
 }
 
-function malformed(what: string): PlayError {
+function malformed(what: string, next = 'a step is: async (context) => (host) => [ … tasks … ]'): PlayError {
   return new PlayError({
     kind: 'failed',
     what,
-    next: 'a step is: async (context) => (host) => [ … tasks … ]',
+    next,
   });
 }

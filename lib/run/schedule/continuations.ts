@@ -2,6 +2,7 @@ import type { InventoryHost } from '../../inventory/inventory.ts';
 import { flatTasks } from '../../model/flow/task-list.ts';
 import { notified } from '../../model/handler.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
+import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Layout } from '../../model/step.ts';
 import type { ScriptResult, Task } from '../../model/task.ts';
 import { taskSlips } from '../prepare/slips/task-slips.ts';
@@ -32,6 +33,7 @@ export class Continuations {
   /** The tasks that follow from a result, and the handlers that only they notify. @throws the error of the user's function */
   async after(source: Task, result: ScriptResult): Promise<readonly Task[]> {
     const { stage, host, first, warn } = this.#step;
+    notePrinted(result);
     const reading = { ...this.#step.reading, after: { source, tasks: this.#tasks } };
     const next = (task: Task | undefined) => task?.continuation?.(result) as readonly Task[];
     const tasks = await stage.layOutReading(host, () => next(source), first, reading);

@@ -1,4 +1,5 @@
 import type { Fact } from '../../model/fact.ts';
+import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Report } from '../../model/step.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { type Handoffs, handoffContext } from '../prepare/steps/handoffs.ts';
@@ -40,7 +41,10 @@ export function realMode(access: RunAccess): StepMode {
 export async function readFact<T>(shell: Shell, fact: Fact<T>): Promise<T> {
   const seconds = fact.timeLimit ?? shell.lookSeconds;
   const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
-  if (typeof reply === 'object') return fact.parse(reply);
+  if (typeof reply === 'object') {
+    notePrinted(reply);
+    return fact.parse(reply);
+  }
   const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
   throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
 }

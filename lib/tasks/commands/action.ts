@@ -3,7 +3,7 @@ import { defineTask, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { type Judged, judgeOf } from './judged.ts';
-import { inContext, type ScriptContext, validateContext } from './script-context.ts';
+import { inContext, type ScriptContext, validateContext, validateScripts } from './script-context.ts';
 
 /** A task without a state of its own: it runs in every run. */
 export interface ActionWant extends ScriptContext, Judged {
@@ -24,8 +24,9 @@ export const actionType: TaskType<ActionWant, null> = {
   always: true,
   title: ({ title }) => title,
   validate({ title, ...context }) {
+    validateScripts({ run: context.run });
     validateContext(context);
-    if (title.trim() === '') throw new Error('action needs a title');
+    if (!title?.trim()) throw new Error('action needs a title');
   },
   fact: () => nothing,
   diff: () => [{ what: 'run' }],

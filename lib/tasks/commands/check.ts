@@ -3,6 +3,7 @@ import { defineTask, type TaskType } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
+import { validateScripts } from './script-context.ts';
 
 /** A condition that must hold before the next task; never changes anything. */
 export interface CheckWant {
@@ -20,6 +21,7 @@ export const requirementType: TaskType<CheckWant, Reply> = {
   name: 'requirement',
   keys: argumentKeys('CheckWant'),
   title: ({ that }) => `check that ${that}`,
+  validate: ({ probe }) => validateScripts({ probe }),
   fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { that, holds, next }) {
     const verdict = holds(reply);

@@ -12,7 +12,7 @@ import { argumentKeys } from '../support/argument-keys.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { type Judged, judgeOf } from './judged.ts';
-import { inContext, type ScriptContext, validateContext } from './script-context.ts';
+import { inContext, type ScriptContext, validateContext, validateScripts } from './script-context.ts';
 
 interface CommandBase extends ScriptContext, Judged {
   /** Runs with `set -eu`. */
@@ -60,6 +60,7 @@ export const commandType: TaskType<CommandWant, CommandState> = {
   sideEffects: () => 'anything',
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
+    validateScripts({ run: want.run, ...(want.unless && { unless: want.unless }) });
     validateContext(want);
     if (!hasGuard(want) && (want.changedWhen ?? want.failedWhen) === undefined) {
       throw new Error(

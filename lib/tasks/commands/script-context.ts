@@ -23,6 +23,12 @@ export function validateContext({ cwd, env = {} }: ScriptContext): void {
   }
 }
 
+/** Throws for a text in place of a script. JavaScript has no compiler that finds it. */
+export function validateScripts(scripts: Readonly<Record<string, unknown>>): void {
+  for (const [key, script] of Object.entries(scripts))
+    if (!(script instanceof Script)) throw new Error(`${key} must be a script: write ${key}: sh\`…\``);
+}
+
 /** The script in its context. Only shell builtins see the values, so they are in no command line. */
 export function inContext(script: Script, { cwd, env = {}, stdin }: ScriptContext): Script {
   return Script.lines([

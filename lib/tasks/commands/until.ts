@@ -2,6 +2,7 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
+import { validateScripts } from './script-context.ts';
 
 /** A condition that becomes true without our help. */
 export interface UntilWant {
@@ -23,7 +24,8 @@ export const untilType: TaskType<UntilWant, Reply> = {
   name: 'until',
   keys: argumentKeys('UntilWant'),
   title: ({ that }) => `wait until ${that}`,
-  validate({ that, within, every = 1 }) {
+  validate({ that, probe, within, every = 1 }) {
+    validateScripts({ probe });
     if (!(within > 0 && every > 0))
       throw new Error(`"wait until ${that}" needs more than 0 seconds for within and every`);
   },

@@ -81,6 +81,16 @@ export function secret(
   if (typeof value === 'string') return new Secret(value);
   if (value instanceof Secret) return value;
   if ([value, ...values].some((part) => part === undefined)) throw new UnsetValue('a value in a secret');
+  if (
+    values.some(
+      (part) =>
+        part === null ||
+        (!(part instanceof Secret) && /^\[object \w+\]$/.test(typeof part === 'object' ? String(part) : '')),
+    )
+  )
+    throw new Error(
+      'a value in a secret must be a text, a number or a secret: convert it, or write a default with ??',
+    );
   return new SecretText(value, values);
 }
 

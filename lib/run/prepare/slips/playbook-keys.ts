@@ -6,7 +6,7 @@ import { checkKeys, originOf } from '../../../model/slips/unknown-keys.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import type { WorkPlay } from '../work.ts';
 
-const PLAY = keysOf<WorkPlay | InProcessPlay>({
+export const PLAY = keysOf<WorkPlay | InProcessPlay>({
   name: true,
   hosts: true,
   roles: true,

@@ -1,4 +1,4 @@
-import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
@@ -8,8 +8,10 @@ import { perRun } from '../../../util/run-scope.ts';
 import { ownPlace } from '../../../util/stack.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import type { Reading, Stage } from '../steps/stage.ts';
+import { judgeTexts } from './odd-texts.ts';
+import { findOddVar } from './odd-vars.ts';
 import { findUnsetVars } from './unset-vars.ts';
-import { watchContext, watchHost } from './watch.ts';
+import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
 /** A call of a step, and the tasks that it has given, by host. */
 interface StepCall {
@@ -28,32 +30,46 @@ interface StepCall {
 /** A step is called for each batch, and some also before the run. */
 const shown = perRun(() => new Set<string>());
 
-/** Warns about unknown keys of the tasks, once in a run. @returns by host, the error for an unset variable that has become text */
-export function taskSlips(
+/** Warns about unknown keys and Jinja in the tasks, once in a run. @returns by host, the error for a value that has become text */
+export async function taskSlips(
   { stage, context, layout, hosts, first, tasks, reading }: StepCall,
   warn: (text: string) => void,
 ): Promise<ReadonlyMap<string, PlayError>> {
   const known = shown();
-  for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings)) {
+  const warnOnce = (text: string) => {
     if (!known.has(text)) warn(text);
     known.add(text);
-  }
+  };
+  for (const text of [...tasks.values()].flat().flatMap(({ warnings = [] }) => warnings)) warnOnce(text);
   const selected = new Map([...tasks].map(([host, own]) => [host, own.filter(stage.selected)]));
-  return findUnsetVars(selected, async (onUnset) => {
+  const layOutAgain = async (host: InventoryHost, again: typeof layout, onUnset: OnUnset) => {
+    const watched: typeof layout = (view) => again(watchHost(view, onUnset));
+    const own = reading
+      ? stage.layOutReading(host, watched, first, reading(host))
+      : stage.layOut(host, watched, first);
+    return ((await own) ?? []).filter(stage.selected);
+  };
+  const unset = await findUnsetVars(selected, async (onUnset) => {
     const again =
       context && stage.hasContext
         ? await stage.step(watchContext(context, onUnset)).catch(() => layout)
         : layout;
-    const watched: typeof layout = (view) => again(watchHost(view, onUnset));
     return async (name) => {
       const host = hosts.find((each) => each.name === name);
-      if (host === undefined) return [];
-      const own = reading
-        ? stage.layOutReading(host, watched, first, reading(host))
-        : stage.layOut(host, watched, first);
-      return ((await own) ?? []).filter(stage.selected);
+      return host ? layOutAgain(host, again, onUnset) : [];
     };
   });
+  const found = new Map(unset);
+  for (const host of hosts) {
+    const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
+    if (odd.length === 0 || found.has(host.name)) continue;
+    const vars = stage.vars(host);
+    const error =
+      (await findOddVar(odd, (onUnset) => layOutAgain(host, layout, onUnset), [vars as Vars, host.vars])) ??
+      judgeTexts(odd, host, vars, warnOnce);
+    if (error) found.set(host.name, error.at({ host: host.name }));
+  }
+  return found;
 }
 
 /**

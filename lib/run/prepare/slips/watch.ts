@@ -6,7 +6,13 @@ import type { StepContext } from '../../../model/step.ts';
  * Called when code reads a variable that is not set, or a missing part of one; the code gets the result.
  * @param siblings the names that are set in its place
  */
-export type OnUnset = (path: string, siblings: () => readonly string[]) => unknown;
+export interface OnUnset {
+  (path: string, siblings: () => readonly string[]): unknown;
+  /** The same for a variable that is null. */
+  onNull?(path: string): unknown;
+  /** Called when code converts a map to a text. */
+  onText?(path: string): void;
+}
 
 /** The host, with variables that report reads of what is not set. */
 export function watchHost<H extends HostView & Partial<RoleHost<unknown>>>(host: H, onUnset: OnUnset): H {
@@ -41,7 +47,10 @@ function watch<T>(value: T, prefix: string, onUnset: OnUnset): T {
   return new Proxy<T & object>(value, {
     get(target, key) {
       const part: unknown = Reflect.get(target, key);
+      if (key === Symbol.toPrimitive && !Array.isArray(target))
+        onUnset.onText?.(prefix.slice(0, -1) || 'vars');
       if (typeof key === 'symbol' || key === 'toJSON') return part;
+      if (part === null && onUnset.onNull) return onUnset.onNull(prefix + key);
       if (part !== undefined) return watch(part, `${prefix}${key}.`, onUnset);
       return onUnset(prefix + key, () => Object.keys(target).map((name) => prefix + name));
     },

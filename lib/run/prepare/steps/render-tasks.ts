@@ -45,7 +45,7 @@ export function renderTasks(tasks: readonly Task[], rendering: Rendering): reado
 }
 
 function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: Rendering): Task {
-  const { template, title, options, blocks, continuation, follows } = task;
+  const { template, title, options, blocks, continuation, follows, odd } = task;
   const { source, path } = template;
   const about = {
     template_path: source,
@@ -65,6 +65,7 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
       ...task.withText(text),
       title,
       options,
+      odd,
       ...(blocks && { blocks }),
       ...(continuation && { continuation }),
       ...(follows && { follows }),

@@ -12,6 +12,7 @@ import { isSecretRefusal } from '../../../util/secrets/deferred-secret.ts';
 import { withSecrets } from '../../../util/secrets/slow-secrets.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
+import { jinjaInValues } from '../slips/odd-texts.ts';
 import { layOutEarly, taskSlips } from '../slips/task-slips.ts';
 import { offlineStep, portionsOf } from '../steps/offline-layout.ts';
 import { type Stage, stagesOf } from '../steps/stage.ts';
@@ -39,6 +40,10 @@ export async function refuseUsedTemplates(
     const hosts = planned.hosts.filter(
       (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, extra, planned.views)),
     );
+    for (const { use, vars } of planned.roles) {
+      const host = hosts.find(({ name }) => vars.has(name));
+      for (const text of host ? jinjaInValues(use, host, vars.get(host.name) ?? {}) : []) warn(text);
+    }
     const expected = new Set(
       planned.roles.flatMap(({ usesFacts, vars }) => (usesFacts ? [...vars.keys()] : [])),
     );

@@ -1,0 +1,148 @@
+// Advice for names and keys that don't exist or are missing.
+import * as library from '../../index.ts';
+import { forKey, forModule } from '../../model/slips/ansible-names.ts';
+import { OPTIONS } from '../../model/task.ts';
+import { PLAY } from '../../run/prepare/slips/playbook-keys.ts';
+import { KEYS } from '../../tasks/support/argument-keys.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
+import type { Complaint, Rule } from './advice.ts';
+
+/** The keys of a task's arguments, by the name of its function. */
+export function keysOfTask(call: string): readonly string[] | undefined {
+  const names = [call, call.replace(/s$/, '')].map((name) => `${name}want`.toLowerCase());
+  return Object.entries(KEYS)
+    .find(([type]) => names.includes(type.toLowerCase()))?.[1]
+    .split(' ');
+}
+
+const suggestion = (said: string) => {
+  const meant = /Did you mean (?:to write )?'([^']+)'/.exec(said)?.[1];
+  return meant && `did you mean "${meant}"?`;
+};
+/** The properties of a type that the compiler has written out. */
+const propertiesIn = (type: string) =>
+  [...type.matchAll(/readonly (\w+)\??: (?:\{ readonly type|\w+[;<[ ])/g)].map(([, name = '']) => name);
+
+const unknownExport: Rule = ({ said }) => {
+  const name = /'"ts-play"' has no exported member (?:named )?'(\w+)'/.exec(said)?.[1];
+  if (name === undefined) return undefined;
+  const next =
+    forModule(name) ??
+    suggestion(said) ??
+    'see the tasks in docs/tasks.md, or write command({ run: sh`…`, creates })';
+  return { what: `ts-play has no "${name}"`, next };
+};
+
+const unknownName: Rule = ({ said }) => {
+  const name = /^Cannot find name '(\w+)'/.exec(said)?.[1];
+  if (name === undefined) return undefined;
+  const what = `"${name}" is not defined`;
+  if (Object.hasOwn(library, name)) return { what, next: `write import { ${name} } from 'ts-play'` };
+  if (name === 'inventory_hostname') return { what, next: 'write tasks: (host) => [ … host.name … ]' };
+  if (name === 'vars' || name === 'facts' || name === 'query')
+    return { what, next: `write tasks: ({ ${name} }) => [ … ]` };
+  const variable = name.startsWith('ansible_') ? 'facts.os.id' : `vars.${name}`;
+  const next = `declare or import it; for a value of the host, write tasks: ({ ${variable.split('.')[0]} }) => [ … ${variable} … ]`;
+  return { what, next: forModule(name) ?? suggestion(said) ?? next };
+};
+
+const unknownKey: Rule = (complaint) => {
+  const [, key, type = ''] =
+    /known properties, (?:and|but) '"?([^']+?)"?' does not exist in type '(.*)'/.exec(complaint.said) ?? [];
+  if (key === undefined) return undefined;
+  const { call, said } = complaint;
+  if (/\bSecret\b/.test(type) && !type.includes('{'))
+    return {
+      what: 'an object stands where a text belongs',
+      next: 'write JSON.stringify(value, null, 2), or use a template',
+    };
+  if (/\bTaskList\b/.test(type) && !/^(?:Omit<)?Play/.test(type) && !type.includes('{'))
+    return {
+      what: 'a task is a call, not an object',
+      next: "write packages({ names: ['nginx'] }, { title: '…' })",
+    };
+  if (type === 'VarsSchema' && call !== 'defineRole')
+    return {
+      what: 'vars of a play is a schema, not values',
+      next: `write const ${key} = …, or set ${key} in the inventory`,
+    };
+  const [subject, known] = ownerOf(complaint, type);
+  const isOption = subject.startsWith('task ') && OPTIONS.has(key);
+  const next = isOption
+    ? `move it to the second argument: ${call}({ … }, { ${key}: … })`
+    : known
+      ? (forKey(key, known) ??
+        (subject.startsWith('task ')
+          ? forKey(key, [...OPTIONS.keys()])?.replace('in its place', 'in the second argument')
+          : undefined) ??
+        `remove it; the keys are: ${known.join(', ')}`)
+      : (suggestion(said) ??
+        (type.startsWith('RoleInput') ? forKey(key, []) : didYouMean(key, propertiesIn(type))) ??
+        'remove it, or correct its name');
+  return { what: `unknown key "${key}" in ${subject}`, next };
+};
+
+function ownerOf({ call, isLater }: Complaint, type: string): readonly [string, (readonly string[])?] {
+  if (type === 'TaskOptions') return [`the options of task ${call}`, [...OPTIONS.keys()]];
+  if (/^(?:Omit<|Written)?Play\b/.test(type))
+    return ['a play', [...PLAY.keys()].filter((key) => !/branches|work|inProcess/.test(key))];
+  if (/^(?:GivenVars|ObjectOf)</.test(type)) return [`the variables of ${call}`];
+  const keys = isLater ? undefined : keysOfTask(call);
+  return keys ? [`task ${call}`, keys] : [call ? `an argument of ${call}` : 'an object'];
+}
+
+const unknownProperty: Rule = ({ said, owner: object }) => {
+  const [, name, type = ''] =
+    /^Property '(\w+)' does not exist on type '(.*?)'\.(?: Did|$)/m.exec(said) ?? [];
+  if (name === undefined) return undefined;
+  const of = (owner: string, next: string) => ({
+    what: `${owner} has no "${name}"`,
+    next: suggestion(said) ?? next,
+  });
+  if (type === 'Task') return of('a task', `write ...withResult(task, (result) => [ … ]) to use its result`);
+  if (type === 'ScriptResult') return of('a result', 'write code, stdout, stderr, changed or failed');
+  if (type === 'Reply') return of('a reply', 'write code, stdout or stderr');
+  if (type.endsWith('Facts'))
+    return of('facts', 'write one such as facts.os.id; debug(facts) shows them all');
+  if (/^(?:Omit<)?(?:Role|Task|Play)Host\b/.test(type))
+    return of('a host', `write vars.${name} for a variable; a host also has name, address and groups`);
+  if (type.startsWith('Promise<'))
+    return of('a promise', 'write await before it, and async before its function');
+  if (object === 'vars')
+    return of('vars', didYouMean(name, propertiesIn(type)) ?? "add it to the role's variables");
+  return undefined;
+};
+
+const missingKey: Rule = ({ said, call, code }) => {
+  const name = /Property '(\w+)' is missing in type/.exec(said)?.[1];
+  if (call === 'file' && name === 'state')
+    return {
+      what: 'file needs content or source',
+      next: 'add one; for a folder write directory({ path }), for a mode permissions({ path, mode })',
+    };
+  if (
+    call === 'file' &&
+    /property '(?:source|content)' are incompatible/.test(said) &&
+    /\bsource\b/.test(code) &&
+    /\bcontent\b/.test(code)
+  )
+    return { what: 'file takes either content or source', next: 'remove one of them' };
+  if (call === 'command' && name === 'failedWhen')
+    return {
+      what: 'command needs a guard that tells when it is done',
+      next: "add creates: '/path', removes: '/path' or unless: sh`…`; to run it every time, write action({ title, run })",
+    };
+  if (name === undefined) return undefined;
+  if (code.startsWith('['))
+    return { what: `${call} takes an object, not a list`, next: `write ${call}({ ${name}: [ … ] })` };
+  const owner = /type '(?:Written)?Play\b/.test(said) ? 'a play' : /'Task'|TaskList/.test(said) ? '' : call;
+  return owner !== '' && { what: `${owner} needs "${name}"`, next: `add ${name}: …` };
+};
+
+export const NAME_RULES: readonly Rule[] = [
+  unknownExport,
+  unknownName,
+  unknownKey,
+  unknownProperty,
+  missingKey,
+];

@@ -1,0 +1,70 @@
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { filePlace } from '../../util/errors.ts';
+import { type Literal, positionOf, scan } from './literals.ts';
+
+/** A backslash that a string drops, before a character that it has a meaning for in a pattern. */
+const LOST = /(?<!\\)(?:\\\\)*(\\[sSdDwW.()[\]*+?|^])/;
+const HOLE = /(?<!\\)\$\{([A-Za-z_]\w*)(?:[.[][^}]*)?\}/g;
+
+/** Warnings about texts in the user's code that are valid, but not what they look like. */
+export function textSlips(files: readonly string[]): readonly string[] {
+  return files
+    .filter((file) => /\.[cm]?[jt]s$/.test(file))
+    .flatMap((file) => {
+      const source = readFileSync(file, 'utf8');
+      if (!source.includes('\\') && !source.includes('\x24{')) return [];
+      const { code, literals } = scan(source);
+      const near = relative(process.cwd(), file);
+      return literals
+        .flatMap((literal) => [lostBackslash(literal), holeInString(literal, code), uncalled(literal, code)])
+        .filter((slip) => slip !== undefined)
+        .map(
+          ([at, text]) =>
+            `${filePlace({ file: near.startsWith('..') ? file : near, ...positionOf(source, at) })}: ${text}`,
+        );
+    });
+}
+
+type Slip = readonly [at: number, text: string] | undefined;
+
+function lostBackslash({ at, raw, kind }: Literal): Slip {
+  const found = kind === 'tagged' ? null : LOST.exec(raw);
+  if (found?.[1] === undefined) return undefined;
+  const [, pair] = found;
+  return [
+    at + found.index,
+    `in a string, ${pair} is only "${pair[1]}": write \\${pair}, or a pattern between slashes, as in /a${pair}/`,
+  ];
+}
+
+/** A shell has such holes, too, so the name must be one of the code. */
+function holeInString({ at, raw, kind }: Literal, code: string): Slip {
+  if (kind !== 'string') return undefined;
+  const isDeclared = (name: string) =>
+    new RegExp(
+      `\\b(?:const|let|var)\\s+(?:[{[][^=;]*)?\\b${name}\\b(?!\\s*:[^=;]*\\})|[({,]\\s*${name}\\b[^()]*\\)\\s*(?::[^=]*)?=>|\\b${name}\\s*=>`,
+    ).test(code);
+  const found = [...raw.matchAll(HOLE)].find(([, name = '']) => isDeclared(name));
+  if (found === undefined) return undefined;
+  const [hole] = found;
+  return [
+    at + found.index,
+    `${hole} stays as it is in quotes: put the text in backticks; to keep it, write \`\\${hole}\``,
+  ];
+}
+
+function uncalled({ at, raw, kind }: Literal, code: string): Slip {
+  const end = at + raw.length;
+  const name = kind === 'template' ? /^\$\{(\w+)\}/.exec(code.slice(end, end + 80))?.[1] : undefined;
+  if (name === undefined) return undefined;
+  const isFunction = new RegExp(
+    `\\bfunction ${name}\\(|\\bconst ${name} = (?:async )?\\([^()]*\\)\\s*(?::[^=]*)?=>`,
+  ).test(code);
+  // Another variable may have the same name.
+  const isOnly =
+    !new RegExp(`(?<!\\$)[({,]\\s*${name}\\s*[,:)}=]`).test(code) && code.split(`const ${name} `).length <= 2;
+  return isFunction && isOnly
+    ? [end, `${name} is a function, so the text gets its source code: call it, as in \${${name}()}`]
+    : undefined;
+}

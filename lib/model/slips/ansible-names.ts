@@ -1,0 +1,107 @@
+// What to write in place of the names of Ansible's modules, options and keywords.
+import { didYouMean } from '../../util/text/nearest.ts';
+
+/** Each row has names, and what they stand for. */
+type Rows = readonly (readonly [names: string, ours: string])[];
+
+const find = (rows: Rows, name: string) => rows.find(([names]) => names.split(' ').includes(name))?.[1];
+
+/** The remedy for the name of a module, as it may be imported. */
+export function forModule(name: string): string | undefined {
+  const rows: Rows = [
+    ['apt dnf yum package pkg', "packages({ names: ['nginx'] })"],
+    ['apt_repository apt_key yum_repository rpm_key', 'packageRepository({ name, url, key })'],
+    ['copy', 'file({ path, source }) or file({ path, content }), or tree({ path, source }) for a folder'],
+    ['synchronize', 'tree({ path, source })'],
+    ['lineinfile line_in_file', 'line({ path, match, line })'],
+    ['blockinfile block_in_file', 'textBlock({ path, content })'],
+    ['ini_file', 'iniSetting({ path, section, key, value })'],
+    ['shell script raw exec', 'command({ run: sh`…`, creates }) or action({ title, run: sh`…` })'],
+    ['systemd systemd_service', "service({ name, state: 'started', enabled: true })"],
+    ['get_url', 'download({ source, to })'],
+    ['unarchive', 'archive({ source, to })'],
+    ['fetch', 'fetchFile({ path, to })'],
+    ['uri', 'http({ url })'],
+    ['ufw firewalld iptables', 'firewall({ port })'],
+    ['wait_for', 'waitForPort({ port }), or until({ … }) for other conditions'],
+    ['assert', "check({ that, probe, holds }), or condition && fail('…')"],
+    ['stat slurp find', 'await query(defineFact({ name, script, parse })) in an async function of tasks'],
+    ['setup gather_facts', 'tasks: ({ facts }) => [ … ]'],
+    ['set_fact', 'const name = value'],
+    ['register', '...withResult(task, ({ code, stdout }) => [ … ])'],
+    ['include_tasks import_tasks include_role import_role', 'an import of its file'],
+    ['meta', 'flushHandlers()'],
+  ];
+  const ours = find(rows, snake(name));
+  return ours && `write ${ours}`;
+}
+
+/** The remedy for a key of a task's arguments, of its options or of a play. @param known the keys that the object may have */
+export function forKey(key: string, known: readonly string[]): string | undefined {
+  const name = snake(key);
+  // The first one that the object has.
+  const renamed: Rows = [
+    ['dest', 'path to'],
+    ['src', 'source to'],
+    ['url remote_url', 'source'],
+    ['name pkg package', 'names title'],
+    ['cmd command shell script job', 'run'],
+    ['chdir', 'cwd'],
+    ['environment', 'env'],
+    ['regexp regex search_regex', 'match'],
+    ['replace', 'with'],
+    ['block', 'content'],
+    ['option', 'key'],
+    ['version', 'ref'],
+    ['checksum', 'sha256'],
+    ['password', 'passwordHash'],
+    ['fstype', 'type'],
+    ['opts key_options', 'options'],
+    ['minute hour day month weekday special_time', 'schedule'],
+    ['status_code', 'status'],
+    ['extra_opts extra_args', 'args'],
+    ['install_recommends', 'recommends'],
+    ['force', 'update'],
+    ['no_log', 'secret'],
+    ['ignore_errors', 'ignoreFailure'],
+    ['delegate_to', 'on'],
+    ['run_once', 'once'],
+    ['become_user', 'as become'],
+    ['timeout async', 'timeLimit within'],
+    ['max_fail_percentage', 'maxFailed'],
+  ];
+  const ours =
+    known.find((each) => each.toLowerCase() === name.replaceAll('_', '')) ??
+    find(renamed, name)
+      ?.split(' ')
+      .find((each) => known.includes(each));
+  if (ours !== undefined) return `write ${ours} in its place`;
+  const others: Rows = [
+    ['when', 'put the condition before the task: isNeeded && file({ … })'],
+    ['register', 'write ...withResult(task, ({ code, stdout }) => [ … ])'],
+    ['loop with_items with_dict with_list', 'write items.map((item) => file({ … }))'],
+    ['retries delay until', 'write retry: { attempts: 3, delay: 5 } in the second argument'],
+    ['become', "set become: true in the play, or as: 'USER' in the second argument"],
+    [
+      'changed_when failed_when',
+      'put changedWhen or failedWhen into the first argument of command or action',
+    ],
+    ['handlers listen', "name the handler in the task's second argument: { notify: restart('nginx') }"],
+    ['gather_facts', 'remove it: facts are read when they are used'],
+    ['pre_tasks post_tasks', 'put them into tasks of a play before or after this one'],
+    ['vars_files', 'put the file into group_vars, or pass it with -e @FILE'],
+    ['remote_user connection', 'set ansible_user or ansible_connection in the inventory'],
+    ['remote_src', "write source: { onHost: '/path' }"],
+    ['validate_certs', 'write insecure: true to accept any certificate'],
+    ['cache_valid_time', 'add the task packageLists({ maxAge }) before it'],
+    ['daemon_reload', 'notify daemonReload in the task that writes the unit'],
+    ['append', 'remove it: groups are added, unless onlyGroups is true'],
+    ['recurse', 'write directory({ path, recurse: true })'],
+    ['args', 'put its keys into the first argument'],
+  ];
+  return find(others, name) ?? didYouMean(key, known);
+}
+
+function snake(name: string): string {
+  return name.replaceAll(/[A-Z]/g, '_$&').toLowerCase();
+}

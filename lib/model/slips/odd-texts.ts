@@ -1,0 +1,53 @@
+// JavaScript turns any value into text. A task notes the texts that look like the result of that, and the run judges them.
+import { perRun } from '../../util/run-scope.ts';
+import { Secret } from '../../util/secrets/secret.ts';
+import { Script } from '../../util/sh.ts';
+import { isPlainObject } from './unknown-keys.ts';
+
+/** What values that are no text become. */
+export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
+const ODD = new RegExp(`${NO_TEXT.source}|(?<!/dev/)\\bnull\\b|\\{\\{`);
+/** How deep in the arguments texts are searched: `[{ notify: [{ script }] }]`. */
+const DEPTH = 6;
+
+/** Texts of a task that may be slips. The stack of `origin` has the call that made the task. */
+export interface OddTexts {
+  readonly texts: readonly string[];
+  readonly origin: Error;
+}
+
+export function oddTexts(given: unknown): OddTexts | undefined {
+  const texts: string[] = [];
+  const search = (value: unknown, depth: number) => {
+    if (typeof value === 'string') {
+      if (ODD.test(value)) texts.push(value);
+    } else if (value instanceof Secret) {
+      if (value.matches(/\[object Object\]/)) texts.push('[object Object]');
+    } else if (value instanceof Script) {
+      // Its own code means what it says, but for Jinja.
+      const code = value.toString();
+      if (code.includes('{{')) texts.push(...(code.match(/\{\{.*?\}\}/g) ?? []));
+      if (ODD.test(code))
+        for (const each of value.source?.values ?? [])
+          search(typeof each === 'number' ? String(each) : each, depth);
+    } else if (depth > 0 && (Array.isArray(value) || isPlainObject(value)))
+      // Getters of variables would evaluate their templates.
+      for (const { value: each } of Object.values(Object.getOwnPropertyDescriptors(value)))
+        if (each) search(each, depth - 1);
+  };
+  search(given, DEPTH);
+  return texts.length > 0 ? { texts, origin: new Error() } : undefined;
+}
+
+/** The words of {@link NO_TEXT} that hosts have printed in this run. A task may pass them on. */
+export const printedWords = perRun(() => new Set<string>());
+
+export function notePrinted({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): void {
+  for (const word of `${stdout}\n${stderr}`.match(NO_TEXT) ?? []) printedWords().add(word);
+}
+
+/** The files that playbooks were loaded from. */
+export const ownFiles = new Set<string>();
+
+/** For a loaded playbook, warnings about its source. */
+export const sourceWarnings = new WeakMap<object, readonly string[]>();

@@ -1,0 +1,127 @@
+import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { factBook } from '../../../inventory/facts/book.ts';
+import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import { readableVars, withoutTemplates } from '../../../inventory/vars/templates.ts';
+import type { CheckedVars } from '../../../model/host-view.ts';
+import type { RoleUse } from '../../../model/role.ts';
+import { NO_TEXT, ownFiles, printedWords } from '../../../model/slips/odd-texts.ts';
+import { SLIP } from '../../../model/slips/unknown-keys.ts';
+import type { Task } from '../../../model/task.ts';
+import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
+import { perRun } from '../../../util/run-scope.ts';
+import { callerFile, ownPlace } from '../../../util/stack.ts';
+
+const JINJA = /\{\{-?\s*([A-Za-z_]\w*)[^{}]*\}\}/g;
+const MAGIC =
+  /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
+/** Code that may get texts from elsewhere. */
+const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
+
+const sources = perRun(() => new Map<string, string>());
+
+/**
+ * Judges the odd texts of a host's tasks. A word such as `[object Object]` is the user's own if the code, a variable or the
+ * output of a host has it.
+ * @param vars those of the role or the play
+ * @returns the error for a value that is no text
+ */
+export function judgeTexts(
+  tasks: readonly Task[],
+  host: InventoryHost,
+  vars: CheckedVars,
+  warn: (text: string) => void,
+): PlayError | undefined {
+  for (const { odd, type } of tasks) {
+    const text = odd?.texts.join('\n') ?? '';
+    const file = odd && (text.includes('{{') || text.search(NO_TEXT) >= 0) && callerFile(odd.origin);
+    if (!odd || !file) continue;
+    const code = codeOf(file);
+    const where = () => ownPlace(odd.origin) ?? { file };
+    for (const name of knownNames(text, host, vars))
+      if (isInCode(name, code)) warn(`${filePlace(where())}: ${jinjaAdvice(name, type)}`);
+    for (const word of new Set(text.match(NO_TEXT))) {
+      const isIn = (other: string) => other.match(NO_TEXT)?.includes(word);
+      if (printedWords().has(word) || isIn(code) || isIn(valuesOf(vars as Vars, host.vars))) continue;
+      const [what, next] = [`a value that is no text has become "${word}" in task ${type}`, remedyFor(word)];
+      if (!READS.test(code))
+        return inputError(what, { where: { host: host.name, ...where() }, next, cause: SLIP });
+      warn(`${filePlace(where())}: ${what}, unless a file has this text: ${next}`);
+    }
+  }
+  return undefined;
+}
+
+/** The warnings for Jinja in a role's defaults and in the playbook's values, as far as a host gets them unrendered. */
+export function jinjaInValues(
+  { name: role, schema, given }: RoleUse,
+  host: InventoryHost,
+  vars: CheckedVars,
+): readonly string[] {
+  const defaults = Object.entries(schema.properties).map(
+    ([name, each]) => [name, 'default' in each ? each.default : undefined] as const,
+  );
+  const written = [...defaults, ...Object.entries(given)];
+  if (!JSON.stringify(written).includes('{{')) return [];
+  const actual = withoutTemplates(vars as Vars);
+  return written
+    .filter(([variable, value]) => value !== undefined && isDeepStrictEqual(actual[variable], value))
+    .flatMap(([variable, value]) =>
+      knownNames(JSON.stringify(value), host, vars).map(
+        (name) =>
+          `{{ ${name} }} stays as it is in the variable ${variable} of role ${role}: set it in the inventory or in defaults/main.yml, where Jinja is rendered`,
+      ),
+    );
+}
+
+/** The variables and facts that a text names in Jinja's braces. */
+function knownNames(text: string, host: InventoryHost, vars: CheckedVars): readonly string[] {
+  return [...text.matchAll(JINJA)]
+    .map(([, name = '']) => name)
+    .filter((name) => MAGIC.test(name) || Object.hasOwn(vars, name) || Object.hasOwn(host.vars, name));
+}
+
+/** A value of the inventory that has braces is meant so: it is `!unsafe`, or escaped. */
+function isInCode(name: string, code: string): boolean {
+  return [...code.matchAll(JINJA)].some(([, each]) => each === name);
+}
+
+function jinjaAdvice(name: string, type: string): string {
+  const ours: Readonly<Record<string, string>> = { inventory_hostname: 'host.name', item: 'item' };
+  const value = Object.hasOwn(ours, name)
+    ? ours[name]
+    : name.startsWith('ansible_')
+      ? 'facts.…'
+      : `vars.${name}`;
+  return `{{ ${name} }} stays as it is in task ${type}: write \${${value}} in backticks, or use template() for a file`;
+}
+
+function remedyFor(word: string): string {
+  if (word === '[object Promise]') return 'write await before the value, and async before its function';
+  if (word === '[native code]') return 'call the function: write () after its name';
+  if (word.startsWith('[object')) return 'use one of its fields, or write JSON.stringify(…) around it';
+  return 'check the values that it is calculated from: one is not set, is 0, or is no number';
+}
+
+function valuesOf(...all: readonly Vars[]): string {
+  return factBook().attempt(() => JSON.stringify(all.map(readableVars))).value ?? '';
+}
+
+function codeOf(caller: string): string {
+  const known = sources();
+  return [...new Set([caller, ...ownFiles])]
+    .map((file) => {
+      if (!known.has(file)) known.set(file, read(file));
+      return known.get(file);
+    })
+    .join('\n');
+}
+
+function read(file: string): string {
+  try {
+    return readFileSync(file, 'utf8').replaceAll(/(?:^|\s)\/\/ .*/gm, '');
+  } catch {
+    // It was removed after it was loaded.
+    return '';
+  }
+}
