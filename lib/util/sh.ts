@@ -52,9 +52,8 @@ export class Script {
   }
 
   /** @internal Use the {@link sh} tag. @param template the source, with inner scripts written out where they stand in quotes */
-  static fromTemplate(source: Source, template = source): Script {
+  static fromTemplate(source: Source, template = source, holes = Holes.of(template.literals)): Script {
     const { literals, values } = template;
-    const holes = Holes.of(literals);
     const all: ScriptPart[] = [];
     let hasQuotes = false;
     for (const [i, literal] of literals.entries()) {
@@ -70,7 +69,7 @@ export class Script {
         continue;
       }
       const quoting = (text: string) => {
-        if (isPlain(text)) return holes.plain(i, text);
+        if (isPlain(text)) return holes.canMerge ? holes.plain(i, text) : text;
         hasQuotes = true;
         return holes.quoted(i, text, values, template !== source);
       };
@@ -162,7 +161,7 @@ function inlined({ literals, values }: Source, at: number, inner: Source): Sourc
 /** The code of each template, which is the same for all hosts. */
 const unescaped = new WeakMap<
   TemplateStringsArray,
-  { readonly code: readonly string[]; readonly place: Traced }
+  { readonly code: readonly string[]; readonly place: Traced; holes?: Holes }
 >();
 
 /**
@@ -177,7 +176,9 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
     place: traceCaller(sh),
   };
   unescaped.set(literals, known);
-  return Script.fromTemplate({ literals: known.code, values, place: known.place });
+  known.holes ??= Holes.of(known.code);
+  const source = { literals: known.code, values, place: known.place };
+  return Script.fromTemplate(source, source, known.holes);
 }
 
 /** Joins scripts line by line; `undefined` and `false` are left out. */

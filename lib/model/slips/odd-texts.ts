@@ -2,13 +2,10 @@
 import { perRun } from '../../util/run-scope.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
-import { isPlainObject } from './unknown-keys.ts';
 
 /** What values that are no text become. */
 export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
 const ODD = new RegExp(`${NO_TEXT.source}|(?<!/dev/)\\bnull\\b|\\{\\{`);
-/** How deep in the arguments texts are searched: `[{ notify: [{ script }] }]`. */
-const DEPTH = 6;
 
 /** Texts of a task that may be slips. The stack of `origin` has the call that made the task. */
 export interface OddTexts {
@@ -16,26 +13,24 @@ export interface OddTexts {
   readonly origin: Error;
 }
 
-export function oddTexts(given: unknown): OddTexts | undefined {
+export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
   const texts: string[] = [];
-  const search = (value: unknown, depth: number) => {
-    if (typeof value === 'string') {
-      if (ODD.test(value)) texts.push(value);
-    } else if (value instanceof Secret) {
-      if (value.matches(/\[object Object\]/)) texts.push('[object Object]');
-    } else if (value instanceof Script) {
+  // It grows in the loop. Data may contain itself.
+  const values = new Set(given);
+  for (const value of values) {
+    if (typeof value === 'string' || Number.isNaN(value)) {
+      if (ODD.test(String(value))) texts.push(String(value));
+    } else if (typeof value !== 'object' || value === null) continue;
+    else if (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype)
+      // Getters of variables would evaluate their templates.
+      for (const each of Object.values(Object.getOwnPropertyDescriptors(value))) values.add(each.value);
+    else if (value instanceof Script) {
       // Its own code means what it says, but for Jinja.
       const code = value.toString();
       if (code.includes('{{')) texts.push(...(code.match(/\{\{.*?\}\}/g) ?? []));
-      if (ODD.test(code))
-        for (const each of value.source?.values ?? [])
-          search(typeof each === 'number' ? String(each) : each, depth);
-    } else if (depth > 0 && (Array.isArray(value) || isPlainObject(value)))
-      // Getters of variables would evaluate their templates.
-      for (const { value: each } of Object.values(Object.getOwnPropertyDescriptors(value)))
-        if (each) search(each, depth - 1);
-  };
-  search(given, DEPTH);
+      if (ODD.test(code)) values.add(value.source?.values);
+    } else if (value instanceof Secret && value.matches(/\[object Object\]/)) texts.push('[object Object]');
+  }
   return texts.length > 0 ? { texts, origin: new Error() } : undefined;
 }
 

@@ -1,19 +1,16 @@
-import { canMerge, type Hole, keptApart, type Quoting, quotingAt } from './quoting.ts';
+import { type Hole, keptApart, type Quoting, quotingAt } from './quoting.ts';
 
 /** The places of a template's values. What its literals show is found once for all hosts. */
 export class Holes {
   static readonly #known = new WeakMap<readonly string[], Holes>();
   readonly #literals: readonly string[];
   readonly #quotings: Quoting[] = [];
-  /** By index, the holes in which a plain value may merge with the code. */
-  readonly #merging: readonly (Hole | undefined)[] | undefined;
+  /** Whether a plain value may merge with the code around a hole. */
+  readonly canMerge: boolean;
 
   private constructor(literals: readonly string[]) {
     this.#literals = literals;
-    if (/\$\w+\0|\0>|<<.*\0/s.test(literals.join('\0')))
-      this.#merging = literals
-        .map((_, at) => this.#hole(at))
-        .map((hole) => (canMerge(hole) ? hole : undefined));
+    this.canMerge = /\$\w+\0|\0>|<<.*\0/s.test(literals.join('\0'));
   }
 
   static of(literals: readonly string[]): Holes {
@@ -29,8 +26,13 @@ export class Holes {
   }
 
   plain(at: number, text: string): string {
-    const hole = this.#merging?.[at];
-    return hole ? keptApart(text, hole) : text;
+    const [before = '', after = ''] = this.#literals.slice(at);
+    const isName = /\$\w+$/.test(before) && /^\w/.test(text);
+    const isDescriptor = /^\d+$/.test(text) && /^>(?!&)/.test(after);
+    const isLine = /(?:^|\n)\t*\w*$/.test(before) && /^\w*(?:\n|$)/.test(after) && /^\w+$/.test(text);
+    return isName || isDescriptor || (isLine && this.#literals.join().includes('<<'))
+      ? keptApart(text, this.#hole(at))
+      : text;
   }
 
   /** @param values all of the template's; the names of programs and files among them show who reads a text */
@@ -48,11 +50,11 @@ export class Holes {
   }
 
   #hole(at: number, values: readonly unknown[] = []): Hole {
-    const name = (value: unknown) => (typeof value === 'string' && value.replaceAll(/[^\w./-]/g, '_')) || '_';
-    const code = (from: number, to?: number) =>
-      this.#literals
-        .slice(from, to)
-        .reduce((all, text, i) => (i === 0 ? text : all + name(values[from + i - 1]) + text), '');
-    return { before: code(0, at + 1), after: code(at + 1) };
+    const parts: string[] = [];
+    for (const [index, text] of this.#literals.entries()) {
+      const value = values[index];
+      parts.push(text, (typeof value === 'string' && value.replaceAll(/[^\w./-]/g, '_')) || '_');
+    }
+    return { before: parts.slice(0, 2 * at + 1).join(''), after: parts.slice(2 * at + 2, -1).join('') };
   }
 }

@@ -34,11 +34,6 @@ export function asWord(text: string): string {
   return isPlain(text) ? text : `'${escapeQuotes(text)}'`;
 }
 
-/** Whether even a plain value may merge with the code around it. */
-export function canMerge({ before, after }: Hole): boolean {
-  return /\$\w+$/.test(before) || /^>(?!&)/.test(after) || before.includes('<<');
-}
-
 /** A plain value, kept apart from the name of a variable, from a redirection and from the end of a here-document. */
 export function keptApart(text: string, hole: Hole): string {
   const { before, after } = hole;

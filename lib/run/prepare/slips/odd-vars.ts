@@ -22,10 +22,9 @@ export async function findOddVar(
   const hasMap = text.includes('[object Object]');
   if (!hasMap && !(/\bnull\b/.test(text) && hasNull(vars.map(withoutTemplates)))) return undefined;
   const textWith = (watchers: Pick<OnUnset, 'onNull' | 'onText'>) =>
-    again(Object.assign(() => undefined, watchers)).then(
-      (own) => JSON.stringify(own.map((task) => task.given?.())),
-      () => '',
-    );
+    again(Object.assign(() => undefined, watchers))
+      .then((own) => JSON.stringify(own.map((task) => task.given?.())))
+      .catch(() => '');
   // Each place in the code that reads a variable has a trial of its own.
   const reads = new Map<string, { readonly path: string; readonly trace: Error }>();
   const readAs = (key?: string, value?: unknown) => (path: string) => {
