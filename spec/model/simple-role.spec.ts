@@ -92,6 +92,13 @@ describe('a role with only defaults and tasks', () => {
     });
   });
 
+  it('keeps the text of a value without a type, unless JSON has the same', async () => {
+    const user = async (use: RoleUse, ...extra: string[]) => Object(await varsOf(use, '', ...extra)).web_user;
+    assert.equal(await user(web(), 'web_user=3.10'), '3.10');
+    assert.equal(await user(web(), 'web_user=3'), 3);
+    assert.equal(await user(web({ web_user: secret('1e5') })), '1e5');
+  });
+
   for (const [vars, what, next, line] of [
     ['web_port: http', 'web_port of role web must be number', 'correct', 4],
     ['web_prot: 81', 'unknown variable web_prot', '"web_port"', 4],

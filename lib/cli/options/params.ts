@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Value } from '../../inventory/inventory.ts';
 import type { ParametricPlaybook } from '../../model/play.ts';
+import { fromText } from '../../model/vars/from-text.ts';
 import type { Schema, VarsSchema } from '../../model/vars/schema.ts';
-import { fromText } from '../../run/prepare/vars/vars.ts';
 import { several } from './vault-options.ts';
 
 type Param = VarsSchema['properties'][string];

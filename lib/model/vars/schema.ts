@@ -95,13 +95,15 @@ type Named<S, N> = N extends 'string'
             ? S extends { readonly additionalProperties: true | object }
               ? ObjectOf<P, RequiredOf<S>> & Readonly<Record<string, unknown>>
               : ObjectOf<P, RequiredOf<S>>
-            : Readonly<
-                Record<
-                  string,
-                  S extends { readonly additionalProperties: infer A extends object } ? TypeOf<A> : Value
-                >
-              >
+            : Readonly<Record<string, EntryOf<S>>>
           : null;
+
+/** TypeBox describes a record by a pattern of its keys. */
+type EntryOf<S> = S extends { readonly patternProperties: infer P }
+  ? TypeOf<P[keyof P]>
+  : S extends { readonly additionalProperties: infer A extends object }
+    ? TypeOf<A>
+    : Value;
 
 type Chosen<S, All> = S extends { readonly enum: readonly (infer E)[] }
   ? E

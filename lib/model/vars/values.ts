@@ -2,6 +2,7 @@ import type { ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
 import { Secret, secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars } from '../host-view.ts';
+import { fromText } from './from-text.ts';
 import type { Schema, VarsSchema } from './schema.ts';
 import { mapParts, membersFor, partOf, partsOf } from './schema-parts.ts';
 import { adviceFor } from './value-advice.ts';
@@ -130,15 +131,7 @@ function plain(value: unknown, schema: Schema | undefined): unknown {
   const members = membersFor(schema, value);
   if (!(value instanceof Secret))
     return mapParts(value, (part, key) => plain(part, members.flatMap((each) => partOf(each, key) ?? [])[0]));
-  return members[0]?.type === 'string' ? value.reveal() : parsed(value.reveal());
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
+  return fromText(value.reveal(), schema);
 }
 
 /** A copy in which every secret of the schema is wrapped, at any depth, even if the value is not a string. */

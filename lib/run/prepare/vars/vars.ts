@@ -7,8 +7,8 @@ import { placeOfPart } from '../../../inventory/vars/part-places.ts';
 import { hasTemplates, writtenVar } from '../../../inventory/vars/templates.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
+import { fromText } from '../../../model/vars/from-text.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
-import { membersFor, membersOf } from '../../../model/vars/schema-parts.ts';
 import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
@@ -279,22 +279,6 @@ function writtenName(
   schema: { readonly formerly?: readonly string[] },
 ): string | undefined {
   return [name, ...formerNames(schema)].find((each) => Object.hasOwn(vars, each));
-}
-
-/** Values of `-e name=value` are strings. For other types they are parsed as JSON, so that `false` becomes a boolean. */
-export function fromText(text: string, schema: Schema): Value {
-  if (schema.type === 'string') return text;
-  try {
-    const value = JSON.parse(text) as Value;
-    const members = membersOf(schema);
-    const isText = members.some(({ type }) => type === 'string');
-    // In a union with strings, text stays text unless it is exactly a value of another member.
-    return isText && (JSON.stringify(value) !== text || membersFor(schema, value).length === 0)
-      ? text
-      : value;
-  } catch {
-    return text;
-  }
 }
 
 function variableError(reading: Reading, problem: ValueProblem): PlayError {

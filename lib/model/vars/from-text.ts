@@ -1,0 +1,25 @@
+import type { Value } from '../../inventory/inventory.ts';
+import type { Schema } from './schema.ts';
+import { membersFor, membersOf } from './schema-parts.ts';
+
+/**
+ * A value that can only be written as text, such as one of `-e name=value` or an encrypted one. For other types than strings it is
+ * parsed as JSON, so that `false` becomes a boolean. Where a string fits too, `3.10` stays as it is.
+ */
+export function fromText(text: string, schema: Schema): Value {
+  if (schema.type === 'string') return text;
+  const value = parsed(text);
+  const types = membersOf(schema).map(({ type }) => type);
+  const isAny = types.includes(undefined);
+  if (!isAny && !types.includes('string')) return value;
+  const isSame = typeof value === 'object' || JSON.stringify(value) === text;
+  return isSame && (isAny || membersFor(schema, value).some(({ type }) => type !== 'string')) ? value : text;
+}
+
+function parsed(text: string): Value {
+  try {
+    return JSON.parse(text) as Value;
+  } catch {
+    return text;
+  }
+}
