@@ -191,7 +191,7 @@ export function checkUseOptions(options: unknown, name: string): readonly string
 export function defineRole<
   const S extends VarsSchema = NoSchema,
   Z = never,
-  D extends string | object = never,
+  D extends string | object | undefined = never,
   F extends VarsFiles = never,
   N extends string = string,
 >(role: RoleInput<S, Z, D, F, N>): Role<RoleSchema<S, Z, D, F, N>> {

@@ -8,11 +8,15 @@ import {
   parseExtraVars,
   parseInventory,
   prepare,
+  type Role,
+  type RoleDefinition,
   type RoleUse,
   run,
   Secret,
   secret,
+  step,
   type Value,
+  type VarsSchema,
 } from '../../lib/index.ts';
 import { assertRefused, layOut } from '../../lib/testing/index.ts';
 
@@ -135,6 +139,23 @@ describe('a role with only defaults and tasks', () => {
       tasks: (host) => see(host.setting(web.definition, 'web_port') + 1),
     });
     assert.equal(await varsOf(other()), 81);
+  });
+
+  it('gives named steps their types, and may be defined by a generic function', async () => {
+    const make = <S extends VarsSchema>(definition: RoleDefinition<S>): Role<S> => defineRole(definition);
+    const role = defineRole({
+      name: 'a',
+      defaults: { a_port: 1 },
+      steps: [
+        step(
+          'look',
+          () =>
+            ({ vars }) =>
+              see(vars.a_port + 1),
+        ),
+      ],
+    });
+    assert.equal(await varsOf(make(role.definition)()), 2);
   });
 
   it('refuses parts of the wrong kind where it is defined', async () => {

@@ -53,7 +53,9 @@ type IsFiles<D, F> = [F] extends [never]
       : false
   : true;
 
-type IsInline<D> = [D] extends [string | readonly unknown[] | ((...args: never) => unknown)] ? false : true;
+type IsInline<D> = [D] extends [undefined | string | readonly unknown[] | ((...args: never) => unknown)]
+  ? false
+  : true;
 
 type Inline<D> = IsInline<D> extends true ? { readonly [K in keyof D]: Like<D[K]> } : unknown;
 
@@ -70,7 +72,11 @@ type Both<Declared, Other> = Flat<
     }
 >;
 
-type Declared<S extends VarsSchema, Z> = [Z] extends [never] ? VarsOf<S> : Z;
+type Declared<S extends VarsSchema, Z> = [Z] extends [never]
+  ? [S] extends [never]
+    ? unknown
+    : VarsOf<S>
+  : Z;
 
 type WithFiles<V> = SchemaOf<V, V & Omit<TsPlayVars, keyof V>>;
 
@@ -81,7 +87,12 @@ type WithFiles<V> = SchemaOf<V, V & Omit<TsPlayVars, keyof V>>;
  * @typeParam F the files of variables
  * @typeParam N the name
  */
-export type RoleSchema<S extends VarsSchema, Z, D, F, N> =
+export type RoleSchema<S extends VarsSchema, Z, D, F, N> = Resolved<S, Only<Z>, Only<D>, F, N>;
+
+/** `T`, but nothing is inferred from it: not from typed steps, nor from the type that a role is assigned to. */
+type Only<T> = [T][T extends unknown ? 0 : never];
+
+type Resolved<S extends VarsSchema, Z, D, F, N> =
   IsFiles<D, F> extends true
     ? WithFiles<Both<Declared<S, Z>, OfFiles<N> & Inline<D>>>
     : IsInline<D> extends true
