@@ -1,6 +1,7 @@
 import { isAbsolute } from 'node:path';
 import { PlayError } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
+import { runSources } from '../util/run-sources.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
@@ -485,7 +486,8 @@ function checked<Want, State>(
       const absolute = isAbsolute(path)
         ? path
         : localPath(callerFolder(), path, type.download ? undefined : sources);
-      if (type.download === undefined) localSources().add(absolute);
+      if (type.download === undefined)
+        for (const sources of [localSources, runSources]) sources().add(absolute);
       return absolute;
     });
     refuseReplaced(want ?? given);

@@ -5,10 +5,10 @@ import { dirname, extname, join, relative, resolve } from 'node:path';
 import { findPlaybook, playbookFolder } from '../load/find-playbook.ts';
 import { filesOfRun } from '../load/import-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { localSources } from '../model/task.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { packageRoot, version } from '../util/package.ts';
+import { runSources } from '../util/run-sources.ts';
 import { someOf } from '../util/text/some-of.ts';
 import { inProject, varsFiles } from './project-files.ts';
 import type { Fingerprint } from './protocol.ts';
@@ -93,7 +93,7 @@ function ownPath(path: string): readonly string[] {
 
 /** A source that is missing may be made by the run. */
 function sources(): readonly string[] {
-  const byFolder = groupBy([...localSources()].filter(existsSync), dirname);
+  const byFolder = groupBy([...runSources()].filter(existsSync), dirname);
   return [...byFolder].flatMap(([folder, paths]) =>
     paths.length > MOST_SOURCES && folder !== process.cwd() ? folder : paths,
   );

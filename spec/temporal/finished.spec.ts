@@ -64,7 +64,8 @@ describe('the next attempt of a part on Temporal', () => {
   });
 
   it('fails the host if changes were on trial, but not after their verdict', async () => {
-    const tried = Object.assign({}, create, { confirmed: { of: { within: 60 }, part: 'task' as const } });
+    const confirmed = { of: { within: 60, login: undefined }, part: 'task' as const };
+    const tried = { ...create, confirmed };
     const tasks = [tried, { ...remove, type: 'confirm' }, dump];
     const { stored } = await attempted(first, tasks, tried);
     await assert.rejects(attempted(stored, tasks), /its outcome is unknown: .* within confirmed/);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
 import { BUNDLED, localHosts, type Program, UNBUNDLED, useFleet } from './support/fleet.ts';
 import { until } from './support/server.ts';
 
@@ -45,6 +46,9 @@ describe('the process and the project of a run on Temporal', function () {
   before(async () => {
     const vars = `out: ${fleet().out}\n`;
     fleet().write({ 'site.mjs': SITE, 'inventory.yml': localHosts(2), 'group_vars/all.yml': vars });
+    // As in an installed package, the playbook then has its own copy of the library.
+    mkdirSync(join(fleet().folder, 'node_modules'));
+    symlinkSync(packageRoot, join(fleet().folder, 'node_modules/ts-play'));
     worker = await fleet().worker('main');
   });
   beforeEach(() => {

@@ -12,6 +12,7 @@ import type { FileChoice, RoleSource } from '../../../model/vars/role-source.ts'
 import { inputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { entriesOf } from '../../../util/files/folders.ts';
 import { perRun } from '../../../util/run-scope.ts';
+import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { isVaultText } from '../../../vault/envelope.ts';
 
@@ -125,7 +126,7 @@ function readFolder(folder: string): VarsFile {
 
 function parse(file: string): VarsFile {
   const text = textOf(file);
-  localSources().add(file);
+  for (const sources of [localSources, runSources]) sources().add(file);
   const entries = isEmpty(text) ? [] : readVars(text, file).map(withModesAsText);
   return {
     entries: new Map(entries.map((entry) => [entry.key, entry])),

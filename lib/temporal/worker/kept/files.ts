@@ -2,9 +2,9 @@
 import fs, { type Dirent, type Stats } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { defaultRunsFolder } from '../../../journal/folder.ts';
-import { localSources } from '../../../model/task.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { PlayError } from '../../../util/errors.ts';
+import { runSources } from '../../../util/run-sources.ts';
 
 /** The functions of Node.js, before reads are redirected. */
 const { constants, copyFileSync, lstatSync, readdirSync, readlinkSync, statSync } = fs;
@@ -84,7 +84,7 @@ export class KeptFiles {
 
   /** A file that the fingerprint lacks: a source that depends on facts, or one that code or a template reads. */
   #keepLate(path: string, isWhole: boolean): Kept | undefined {
-    const isSource = localSources().has(path);
+    const isSource = runSources().has(path);
     const stats = isSource || isWhole ? liveStats(path) : undefined;
     // A source that is missing may be made by the run.
     if (isSource && stats === undefined) this.#written.add(path);
