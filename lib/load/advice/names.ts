@@ -66,6 +66,8 @@ const unknownKey: Rule = (complaint) => {
       what: 'vars of a play is a schema, not values',
       next: `write const ${key} = …, or set ${key} in the inventory`,
     };
+  if (/^StandardSchema<.*\bVarsSchema\b/.test(type))
+    return { what: 'vars of a role is a schema, not values', next: `write defaults: { ${key}: … }` };
   const [subject, known] = ownerOf(complaint, type);
   const isOption = subject.startsWith('task ') && OPTIONS.has(key);
   const next = isOption
