@@ -52,6 +52,7 @@ export {
 } from './model/fact.ts';
 export { type Block, block } from './model/flow/block.ts';
 export type { BranchPart } from './model/flow/branch.ts';
+export type { Login } from './model/flow/confirmation.ts';
 export type { Gate, GateContext, GateMoment } from './model/flow/gate.ts';
 export { defineHandoff, type Handoff, type HandoffContext } from './model/flow/handoff.ts';
 export { type Branch, parallel, sequence } from './model/flow/parallel.ts';
@@ -90,6 +91,7 @@ export type {
   ResourceKinds,
   SideEffects,
 } from './model/resources/resource.ts';
+export type { RecordPlace, Restorable, Undo } from './model/resources/undo.ts';
 export type {
   EventError,
   HostRecap,
@@ -155,6 +157,7 @@ export type { ListedPlay } from './run/prepare/steps/listing.ts';
 export type { RunError } from './run/result.ts';
 export { type RunResult, run } from './run/run.ts';
 export type { TaskResult } from './run/task-results.ts';
+export { type Confirmed, confirmed } from './tasks/commands/confirmed.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';

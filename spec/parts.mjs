@@ -24,6 +24,7 @@ export const RARE = [
   'trixie',
   'new-hosts',
   'firewalls',
+  'lock-outs',
   'install',
   'lab',
   'containers',

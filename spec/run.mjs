@@ -26,6 +26,8 @@ await prepareClone({ specs: true });
 
 // The specs of journals choose a folder. All other runs must not fill the one of the user.
 process.env.TS_PLAY_JOURNAL = 'false';
+// Specs without a lab use this machine as their host, which must get no records. Commands for a lab switch them on again.
+process.env.TS_PLAY_UNDO = 'false';
 
 const named = process.argv.slice(2).filter((word) => word.endsWith('.spec.ts'));
 const words = process.argv.slice(2).filter((word) => !word.endsWith('.spec.ts'));

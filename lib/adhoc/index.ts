@@ -11,8 +11,10 @@ import { factsCache } from './facts-cache.ts';
 import { fetchWork } from './fetch.ts';
 import { pingWork } from './ping.ts';
 import { workPlaybook } from './play.ts';
+import { type UndoOptions, undoPlays } from './undo/playbook.ts';
 
 export { type Copy, copyPlaybook } from './copy.ts';
+export type { UndoOptions, UndoProposal } from './undo/playbook.ts';
 
 /**
  * Runs a command. Its lines are `output` events, and its exit code is the `code` of each host's task.
@@ -29,6 +31,11 @@ export function execPlaybook(
       ? command
       : commandScript(typeof command === 'string' ? [command] : [command.map(quote).join(' ')]);
   return workPlaybook('exec', pattern, execWork({ title: [command].flat().join(' '), ...options, script }));
+}
+
+/** Puts back what a run has changed. Run it with the same `become`. */
+export function undoPlaybook(pattern: string, options: UndoOptions = {}): Playbook {
+  return undoPlays([{ hosts: pattern }], options);
 }
 
 /** Checks the login, become and the shell. */

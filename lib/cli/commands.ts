@@ -82,6 +82,11 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('./commands/journal/resume.ts')).resumeCommand,
   },
   {
+    name: 'undo',
+    description: () => 'puts back what a run has changed: ts-play undo 42',
+    load: async () => (await import('./commands/journal/undo.ts')).undoCommand,
+  },
+  {
     name: 'report',
     description: () => 'shows a run as one HTML page: ts-play report 42 -o run.html',
     load: async () => (await import('./commands/journal/report.ts')).reportCommand,

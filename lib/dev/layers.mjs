@@ -29,7 +29,7 @@ const ALLOWED = {
   testing: 'inventory connection model host run index',
   load: 'vault inventory model tasks run index',
   'saved-plan': 'model report journal run load',
-  request: 'vault inventory connection model host report journal run load saved-plan',
+  request: 'vault inventory connection model host report journal run load saved-plan adhoc',
   temporal: 'vault inventory connection model host journal run load request',
   cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
 };

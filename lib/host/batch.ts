@@ -18,6 +18,8 @@ export interface Part {
   readonly apply?: boolean;
   /** A pattern of `case`: if the output is another, or the batch is older than {@link SERIES_SECONDS}, its rest is skipped. */
   readonly mustPrint?: Script;
+  /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure. */
+  readonly aside?: 'now' | 'exit';
   /** Called when all output of the earlier parts has arrived. */
   readonly onBegin?: (frames: FrameReader) => void;
 }
@@ -117,7 +119,11 @@ ${end}`;
   return isFirst && log !== undefined ? relayed(line, log, record?.terms?.graceSeconds) : line;
 }
 
-function partScript({ id, script, as, apply, mustPrint }: Part, password: Secret | undefined): Script {
+function partScript({ id, script, as, apply, mustPrint, aside }: Part, password: Secret | undefined): Script {
+  if (aside) {
+    const silent = sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
+    return aside === 'now' ? silent : sh`aside() { ${silent}; }; trap aside EXIT`;
+  }
   if (mustPrint)
     return sh`answer ${id} ${script.quoted()} || exit 0; case $answer in (${mustPrint}) ;; *) exit 0 ;; esac`;
   const code = apply ? lines(sh`set -eu`, script) : script;

@@ -29,9 +29,16 @@ export interface ApplyOptions {
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */
   readonly before?: Script | undefined;
   /** The changes that follow this one in its batch. */
-  readonly series?: Series;
+  readonly series?: Pick<Series, 'parts' | 'changeCount' | 'take'>;
+  readonly recording?: Recording | undefined;
   readonly onTransfer?: (transfer: Transfer) => void;
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
+}
+
+/** The scripts that record the changes of a batch. They run as the play's user, and can't fail it. */
+export interface Recording {
+  readonly before: Script;
+  readonly after: Script | undefined;
 }
 
 /** A script that is not part of a task. */

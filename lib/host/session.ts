@@ -22,6 +22,9 @@ const APPLY_SECONDS = 600;
 /** How often the uploads of one apply begin again after a lost connection. */
 const MAX_UPLOADS = 10;
 
+/** What steps and tasks use of a host's session. */
+export type Shell = Pick<HostSession, 'ask' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
+
 /** One host during a run: its connection, its open shell, cached answers and counters. */
 export class HostSession {
   readonly name: string;
@@ -145,7 +148,7 @@ export class HostSession {
    * @throws PlayError `failed`, before anything is changed, when an apply of another run is running on the host
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
-    const { apply, as, before, series, onTransfer } = options;
+    const { apply, as, before, series, recording, onTransfer } = options;
     const title = series ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
     const onLine = this.#linesOfApply(options);
     const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (series ? SERIES_SECONDS : 0);
@@ -165,7 +168,11 @@ export class HostSession {
         ...(before ? [{ id: 'before', script: before, apply: true }] : []),
         { id: 'apply', script: folder?.resolve(apply.script) ?? apply.script, as, apply: true },
       ];
-      const all = [...steps, ...(series?.parts ?? folder?.removal ?? []), ...look.parts];
+      const records: Part[] = [
+        ...(recording ? [{ id: 'record', script: recording.before, aside: 'now' } as const] : []),
+        ...(recording?.after ? [{ id: 'recorded', script: recording.after, aside: 'exit' } as const] : []),
+      ];
+      const all = [...records, ...steps, ...(series?.parts ?? folder?.removal ?? []), ...look.parts];
       const { restartSeconds } = apply;
       const result =
         restartSeconds === undefined

@@ -1,4 +1,5 @@
 import type { ProjectConfig } from '../model/config.ts';
+import { UNDO } from '../run/check-options.ts';
 import { inputError, type Place } from '../util/errors.ts';
 import { count, filled, flag, isMap, type Kinds, misfitsOf, oneOf, someFilled } from '../util/kinds.ts';
 import { didYouMean } from '../util/text/nearest.ts';
@@ -17,6 +18,7 @@ const SETTINGS: Kinds<ProjectConfig> = {
   output: [oneOf(OUTPUTS)[0], OUTPUTS.join(', ')],
   diff: flag,
   acceptNew: flag,
+  undo: UNDO,
   journal: [(value) => value === false || filled[0](value), 'a folder or false'],
 };
 export const settingNames = Object.keys(SETTINGS) as readonly (keyof ProjectConfig)[];
@@ -31,6 +33,7 @@ function valueIn(text: string, name: keyof ProjectConfig): unknown {
   if (name === 'inventory') return [text];
   if (name === 'vaultId') return text.split(',').map((each) => each.trim());
   if (name === 'forks') return Number(text);
+  if (name === 'undo') return { true: true, false: false }[text] ?? text;
   if (name === 'journal' && text === 'false') return false;
   return SETTINGS[name] === flag ? { true: true, false: false }[text] : text;
 }

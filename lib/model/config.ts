@@ -22,6 +22,8 @@ export interface ProjectConfig {
   readonly acceptNew?: boolean;
   /** The folder for the journals of runs, or false for none. */
   readonly journal?: string | false;
+  /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
+  readonly undo?: boolean | string;
 }
 
 /** The defaults of a project: the default export of `ts-play.config.ts`. `docs/cli.md` describes them. */

@@ -5,6 +5,7 @@ import { runSources } from '../util/run-sources.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
+import type { ConfirmedPart } from './flow/confirmation.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
@@ -14,6 +15,7 @@ import { type Claims, claimsOf, withClaims } from './resources/claims.ts';
 import type { Pending } from './resources/pending.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
+import type { Undo } from './resources/undo.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
 import { type OddTexts, oddTexts } from './slips/odd-texts.ts';
 import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
@@ -69,6 +71,15 @@ export interface Apply {
    * and connects again.
    */
   readonly restartSeconds?: number;
+  /** @internal Lets one script make this change together with adjacent ones. */
+  readonly joint?: JointApply | undefined;
+}
+
+/** @internal The part of a change in a script for many. */
+export interface JointApply {
+  readonly item: unknown;
+  /** The same function for all that can be joined. It must pass the last, atomic step of each item through `around`, in order. */
+  script(items: readonly unknown[], around: (index: number, change: Script) => Script): Script;
 }
 
 /**
@@ -163,6 +174,11 @@ export interface TaskType<Want, State> {
    * interruption, and must end only when the changes have taken effect.
    */
   apply(want: Want, changes: readonly Change[], state: State): Script | Apply;
+  /**
+   * What the host must record before the change, for `ts-play undo` and `confirmed`. A type whose resources are all files needs
+   * none. Without it, undo lists any other change as one that it can't take back.
+   */
+  undo?(want: Want, state: State): Undo;
   /**
    * Lets changes of unrelated resources share a round trip. The returned function gets the state before the change, and returns
    * a pattern of the shell's `case` that the fact's output matches only in the wanted state.
@@ -272,6 +288,10 @@ export interface Task {
   readonly follows?: readonly string[];
   /** The blocks that contain the task, outermost first. */
   readonly blocks?: readonly BlockPart[];
+  /** @internal Its place in `confirmed`. */
+  readonly confirmed?: ConfirmedPart;
+  /** Whether its assessment has `undo`. */
+  readonly hasUndo?: boolean;
   /** Its resources in the older form. */
   readonly claims: Claims;
   readonly resources?: readonly Resource[] | undefined;
@@ -320,6 +340,8 @@ export interface Assessment {
   leaves?(): readonly Resource[];
   /** Returns the pattern for the output of the probe after the changes. */
   expected?(): Script | undefined;
+  /** Returns what must be recorded before the changes, if the task type says that. */
+  undo?(): Undo | undefined;
   /** Returns the script that makes exactly these changes. */
   apply(): Apply;
 }
@@ -331,6 +353,8 @@ export interface Assessment {
 export interface Handler {
   readonly name: string;
   readonly script: Script;
+  /** What runs instead after its tasks were taken back. Default: its script. */
+  readonly afterUndo?: Script;
   /** What it does, so that check mode can predict later tasks. */
   readonly claims?: Claims;
   readonly timeLimit?: number;
@@ -343,7 +367,14 @@ export interface Handler {
 
 export const OPTIONS = keysOf<TaskOptions>({
   title: true,
-  notify: keysOf<Handler>({ name: true, script: true, claims: true, timeLimit: true, oneAtATime: true }),
+  notify: keysOf<Handler>({
+    name: true,
+    script: true,
+    afterUndo: true,
+    claims: true,
+    timeLimit: true,
+    oneAtATime: true,
+  }),
   tags: true,
   as: true,
   oneAtATime: true,
@@ -392,6 +423,7 @@ export function defineTask<Want, State>(
       resources,
       sideEffects: type.sideEffects && ((changes) => type.sideEffects?.(want, changes)),
       isVerifiable: expects !== undefined,
+      hasUndo: type.undo !== undefined,
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
       probe,
@@ -413,6 +445,7 @@ export function defineTask<Want, State>(
           },
           after: () => type.after && { state: type.after(state, want, changes) },
           expected: () => expects?.(state),
+          undo: () => type.undo?.(want, state),
           leaves: () => [
             ...resources,
             ...(type.leaves?.(state, want) ?? []),

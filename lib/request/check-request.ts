@@ -4,7 +4,7 @@ import type { Inventory } from '../inventory/inventory.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Reporter } from '../report/options.ts';
-import { RUN_OPTIONS } from '../run/check-options.ts';
+import { RUN_OPTIONS, UNDO } from '../run/check-options.ts';
 import type { RunOptions } from '../run/options.ts';
 import {
   callback,
@@ -92,6 +92,7 @@ const FIELDS: Kinds<RunRequest> = {
   scripts: flag,
   write: flag,
   wait: flag,
+  undo: UNDO,
   follow: flag,
   acceptNew: flag,
   become: flag,

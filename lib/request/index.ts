@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import type { UndoOptions } from '../adhoc/undo/playbook.ts';
 import type { RunSummary } from '../journal/list.ts';
 import { listRuns as listJournals } from '../journal/list.ts';
 import { readRun as readJournal } from '../journal/read.ts';
@@ -73,6 +74,22 @@ export function resumeRun(
       origin: 'the journal',
     });
   });
+}
+
+/**
+ * Like `ts-play undo --yes`: puts back what a run has changed, from the records on its hosts.
+ * @param run its number, the path of its journal, or the name of its records; default: the last one that has changed something
+ * @param changes for example `check`, `limit`, or the `inventory` of a run without a journal
+ * @throws PlayError `input`
+ */
+export function undoRun(
+  run?: number | string,
+  changes: Partial<RunRequest> = {},
+  { approve, ...context }: RequestContext & Pick<UndoOptions, 'approve'> = {},
+): Promise<RequestResult> {
+  return performed('undo', context, async () =>
+    (await import('./undo.ts')).openUndoing(run, changes, { ...context, approve }),
+  );
 }
 
 /** Loads the configuration, the playbook, the inventory and the variables of a request. @throws PlayError `input` */

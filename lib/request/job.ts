@@ -77,10 +77,10 @@ export async function openJob(wanted: RunRequest, opening: Opening): Promise<Job
 
 function optionsOf(request: RunRequest): Partial<RunOptions> {
   const { limit, roles, tags, skipTags, startAtTask, drift, scripts, forks, wait, follow } = request;
-  const { user, acceptNew, becomeMethod } = request;
+  const { user, acceptNew, becomeMethod, undo } = request;
   const options = {
     ...{ limit, roles, tags, skipTags, startAtTask, drift, scripts, forks, wait, follow },
-    ...{ user, acceptNew, becomeMethod },
+    ...{ user, acceptNew, becomeMethod, undo },
     playbookName: request.playbook,
     check: drift || request.check,
     write: drift ? false : request.write,

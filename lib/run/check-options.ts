@@ -14,6 +14,12 @@ import {
 } from '../util/kinds.ts';
 import type { RunOptions } from './options.ts';
 
+/** What the option `undo` must be. */
+export const UNDO: Kinds<RunOptions>['undo'] = [
+  (value) => typeof value === 'boolean' || (typeof value === 'string' && /^\/.*[^/]$/.test(value)),
+  'true, false or an absolute path without a final slash',
+];
+
 /** What the options of a run must be. */
 export const RUN_OPTIONS: Kinds<RunOptions> = {
   inventory: having('the result of await loadInventory(…)', 'hosts', 'groups'),
@@ -43,6 +49,7 @@ export const RUN_OPTIONS: Kinds<RunOptions> = {
   write: flag,
   acceptNew: flag,
   wait: flag,
+  undo: UNDO,
   follow: flag,
   password: hidden,
   becomePassword: hidden,

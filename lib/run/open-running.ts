@@ -35,7 +35,17 @@ export function runEvent(prepared: PreparedRun): RunEvent {
   };
 }
 
-/** The state of a run that has not contacted a host yet. The caller closes its pool. */
+/** Ends the connections of a run. Before that, it warns if the run has locked the user out. */
+export async function closeRunning(running: Running): Promise<void> {
+  try {
+    if (running.waysIn.size > 0 && !running.options.signal?.aborted)
+      await (await import('./undo/lock-outs.ts')).warnOfLockOuts(running);
+  } finally {
+    await running.pool.close();
+  }
+}
+
+/** The state of a run that has not contacted a host yet. The caller closes it. */
 export function openRunning(
   prepared: PreparedRun,
   listener: Listener,
@@ -84,6 +94,7 @@ export function openRunning(
     stop: (error) => stopping.abort(error),
     pendingChanges: new Map(),
     branch: '',
+    waysIn: new Map(),
     lookedAhead: new Map(),
     handoffs: new Handoffs(),
     ids: { last: 0 },

@@ -58,6 +58,8 @@ export interface RunOptions extends Selection, OmitOptions {
     /** Whether the result will be true. Such a change may be sent with earlier ones, before the call. */
     readonly isCertain?: (proposal: Proposal) => boolean;
   };
+  /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. Default: `TS_PLAY_UNDO`, or true. */
+  readonly undo?: boolean | string;
   /** Add unified diffs to `task` events. */
   readonly diff?: boolean;
   /** Emit a `script` event for each script that ran on a host. */

@@ -8,7 +8,7 @@ import { asRun } from './as-run.ts';
 import { checkOptions } from './check-options.ts';
 import { conclude } from './conclude.ts';
 import { eventError, redacting } from './emit.ts';
-import { openRunning, runEvent } from './open-running.ts';
+import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { findSecretFiles } from './prepare/steps/offline-layout.ts';
@@ -84,7 +84,7 @@ async function runPrepared(
     if (!options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;
     aborted = true;
   } finally {
-    await pool.close();
+    await closeRunning(running);
   }
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { Ansible, ensureAnsible } from './ansible.mjs';
-import { fileTasks } from './changes/file-tasks.mjs';
+import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
 import { smallFiles } from './changes/tree.mjs';
 import { interrupt } from './execute.mjs';
@@ -29,6 +29,7 @@ import { markdown } from './table.mjs';
 const parts = {
   tree: { measure: smallFiles, rounds: 5, lab: true },
   'large-file': { measure: largeFile, rounds: 3, lab: true },
+  'files-and-tree': { measure: filesAgainstTree, rounds: 5, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   floor: { measure: againstFloor, rounds: 15, lab: true },

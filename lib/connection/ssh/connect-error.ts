@@ -36,7 +36,10 @@ export function connectError(
   }
   const words =
     (failure.timedOut ? timedOut(target, failure) : undefined) ??
-    byCode(target, failure.cause) ??
+    // node-ssh gives the code of a timeout to a connection that sshd closes, as it does if PAM denies the account.
+    (failure.stage === 'login' && /No response from server/.test(failure.cause.message)
+      ? undefined
+      : byCode(target, failure.cause)) ??
     (isDropped(failure) ? dropped(target, tries) : undefined) ??
     (failure.stage === 'login' ? loginRefused(target, failure, login) : handshakeFailed(target, failure));
   return unreachable(target, words, failure.cause);

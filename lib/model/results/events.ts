@@ -1,5 +1,6 @@
 import type { Kind } from '../../util/errors.ts';
 import type { GateMoment } from '../flow/gate.ts';
+import type { RecordPlace } from '../resources/undo.ts';
 import type { Change } from '../task.ts';
 
 /** An error in an event: plain data without secrets. */
@@ -123,7 +124,11 @@ export type RunEvent =
       readonly tasks: readonly string[];
     }
   /** A task begins to change the host. Tasks that change nothing have no `applying` event. */
-  | ({ readonly type: 'applying' } & TaskRef)
+  | ({
+      readonly type: 'applying';
+      /** Only for the first change of a step on a host: where `ts-play undo` finds its records. */
+      readonly record?: RecordPlace;
+    } & TaskRef)
   /** That change ended, but the `task` event comes later: a handler ran before a wait and may have to run again. */
   | ({ readonly type: 'applied' } & TaskRef)
   /** A line that the apply printed, without secrets. With `transfer`, it is the progress bar of a large upload. */

@@ -51,6 +51,8 @@ export interface RunRequest {
   readonly askVaultPass?: boolean;
   /** The folder for the journal, or false for none. */
   readonly journal?: string | false;
+  /** False: hosts keep no records for `ts-play undo`. An absolute path: the folder for them on the hosts. */
+  readonly undo?: boolean | string;
   /** The file for the HTML page of the run. */
   readonly report?: string;
   /** The file for its JUnit report. */

@@ -4,6 +4,8 @@ import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import type { Probe, Reply } from '../../model/fact.ts';
 import type { Task } from '../../model/task.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
+import type { Sent } from './outcome.ts';
+import { JointSeries, jointMembers } from './series/joint-series.ts';
 import { candidates, membersOf, type SeriesRules } from './series/members.ts';
 import { SentSeries } from './series/sent-series.ts';
 import { type Insertion, shift } from './shift.ts';
@@ -37,7 +39,9 @@ export class Answers {
   readonly #first = new Map<number, Reply>();
   #look: number;
   /** The series whose results the tasks are taking. `end` waits for its batch, and keeps the answers that came with it. */
-  #sent: { readonly series: SentSeries; end(): Promise<unknown> } | undefined;
+  #sent: { readonly series: SentSeries | JointSeries; end(): Promise<unknown> } | undefined;
+  /** False after a joint script has stopped: the next one would stop, too. */
+  #joins = true;
 
   constructor(tasks: readonly Task[], hosts: TaskHosts, rules: SeriesRules) {
     this.#tasks = tasks;
@@ -97,18 +101,28 @@ export class Answers {
   /**
    * Makes a task's change, if possible in a series with those of the next tasks. The same round trip also probes the next tasks
    * on that host, beginning with `from`.
+   * @param complete returns the options of the batch, given its later changes
    */
-  async change(index: number, from: number, options: ApplyOptions): Promise<Applied['reply']> {
-    if (this.#sent) return this.#takeChange(this.#sent.series, index, options);
+  async change(
+    index: number,
+    from: number,
+    given: ApplyOptions,
+    complete: (later: readonly Sent[]) => ApplyOptions = () => given,
+  ): Promise<Applied['reply']> {
+    if (this.#sent) return this.#takeChange(this.#sent.series, index, given);
     const on = this.#on(index);
-    const members = membersOf(
+    const all = membersOf(
       candidates(this.#tasks, index, this.#rules),
       (i) => this.#known.get(i)?.answer,
       this.#rules,
     );
-    const series = members.length > 1 && new Series(members);
+    const joint = this.#joins ? jointMembers(all) : [];
+    const members = joint.length > 0 ? joint : all;
+    const series = joint.length > 0 ? new JointSeries(joint) : members.length > 1 && new Series(members);
+    const options = complete(members.slice(1).flatMap(({ sent }) => sent ?? []));
     this.dropAfterChange();
-    const asked = this.#nextIndexes(members.at(-1)?.index ?? from).filter((i) => this.#on(i) === on);
+    const next = this.#nextIndexes(members.at(-1)?.index ?? from).filter((i) => this.#on(i) === on);
+    const asked = [...joint.slice(0, -1).map((member) => member.index), ...next];
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
     const { probe: script } = options.apply;
@@ -119,10 +133,14 @@ export class Answers {
     const end = async () => {
       const { reply, answers } = await applied;
       this.#keep(asked, answers, changes);
+      if (series instanceof JointSeries) this.#joins = series.isWhole;
       return reply;
     };
     if (!series) return end();
-    this.#sent = { series: new SentSeries(series, applied), end };
+    this.#sent = {
+      series: series instanceof JointSeries ? series.sent(applied) : new SentSeries(series, applied),
+      end,
+    };
     return this.#takeChange(this.#sent.series, index, options);
   }
 
@@ -134,7 +152,11 @@ export class Answers {
     return sent !== undefined;
   }
 
-  async #takeChange(series: SentSeries, index: number, { onLine }: ApplyOptions): Promise<Applied['reply']> {
+  async #takeChange(
+    series: SentSeries | JointSeries,
+    index: number,
+    { onLine }: ApplyOptions,
+  ): Promise<Applied['reply']> {
     let reply: Applied['reply'] | undefined;
     try {
       reply = await series.change(index, onLine);

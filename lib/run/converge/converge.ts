@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../../connection/abort.ts';
 import type { Answer } from '../../host/look.ts';
+import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Reply } from '../../model/fact.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
 import type { Apply, Assessment, Change, ScriptResult, Task, Wait } from '../../model/task.ts';
@@ -12,6 +13,7 @@ import { foresee } from '../predict/foresee.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
 import { Prediction } from '../predict/prediction.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
+import type { StepRecords } from '../undo/step-records.ts';
 import { Answers, type TaskHosts } from './answers.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
@@ -46,6 +48,8 @@ export interface ConvergeOptions extends TaskHosts {
   readonly isConfirmed?: (task: Task, changes: readonly Change[]) => boolean;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
+  /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
+  readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundTask | undefined;
   readonly endsWaits?: AbortSignal | undefined;
   /** Whether an earlier attempt has finished the whole step. */
@@ -64,7 +68,15 @@ export interface ConvergeOptions extends TaskHosts {
  * @throws PlayError `unreachable` or `aborted`; failed tasks are reported through `progress` instead
  */
 export async function converge(tasks: readonly Task[], options: ConvergeOptions): Promise<boolean> {
-  return new Convergence([...tasks], options).run();
+  // Whatever selects a task of `confirmed` also selects its end.
+  const selected = (task: Task): boolean =>
+    task.confirmed === undefined || task.confirmed.part === 'task'
+      ? options.selected(task)
+      : tasks.some(
+          (each) =>
+            each.confirmed?.part === 'task' && each.confirmed.of === task.confirmed?.of && selected(each),
+        );
+  return new Convergence([...tasks], { ...options, selected }).run();
 }
 
 class Convergence {
@@ -75,6 +87,7 @@ class Convergence {
   readonly #results: Results;
   readonly #beforeWait: BeforeWait;
   readonly #markers: StepMarkers;
+  #records: StepRecords | undefined;
   /** All parts share this list, and see what is inserted. */
   readonly #tasks: Task[];
   /** For each task that has run here, the last answer of its script; null if it needed none. */
@@ -116,6 +129,8 @@ class Convergence {
     } finally {
       this.#markers.end();
       this.#results.reportHeld();
+      const fate = await this.#records?.abandon();
+      if (fate !== undefined) this.#options.progress.warn(fate);
     }
   }
 
@@ -222,6 +237,11 @@ class Convergence {
         return { status: 'ok', changes: [] };
       }
       this.#options.turns.downloads.reserve(task, this.#options.host);
+      if (task.confirmed && !this.#options.check) {
+        this.#records ??= await this.#options.records?.();
+        if (task.confirmed.part === 'decide') return await this.#decide();
+        this.#records?.enter(task.confirmed.of, task.confirmed.part === 'flush');
+      }
       const assessment = await this.#assess(index, task);
       const { changes, warnings = [] } = assessment;
       for (const text of warnings) this.#options.progress.warn(text);
@@ -235,6 +255,7 @@ class Convergence {
         await this.#waitFor(index, task, task.wait);
         return { status: 'ok', changes: [] };
       }
+      this.#records ??= await this.#options.records?.();
       const made = await this.#applyInTurn(index, task);
       if (made === undefined) return { status: 'skipped', changes: [], reason: 'not confirmed' };
       return { status: made.length === 0 ? 'ok' : 'changed', changes: made };
@@ -249,6 +270,18 @@ class Convergence {
         );
       const pending = task.type === 'handler' || task.wait ? [] : this.#beforeWait.pending(index);
       return { status: 'failed', changes: [], error: withPending(error, pending) };
+    }
+  }
+
+  async #decide(): Promise<Outcome> {
+    await this.#answers.endSeries();
+    try {
+      await this.#records?.decide();
+      return { status: 'ok', changes: [] };
+    } catch (thrown) {
+      // The host may have reverted.
+      this.#answers.drop();
+      throw thrown;
     }
   }
 
@@ -301,11 +334,11 @@ class Convergence {
 
   async #apply(index: number, task: Task, assessment: Assessment): Promise<readonly Change[] | undefined> {
     const { progress } = this.#options;
-    progress.applying(index);
+    progress.applying(index, this.#records?.placeOf(task));
     this.#beforeWait.notifiedBy(task);
     const apply = assessment.apply();
     this.#options.onApply?.(task, apply);
-    const applied = this.#answers.change(index, task.always ? index + 1 : index, {
+    const options: ApplyOptions = {
       title: task.title,
       apply,
       as: task.options.as,
@@ -313,7 +346,13 @@ class Convergence {
       before: this.#markers.before(task),
       onTransfer: (transfer) => progress.transfer?.(index, transfer),
       onLine: (stream, line) => progress.line(index, stream, line),
-    });
+    };
+    const applied = this.#answers.change(
+      index,
+      task.always ? index + 1 : index,
+      options,
+      (later) => this.#records?.around([{ task, assessment, apply }, ...later], options) ?? options,
+    );
     const reply = await applied.catch((thrown: unknown) => {
       throw interruptedApply(thrown, task);
     });

@@ -1,6 +1,6 @@
 import type { Reply } from '../../model/fact.ts';
 import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
-import type { Change, Task } from '../../model/task.ts';
+import type { Apply, Assessment, Change, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 
 /** The result of one task. */
@@ -13,6 +13,13 @@ export interface TaskOutcome {
   /** What its last script has answered, with secrets. Missing if none ran. */
   readonly reply?: Reply | undefined;
   readonly durationMs: number;
+}
+
+/** A change that is about to be sent. */
+export interface Sent {
+  readonly task: Task;
+  readonly assessment: Assessment;
+  readonly apply: Apply;
 }
 
 /** Runs a selected task by calling `work`, or gives its outcome without that. */

@@ -1,3 +1,4 @@
+import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Transfer } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import type { TaskOutcome } from './outcome.ts';
@@ -8,7 +9,7 @@ export interface Progress {
   inserted?(index: number, tasks: readonly Task[]): void;
   /** The text of a `debug`. */
   show?(index: number, text: string): void;
-  applying(index: number): void;
+  applying(index: number, record?: RecordPlace): void;
   /** The apply ended. `done` comes later, because the task may have to be applied again. */
   applied(index: number): void;
   warn(text: string): void;

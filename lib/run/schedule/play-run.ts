@@ -365,7 +365,11 @@ export class PlayRun {
     };
     const opened = shell;
     const ok = await (opened
-      ? converge(tasks, { ...how, shell: (on) => (shell ?? opened)(on) })
+      ? converge(tasks, {
+          ...how,
+          shell: (on) => (shell ?? opened)(on),
+          records: () => shells.records(host.name, tasks, opened),
+        })
       : convergeInProcess(tasks.filter(isInProcessTask), how));
     if (ok) around?.ended?.();
     if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });

@@ -1,5 +1,6 @@
 import type { Connections } from '../../connection/registry.ts';
 import type { Author } from '../../host/lease/apply-record.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
@@ -15,6 +16,12 @@ import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
 import type { Pool } from './hosts/pool.ts';
 import type { SecretFiles } from './hosts/secret-files.ts';
+
+/** A host, and the `become` of the play that changes it. */
+export interface Door {
+  readonly host: InventoryHost;
+  readonly become: boolean | string | undefined;
+}
 
 /** The state that all plays of a run share. */
 export interface Running {
@@ -44,6 +51,8 @@ export interface Running {
   readonly turns: Turns;
   /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
   readonly lookedAhead: Map<Play, number>;
+  /** The hosts on which a task has changed a way in, with the title of the last one. */
+  readonly waysIn: Map<string, Door & { readonly task: string }>;
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
   /** For executors: what surrounds a step on a host. */

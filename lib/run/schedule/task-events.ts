@@ -54,7 +54,7 @@ export function taskEvents(
       const { play, role, host, task } = at(index);
       emit({ type: 'report', play, role, title: `${host}: ${task}`, text, data: { host, text } });
     },
-    applying: (index) => emit({ type: 'applying', ...at(index) }),
+    applying: (index, record) => emit({ type: 'applying', ...at(index), ...(record && { record }) }),
     applied: (index) => emit({ type: 'applied', ...at(index) }),
     warn: (text) => emit({ type: 'warning', host: of.host, text }),
     line: (index, stream, line) => emit({ type: 'output', stream, line, ...at(index) }),

@@ -58,6 +58,7 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
     return state;
   },
   warnings,
+  undo: () => ({}),
   accounts: ({ user, state }) => (state === 'absent' ? [] : accountsOf({ owner: user })),
   fact: ({ user, path }) => keyFileFact(user, path),
   diff,

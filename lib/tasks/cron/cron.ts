@@ -80,6 +80,19 @@ const crontabType: TaskType<CronWant, string> = {
     return [{ ...change, ...(from && { from }), ...texts }];
   },
   after: (text, want) => editOf(want).edit(text),
+  undo: (want) => ({
+    values: [
+      {
+        name: tableName(want),
+        read: lines(defineTable(want), sh`table -l || :`),
+        restore: lines(
+          defineTable(want),
+          sh`old=$(cat)
+if [ -z "$old" ]; then table -r; else printf '%s\n' "$old" | table -; fi`,
+        ),
+      },
+    ],
+  }),
   apply(want, _changes, text) {
     const { edit, hasSecret } = editOf(want);
     const sum = sha256Of(bytesOf(text));
@@ -106,6 +119,7 @@ const editedFile = editType<CronWant>(common, (want) => ({
 
 const cronFileType: TaskType<CronWant, HostText> = {
   ...editedFile,
+  undo: () => ({}),
   // A removal may take the file with it.
   expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),
   accounts,

@@ -21,6 +21,7 @@ import { type Content, isLarge, localContent, textContent } from './support/cont
 import { type Entry, exists } from './support/entry.ts';
 import { isSymbolic, modeAfter } from './support/mode.ts';
 import { type Backup, keepOld, replaceFile, type Validate } from './support/replace.ts';
+import { jointWrite } from './support/write-many.ts';
 
 export type { Attributes } from './support/attributes.ts';
 export type { Backup, Validate } from './support/replace.ts';
@@ -173,7 +174,8 @@ function diff(
   return [...changes, ...attributeChanges(entry, wantedAttributes(want, entry))];
 }
 
-function apply(want: FileWant, changes: readonly Change[], { entry }: FileState): Script | Apply {
+function apply(want: FileWant, changes: readonly Change[], state: FileState): Script | Apply {
+  const { entry } = state;
   const path = hostPath(want.path);
   const content = contentOf(want);
   if (!content) {
@@ -189,7 +191,9 @@ function apply(want: FileWant, changes: readonly Change[], { entry }: FileState)
   }
   const { validate: check, backup } = want;
   const script = replaceFile({ path, content, attributes: wanted, validate: check, backup });
-  if (content.upload === undefined) return { script };
+  const isSimple = !check && !backup && !changes.some(({ what }) => what === 'owner' || what === 'group');
+  if (content.upload === undefined)
+    return { script, ...(isSimple && { joint: jointWrite(path, content, wanted, state) }) };
   if (!isLarge(content)) return { script, uploads: [content.upload] };
   return {
     script,

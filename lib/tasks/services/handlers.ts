@@ -1,7 +1,8 @@
 import type { Handler } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { UNIT, validateName } from '../support/names.ts';
-import { shortName, unitFunctions } from './unit.ts';
+import { unlessStopped } from '../support/undo/service.ts';
+import { shortName, unitFunctions, unitName } from './unit.ts';
 
 /** Restarts a service after changes, or starts it if it is stopped. Reloads systemd first if the unit file changed. */
 export function restart(name: string): Handler {
@@ -33,13 +34,15 @@ export const daemonReload: Handler = {
 
 function handler(verb: string, name: string, script: Script): Handler {
   validateName('unit', name, UNIT);
-  return {
-    name: `${verb} ${shortName(name)}`,
-    script: sh`(
+  const whole = sh`(
 set -eu
 ${unitFunctions(name)}
 reload_if_changed
 ${script}
-)`,
+)`;
+  return {
+    name: `${verb} ${shortName(name)}`,
+    script: whole,
+    afterUndo: unlessStopped(unitName(name), whole),
   };
 }

@@ -11,6 +11,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
+import { activity, enablement } from '../support/undo/service.ts';
 import { installPending, isTemplate, shortName, unitFunctions, unitName, unitPending } from './unit.ts';
 import { type UnitState, unitFact } from './unit-state.ts';
 
@@ -53,6 +54,9 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
     ];
   },
   predict,
+  undo: ({ name }) => ({
+    values: [enablement(unitName(name)), ...(isTemplate(name) ? [] : [activity(unitName(name))])],
+  }),
   validate({ name, state, enabled, masked }) {
     validateName('unit', name, UNIT);
     if (state !== undefined && isTemplate(name))

@@ -7,6 +7,7 @@ import { parseRichRule } from './firewall/rich-rule.ts';
 import { type Edit, trafficText } from './firewall/rules.ts';
 import { BACKENDS, type Firewall, firewallsFact } from './firewall/state.ts';
 import { together } from './firewall/together.ts';
+import { undoOf } from './firewall/undo.ts';
 import { type FirewallWant, portsOf, trafficOf, validate } from './firewall/want.ts';
 
 export { closedPorts } from './firewall/closed.ts';
@@ -25,6 +26,7 @@ export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
     return together(installed, want, new Map(all.map((each) => [each, title(each)])));
   },
   validate,
+  undo: (want, installed) => undoOf(planOf(installed, want)),
   fact: () => firewallsFact,
   diff: (installed, want) => changesOf(planOf(installed, want)),
   after(installed, want) {

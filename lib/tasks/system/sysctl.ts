@@ -90,6 +90,15 @@ ${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAI
     }),
   diff,
   apply,
+  undo: ({ name }) => ({
+    values: [
+      {
+        name: `kernel setting ${dotted(name)}`,
+        read: sh`[ ! -e ${running(name)} ] || cat ${running(name)}`,
+        restore: sh`cat >${running(name)}`,
+      },
+    ],
+  }),
 };
 
 /**

@@ -5,7 +5,7 @@ import { argumentKeys } from '../support/argument-keys.ts';
 import { hostPath } from '../support/paths.ts';
 import { changesOf, compare } from './tree/compare.ts';
 import { excluder } from './tree/exclude.ts';
-import { treeAfter, treeLeaves, treeResources } from './tree/resources.ts';
+import { treeAfter, treeLeaves, treeResources, treeTouches } from './tree/resources.ts';
 import { treeApply } from './tree/script.ts';
 import { readTree, type SourceEntry } from './tree/source.ts';
 import { type TreeState, treeFact } from './tree/state.ts';
@@ -23,6 +23,7 @@ const treeType: TaskType<TreeWant, TreeState> = {
   leaves: (state, want) => treeLeaves(state, want, sourceOf(want)),
   predict: (state, want, pending) => treeAfter(state, want, sourceOf(want), pending),
   accounts: accountsOf,
+  undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
   diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),
   apply: (want, _changes, state) => treeApply(compare(state, want, sourceOf(want)), want, state.hasTar),

@@ -1,7 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Listener } from '../../model/results/events.ts';
 import type { AroundTask } from '../../run/converge/outcome.ts';
-import { openRunning, type RunHooks } from '../../run/open-running.ts';
+import { closeRunning, openRunning, type RunHooks } from '../../run/open-running.ts';
 import type { Connect } from '../../run/options.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { findSecretFiles } from '../../run/prepare/steps/offline-layout.ts';
@@ -76,7 +76,7 @@ export async function runPart(
   } catch (thrown) {
     if (!running.options.signal?.aborted) throw thrown;
   } finally {
-    await running.pool.close();
+    await closeRunning(running);
   }
   const stop = stopOf(running.options.signal);
   if (stop) throw stop;

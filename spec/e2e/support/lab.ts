@@ -47,7 +47,7 @@ export function command(argv: readonly string[], options: Options = {}): Promise
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
       cwd: options.cwd ?? packageRoot,
-      env: { ...process.env, TS_PLAY_CACHE: CACHE, ...options.env },
+      env: { ...process.env, TS_PLAY_CACHE: CACHE, TS_PLAY_UNDO: 'true', ...options.env },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
     let stdout = '';

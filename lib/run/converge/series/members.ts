@@ -4,12 +4,18 @@ import type { Member } from '../../../host/series.ts';
 import { parentsOf } from '../../../model/resources/resource.ts';
 import type { Change, Task } from '../../../model/task.ts';
 import type { Script } from '../../../util/sh.ts';
+import type { Sent } from '../outcome.ts';
 
 /** The most tasks of a series, and the characters of their scripts at which it ends. */
 const MAX_TASKS = 100;
 const MAX_SIZE = 4_000_000;
 /** The most tasks without a change between two changes. In a look, their probes would share one script. */
 const MAX_GAP = 10;
+
+/** A member of a series, and what its change is made of. */
+export interface Planned extends Member {
+  readonly sent?: Sent;
+}
 
 /** What decides which tasks share the round trip of a change. */
 export interface SeriesRules {
@@ -50,8 +56,8 @@ export function membersOf(
   tasks: ReadonlyMap<number, Task>,
   known: (index: number) => Answer,
   rules: SeriesRules,
-): readonly Member[] {
-  const members: Member[] = [];
+): readonly Planned[] {
+  const members: Planned[] = [];
   let [size, end] = [0, 0];
   for (const [index, task] of tasks) {
     const member = memberOf(index, task, known(index), rules);
@@ -81,17 +87,22 @@ function canJoin({
   );
 }
 
-function memberOf(index: number, task: Task, answer: Answer, rules: SeriesRules): Member | undefined {
+function memberOf(index: number, task: Task, answer: Answer, rules: SeriesRules): Planned | undefined {
   if (typeof answer !== 'object' || answer.code !== 0) return undefined;
   try {
     const assessment = task.assess(answer, []);
     const member = { index, probe: task.probe.script, found: answer.stdout };
     if (assessment.changes.length === 0) return member;
-    const { script, uploads = [], ...more } = assessment.apply();
+    const apply = assessment.apply();
+    const { script, uploads = [], joint: _, ...more } = apply;
     const expected = assessment.expected?.();
     const isPlain = uploads.length + Object.keys(more).length === 0 && !assessment.consequences?.();
     if (!expected || !isPlain || !rules.isConfirmed(task, assessment.changes)) return undefined;
-    return { ...member, change: { before: rules.before(task), script, expected } };
+    return {
+      ...member,
+      sent: { task, assessment, apply },
+      change: { before: rules.before(task), script, expected },
+    };
   } catch {
     // The task reports this when its turn comes, if it is still so.
     return undefined;

@@ -67,6 +67,7 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
       options,
       odd,
       ...(blocks && { blocks }),
+      ...(task.confirmed && { confirmed: task.confirmed }),
       ...(continuation && { continuation }),
       ...(follows && { follows }),
     };

@@ -7,7 +7,7 @@ import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { asPlayError, type PlayError } from '../../../util/errors.ts';
+import { asPlayError, PlayError } from '../../../util/errors.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import type { Emit } from '../../emit.ts';
@@ -42,6 +42,10 @@ export class Pool {
   readonly #used = new Map<string, Shared>();
   /** The branches that have needed a shell, by host. */
   readonly #branches = new Map<string, string[]>();
+  /** Other ways to hosts, for a connection that can't be opened again. */
+  readonly #detours = new Map<string, InventoryHost>();
+  /** The sessions of {@link Pool.anew}. */
+  readonly #extra: HostSession[] = [];
   readonly #attempts = { pending: 0, succeeded: 0 };
   readonly #epoch: Epoch = { value: 0 };
 
@@ -60,6 +64,26 @@ export class Pool {
     const opening = this.#open(host, become);
     this.#sessions.set(key, opening);
     return opening;
+  }
+
+  /** A session on a new connection, which shares nothing with the others. @throws PlayError `unreachable` */
+  async anew(host: InventoryHost, become: BecomeUser | undefined, seconds: number): Promise<HostSession> {
+    const { connect, redactor, author, run } = this.#options;
+    const late = new AbortController();
+    const what = `the login timed out after ${seconds} s`;
+    const timer = setTimeout(() => late.abort(new PlayError({ kind: 'unreachable', what })), seconds * 1000);
+    const signal = AbortSignal.any([late.signal, run.signal ?? late.signal]);
+    const connection = await connect(host, signal).finally(() => clearTimeout(timer));
+    const options = { become, author, signal: run.signal, lookSeconds: seconds };
+    const session = new HostSession(host.name, connection, redactor, options);
+    this.#extra.push(session);
+    await session.open();
+    return session;
+  }
+
+  /** If the connection to the host with this name is lost and can't be opened again, tries these variables. */
+  alsoVia(host: InventoryHost): void {
+    this.#detours.set(host.name, host);
   }
 
   /** How many hosts are being connected, and how many were connected so far. */
@@ -94,6 +118,7 @@ export class Pool {
   async close(): Promise<void> {
     // A session removes its files from the host before its connection is closed.
     await Promise.allSettled([...this.#opened.values()].flat().map((session) => session.end()));
+    await Promise.allSettled(this.#extra.map((session) => session.close()));
     await Promise.allSettled(
       [...this.#connections.values()].map((connection) => connection.then((c) => c.close())),
     );
@@ -156,6 +181,8 @@ export class Pool {
     const { connect, emit, run } = this.#options;
     const open = (signal = run.signal) =>
       connect(host, signal).catch((error: unknown) => {
+        const detour = this.#detours.get(host.name);
+        if (detour) return connect(detour, signal);
         throw asPlayError(error, 'unreachable', { host: host.name });
       });
     const onLoss = ({ what }: PlayError) => {

@@ -1,14 +1,14 @@
-import type { HostSession } from '../../../host/session.ts';
+import type { HostSession, Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { Task } from '../../../model/task.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
+import type { StepRecords } from '../../undo/step-records.ts';
 import type { Running } from '../running.ts';
 
-/** What steps and tasks use of a host's session. */
-export type Shell = Pick<HostSession, 'ask' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
+export type { Shell };
 
 /** The shells of the hosts, as one play uses them. */
 export class Shells {
@@ -51,6 +51,17 @@ export class Shells {
       if (shell === undefined) throw new RangeError(`no session for ${on}`);
       return shell;
     };
+  }
+
+  /** What records the changes of a step on a host. */
+  async records(
+    name: string,
+    tasks: readonly Task[],
+    shell: (on: string | undefined) => Shell,
+  ): Promise<StepRecords> {
+    const { StepRecords } = await import('../../undo/step-records.ts');
+    const door = (on = name) => ({ host: this.#host(on), become: this.#planned.play.become });
+    return new StepRecords({ tasks, shell, door, running: this.#running });
   }
 
   /** Where a host's task runs, and as whom. */

@@ -6,7 +6,7 @@ import { fingerprint } from '../../support/fingerprint.ts';
 import { pathAfter, pathResource, pathWishes, typeAfter } from '../../support/path-resource.ts';
 import { hostPath } from '../../support/paths.ts';
 import { isParent, willExist } from '../../support/pending.ts';
-import { compare } from './compare.ts';
+import { type Comparison, compare } from './compare.ts';
 import { excluder } from './exclude.ts';
 import type { SourceEntry } from './source.ts';
 import type { Found, TreeState } from './state.ts';
@@ -51,6 +51,16 @@ export function treeLeaves(
           wantedAttributes(want, file, now),
         );
       }),
+  ];
+}
+
+/** Only the entries that a change touches: the others need no record. */
+export function treeTouches({ updates, removals }: Comparison, want: TreeWant): readonly Resource[] {
+  return [
+    ...removals.map(({ name }) => pathResource(pathOf(want, name), { exists: false })),
+    ...updates.map(({ wanted: { name, type }, isWritten, replaces }) =>
+      pathResource(pathOf(want, name), !isWritten ? {} : replaces ? { exists: false } : { type }),
+    ),
   ];
 }
 

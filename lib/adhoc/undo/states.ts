@@ -1,0 +1,68 @@
+/** What is at a path, as `look` prints it. */
+export interface Node {
+  /** In hex, with the type. */
+  readonly mode: string;
+  readonly uid: string;
+  readonly gid: string;
+  /** The size, and the time of the last change. */
+  readonly stamp: string;
+  /** False if only the attributes were recorded. */
+  readonly hasContent: boolean;
+  sha256?: string;
+  /** Of a link. */
+  target?: string;
+}
+
+/** The state of some paths and values at one time. */
+export interface States {
+  /** A path that is not here does not exist. */
+  readonly nodes: ReadonlyMap<string, Node>;
+  /** Directories whose contents are not known. */
+  readonly unlisted: readonly string[];
+  readonly values: ReadonlyMap<string, { readonly sha256: string; readonly text: string }>;
+}
+
+/** Parses the output of `look` and `value`. */
+export function parseStates(lines: readonly string[]): States {
+  const nodes = new Map<string, Node>();
+  const unlisted: string[] = [];
+  const values = new Map<string, { sha256: string; text: string }>();
+  let link: Node | undefined;
+  for (const line of lines) {
+    const path = line.slice(line.indexOf('/'));
+    const [, care, mode, uid = '', gid = '', stamp = ''] =
+      /^([ac]):(\w+):(\d+):(\d+):([^/]*)/.exec(line) ?? [];
+    const [, escaped, sum] = /^(\\?)([0-9a-f]{64}) {2}\//.exec(line) ?? [];
+    const [, key, sha256 = '', text = ''] = /^value (\w+) (\w+) ?(.*)/.exec(line) ?? [];
+    if (mode !== undefined)
+      nodes.set(path, { ...nodes.get(path), mode, uid, gid, stamp, hasContent: care === 'c' });
+    else if (key !== undefined) values.set(key, { sha256, text });
+    else if (line.startsWith('! ')) unlisted.push(path);
+    else if (line.startsWith('link ')) link = nodes.get(path);
+    else if (line.startsWith('to ') && link) link.target = line.slice(3);
+    else if (sum !== undefined) {
+      const node = nodes.get(escaped ? path.replaceAll(/\\(.)/g, (_, c) => (c === 'r' ? '\r' : c)) : path);
+      if (node) node.sha256 = sum;
+    }
+  }
+  return { nodes, unlisted, values };
+}
+
+export function typeOf(node: Node | undefined): string {
+  if (node === undefined) return 'absent';
+  return { 4: 'directory', 8: 'file', 10: 'link' }[Number.parseInt(node.mode, 16) >> 12] ?? 'special file';
+}
+
+/** Whether both have the same type and content. Without checksums, size and time decide. */
+export function hasSameContent(one: Node | undefined, other: Node | undefined): boolean {
+  if (typeOf(one) !== typeOf(other)) return false;
+  if (typeOf(one) !== 'file') return one?.target === other?.target;
+  return one?.sha256 && other?.sha256 ? one.sha256 === other.sha256 : one?.stamp === other?.stamp;
+}
+
+/** Type, owner and mode, in a few words: `file 0:0 0644`. */
+export function describeNode(node: Node | undefined): string {
+  if (node === undefined) return 'absent';
+  const mode = (Number.parseInt(node.mode, 16) & 0o7777).toString(8).padStart(4, '0');
+  return `${typeOf(node)} ${node.uid}:${node.gid} ${mode}`;
+}

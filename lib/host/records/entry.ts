@@ -1,0 +1,54 @@
+import type { Script } from '../../util/sh.ts';
+import type { Care } from './look.ts';
+
+export interface KeptPath {
+  readonly path: string;
+  readonly care: Care;
+  /** If the path is a link, the change is made to its target. */
+  readonly follows: boolean;
+}
+
+export interface KeptValue {
+  /** Letters and digits that identify it. */
+  readonly key: string;
+  readonly name: string;
+  readonly read: Script;
+  readonly restore: Script;
+  readonly isSecret: boolean;
+}
+
+/** What one batch of changes touches. */
+export interface Entry {
+  /** Letters and digits; unique in its run. */
+  readonly name: string;
+  readonly paths: readonly KeptPath[];
+  readonly values: readonly KeptValue[];
+}
+
+/** The file `run`. */
+export interface StoredRun {
+  readonly version: number;
+  readonly id: string;
+  readonly playbook: string;
+  readonly who: string;
+  /** An ISO time. */
+  readonly since: string;
+}
+
+export interface StoredHandler {
+  readonly name: string;
+  readonly script: string;
+  readonly timeLimit?: number | undefined;
+  readonly oneAtATime?: string | undefined;
+}
+
+/** The file `ENTRY.about`. It has no secret. */
+export interface About {
+  /** The title of the first task, and how many there are. */
+  readonly title: string;
+  readonly count: number;
+  readonly values: readonly Readonly<Record<'key' | 'name' | 'read' | 'restore', string>>[];
+  readonly handlers: readonly StoredHandler[];
+  /** What can't be taken back. */
+  readonly lost: readonly string[];
+}

@@ -1,0 +1,41 @@
+// Puts single paths back. It works inside of their directory, and only if no link leads there: its owner may have swapped it.
+import { sh } from '../../util/sh.ts';
+
+/**
+ * Defines `drop PATH`, which removes a file or an empty directory, and `put PATH MODE UID GID [COPY [SHA256]]`. The mode is in
+ * hex, with the type. Without a copy, `put` makes a directory, or sets only the attributes. Each sets `$units` if systemd must
+ * read its files again.
+ */
+export const definePutBack = sh`enter() {
+  name=./\${1##*/}
+  case $1 in */systemd/system/*) units=1 ;; esac
+  cd -P "\${1%/*}/" 2>/dev/null && [ "\${PWD%/}" = "\${1%/*}" ] ||
+    { printf 'the directory of %s is missing, or is a link now\n' "$1" >&2; return 1; }
+}
+is_directory() { [ -d "$name" ] && [ ! -L "$name" ]; }
+drop() { enter "$1" && if is_directory; then rmdir "$name"; else rm -f "$name"; fi; }
+replace() {
+  ! is_directory || rmdir "$name" || return
+  if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
+    ! cmp -s "$1" "$name" 2>/dev/null || return 0
+    # Other names of the file, and a mount point, need the same inode.
+    if [ "$(stat -c %h "$name")" != 1 ] || grep -qF " \${PWD%/}\${name#.} " /proc/self/mountinfo; then
+      cat "$1" >"$name"; return
+    fi
+  fi
+  new=$(mktemp -d ./.ts-play.XXXXXX) || return
+  cp -a "$1" "$new/old" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$new/old" 2>/dev/null || :; } && mv -fT "$new/old" "$name"
+  set -- $?; rm -rf "$new"; sync . 2>/dev/null || :; return "$1"
+}
+put() {
+  enter "$1" || return
+  if [ $# = 6 ] && [ "$(sha256sum <"$5")" != "$6  -" ]; then printf 'the copy of %s is damaged\n' "$1" >&2; return 1; fi
+  if [ $# -gt 4 ]; then replace "$5" || return
+  elif [ $((0x$2 / 4096)) = 4 ] && ! is_directory; then rm -f "$name" && mkdir -m 700 "$name" || return
+  fi
+  [ "$(stat -c %u:%g "$name")" = "$3:$4" ] || chown -h "$3:$4" "$name" || return
+  [ -L "$name" ] || [ "$(stat -c %f "$name")" = "$2" ] || chmod "$(printf %05o $((0x$2 % 4096)))" "$name"
+}`;
+
+/** Ends a list of calls of `drop` and `put`. */
+export const reloadUnits = sh`cd /; [ -z "\${units-}" ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload || :`;

@@ -1,0 +1,29 @@
+import type { Script } from '../../util/sh.ts';
+import type { Resource } from './resource.ts';
+
+/** What the host records before a change, so that `ts-play undo` and `confirmed` can take it back. */
+export interface Undo {
+  /** The paths that the change touches. Default: the task's resources of the kind `file`. */
+  readonly files?: readonly Resource[] | undefined;
+  /** All else that it changes. They are restored in this order, after the paths. */
+  readonly values?: readonly Restorable[] | undefined;
+}
+
+/** A part of a host's state that is no file. Its scripts are stored on the host, and must work without the controller. */
+export interface Restorable {
+  /** Which one it is, for people: `the crontab of app`. */
+  readonly name: string;
+  /** Prints the state, always in the same way. It must be read-only, and end with exit code 0. */
+  readonly read: Script;
+  /** Sets the state. Its stdin has what `read` printed before the change. It runs with `set -eu`. */
+  readonly restore: Script;
+}
+
+/** Where a run has recorded its changes. */
+export interface RecordPlace {
+  /** The name of the run's records on all hosts. */
+  readonly id: string;
+  readonly host: string;
+  /** The user who owns them, unless that is the login user. */
+  readonly become?: string | undefined;
+}

@@ -1,0 +1,102 @@
+import { type Target, type UndoOptions, undoPlays } from '../adhoc/undo/playbook.ts';
+import { listRuns } from '../journal/list.ts';
+import { readRun } from '../journal/read.ts';
+import { projectSettings } from '../load/configuration.ts';
+import type { RecordedRun } from '../model/results/recorded-run.ts';
+import type { RunRequest } from '../model/results/run-request.ts';
+import { inputError } from '../util/errors.ts';
+import { groupBy } from '../util/group-by.ts';
+import { quote } from '../util/sh.ts';
+import { fieldsIn } from './check-request.ts';
+import { isHidden } from './hidden.ts';
+import { type Job, type Opening, openJob } from './job.ts';
+import { runsFolder } from './runs-folder.ts';
+import { requestOf } from './stored.ts';
+
+/** The fields of a run's request that say how to reach its hosts. */
+const ACCESS =
+  `inventory user privateKey become becomeUser becomeMethod askPass askBecomePass vaultId vaultPasswordFile
+  askVaultPass undo`.split(/\s+/);
+
+/**
+ * The job that takes a run back. A journal tells its hosts, its logins and its records. Without one, the hosts' records decide.
+ * @param run the number or the path of a journal, or the name of the records; default: the last run that has changed something
+ * @throws PlayError `input`
+ */
+export async function openUndoing(
+  run: number | string | undefined,
+  changes: Partial<RunRequest>,
+  { approve, ...opening }: Opening & Pick<UndoOptions, 'approve'>,
+): Promise<Job> {
+  const name = run?.toString();
+  const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
+  const journal = isId ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
+  const places = journal ? placesOf(journal) : [];
+  const targets: readonly Target[] = journal
+    ? [...groupBy(places.toReversed(), ({ become }) => become ?? '')].map(([become, some]) => ({
+        hosts: [...new Set(some.map(({ host }) => host))].join(','),
+        become: become || false,
+      }))
+    : [{ hosts: 'all' }];
+  const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
+  const id = isId ? name : places[0]?.id;
+  const open = (store?: string) => undoPlays(targets, { id, store, approve });
+  const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open() });
+  const { undo } = job.request;
+  return {
+    ...job,
+    playbook: open(typeof undo === 'string' ? undo : undefined),
+    options: { ...job.options, playbookName: 'undo' },
+  };
+}
+
+function placesOf({ events }: RecordedRun) {
+  return events.flatMap(({ event }) => (event.type === 'applying' && event.record ? event.record : []));
+}
+
+async function named(run: string, { journal }: Partial<RunRequest>): Promise<RecordedRun> {
+  const found = await readRun(run, /\D/.test(run) ? '' : journal || (await runsFolder()));
+  const { folder, check } = found.start;
+  if (placesOf(found).length === 0)
+    throw inputError(`run ${run} has no records`, {
+      why: check ? 'it ran in check mode' : 'it has changed nothing, or its records were switched off',
+      next: 'ts-play runs lists the others',
+    });
+  if (folder === process.cwd()) return found;
+  throw inputError(`can't undo run ${run} here: its paths start in ${folder}`, {
+    next: `cd ${quote(folder)}`,
+  });
+}
+
+/** The last run in this folder that has changed something, with this inventory if one is given. */
+async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<RecordedRun | undefined> {
+  if ((journal ?? (await projectSettings('.')).journal) === false) return undefined;
+  const folder = journal || (await runsFolder());
+  for (const { id, start } of await listRuns(folder)) {
+    const isOther = inventory !== undefined && String(inventory) !== String(start.inventory);
+    if (start.check || start.folder !== process.cwd() || isOther) continue;
+    const found = await readRun(String(id), folder);
+    if (placesOf(found).length > 0) return found;
+    // An older run is not the one that the user means.
+    if (found.events.some(({ event }) => event.type === 'task' && event.status === 'changed'))
+      throw inputError(`the last run that has changed something, ${id}, has no records`, {
+        next: 'to take back an earlier one, name it: ts-play undo RUN',
+      });
+  }
+  return undefined;
+}
+
+/** Variables may say how to log in. Those that the journal has hidden are left out. */
+function accessOf({ start }: RecordedRun, changes: Partial<RunRequest>): RunRequest {
+  const stored = requestOf(start);
+  const kept = fieldsIn({
+    ...Object.fromEntries(Object.entries(stored).filter(([key]) => ACCESS.includes(key))),
+    extraVars: stored.extraVars?.filter((each) => !isHidden(each)),
+    vars: Object.fromEntries(
+      Object.entries(stored.vars ?? {}).filter(
+        ([name, value]) => name.startsWith('ansible_') && !isHidden(value),
+      ),
+    ),
+  });
+  return requestOf({ ...start, request: { playbook: stored.playbook, ...kept } }, changes);
+}

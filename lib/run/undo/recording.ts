@@ -1,0 +1,62 @@
+import { randomBytes } from 'node:crypto';
+import type { Author } from '../../host/lease/apply-record.ts';
+import type { About, Entry, StoredHandler } from '../../host/records/entry.ts';
+import { keepAfter, keepBefore } from '../../host/records/keep.ts';
+import { FORMAT } from '../../host/records/store.ts';
+import type { Recording } from '../../host/session-options.ts';
+import { notified } from '../../model/handler.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import type { Sent } from '../converge/outcome.ts';
+import { hasSecret, type Things } from './things.ts';
+
+/** One entry for the changes of a batch. */
+export function entryOf(things: readonly Things[]): Entry {
+  return {
+    name: randomBytes(6).toString('hex'),
+    paths: things.flatMap(({ paths }) => paths),
+    values: things.flatMap(({ values }) => values),
+  };
+}
+
+/** The scripts that record the changes of a batch for `ts-play undo`. @param things one for each change */
+export function recordingOf(
+  sent: readonly Sent[],
+  things: readonly Things[],
+  { run: id, playbook, who, since }: Author,
+  store: string | undefined,
+): Recording {
+  const entry = entryOf(things);
+  const run = { version: FORMAT, id, playbook: withoutSecrets(playbook), who, since };
+  const hasThings = entry.paths.length + entry.values.length > 0;
+  return {
+    before: keepBefore(store, run, entry, aboutOf(sent, things)),
+    after: hasThings ? keepAfter(store, run, entry) : undefined,
+  };
+}
+
+function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
+  const lost = sent.flatMap(({ task }, i) => (things[i]?.isComplete ? [] : `"${task.title}"`));
+  const values = things
+    .flatMap((each) => each.values)
+    .flatMap(({ key, name, read, restore, isSecret }) => {
+      if (!isSecret)
+        return { key, name: withoutSecrets(name), read: read.reveal(), restore: restore.reveal() };
+      lost.push(`${name}: it has a secret`);
+      return [];
+    });
+  const handlers = new Map<string, StoredHandler>();
+  for (const { name, script, afterUndo = script, timeLimit, oneAtATime } of sent.flatMap(({ task }) =>
+    notified(task),
+  )) {
+    if (afterUndo.secrets.length > 0 || hasSecret(`${name}\n${afterUndo}`))
+      lost.push(`the handler "${name}": it has a secret, so run it yourself`);
+    else handlers.set(name, { name, script: afterUndo.reveal(), timeLimit, oneAtATime });
+  }
+  return {
+    title: withoutSecrets(sent[0]?.task.title ?? ''),
+    count: sent.length,
+    values,
+    handlers: [...handlers.values()],
+    lost: [...new Set(lost)].map(withoutSecrets),
+  };
+}

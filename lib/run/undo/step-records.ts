@@ -1,0 +1,123 @@
+import type { Shell } from '../../host/session.ts';
+import type { ApplyOptions } from '../../host/session-options.ts';
+import type { Confirmation } from '../../model/flow/confirmation.ts';
+import { isReadOnly } from '../../model/resources/reversible.ts';
+import type { RecordPlace } from '../../model/resources/undo.ts';
+import type { Task } from '../../model/task.ts';
+import { inputError } from '../../util/errors.ts';
+import { lines } from '../../util/sh.ts';
+import { UNDO } from '../check-options.ts';
+import type { Sent } from '../converge/outcome.ts';
+import type { Door, Running } from '../schedule/running.ts';
+import { userOf } from './login.ts';
+import { recordingOf } from './recording.ts';
+import { NOTHING, thingsOf } from './things.ts';
+import { Trial } from './trial.ts';
+import { touchesWayIn } from './ways-in.ts';
+
+/** One step on one host. */
+export interface RecordedStep {
+  readonly tasks: readonly Task[];
+  door(on: string | undefined): Door;
+  shell(on: string | undefined): Shell;
+  readonly running: Running;
+}
+
+/** Adds the records to the changes of one step on one host, and decides about those of `confirmed`. */
+export class StepRecords {
+  readonly #step: RecordedStep;
+  readonly #isOn: boolean;
+  readonly #store: string | undefined;
+  readonly #secretPaths: ReadonlySet<string>;
+  readonly #told = new Set<string | undefined>();
+  /** The `confirmed` whose tasks are running. */
+  #trial: Trial | undefined;
+  #isComplete = false;
+
+  constructor(step: RecordedStep) {
+    this.#step = step;
+    const given = step.running.options.undo ?? (process.env['TS_PLAY_UNDO'] || true);
+    this.#isOn = given !== false && given !== 'false';
+    this.#store = typeof given === 'string' && !/^(?:true|false)$/.test(given) ? given : undefined;
+    if (!UNDO[0](this.#store ?? true)) throw inputError(`TS_PLAY_UNDO must be ${UNDO[1]}, not '${given}'`);
+    const resources = step.tasks.flatMap((task) => task.resources ?? []);
+    this.#secretPaths = new Set(resources.flatMap(({ id, isSecret }) => (isSecret ? id : [])));
+  }
+
+  /** Where the change of a task is recorded; undefined if it is not, or if an earlier call has told that. */
+  placeOf(task: Task): RecordPlace | undefined {
+    if (!this.#isOn || !isRecorded(task) || this.#told.has(task.options.on)) return undefined;
+    this.#told.add(task.options.on);
+    const { running } = this.#step;
+    const door = this.#step.door(task.options.on);
+    const user = userOf(door, running);
+    const become = user === running.connections.route(door.host).user ? {} : { become: user };
+    return { id: running.author.run, host: door.host.name, ...become };
+  }
+
+  /** The options of a batch with these changes, and with their records. */
+  around(all: readonly Sent[], options: ApplyOptions): ApplyOptions {
+    const { running } = this.#step;
+    const sent = all.filter(({ task }) => isRecorded(task));
+    const on = all[0]?.task.options.on;
+    const door = this.#step.door(on);
+    // Only root can read and restore what another user has changed.
+    const owner = userOf(door, running);
+    const things = sent.map((each) =>
+      owner === 'root' || (each.task.options.as ?? owner) === owner
+        ? thingsOf(each, this.#secretPaths)
+        : NOTHING,
+    );
+    // A handler also belongs to the changes that are on trial.
+    const trial = on === undefined && (sent.length > 0 || this.#trial?.isBegun) ? this.#trial : undefined;
+    const unfit = trial && sent.find((_, i) => !things[i]?.isComplete);
+    if (unfit) throw new Error(`confirmed can't revert "${unfit.task.title}": move it out`);
+    const { user } = running.connections.route(door.host);
+    const risky = sent.find((each, i) => things[i] && touchesWayIn(each, things[i], user));
+    if (risky && !trial) running.waysIn.set(door.host.name, { ...door, task: risky.task.title });
+    const whole = things.map((each) => ({
+      ...each,
+      paths: each.paths.map((path) => ({ ...path, care: WITH_COPY[path.care] })),
+    }));
+    return {
+      ...options,
+      before: trial ? lines(trial.before(sent, whole), options.before) : options.before,
+      recording:
+        this.#isOn && sent.length > 0 ? recordingOf(sent, things, running.author, this.#store) : undefined,
+    };
+  }
+
+  /** Call it when the turn of a task of `confirmed` has come. */
+  enter(terms: Confirmation, isLast: boolean): void {
+    const { door, shell, running } = this.#step;
+    this.#trial ??= new Trial(terms, {
+      door: door(undefined),
+      shell: shell(undefined),
+      store: this.#store,
+      running,
+    });
+    this.#isComplete ||= isLast;
+  }
+
+  /** Ends a `confirmed`; see {@link Trial.decide}. */
+  async decide(): Promise<void> {
+    const [trial, isComplete] = [this.#trial, this.#isComplete];
+    this.#trial = undefined;
+    this.#isComplete = false;
+    await trial?.decide(isComplete);
+  }
+
+  /** For a step that has ended in the middle of a `confirmed`. @returns what becomes of its changes */
+  async abandon(): Promise<string | undefined> {
+    if (!this.#trial?.isBegun) return undefined;
+    if (!this.#step.running.options.signal?.aborted) return this.#trial.afterLoss();
+    return 'the changes were not confirmed, so the host reverts them when their time is over';
+  }
+}
+
+/** Until the verdict, the host also keeps secrets. */
+const WITH_COPY = { a: 'a', A: 'A', c: 'c', C: 'C', s: 'c', S: 'C' } as const;
+
+function isRecorded(task: Task): boolean {
+  return task.type !== 'handler' && task.type !== 'undo' && !isReadOnly(task);
+}

@@ -1,0 +1,85 @@
+import { createHash } from 'node:crypto';
+import type { KeptPath, KeptValue } from '../../host/records/entry.ts';
+import type { Care } from '../../host/records/look.ts';
+import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
+import { isReversible } from '../../model/resources/reversible.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import type { Sent } from '../converge/outcome.ts';
+
+/** What a change touches. */
+export interface Things {
+  readonly paths: readonly KeptPath[];
+  readonly values: readonly KeptValue[];
+  /** False if it does more than these tell. */
+  readonly isComplete: boolean;
+}
+
+/** For a change that can't be recorded. */
+export const NOTHING: Things = { paths: [], values: [], isComplete: false };
+
+/** ts-play's own state must not go back in time, and the kernel's files are no files. */
+const NOT_RECORDED = /^\/(?:var\/(?:lib|cache)\/ts-play|proc|sys)(?:\/|$)/;
+
+/** Twelve letters and digits for a text. */
+export function keyOf(text: string): string {
+  return `k${createHash('sha256').update(text).digest('hex').slice(0, 11)}`;
+}
+
+/** Whether a text has a secret that the run knows. */
+export function hasSecret(text: string): boolean {
+  return withoutSecrets(text) !== text;
+}
+
+/** @param secretPaths the files to which tasks write a secret */
+export function thingsOf(sent: Sent, secretPaths: ReadonlySet<string>): Things {
+  try {
+    return declared(sent, secretPaths);
+  } catch (thrown) {
+    // A record must not fail a run, unless the change depends on it.
+    if (sent.task.confirmed) throw thrown;
+    return NOTHING;
+  }
+}
+
+function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<string>): Things {
+  const { files = assessment.leaves?.() ?? [], values = [] } = assessment.undo?.() ?? {};
+  const isSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
+  const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));
+  const fit = all.filter(({ id }) => /^\/[^\n]+$/.test(id) && !hasSecret(id));
+  const paths = new Map<string, KeptPath>();
+  for (const file of fit) {
+    const kept = pathOf(file, isSecret || file.isSecret === true || secretPaths.has(file.id));
+    const known = paths.get(file.id);
+    if (known === undefined || rank(kept.care) > rank(known.care)) paths.set(file.id, kept);
+  }
+  const isOwn = task.options.as === undefined;
+  return {
+    paths: [...paths.values()],
+    values: (isOwn ? values : []).map((value) => ({
+      ...value,
+      key: keyOf(`${value.name}\n${value.read}`),
+      isSecret: isSecret || value.read.secrets.length + value.restore.secrets.length > 0,
+    })),
+    isComplete: isReversible(task) && fit.length === all.length && (isOwn || values.length === 0),
+  };
+}
+
+/** The old text, for the task types that read it. */
+function textIn(state: unknown): string {
+  const text = typeof state === 'object' && state !== null && 'text' in state ? state.text : state;
+  return typeof text === 'string' ? text : '';
+}
+
+function rank(care: Care): number {
+  return 'aAcsCS'.indexOf(care);
+}
+
+function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean): KeptPath {
+  const wish: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
+  const isGone = wish.exists === false || state === 'absent' || wish.type === 'link';
+  const isWritten = isGone || isVague || wish.type === 'file' || wish.content !== undefined;
+  const isDeep = isGone || isVague || (wish.type !== 'file' && wish.content !== undefined) || wish.recurse;
+  if (!isWritten) return { path, care: isDeep ? 'A' : 'a', follows: true };
+  const care = isSecret ? (isDeep ? 'S' : 's') : isDeep ? 'C' : 'c';
+  return { path, care, follows: !isGone };
+}

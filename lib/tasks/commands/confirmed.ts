@@ -1,0 +1,93 @@
+import { block } from '../../model/flow/block.ts';
+import type { ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
+import { isUnmade } from '../../model/flow/renewal.ts';
+import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
+import { notified } from '../../model/handler.ts';
+import { keysOf } from '../../model/keys.ts';
+import { isReadOnly, isReversible } from '../../model/resources/reversible.ts';
+import { checkKeys } from '../../model/slips/unknown-keys.ts';
+import type { Task } from '../../model/task.ts';
+import { isTemplatedTask } from '../../model/vars/templated-task.ts';
+import { callerPlace } from '../../util/caller.ts';
+import { inputError } from '../../util/errors.ts';
+import { flushHandlers } from './flush-handlers.ts';
+
+/** Tasks that may lock the operator out. */
+export interface Confirmed {
+  readonly tasks: TaskList;
+  /** Seconds from the first change until the host reverts, from 5 to 3600. Default 60. */
+  readonly within?: number | undefined;
+  /** The login that must work afterwards, for tasks that close the way in which the run has come. */
+  readonly login?: Login | undefined;
+}
+
+const KEYS = keysOf<Confirmed>({
+  tasks: true,
+  within: true,
+  login: keysOf<Login>({
+    user: true,
+    address: true,
+    port: true,
+    privateKeyFile: true,
+    password: true,
+    becomePassword: true,
+  }),
+});
+
+/**
+ * The host reverts these tasks by itself, and runs their handlers again, unless a new login with become succeeds in time. The
+ * result is a list of tasks, which is inserted with `...`: `[...confirmed({ within: 60, tasks: [ … ] }), file({ … })]`.
+ * @throws PlayError `input` for a task that can't be reverted
+ */
+export function confirmed(given: Confirmed): readonly Task[] {
+  const warnings = checkKeys(given, { keys: KEYS, subject: 'confirmed' });
+  const fault = faultOf(given);
+  if (fault) throw inputError(fault[0], { where: callerPlace(confirmed), next: fault[1] });
+  const of = { within: given.within ?? 60, login: given.login };
+  const as = (part: ConfirmedPart['part'], task: Task): Task => ({ ...task, confirmed: { of, part } });
+  const flush = flushHandlers();
+  const decide: Task = {
+    ...flush,
+    type: 'confirm',
+    title: 'confirm with a new login',
+    flushesHandlers: false,
+    warnings,
+  };
+  return block({
+    tasks: [...flatTasks(given.tasks).map((task) => as('task', task)), as('flush', flush)],
+    always: [as('decide', decide)],
+  });
+}
+
+function faultOf({
+  tasks,
+  within = 60,
+  login,
+}: Confirmed): readonly [what: string, next: string] | undefined {
+  if (!Array.isArray(tasks) || flatTasks(tasks).some((task) => typeof task?.assess !== 'function'))
+    return ['confirmed needs a list of tasks', 'write ...confirmed({ within: 60, tasks: [ … ] })'];
+  if (!Number.isInteger(within) || within < 5 || within > 3600)
+    return [`within must be from 5 to 3600 seconds, not ${JSON.stringify(within)}`, 'write within: 60'];
+  if (login !== undefined && (typeof login !== 'object' || login === null))
+    return ['login must be an object', "write login: { user: 'deploy' }"];
+  return flatTasks(tasks).map(faultOfTask).find(Boolean);
+}
+
+function faultOfTask(task: Task): readonly [what: string, next: string] | undefined {
+  const { title, options } = task;
+  if (task.confirmed) return ["confirmed can't contain another confirmed", 'use one for all of these tasks'];
+  // A task that waits for its secret is judged when its change comes.
+  if (!isUnmade(task) && isReadOnly(task)) return undefined;
+  const option = (['on', 'as'] as const).find((name) => options[name] !== undefined);
+  if (option) return [`"${title}" has the option ${option}, so confirmed can't revert it`, 'move it out'];
+  if (notified(task).some(({ oneAtATime }) => oneAtATime !== undefined))
+    return [
+      `"${title}" notifies a handler with oneAtATime, but hosts revert without waiting for each other`,
+      'remove oneAtATime, and give the play serial: 1',
+    ];
+  if (isUnmade(task) || isTemplatedTask(task) || isReversible(task)) return undefined;
+  return [
+    `confirmed can't revert "${title}"`,
+    'move it out; a command that activates a file can be the handler of that file, and a task type of your own can have undo',
+  ];
+}

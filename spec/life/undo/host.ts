@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { undoPlaybook } from '../../../lib/adhoc/index.ts';
+import {
+  type Confirmed,
+  confirmed,
+  definePlaybook,
+  file,
+  parseInventory,
+  type RunEvent,
+  type RunOptions,
+  reload,
+  run,
+  type Task,
+} from '../../../lib/index.ts';
+import { LAB, on } from '../../e2e/support/lab.ts';
+
+export const HOST = 'hadoop001';
+export const SSHD = '/etc/ssh/sshd_config.d/00-zz.conf';
+
+/** The host, with a login that needs sudo. */
+export const inventoryText = (user = 'ops') =>
+  `all: { hosts: { ${HOST}: { ansible_connection: lab, lab_name: ${LAB}, ansible_user: ${user} } } }`;
+
+export const sshd = (text: string) => file({ path: SSHD, content: `${text}\n` }, { notify: reload('ssh') });
+
+type Options = Partial<RunOptions>;
+
+async function played(playbook: Parameters<typeof run>[0], { onEvent, ...options }: Options) {
+  const inventory = await parseInventory(inventoryText(), 'hosts.yml');
+  const said: string[] = [];
+  const listen = (event: RunEvent) => {
+    if (event.type === 'warning') said.push(event.text);
+    else if ('error' in event && event.error) said.push(event.error.what, event.error.why ?? '');
+    onEvent?.(event);
+  };
+  const { exitCode } = await run(playbook, {
+    inventory,
+    become: true,
+    undo: true,
+    onEvent: listen,
+    ...options,
+  });
+  return { exitCode, said: said.join('\n') };
+}
+
+export const play = (tasks: readonly Task[], options: Options = {}) =>
+  played(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
+
+export const undo = (options: Options = {}) => played(undoPlaybook('all'), options);
+
+/** Requires that a login with become works, and that no timer is left. */
+export async function isOpen(): Promise<void> {
+  assert.deepEqual(await play([file({ path: '/root/zz', state: 'absent' })]), { exitCode: 0, said: '' });
+  assert.equal(await on(HOST, "find /etc/systemd/system -name 'ts-play-revert*'"), '');
+}
+
+/** Requires that the host reverts these tasks because they lock the run out. */
+export async function locksOut(given: Confirmed): Promise<void> {
+  const { exitCode, said } = await play(confirmed({ within: 300, ...given }));
+  assert.match(said, /the host has reverted the changes: /);
+  assert.notEqual(exitCode, 0);
+  await isOpen();
+}

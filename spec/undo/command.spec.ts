@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { definePlaybook, file } from '../../lib/index.ts';
+import { runRequest, undoRun } from '../../lib/request/index.ts';
+import { packageRoot } from '../../lib/util/package.ts';
+import { eachWorld } from './world.ts';
+
+describe('ts-play undo', () => {
+  const world = eachWorld();
+  const inventory = () => join(world().top, 'hosts.yml');
+  beforeEach(() => {
+    world().sh('echo old >f');
+    writeFileSync(inventory(), 'all: { hosts: { here: { ansible_connection: local } } }');
+  });
+  const journal = () => join(world().top, 'runs');
+
+  function write(content: string, more = {}) {
+    const tasks = [file({ path: world().at('f'), content })];
+    const playbook = definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] });
+    const request = { playbook: 'site', inventory: inventory(), journal: journal(), undo: world().store };
+    return runRequest({ ...request, ...more }, { playbook });
+  }
+
+  function command(...args: readonly string[]) {
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      [join(packageRoot, 'lib/bin.mjs'), 'undo', ...args],
+      {
+        env: { ...process.env, TS_PLAY_JOURNAL: journal() },
+        encoding: 'utf8',
+      },
+    );
+    return `${status} ${stdout}${stderr}`;
+  }
+
+  it('takes the hosts from the journal, and changes nothing without consent', async () => {
+    await write('new');
+    assert.match(command(), /^1 [\s\S]*put back .*\/f old content[\s\S]*add --yes/);
+    assert.match(command('1', '--check'), /^0 [\s\S]*would change: undo file/);
+    assert.equal(world().sh('cat f'), 'new');
+    assert.match(command('--yes', '--limit', 'here'), /^0 /);
+    assert.equal(world().sh('cat f'), 'old');
+  });
+
+  it('means the last run that has changed something, and no older one', async () => {
+    for (const content of ['one', 'two', 'two']) await write(content);
+    await write('three', { check: true });
+    const undo = (run?: number) => undoRun(run, { journal: journal() });
+    for (const _ of [1, 2]) assert.deepEqual([(await undo()).exitCode, world().sh('cat f')], [0, 'one']);
+    await assert.rejects(undo(3), /run 3 has no records/);
+    await assert.rejects(undo(4), /run 4 has no records/);
+    assert.deepEqual([(await undo(1)).exitCode, world().sh('cat f')], [0, 'old']);
+    await write('four', { undo: false });
+    await assert.rejects(undo(), /5, has no records/);
+  });
+
+  it('needs no journal', async () => {
+    await write('new', { journal: false });
+    const changes = { inventory: inventory(), journal: false, undo: world().store } as const;
+    assert.equal((await undoRun('0123456789ab', changes)).exitCode, 2);
+    assert.deepEqual([(await undoRun(undefined, changes)).exitCode, world().sh('cat f')], [0, 'old']);
+  });
+});

@@ -1,0 +1,157 @@
+// The timer is a stand-in here: the specs start the script `revert` themselves. spec/life/lock-outs.spec.ts has real hosts.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import {
+  action,
+  confirmed,
+  directory,
+  file,
+  PlayError,
+  type RunOptions,
+  secret,
+  sh,
+  type Task,
+  user,
+} from '../../lib/index.ts';
+import { counter } from './counter.ts';
+import { eachWorld, rewriting } from './world.ts';
+
+describe('confirmed', () => {
+  const world = eachWorld();
+  let logins: unknown[] = [];
+  beforeEach(() => {
+    logins = [];
+    world().sh('echo open >door; mkdir d; echo hunter-0 >d/f; ln -s f d/l');
+  });
+
+  /** A host that refuses all but the user `other` while the file `door` says so. */
+  const connect: RunOptions['connect'] & object = async ({ vars }) => {
+    logins.push(vars['ansible_user']);
+    if (readFileSync(world().at('door'), 'utf8') === 'shut\n' && vars['ansible_user'] !== 'other')
+      throw new PlayError({ kind: 'unreachable', what: 'here refused the login of root' });
+    return rewriting(world(), [
+      ['[ -d /run/systemd/system ]', 'false'],
+      ['setsid sh "$run/revert"', 'echo 0 >"$run/pid"'],
+      ['logger -t', ':'],
+    ]);
+  };
+  const door = (content: string, then = sh`:`) =>
+    file(
+      { path: world().at('door'), content: `${content}\n` },
+      {
+        tags: ['door'],
+        notify: { name: 'load', script: sh`cat ${world().at('door')} >>${world().top}/log; ${then}` },
+      },
+    );
+  const play = (tasks: readonly Task[], more = {}) => world().play(tasks, { connect, ...more });
+  const later = () => file({ path: world().at('after'), content: '' });
+
+  it('keeps changes after a new login, leaves no copy, and logs in only once if nothing changes', async () => {
+    const tasks = [
+      ...confirmed({ tasks: [door('wide'), file({ path: world().at('d/f'), content: secret('hunter-1') })] }),
+    ];
+    const { exitCode, said } = await play(tasks);
+    assert.deepEqual([exitCode, logins.length], [0, 2], said);
+    assert.match(said, /needs root and systemd/);
+    assert.equal(
+      world().sh('cat door ../log; grep -rl hunter ../store || ls ../store | grep -c confirm || :'),
+      'wide\nwide\n0',
+    );
+    assert.deepEqual([(await play(tasks)).exitCode, logins.length], [0, 3]);
+    await world().undo();
+    assert.equal(world().sh('cat door'), 'open');
+  });
+
+  it('reverts all, with the handlers, if the new login fails, also with tags', async () => {
+    world().sh('echo 1 >count');
+    const first = world().state();
+    const tasks = [
+      file({ path: world().at('d/f'), content: secret('hunter-1') }, { tags: ['door'] }),
+      directory({ path: world().at('new/er') }, { tags: ['door'] }),
+      counter(world().at('count'), '2', { tags: ['door'] }),
+      door('shut'),
+    ];
+    const { exitCode, said } = await play([...confirmed({ tasks }), later()], { tags: ['door'] });
+    assert.equal(exitCode, 2);
+    assert.match(said, /the host has reverted the changes: a new login failed\nhere refused the login/);
+    assert.deepEqual([world().state(), world().sh('cat ../log')], [first, 'shut\nopen']);
+  });
+
+  it('reverts at once if a task fails', async () => {
+    const first = world().state();
+    const gone = directory({ path: world().at('d'), state: 'absent', recurse: true });
+    const { said } = await play([
+      ...confirmed({ tasks: [gone, file({ path: world().at('no/f'), content: '' })] }),
+      later(),
+    ]);
+    assert.match(said, /reverted the changes: they did not all succeed/);
+    assert.deepEqual([world().state(), logins.length], [first, 1]);
+  });
+
+  it('reports a revert with errors', async () => {
+    const { said } = await play(confirmed({ tasks: [door('wide', sh`echo broken >&2; false`)] }));
+    assert.match(said, /reverted the changes, with errors: .*\nbroken/);
+  });
+
+  it("reports the host's verdict if that has come first", async () => {
+    const expire = sh`ln -s reverted "$(echo ${world().store}/confirm-*)/verdict" || :`;
+    const { exitCode, said } = await play(confirmed({ tasks: [door('wide', expire)] }));
+    assert.equal(exitCode, 2);
+    assert.match(said, /reverted the changes: they were not confirmed within 60 s/);
+    assert.equal(world().sh('cat door'), 'open');
+  });
+
+  it('leaves the revert to the host after an interrupt, and fails other runs until then', async () => {
+    const stop = new AbortController();
+    const tasks = confirmed({ tasks: [door('wide')] });
+    const stopping: typeof connect = (...given) => {
+      if (logins.length === 1) stop.abort();
+      return connect(...given);
+    };
+    assert.notEqual((await play(tasks, { connect: stopping, signal: stop.signal })).exitCode, 0);
+    assert.match((await play(tasks)).said, /about to revert changes that another run has not confirmed/);
+    world().sh(`sed -i '/^ *logger/d' ../store/confirm-*/revert; sh ${world().store}/confirm-*/revert`);
+    assert.equal(world().sh('cat ../log; find ../store/confirm-* -name "*.*"'), 'wide\nopen');
+  });
+
+  it('tries the login that it is given', async () => {
+    const { exitCode, said } = await play(confirmed({ login: { user: 'other' }, tasks: [door('shut')] }));
+    assert.deepEqual([exitCode, logins, world().sh('cat door')], [0, [undefined, 'other'], 'shut'], said);
+  });
+
+  it('starts no timer in check mode', async () => {
+    assert.equal((await play(confirmed({ tasks: [door('shut')] }), { check: true })).exitCode, 0);
+    assert.equal(world().sh('ls ..'), 'root');
+  });
+
+  it('refuses what it could not revert', () => {
+    const path = world().at('f');
+    const notify = { name: 'h', script: sh`:`, oneAtATime: 'h' };
+    for (const [given, error] of [
+      [{ tasks: [action({ title: 'x', run: sh`:` })] }, /can't revert "x"/],
+      [{ tasks: [user({ name: 'ann' })] }, /can't revert "user ann"/],
+      [{ tasks: [file({ path, content: '' }, { as: 'ann' })] }, /option as/],
+      [{ tasks: [file({ path, content: '' }, { notify })] }, /oneAtATime/],
+      [{ tasks: confirmed({ tasks: [] }) }, /another confirmed/],
+      [{ tasks: [], within: 0 }, /from 5 to 3600/],
+      [{ tasks: [], login: 'ann' as never }, /login must be an object/],
+      [{} as never, /needs a list/],
+    ] as const)
+      assert.throws(() => confirmed(given), error);
+  });
+
+  describe('is missing', () => {
+    const keys = () => directory({ path: world().at('.ssh') });
+
+    it('so the run warns if a new login fails after a change of a way in', async () => {
+      const { exitCode, said } = await play([keys(), door('shut')]);
+      assert.equal(exitCode, 0);
+      assert.match(said, /you may be locked out: a new login fails after "directory .*\.ssh": here refused/);
+    });
+
+    it('and the run is silent if that login works, and tries none after other changes', async () => {
+      assert.deepEqual([(await play([keys()])).said, logins.length], ['', 2]);
+      assert.deepEqual([(await play([keys(), door('shut')])).said, logins.length], ['', 3]);
+    });
+  });
+});

@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import type { UndoProposal } from '../../lib/adhoc/index.ts';
+import { action, directory, file, line, permissions, secret, sh } from '../../lib/index.ts';
+import { counter } from './counter.ts';
+import { eachWorld, rewriting } from './world.ts';
+
+describe('undo', () => {
+  const world = eachWorld();
+  const write = (name: string, content = 'new\n') => file({ path: world().at(name), content });
+  const logging = () => ({ name: 'log', script: sh`cat ${world().at('f')} >>${world().top}/log` });
+
+  it('shows its changes, puts them back in reverse order, runs the handlers, and then finds nothing to do', async () => {
+    world().sh('echo old >f; echo 1 >../counter');
+    const first = world().state();
+    await world().change([
+      file({ path: world().at('f'), content: 'new\n' }, { notify: logging() }),
+      directory({ path: world().at('d/e') }),
+      counter(`${world().top}/counter`, '2'),
+      action({ title: 'migrate', run: sh`:` }),
+    ]);
+    const changed = world().state();
+    const shown: UndoProposal[] = [];
+    await world().undo({ approve: (all) => shown.push(...all) < 0 });
+    assert.equal((await world().undo({}, { check: true })).exitCode, 0);
+    assert.equal(world().state(), changed);
+    assert.deepEqual(
+      shown.map(({ changes, handlers, lost }) => [changes.map(({ what }) => what), handlers, lost]),
+      [[['the counter', ...['d/e', 'd', 'f'].map((name) => world().at(name))], ['log'], ['"migrate"']]],
+    );
+    for (const approve of [() => true, () => assert.fail('it has asked again')]) {
+      const { exitCode, said } = await world().undo({ approve });
+      assert.deepEqual([exitCode, said], [0, `here: undo can't take back "migrate"`]);
+      assert.equal(world().state(), first);
+      assert.equal(world().sh('cat ../log ../counter'), 'new\nold\n1');
+    }
+  });
+
+  it('refuses what has changed since, and takes back the rest', async () => {
+    world().sh('echo old | tee f g >/dev/null; echo 1 >../counter');
+    await world().change([
+      write('f'),
+      write('g'),
+      directory({ path: world().at('d') }),
+      counter(`${world().top}/counter`, '2'),
+    ]);
+    world().sh('echo mine >f; touch d/data; echo 3 >../counter');
+    assert.match((await world().undo({}, { check: true })).said, /would refuse .*\/f: it has changed/);
+    const { exitCode, said } = await world().undo();
+    assert.equal(exitCode, 2);
+    assert.match(
+      said,
+      /\/f: it has changed since the run\n.*\/d: it contains data\nthe counter: it has changed/,
+    );
+    assert.equal(world().sh('cat f g ../counter; ls d'), 'mine\nold\n3\ndata');
+  });
+
+  it('writes nothing through a directory that has become a link', async () => {
+    world().sh('mkdir d other; echo old >d/f');
+    await world().change([file({ path: world().at('d/f'), state: 'absent' })]);
+    world().sh('rmdir d; ln -s other d');
+    assert.match((await world().undo()).said, /is a link now/);
+    assert.equal(world().sh('ls other'), '');
+  });
+
+  it('takes back one run after the other, also a failed one, and keeps hard links', async () => {
+    world().sh('echo 0 >f; ln f g');
+    const one = await world().change([write('f', '1\n')]);
+    const two = await world().play([write('f', '2\n'), action({ title: 'fail', run: sh`false` })]);
+    assert.equal((await world().undo({ id: one.id })).exitCode, 2);
+    for (const { id } of [two, one]) assert.equal((await world().undo({ id })).exitCode, 0);
+    assert.equal(world().sh('cat f g; stat -c %h f'), '0\n0\n2');
+    assert.match((await world().undo({ id: 'abc' })).said, /no records of the run abc\nthey have:/);
+  });
+
+  it('refuses a damaged copy, a change that was cut off, and records of a later format', async () => {
+    world().sh('echo old >f');
+    await world().change([write('f')]);
+    world().sh('echo bad >"$(find ../store -name f)"');
+    assert.match((await world().undo()).said, /the copy of .* is damaged/);
+    world().sh('rm ../store/*/*.after');
+    assert.match((await world().undo()).said, /its change was cut off/);
+    world().sh(`sed -i 's/"version":1/"version":2/' ../store/*/run`);
+    assert.match((await world().undo()).said, /have format 2/);
+    assert.equal(world().sh('cat f'), 'new');
+  });
+
+  describe('records', () => {
+    it('keep no secret: not a replaced one, a removed one, a private key or that of a handler', async () => {
+      world().sh(`mkdir d; echo hunter-0 >d/f; echo '-----BEGIN PRIVATE KEY----- hunter-key' >d/key`);
+      const path = world().at('d/f');
+      const notify = { name: 'tell', script: sh`: ${secret('hunter-handler')}` };
+      await world().change([line({ path, line: 'x' })]);
+      await world().change([file({ path, content: secret('hunter-1') }, { notify })]);
+      await world().change([file({ path, content: secret('hunter-2') })]);
+      await world().change([line({ path, line: 'y' })]);
+      await world().change([permissions({ path, mode: '0400' })]);
+      assert.equal((await world().undo()).said, '');
+      await world().change([directory({ path: world().at('d'), state: 'absent', recurse: true })]);
+      assert.equal(world().sh('grep -rl hunter ../store || :'), '');
+      assert.match((await world().undo()).said, /can't take back .*d\/f: no copy was kept/);
+    });
+
+    it('are private, cost a run without changes nothing, and can be switched off', async () => {
+      await world().change([write('f')], { undo: false });
+      const off = await world().change([write('f')], { undo: false });
+      assert.equal((await world().change([write('f')])).roundTrips, off.roundTrips);
+      assert.equal(world().sh('ls ..'), 'root');
+      assert.match((await world().undo()).said, /no records of a run/);
+      await world().change([write('g')]);
+      assert.equal(world().sh('stat -c %a ../store ../store/*'), '700\n700');
+    });
+
+    it('stay within their number, age and size', async () => {
+      world().sh(`mkdir ../store; cd ../store
+for n in 10 11 12 13 14 15 16 17 18 19 20 40; do mkdir $n; touch $n/kept; echo 9 >$n/used; touch -d "$n days ago" $n/run; done
+mkdir 1; touch 1/run; truncate -s 17M ../root/large`);
+      const { id } = await world().change([write('large')]);
+      assert.equal(world().sh(`ls ../store | grep -v ${id} | xargs`), '10 11 12 13 14 15 16 17 18');
+      assert.match((await world().undo({ id })).said, /large: no copy was kept/);
+      world().sh(
+        'echo 196600 >../store/10/used; touch -d "31 days ago" ../store/*/run; touch ../store/1[01]/run',
+      );
+      await world().change([write('f')]);
+      assert.equal(world().sh('ls ../store | wc -l'), '2');
+    });
+
+    it('never fail a run', async () => {
+      world().sh('echo old >f');
+      await world().change([write('g')], { undo: world().at('f/store') });
+      const connect = async () => rewriting(world(), [['-ge 262144 ]', '-ge 999999999999999 ]']]);
+      await world().change([write('f')], { connect });
+      assert.match((await world().undo()).said, /further changes: .* nearly full/);
+      assert.equal(world().sh('cat f g'), 'new\nnew');
+    });
+  });
+});

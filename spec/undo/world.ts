@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { type UndoOptions, undoPlaybook } from '../../lib/adhoc/index.ts';
+import {
+  type Connection,
+  connectLocal,
+  definePlaybook,
+  parseInventory,
+  type RunEvent,
+  type RunOptions,
+  run,
+  type Task,
+} from '../../lib/index.ts';
+
+type Options = Partial<RunOptions>;
+
+/** A folder of this machine as a host, with its own folder for records. */
+export class World {
+  readonly top = realpathSync(mkdtempSync(join(tmpdir(), 'ts-play-undo-')));
+  readonly root = join(this.top, 'root');
+  readonly store = join(this.top, 'store');
+
+  constructor() {
+    mkdirSync(this.root);
+  }
+
+  at(name: string): string {
+    return join(this.root, name);
+  }
+
+  /** Runs shell code in the root. */
+  sh(code: string): string {
+    return execFileSync('sh', ['-ec', code], { cwd: this.root, encoding: 'utf8' }).trim();
+  }
+
+  /** Type, owner, mode and content of all in the root. */
+  state(): string {
+    return this.sh(
+      `find . -printf '%p %y %U:%G %m %l\\n' | sort; find . -type f -exec sha256sum {} + | sort`,
+    );
+  }
+
+  play(tasks: readonly Task[], options: Options = {}): Promise<Played> {
+    return this.#run(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
+  }
+
+  /** One run, with a play for each task. */
+  plays(tasks: readonly Task[], options: Options = {}): Promise<Played> {
+    const plays = tasks.map((task, i) => ({ name: `p${i}`, hosts: 'all', tasks: [task] }));
+    return this.#run(definePlaybook({ plays }), options);
+  }
+
+  /** Like `play`, and requires exit code 0. */
+  async change(tasks: readonly Task[], options: Options = {}): Promise<Played> {
+    const played = await this.play(tasks, options);
+    assert.equal(played.exitCode, 0, played.said);
+    return played;
+  }
+
+  undo(given: UndoOptions = {}, options: Options = {}): Promise<Played> {
+    return this.#run(undoPlaybook('all', { store: this.store, ...given }), options);
+  }
+
+  remove(): void {
+    rmSync(this.top, { recursive: true, force: true });
+  }
+
+  async #run(playbook: Parameters<typeof run>[0], options: Options): Promise<Played> {
+    const inventory = await parseInventory(
+      'all: { hosts: { here: { ansible_connection: local } } }',
+      'hosts.yml',
+    );
+    const events: RunEvent[] = [];
+    const connect = async () => rewriting(this, []);
+    const onEvent = (event: RunEvent) => void events.push(event);
+    const { exitCode, hosts } = await run(playbook, {
+      inventory,
+      undo: this.store,
+      connect,
+      onEvent,
+      ...options,
+    });
+    const said = events.flatMap((event) => {
+      if (event.type === 'warning') return event.text;
+      return 'error' in event && event.error ? [event.error.what, event.error.why ?? ''] : [];
+    });
+    const [id = ''] = events.flatMap((event) => (event.type === 'applying' && event.record?.id) || []);
+    return { exitCode, events, said: said.join('\n'), id, roundTrips: hosts['here']?.roundTrips ?? 0 };
+  }
+}
+
+export interface Played {
+  readonly exitCode: number;
+  readonly events: readonly RunEvent[];
+  /** Warnings and errors. */
+  readonly said: string;
+  /** The name of its records. */
+  readonly id: string;
+  readonly roundTrips: number;
+}
+
+/** A new world for each test of the current `describe`. */
+export function eachWorld(): () => World {
+  let world: World;
+  beforeEach(() => {
+    world = new World();
+  });
+  afterEach(() => world.remove());
+  return () => world;
+}
+
+/** A connection to this machine that replaces texts in all scripts. Pending handlers stay in the world. */
+export function rewriting({ top }: World, given: readonly (readonly [string, string])[]): Connection {
+  const replacements = [...given, ['/var/lib/ts-play/owed', `${top}/owed`] as const];
+  const local = connectLocal();
+  const rewrite = (chunk: Uint8Array) =>
+    Buffer.from(replacements.reduce((text, [from, to]) => text.replaceAll(from, () => to), String(chunk)));
+  return {
+    run: (command, options) =>
+      local.run(command, {
+        ...options,
+        stdin: (options?.stdin ?? []).map((part) => (part instanceof Readable ? part.map(rewrite) : part)),
+      }),
+    close: () => local.close(),
+  };
+}
+
+/** A connection on which scripts find only the programs of BusyBox. */
+export function withBusyBox(world: World): Connection {
+  const bin = join(world.top, 'busybox');
+  const program = process.env['TS_PLAY_BUSYBOX'] ?? 'busybox';
+  const link = `mkdir -p "$2"; p=$(command -v "$1"); [ -e "$2/sh" ] || for name in $("$p" --list); do ln -s "$p" "$2/$name"; done`;
+  execFileSync('sh', ['-ec', link, 'sh', program, bin]);
+  return rewriting(world, [
+    ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', `PATH=${bin}`],
+    ['/bin/sh -c ', `${bin}/sh -c `],
+  ]);
+}
