@@ -72,7 +72,7 @@ export interface VarsSchema {
 export type TypeOf<S> = S extends { readonly '~type': infer T }
   ? T
   : S extends { readonly type: infer N }
-    ? Named<S, N extends readonly unknown[] ? N[number] : N>
+    ? Named<S, N extends string ? N : N extends readonly unknown[] ? N[number] : N>
     : S extends { readonly anyOf: readonly (infer M)[] } | { readonly oneOf: readonly (infer M)[] }
       ? Schema extends M
         ? unknown
