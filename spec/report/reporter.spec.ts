@@ -23,7 +23,9 @@ describe('every reporter', () => {
       const text = await draw(output, failingRun);
       const parts = [BUILD_ERROR.what, BUILD_ERROR.next ?? '', ...(BUILD_ERROR.why ?? '').split('\n')];
       const shown = output === 'json' ? parts.map((part) => JSON.stringify(part).slice(1, -1)) : parts;
-      for (const part of shown) assert(text.includes(part), `${part} is missing`);
+      // The live view folds long lines between words.
+      const unfolded = (lines: string) => (output === 'live' ? lines.replaceAll(/\s+/g, ' ') : lines);
+      for (const part of shown) assert(unfolded(text).includes(unfolded(part)), `${part} is missing`);
     });
 
     it(`${output} shows the line of a playbook with an error`, async () => {
