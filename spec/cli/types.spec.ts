@@ -59,6 +59,12 @@ describe('ts-play types, with the role of the manual', function () {
     assert.match((await place.run('types', '--check')).stdout, /up to date/);
   });
 
+  it('warns of a text from -e where the types promise a number', async () => {
+    const args = ['site.ts', '-i', 'hosts.yml', '--syntax-check', '-e', 'shop_copy=1', '-e', '{"shop_n": 1}'];
+    const { stdout, stderr } = await place.run(...args);
+    assert.deepEqual((stdout + stderr).match(/-e \w+=… gives a text/g), ['-e shop_copy=… gives a text']);
+  });
+
   it('reports stale types', async () => {
     inventory('shop_port: 80, shop_new: 1');
     place.write({ 'roles/cache/vars/RedHat.yml': 'cache_more: 1\n' });
@@ -79,5 +85,11 @@ describe('ts-play types, with the role of the manual', function () {
     );
     assert.match(await explain('url'), /h:1\b/);
     assert.match((await place.run('schema', '--vars')).stdout, /"cache_config_file"/);
+  });
+
+  it('is the advice for a variable of the inventory that a role reads', async () => {
+    const role = readFileSync(place.path('roles/cache/index.ts'), 'utf8');
+    place.write({ 'roles/cache/index.ts': role.replace('vars.cache_config_file', 'vars.url') });
+    assert.match((await check()).stderr, /vars has no "url".*run ts-play types -i/s);
   });
 });

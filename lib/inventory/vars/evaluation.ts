@@ -100,7 +100,8 @@ export function read(vars: Vars, name: string, raw: unknown, where: Place): Eval
   }
 }
 
-function readInTemplate(vars: Vars, name: string): unknown {
+/** A variable as templates see it. */
+export function readInTemplate(vars: Vars, name: string): unknown {
   const { get, value } = settled(Object.getOwnPropertyDescriptor(vars, name)) ?? {};
   const source = get && getters.get(get);
   if (source) return readPart(vars, name, source.raw, source.where);

@@ -110,6 +110,14 @@ const unknownProperty: Rule = ({ said, owner: object }) => {
     return of('a host', `write vars.${name} for a variable; a host also has name, address and groups`);
   if (type.startsWith('Promise<'))
     return of('a promise', 'write await before it, and async before its function');
+  if (type.includes('TsPlayVars') || (object === 'vars' && type.includes('} & Omit<')))
+    return of(
+      'vars',
+      didYouMean(name, propertiesIn(type)) ??
+        "if the inventory sets it, run ts-play types -i INVENTORY; else add it to the role's schema",
+    );
+  if (object === 'vars' && name.startsWith('ansible_'))
+    return of('vars', 'for a fact, write tasks: ({ facts }) => [ … facts.os.id … ]');
   if (object === 'vars')
     return of('vars', didYouMean(name, propertiesIn(type)) ?? "add it to the role's variables");
   return undefined;

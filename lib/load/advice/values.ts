@@ -79,7 +79,15 @@ const notObject: Rule = ({ wanted, call, said }) => {
 const wrongWord: Rule = ({ given, wanted, key, call }) => {
   const word = /^"(.*)"$/.exec(given)?.[1];
   const known = [...wanted.matchAll(/"([^"]*)"/g)].map(([, each = '']) => each);
-  if (word === undefined || known.length === 0 || /[{<]/.test(wanted)) return undefined;
+  if (known.length === 0 || /[{<]/.test(wanted)) return undefined;
+  const words = known.map((each) => `'${each}'`).join(', ');
+  if (word === undefined)
+    return (
+      given === 'string' && {
+        what: `${key} takes only certain words, not any text`,
+        next: `give a variable the schema { enum: [${words}] }; write "as const" after a constant`,
+      }
+    );
   const tasks: Readonly<Record<string, string>> = {
     directory: 'directory({ path })',
     link: 'link({ path, to })',
@@ -87,15 +95,19 @@ const wrongWord: Rule = ({ given, wanted, key, call }) => {
     file: 'permissions({ path, mode })',
   };
   const task = call === 'file' && Object.hasOwn(tasks, word) ? `write ${tasks[word]}` : undefined;
-  const list = `write one of: ${known.map((each) => `'${each}'`).join(', ')}`;
   return {
     what: `${key} can't be '${word}'${call && ` in ${call}`}`,
-    next: task ?? didYouMean(word, known) ?? list,
+    next: task ?? didYouMean(word, known) ?? `write one of: ${words}`,
   };
 };
 
 const byKey: Rule = ({ key, given, wanted, said, text }) => {
   const rows: readonly (readonly [boolean, string, string])[] = [
+    [
+      /^Handler\b/.test(wanted) && /^(?:false|boolean)\b/.test(given),
+      'notify takes no false',
+      "write notify: condition ? restart('nginx') : []",
+    ],
     [
       /^Handler\b/.test(wanted),
       'notify takes a handler',

@@ -22,6 +22,7 @@ import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
 import { findTypesFile } from './vars/types/types-file.ts';
+import { namesOf } from './vars/vars.ts';
 import { Warnings } from './warnings.ts';
 import { workOf } from './work.ts';
 
@@ -88,12 +89,17 @@ export async function prepareRun(
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
   const types = findTypesFile(options.inventory.playbookFolder);
   if (types !== undefined) {
-    const { staleTypes } = await import('./vars/types/stale-types.ts');
+    const { staleTypes, textsInExtraVars } = await import('./vars/types/stale-types.ts');
     const roles = playbook.plays.flatMap(({ roles = [] }) =>
       roles.flatMap(({ source }) => (source?.files ? source : [])),
     );
     const stale = staleTypes(types, roles, asked.inventory);
     if (stale !== undefined) warnings.add(stale);
+    const declared = playbook.plays.flatMap(({ roles = [], vars }) => [
+      ...roles.flatMap(namesOf),
+      ...Object.keys(vars?.properties ?? {}),
+    ]);
+    for (const text of textsInExtraVars(types, extra, declared)) warnings.add(text);
   }
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });

@@ -10,6 +10,8 @@ const quoted = /['"]/.test(\`\${{ a: '}' }.a}\`);`;
 
 const write = (options: string) => `file({ path: '/a', content: '' }, { ${options} })`;
 const play = (keys: string) => `definePlaybook({ plays: [{ name: 'a', hosts: 'a', ${keys} }] })`;
+const role = (task: string) =>
+  `defineRole({ name: 'a', defaults: { a_on: true, a_state: 'started' }, tasks: ({ vars }) => [${task}] })`;
 const schema = (properties: string, more = '') =>
   `defineRole({ name: 'a', vars: { type: 'object', additionalProperties: false, properties: { ${properties} } }, ${more} })`;
 
@@ -122,6 +124,9 @@ export const TYPED: readonly Mistake[] = [
     'no "other"',
     "role's",
   ],
+  [role('debug(vars.ansible_hostname)'), 'no "ansible_hostname"', '({ facts })'],
+  [role("service({ name: 'a', state: vars.a_state })"), 'only certain words', "{ enum: ['"],
+  [role(write("notify: vars.a_on && restart('a')")), 'no false', "? restart('nginx') : []"],
   ["defineRole({ name: 'a', handlers: [] })", '"handlers"', 'notify'],
   [schema("b: { type: 'int' }", 'tasks: ({ vars }) => [debug(vars.b)]'), "can't be 'int'", "'integer'"],
   [

@@ -2,12 +2,13 @@
 // is. Only code needs a type, so a value is checked when code reads it.
 import { addFacts } from '../../../inventory/facts/variables.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
-import { asRefusal } from '../../../inventory/vars/evaluation.ts';
+import { asRefusal, readInTemplate } from '../../../inventory/vars/evaluation.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
 import { mapParts, membersFor, membersOf, partOf } from '../../../model/vars/schema-parts.ts';
 import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
+import { WholeFloat } from '../../../template/values.ts';
 import type { PlayError } from '../../../util/errors.ts';
 import { typesInFiles } from './file-types.ts';
 import type { RoleScope } from './role-scope.ts';
@@ -46,7 +47,8 @@ export function withFileVars(checked: CheckedVars, reading: Reading): CheckedVar
 function typed(name: string, { source, scope, read, refusal }: Reading): unknown {
   const schema = typesInFiles(source).get(name);
   if (schema === undefined || Object.keys(schema).length === 0) return scope.vars[name];
-  const value = read(name, schema);
+  const isNumber = schema.type === 'number';
+  const value = read(name, isNumber ? { anyOf: [schema, { type: 'string' }] } : schema);
   if (value === undefined || value === null) return value;
   const description = `its type comes from the role's files, and a schema in vars can give it another`;
   const properties = { [name]: { ...schema, description } };
@@ -54,8 +56,25 @@ function typed(name: string, { source, scope, read, refusal }: Reading): unknown
     { type: 'object', properties },
     { [name]: converted(value, schema) },
   );
-  if (problems[0] !== undefined) throw asRefusal(refusal(problems[0]));
-  return values[name];
+  const [problem] = problems;
+  if (problem === undefined) return values[name];
+  const isVersion = isNumber && typeof value === 'string' && /^-?\d+\.\d*0$/.test(value);
+  throw asRefusal(refusal(isVersion ? { ...problem, ...lostZero(name, value) } : problem));
+}
+
+function lostZero(name: string, text: string): Pick<ValueProblem, 'rule' | 'why' | 'next'> {
+  return {
+    rule: 'would lose a zero',
+    why: `it is ${text}, but as a number it is written ${Number(text)}`,
+    next: `add to the role's schema: ${name}: { type: ['string', 'number'] } for a version, or { type: 'number' }`,
+  };
+}
+
+/** A number such as `8.0` as text, if the schema takes one: it may be a version, and JavaScript would write `8`. */
+export function withFraction(value: unknown, name: string, schema: Schema, scope: RoleScope): unknown {
+  if (!Number.isInteger(value) || !membersOf(schema).some(({ type }) => type === 'string')) return value;
+  const seen = readInTemplate(scope.vars, name);
+  return seen instanceof WholeFloat ? String(seen) : value;
 }
 
 /** Ansible's modules take `2048` for a string, and `"80"` for a number. Only what loses nothing is converted. */

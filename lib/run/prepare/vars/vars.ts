@@ -13,7 +13,7 @@ import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
-import { withFileVars } from './file-vars.ts';
+import { withFileVars, withFraction } from './file-vars.ts';
 import { lateVar } from './late-vars.ts';
 import { namesInFiles } from './role-files.ts';
 import type { RoleScope } from './role-scope.ts';
@@ -163,7 +163,8 @@ export function refuseUnknownVars(
   mistakes.refuse();
 }
 
-function namesOf({ schema, source }: RoleUse): readonly string[] {
+/** The variables that a role knows. */
+export function namesOf({ schema, source }: RoleUse): readonly string[] {
   return [...Object.keys(schema.properties), ...namesInFiles(source)];
 }
 
@@ -241,7 +242,12 @@ export function extraVar(
     : withWordText(value, schema, () => varsWithWords(host, extra)[written]);
 }
 
-function givenValue(
+function givenValue(name: string, schema: Schema, reading: Reading): unknown {
+  const value = firstValue(name, schema, reading);
+  return reading.role.source?.files ? withFraction(value, name, schema, reading.scope) : value;
+}
+
+function firstValue(
   name: string,
   schema: Schema & { readonly formerly?: readonly string[] },
   { role, host, extra, scope }: Reading,

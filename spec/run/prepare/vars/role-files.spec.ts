@@ -92,6 +92,43 @@ describe('a role with Ansible’s files', () => {
     });
   });
 
+  it('does not take the number 3.10 for a text', async () => {
+    const name = role((vars) => vars.web_name)();
+    await assertRefused(() => check(name, 'web_name: 3.10'), { what: 'must be string', next: 'quotes' });
+  });
+
+  it('sees no typo in a variable that is set beside the similar one', async () => {
+    const web = role(() => 0)();
+    assert.match((await check(web, 'web_ports: []')).join(), /did you mean "web_port"/);
+    assert.deepEqual(await check(web, 'web_ports: [], web_port: 1'), []);
+  });
+
+  it('never gives code 8 for the version 8.0', async () => {
+    await check(role((vars) => vars.web_name)(), 'web_name: "{{ other }}", other: 8.0');
+    assert.equal(seen, '8.0');
+    const port = role((vars) => vars.web_port)();
+    const refusal = { what: 'would lose a zero', next: "web_port: { type: ['string', 'number'] }" };
+    await assertRefused(() => check(port, 'web_port: 8.0'), refusal);
+    await assertRefused(() => check(port, 'web_port: "8.0"'), refusal);
+    await assertRefused(() => check(port, '', 'web_port=8.10'), refusal);
+  });
+
+  it('lets a schema say whether 8.0 in its files is a version', async () => {
+    writeFileSync(tree.path('defaults/main.yml'), 'old: 7.4\nnext: 8.0\nratio: 1.0');
+    const version = { type: ['string', 'number'] } as const;
+    const web = defineRole({
+      name: 'web',
+      defaults: tree.path('defaults/main.yml'),
+      vars: { type: 'object', properties: { old: version, next: version, ratio: { type: 'number' } } },
+      tasks: ({ vars }) => {
+        seen = [vars.old, vars.next, vars.ratio];
+        return [];
+      },
+    });
+    await check(web());
+    assert.deepEqual(seen, [7.4, '8.0', 1]);
+  });
+
   it('checks the variables of a schema at once, also those from its files', async () => {
     const vars = { type: 'object', properties: { web_port: { type: 'integer', minimum: 1024 } } } as const;
     const web = defineRole({ name: 'web', defaults: tree.path('defaults/main.yml'), vars });
