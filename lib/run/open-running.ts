@@ -82,6 +82,7 @@ export function openRunning(
     beforeChange,
   });
   return {
+    playbook,
     options,
     extra,
     emit,

@@ -170,6 +170,15 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
 
     it('take back its start', () => goesBack([firewall({ port: [22, 80], enabled: true })], shows));
 
+    it('revert a lock-out by its start', async () => {
+      const rules = line({
+        path: '/etc/ufw/before.rules',
+        match: /^-A ufw-before-input -i lo /,
+        line: '-A ufw-before-input -p tcp --syn --dport 22 -j DROP',
+      });
+      await locksOut({ within: 45, tasks: [rules, firewall({ port: 22, enabled: true })] });
+    });
+
     it('revert a lock-out', async () => {
       await on(HOST, 'ufw allow 22/tcp; ufw --force enable');
       const rules = line(

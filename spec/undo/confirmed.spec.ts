@@ -6,6 +6,7 @@ import {
   confirmed,
   directory,
   file,
+  line,
   PlayError,
   type RunOptions,
   secret,
@@ -75,6 +76,24 @@ describe('confirmed', () => {
     assert.equal(exitCode, 2);
     assert.match(said, /the host has reverted the changes: a new login failed\nhere refused the login/);
     assert.deepEqual([world().state(), world().sh('cat ../log')], [first, 'shut\nopen']);
+  });
+
+  it('reverts a file that gets a secret in a later task', async () => {
+    const first = world().state();
+    const path = world().at('d/f');
+    const tasks = [line({ path, line: 'user' }), line({ path, line: secret('hunter-1') }), door('shut')];
+    assert.match((await play(confirmed({ tasks }))).said, /has reverted the changes: a new login failed/);
+    assert.equal(world().state(), first);
+  });
+
+  it('keeps the files that others have made below a directory with a new mode', async () => {
+    const tasks = [
+      directory({ path: world().at('d'), mode: '0711', recurse: true }),
+      door('shut', sh`grep -q open ${world().at('door')} || echo mine >${world().at('d/data')}`),
+    ];
+    const first = world().sh('stat -c %a d d/f');
+    await play(confirmed({ tasks }));
+    assert.equal(world().sh('stat -c %a d d/f; cat d/data'), `${first}\nmine`);
   });
 
   it('reverts at once if a task fails', async () => {

@@ -45,6 +45,20 @@ describe('many adjacent file tasks', () => {
     assert.equal(world().sh('cat ./-d; stat -c " %a" ./-d; find . -name "*ts-play*"'), "-d '%s\\n 600");
   });
 
+  it('still validate each file', async () => {
+    world().sh('mkdir sub');
+    const invalid = file({ path: world().at('z'), content: '', validate: () => sh`false` });
+    assert.equal((await world().play([...tasks(), invalid])).exitCode, 2);
+    assert.equal(world().sh('ls z 2>/dev/null || :'), '');
+  });
+
+  it('put no file in place that was written short', async () => {
+    world().sh('mkdir sub');
+    const short = `printf() { case $* in %s?g?*) ;; *) command printf "$@" ;; esac; }; umask 022; cd /\n`;
+    await world().play(tasks(), { connect: async () => rewriting(world(), [['umask 022; cd /\n', short]]) });
+    assert.equal(world().sh('find . -type f -empty; ls sub/f'), 'sub/f');
+  });
+
   it('stop at the first one that fails, and leave nothing of the later ones', async () => {
     world().sh('mkdir sub');
     const refusing = `mv() { case $* in */sub/f) echo refused >&2; false ;; *) command mv "$@" ;; esac; }; umask 022; cd /\n`;

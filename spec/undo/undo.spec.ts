@@ -1,6 +1,18 @@
 import assert from 'node:assert/strict';
 import type { UndoProposal } from '../../lib/adhoc/index.ts';
-import { action, directory, file, line, permissions, secret, sh } from '../../lib/index.ts';
+import {
+  action,
+  defineRole,
+  directory,
+  file,
+  type Gate,
+  line,
+  parseInventory,
+  permissions,
+  type RunOptions,
+  secret,
+  sh,
+} from '../../lib/index.ts';
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -54,6 +66,13 @@ describe('undo', () => {
     assert.equal(world().sh('cat f g ../counter; ls d'), 'mine\nold\n3\ndata');
   });
 
+  it('refuses what has changed while it has asked', async () => {
+    world().sh('echo old >f');
+    await world().change([write('f')]);
+    const { exitCode } = await world().undo({ approve: () => world().sh('echo mine >f') === '' });
+    assert.deepEqual([exitCode, world().sh('cat f')], [2, 'mine']);
+  });
+
   it('writes nothing through a directory that has become a link', async () => {
     world().sh('mkdir d other; echo old >d/f');
     await world().change([file({ path: world().at('d/f'), state: 'absent' })]);
@@ -84,6 +103,62 @@ describe('undo', () => {
     assert.equal(world().sh('cat f'), 'new');
   });
 
+  it('keeps a file that another program has made during a recursive change of the mode', async () => {
+    world().sh('mkdir -m 755 d; touch d/old');
+    const busy = `-exec install -m 700 /dev/null ${world().at('d/data')} \\; -exec chmod `;
+    await world().change([directory({ path: world().at('d'), mode: '0700', recurse: true })], {
+      connect: async () => rewriting(world(), [['-exec chmod ', busy]]),
+    });
+    assert.equal((await world().undo()).exitCode, 0);
+    assert.equal(world().sh('stat -c %a d d/data'), '755\n700');
+  });
+
+  it('refuses the whole run of a playbook with gates or a lock', async () => {
+    const inventory = await parseInventory(
+      'all: { hosts: { here: { ansible_connection: local, ansible_become: false } } }',
+      'hosts.yml',
+    );
+    const gates: readonly Gate[] = [{ name: 'well', check: () => [] }];
+    const play = (content: string) => ({ name: 'p', hosts: 'all', tasks: [write('f', content)] });
+    const roles = [defineRole({ name: 'r', gates, tasks: [] })()];
+    for (const [content, playbook, guard] of [
+      ['1', { plays: [{ ...play('1'), gates }] }, /with gates/],
+      ['2', { plays: [play('2'), { name: 'q', hosts: 'all', roles }] }, /with gates/],
+      ['3', { plays: [play('3')], lock: { name: 'undo-spec', hosts: 'all' } }, /with the lock undo-/],
+    ] as const) {
+      const { id } = await world().run(playbook, { inventory });
+      const { exitCode, said } = await world().undo({ id });
+      assert.deepEqual([exitCode, world().sh('cat f')], [2, content]);
+      assert.match(said, guard);
+    }
+  });
+
+  it('runs the handlers of a rolling play on one host at a time, and stops at a failure', async () => {
+    const inventory = await parseInventory(
+      'all: { vars: { ansible_connection: local }, hosts: { a: {}, b: {} } }',
+      'hosts.yml',
+    );
+    const { top } = world();
+    const store = `${top}/HOST`;
+    const options: Partial<RunOptions> = {
+      inventory,
+      undo: store,
+      connect: async ({ name }) =>
+        rewriting(world(), [
+          [store, `${top}/store-${name}`],
+          ['/var/lib/ts-play/owed', `${top}/owed-${name}`],
+        ]),
+    };
+    const notify = { name: 'restart', script: sh`echo ran >>${top}/log; [ ! -e ${top}/broken ]` };
+    const tasks = ({ name }: { readonly name: string }) => [
+      file({ path: world().at(name), content: '' }, { notify }),
+    ];
+    await world().run({ plays: [{ name: 'p', hosts: 'all', serial: 1, tasks }] }, options);
+    world().sh('rm ../log; touch ../broken');
+    assert.equal((await world().undo({ store }, options)).exitCode, 2);
+    assert.equal(world().sh('ls; cat ../log'), 'ran');
+  });
+
   describe('records', () => {
     it('keep no secret: not a replaced one, a removed one, a private key or that of a handler', async () => {
       world().sh(`mkdir d; echo hunter-0 >d/f; echo '-----BEGIN PRIVATE KEY----- hunter-key' >d/key`);
@@ -112,16 +187,44 @@ describe('undo', () => {
 
     it('stay within their number, age and size', async () => {
       world().sh(`mkdir ../store; cd ../store
-for n in 10 11 12 13 14 15 16 17 18 19 20 40; do mkdir $n; touch $n/kept; echo 9 >$n/used; touch -d "$n days ago" $n/run; done
-mkdir 1; touch 1/run; truncate -s 17M ../root/large`);
+for n in 10 11 12 13 14 15 16 17 18 19 20 40; do
+  d=abcdefabcd$n; mkdir $d; touch $d/kept; echo 9 >$d/used; touch -d "$n days ago" $d/run
+done
+mkdir abcdefabcd01; touch abcdefabcd01/run; truncate -s 17M ../root/large`);
       const { id } = await world().change([write('large')]);
-      assert.equal(world().sh(`ls ../store | grep -v ${id} | xargs`), '10 11 12 13 14 15 16 17 18');
+      assert.equal(
+        world().sh(`ls ../store | grep -v ${id} | cut -c 11- | xargs`),
+        '10 11 12 13 14 15 16 17 18',
+      );
       assert.match((await world().undo({ id })).said, /large: no copy was kept/);
       world().sh(
-        'echo 196600 >../store/10/used; touch -d "31 days ago" ../store/*/run; touch ../store/1[01]/run',
+        'cd ../store; echo 196600 >abcdefabcd10/used; touch -d "31 days ago" */run; touch abcdefabcd1[01]/run',
       );
       await world().change([write('f')]);
       assert.equal(world().sh('ls ../store | wc -l'), '2');
+    });
+
+    it('leave the other things in their folder alone', async () => {
+      world().sh(`mkdir ../store; cd ../store; mkdir db certificates job
+touch db/run certificates/run; touch -d '40 days ago' job/done`);
+      await world().change([write('f')]);
+      assert.equal(world().sh('cd ../store; ls db/* certificates/* job/* | wc -l'), '3');
+    });
+
+    it('keep no copy of a file that is removed as a secret, or of an Erlang cookie', async () => {
+      world().sh('echo hunter-0 | tee f >.erlang.cookie');
+      await world().change([
+        file({ path: world().at('f'), state: 'absent', secret: true }),
+        write('.erlang.cookie'),
+      ]);
+      assert.equal(world().sh('grep -rl hunter ../store || :'), '');
+    });
+
+    it('keep no copy that is beyond the size of a run', async () => {
+      world().sh('head -c 300000 /dev/urandom >f');
+      const connect = async () => rewriting(world(), [['-le 65536 ]', '-le 200 ]']]);
+      await world().change([write('f')], { connect });
+      assert.equal(world().sh('find ../store -name f'), '');
     });
 
     it('never fail a run', async () => {

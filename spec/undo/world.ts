@@ -45,13 +45,13 @@ export class World {
   }
 
   play(tasks: readonly Task[], options: Options = {}): Promise<Played> {
-    return this.#run(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
+    return this.run(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
   }
 
   /** One run, with a play for each task. */
   plays(tasks: readonly Task[], options: Options = {}): Promise<Played> {
     const plays = tasks.map((task, i) => ({ name: `p${i}`, hosts: 'all', tasks: [task] }));
-    return this.#run(definePlaybook({ plays }), options);
+    return this.run(definePlaybook({ plays }), options);
   }
 
   /** Like `play`, and requires exit code 0. */
@@ -62,14 +62,14 @@ export class World {
   }
 
   undo(given: UndoOptions = {}, options: Options = {}): Promise<Played> {
-    return this.#run(undoPlaybook('all', { store: this.store, ...given }), options);
+    return this.run(undoPlaybook('all', { store: this.store, ...given }), options);
   }
 
   remove(): void {
     rmSync(this.top, { recursive: true, force: true });
   }
 
-  async #run(playbook: Parameters<typeof run>[0], options: Options): Promise<Played> {
+  async run(playbook: Parameters<typeof run>[0], options: Options = {}): Promise<Played> {
     const inventory = await parseInventory(
       'all: { hosts: { here: { ansible_connection: local } } }',
       'hosts.yml',

@@ -22,6 +22,14 @@ const hasSameAttributes = (one: Node | undefined, other: Node | undefined) =>
   describeNode(one) === describeNode(other);
 const isBelow = (path: string, folder: string) => path === folder || path.startsWith(`${folder}/`);
 
+/** Whether a new file is another program's: it has appeared below a directory while that only got its owner or mode. */
+function isBystander(path: string, node: Node | undefined, before: ReadonlyMap<string, Node>): boolean {
+  if (node?.hasContent !== false || typeOf(node) === 'directory') return false;
+  for (let above = posix.dirname(path); above !== '/'; above = posix.dirname(above))
+    if (before.has(above)) return true;
+  return false;
+}
+
 /** Works out how the paths of a run go back, entry by entry from the last, on a model of the host. */
 export class PathPlan {
   /** Paths that somebody has changed since the run, and why they stay. */
@@ -69,6 +77,7 @@ export class PathPlan {
       if (unlisted.some((folder) => isBelow(path, folder))) continue;
       if (after === undefined && !before.nodes.has(path)) continue;
       const [was, is] = [before.nodes.get(path), (after ?? now).nodes.get(path)];
+      if (was === undefined && isBystander(path, is, before.nodes)) continue;
       const isRewritten =
         typeOf(was) !== typeOf(is) || (was?.hasContent === true && !hasSameContent(was, is));
       if (!isRewritten && hasSameAttributes(was, is)) continue;

@@ -70,6 +70,13 @@ async function approved(context: Context, { id, store, approve }: UndoOptions): 
   const stores = await context.query(context.hosts, storeFact(store ?? usual));
   if (stores.size === 0) return new Map();
   const run = chosen(stores, id);
+  if (run.guard !== undefined)
+    throw new PlayError({
+      kind: 'failed',
+      what: `undo refuses this run of ${run.playbook}, and has changed nothing`,
+      why: `the playbook protects its changes with ${run.guard}; undo would change all hosts at once, without that`,
+      next: 'restore the old variables, and run the playbook again',
+    });
   const has = (each: Store) => each.runs.find((one) => one.id === run.id);
   if (id !== undefined)
     for (const [host, each] of stores)

@@ -32,6 +32,7 @@ export interface Recorded {
   /** The copies, relative to the folder. */
   readonly copies: ReadonlySet<string>;
   readonly isComplete: boolean;
+  readonly isRolling: boolean;
 }
 
 /** The state of what a run has recorded, and all that is in the directories that it has made. */
@@ -61,7 +62,7 @@ printf '%s\n' "$store"
 }
 
 /** @throws Error for records of another format */
-export function recordedFact(store: string, { id, version }: StoredRun): Fact<Recorded> {
+export function recordedFact(store: string, { id, version, isRolling = false }: StoredRun): Fact<Recorded> {
   if (version !== FORMAT)
     throw new Error(
       `the records of ${id} have format ${version}, but this ts-play reads ${FORMAT}: use a newer one`,
@@ -91,7 +92,7 @@ done <index`,
       });
       const listed = entries.filter(({ name }) => copies.has(`${name}.about`));
       if (listed.length < entries.length) throw new Error(`the records in ${folder} are damaged`);
-      return { store, folder, entries, copies, isComplete: !copies.has('incomplete') };
+      return { store, folder, entries, copies, isRolling, isComplete: !copies.has('incomplete') };
     },
   });
 }

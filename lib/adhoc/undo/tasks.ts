@@ -9,7 +9,7 @@ import { type Now, nowFact, type Recorded } from './read.ts';
 
 const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
 
-const putBack = (part: Part) =>
+const putBack = (part: Part, { isRolling }: Recorded) =>
   defineTask<object, undefined>({
     name: 'undo',
     always: true,
@@ -26,7 +26,7 @@ const putBack = (part: Part) =>
   })(
     {},
     {
-      notify: part.handlers.map(({ name, script, timeLimit, oneAtATime }) => ({
+      notify: part.handlers.map(({ name, script, timeLimit, oneAtATime = isRolling ? name : undefined }) => ({
         name,
         script: sh`eval ${script}`,
         ...(timeLimit !== undefined && { timeLimit }),
@@ -65,5 +65,8 @@ export function tasksOf(recorded: Recorded, plan: Plan, check: boolean): readonl
   const parts = plan.parts.filter(
     ({ paths, values, handlers }) => [...paths, ...values, ...handlers].length > 0,
   );
-  return [...parts.map(putBack), ...(check ? [] : [flushHandlers(), verify(recorded, plan)])];
+  return [
+    ...parts.map((part) => putBack(part, recorded)),
+    ...(check ? [] : [flushHandlers(), verify(recorded, plan)]),
+  ];
 }

@@ -33,6 +33,10 @@ export interface StoredRun {
   readonly who: string;
   /** An ISO time. */
   readonly since: string;
+  /** What has protected the run's changes, in words. Undo lacks that, so it refuses the run. */
+  readonly guard?: string | undefined;
+  /** Whether a play has changed only some hosts at a time. */
+  readonly isRolling?: boolean | undefined;
 }
 
 export interface StoredHandler {

@@ -61,14 +61,15 @@ function state({ values }: Entry, keeps: boolean, onError: Script): Script {
   );
 }
 
-/** Notes what now gets a secret, and removes all earlier copies of it. */
+/** Notes what now gets a secret, and removes all earlier copies of it. Those of `confirmed` must stay until its verdict. */
 function forgetSecrets({ paths, values }: Entry): Script {
   return lines(
     sh`secret() { case $secrets in *"$nl$1$nl"*) ;; *) secrets=$secrets$1$nl; printf '%s\n' "$1" >>"$store/secrets" ;; esac; }`,
     paths.some(({ care }) => care === 's') &&
-      sh`for item in $list; do case $item in s*) secret "\${item#s}"; set +f; rm -f -- "$store"/*/*.old"\${item#s}"; set -f ;; esac; done`,
+      sh`for item in $list; do case $item in s*) secret "\${item#s}"; set +f; rm -f -- "$store"/????????????/*.old"\${item#s}"; set -f ;; esac; done`,
     ...values.map(
-      ({ key, isSecret }) => isSecret && sh`secret ${key}; set +f; rm -f -- "$store"/*/*.${key}; set -f`,
+      ({ key, isSecret }) =>
+        isSecret && sh`secret ${key}; set +f; rm -f -- "$store"/????????????/*.${key}; set -f`,
     ),
   );
 }

@@ -38,6 +38,7 @@ hashed() {
   for item in $items; do
     p=\${item#c}
     [ "$p" != "$item" ] && [ -f "$p" ] && [ ! -L "$p" ] && [ -r "$p" ] || continue
+    case $p in */.erlang.cookie) continue ;; esac
     case $secrets in *"$nl$p$nl"*) ;; *) printf '%s\n' "$p" ;; esac
   done
 }

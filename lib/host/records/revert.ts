@@ -23,11 +23,13 @@ const unitOf = ({ id }: Trial) => `ts-play-revert-${id}.service`;
 const enter = (trial: Trial) => sh`${findStore(trial.store)}
 run=$store/confirm-${trial.id}`;
 
-/** Defines `back ENTRY`, which puts all of its paths back. */
+/** Defines `back ENTRY`, which puts all of its paths back. What is new below a directory that has only got attributes is not the run's. */
 const defineBack = sh`back() {
   look "$(cat "$1.list")" >"$1.now"
   { echo end; sed -n 's|^[ac]:[^/]*||p' "$1.before"; } >"$1.was"
-  for p in $(sed -n 's|^[ac]:[^/]*||p' "$1.now" | grep -Fxvf "$1.was" | sort -ru); do drop "$p" || failed=1; done
+  { echo end; sed -n 's|^[aA]||p' "$1.list"; } >"$1.named"
+  { sed -n 's|^c:[^/]*||p' "$1.now"; sed -n 's|^a:[^/]*||p' "$1.now" | grep -Fxf "$1.named"; } >"$1.own"
+  for p in $(grep -Fxvf "$1.was" "$1.own" | sort -ru); do drop "$p" || failed=1; done
   # shellcheck disable=SC2046,SC2086
   for line in $(sed -n 's|^[ac]:\([^:]*\):\([^:]*\):\([^:]*\):[^/]*|\1 \2 \3 |p' "$1.before" | sort -t ' ' -k 4); do
     p=/\${line#*/}; IFS=' '; set -- "$1" \${line%%/*}; IFS=$nl

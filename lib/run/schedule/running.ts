@@ -2,7 +2,7 @@ import type { Connections } from '../../connection/registry.ts';
 import type { Author } from '../../host/lease/apply-record.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import type { Play } from '../../model/play.ts';
+import type { Play, Playbook } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
@@ -25,6 +25,7 @@ export interface Door {
 
 /** The state that all plays of a run share. */
 export interface Running {
+  readonly playbook: Playbook;
   readonly options: RunOptions;
   readonly extra: ExtraVars;
   readonly emit: Listener;

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import type { Author } from '../../host/lease/apply-record.ts';
-import type { About, Entry, StoredHandler } from '../../host/records/entry.ts';
+import type { About, Entry, StoredHandler, StoredRun } from '../../host/records/entry.ts';
 import { keepAfter, keepBefore } from '../../host/records/keep.ts';
 import { FORMAT } from '../../host/records/store.ts';
 import type { Recording } from '../../host/session-options.ts';
 import { notified } from '../../model/handler.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import type { Sent } from '../converge/outcome.ts';
+import type { Running } from '../schedule/running.ts';
 import { hasSecret, type Things } from './things.ts';
 
 /** One entry for the changes of a batch. */
@@ -22,15 +22,29 @@ export function entryOf(things: readonly Things[]): Entry {
 export function recordingOf(
   sent: readonly Sent[],
   things: readonly Things[],
-  { run: id, playbook, who, since }: Author,
+  running: Running,
   store: string | undefined,
 ): Recording {
   const entry = entryOf(things);
-  const run = { version: FORMAT, id, playbook: withoutSecrets(playbook), who, since };
+  const run = runOf(running);
   const hasThings = entry.paths.length + entry.values.length > 0;
   return {
     before: keepBefore(store, run, entry, aboutOf(sent, things)),
     after: hasThings ? keepAfter(store, run, entry) : undefined,
+  };
+}
+
+function runOf({ author, playbook: { lock, plays } }: Running): StoredRun {
+  const { run: id, playbook, who, since } = author;
+  const hasGates = plays.flatMap((play) => [play, ...(play.roles ?? [])]).some(({ gates }) => gates?.length);
+  return {
+    version: FORMAT,
+    id,
+    playbook: withoutSecrets(playbook),
+    who,
+    since,
+    guard: hasGates ? 'gates' : lock && `the lock ${lock.name}`,
+    isRolling: plays.some(({ serial, throttle }) => (serial ?? throttle) !== undefined) || undefined,
   };
 }
 

@@ -82,8 +82,7 @@ export class StepRecords {
     return {
       ...options,
       before: trial ? lines(trial.before(sent, whole), options.before) : options.before,
-      recording:
-        this.#isOn && sent.length > 0 ? recordingOf(sent, things, running.author, this.#store) : undefined,
+      recording: this.#isOn && sent.length > 0 ? recordingOf(sent, things, running, this.#store) : undefined,
     };
   }
 

@@ -77,7 +77,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   resources: (want) => [
     {
       ...fileResource(want.path, want, fingerprint(contentOf(want)?.sha256)),
-      isSecret: contentOf(want)?.secret,
+      isSecret: contentOf(want)?.secret ?? want.secret,
       claim: claim(want),
     },
   ],

@@ -8,11 +8,11 @@ import type { Edit } from './rules.ts';
 
 const UFW_FILES = ['/etc/ufw/user.rules', '/etc/ufw/user6.rules', '/etc/ufw/ufw.conf', '/etc/default/ufw'];
 
-/** ufw's rules are its files. They are back when this loads them. */
+/** ufw's rules are its files. They are back when this loads them. So `read` asks only the kernel: the files may be back already. */
 const ufwRules: Restorable = {
   name: 'rules of ufw',
-  read: sh`if iptables -S ufw-user-input >/dev/null 2>&1 && iptables -S INPUT | grep -qv '^-P INPUT ACCEPT' &&
-  grep -qi '^ENABLED=.\?yes' /etc/ufw/ufw.conf; then echo on; iptables -S | grep -e '^-P' -e '^-A ufw-user'; ip6tables -S | grep -e '^-A ufw6-user'
+  read: sh`if iptables -S ufw-user-input >/dev/null 2>&1 && iptables -S INPUT | grep -qv '^-P INPUT ACCEPT'
+then echo on; iptables -S | grep -e '^-P' -e '^-A ufw-user'; ip6tables -S | grep -e '^-A ufw6-user'
 else echo off; fi; :`,
   restore: sh`read -r old
 if [ "$old" = on ]; then ufw --force enable; ufw reload; else ufw disable; fi`,
