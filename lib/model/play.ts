@@ -28,7 +28,10 @@ export type TaskHost<V = HostVars> = PlayHost<V> & {
 /** The order of a play's hosts, as in Ansible. */
 export type HostOrder = 'inventory' | 'reverse_inventory' | 'sorted' | 'reverse_sorted' | 'shuffle';
 
-/** Roles and tasks for the hosts of one pattern. */
+/**
+ * Roles and tasks for the hosts of one pattern.
+ * @typeParam T the form of its tasks
+ */
 export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[])> {
   readonly name: string;
   /** A host pattern, as in Ansible: `brokers`, `web[0:2]`, `all:!spare`. */

@@ -19,6 +19,7 @@ import { readSources, restoredVars, settle, withVars } from './sources.ts';
 export interface Project {
   /** With the settings of the project. */
   readonly request: RunRequest;
+  /** The loaded playbook. */
   readonly playbook: Playbook | ParametricPlaybook;
   readonly options: RunOptions;
 }

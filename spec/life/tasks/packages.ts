@@ -79,7 +79,8 @@ deb zza 1; dpkg -i r/*; ${more}`,
   {
     title: 'packages takes a version from the target release',
     given: sh`${TOOLS}; deb zza 2; publish next 'Suite: zznext\nNotAutomatic: yes'
-echo deb [trusted=yes] ${SERVER}/next ./ >/etc/apt/sources.list.d/zznext.list; deb zza 1; offer; apt-get install -y zza`,
+deb zza 1; offer; apt-get install -y zza
+echo deb [trusted=yes] ${SERVER}/next ./ >>/etc/apt/sources.list.d/zz.list; apt-get update`,
     tasks: packages({ names: 'zza', state: 'latest', targetRelease: 'zznext' }),
     shows: installed('zza 2'),
     changes: ['package zza'],
