@@ -147,6 +147,28 @@ describe('tasks that run at most once on Temporal', () => {
     assert.equal((await run(state(), 'changed', other)).status, 'changed');
   });
 
+  it('runs an action with once on no second host, if other hosts have failed than before', async () => {
+    const left = await leftBy(dump({ once: true }), 'changed');
+    const logOf = async (task: Task, branch = '') => {
+      const { run, stepAt, log } = attemptAfter(left);
+      assert.equal(
+        (await run(task, 'changed', stepAt({ ...PLACE, host: 'back', branch }))).status,
+        'changed',
+      );
+      return log;
+    };
+    assert.deepEqual(await logOf(dump({ once: true })), []);
+    assert.ok((await logOf(dump())).includes('work'));
+    assert.ok((await logOf(dump({ once: true }), '/1')).includes('work'));
+  });
+
+  it('runs an action with once in a later play of the same name', async () => {
+    const { run, stepAt, log } = attemptAfter(await leftBy(dump({ once: true }), 'changed'));
+    await run(dump({ once: true }));
+    await run(dump({ once: true }), 'changed', stepAt({ ...PLACE, host: 'other' }));
+    assert.ok(log.includes('work'));
+  });
+
   it('keeps the names under which earlier workers have stored outcomes', async () => {
     assert.deepEqual(await leftBy(dump(), 'ok'), { h: { '65215e3ef6': 'ok' } });
   });
