@@ -151,7 +151,7 @@ class Convergence {
 
   /** Inserts the tasks of `withResult`. If they can't be known, one result stands for them. @returns false if that is a failure */
   async #continue(index: number, task: Task, outcome: TaskOutcome): Promise<boolean> {
-    const { check, after, isOver } = this.#options;
+    const { check, after, isOver, signal } = this.#options;
     if (isOver || (!check && outcome.status === 'skipped')) return true;
     const { continuation: _, ...rest } = task;
     const standIn = {
@@ -180,7 +180,7 @@ class Convergence {
       return true;
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', { task: standIn.title });
-      if (error.kind === 'aborted' || error.kind === 'unreachable') throw error;
+      if (error.kind === 'aborted' || error.kind === 'unreachable' || signal?.aborted) throw error;
       return report({ status: this.#blocks.isRescued ? 'rescued' : 'failed', changes: [], error });
     }
   }
