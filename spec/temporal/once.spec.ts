@@ -149,17 +149,14 @@ describe('tasks that run at most once on Temporal', () => {
 
   it('runs an action with once on no second host, if other hosts have failed than before', async () => {
     const left = await leftBy(dump({ once: true }), 'changed');
-    const logOf = async (task: Task, branch = '') => {
+    const changesOf = async (task: Task, branch = '') => {
       const { run, stepAt, log } = attemptAfter(left);
-      assert.equal(
-        (await run(task, 'changed', stepAt({ ...PLACE, host: 'back', branch }))).status,
-        'changed',
-      );
-      return log;
+      const { changes } = await run(task, 'changed', stepAt({ ...PLACE, host: 'back', branch }));
+      return [log.includes('work'), ...changes.map(({ what }) => what)];
     };
-    assert.deepEqual(await logOf(dump({ once: true })), []);
-    assert.ok((await logOf(dump())).includes('work'));
-    assert.ok((await logOf(dump({ once: true }), '/1')).includes('work'));
+    assert.deepEqual(await changesOf(dump({ once: true })), [false, 'has run on h']);
+    assert.deepEqual(await changesOf(dump()), [true]);
+    assert.deepEqual(await changesOf(dump({ once: true }), '/1'), [true]);
   });
 
   it('runs an action with once in a later play of the same name', async () => {

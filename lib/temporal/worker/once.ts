@@ -57,7 +57,8 @@ export function atMostOnce(
         if (!earlier.startsWith(BEGUN)) void note(earlier);
       }
       ahead.get(holder)?.delete(key());
-      if (earlier !== undefined && earlier !== UNSENT) return repeated(earlier, task.title);
+      if (earlier !== undefined && earlier !== UNSENT)
+        return repeated(earlier, task.title, holder === host ? 'run' : `has run on ${holder}`);
       if (isFinished) return work();
       const isAction = task.always && !isCheck;
       if (isAction) {
@@ -81,8 +82,8 @@ export function atMostOnce(
   };
 }
 
-function repeated(outcome: string, task: string): Awaited<ReturnType<AroundTask>> {
-  if (outcome === 'changed') return { status: outcome, changes: [{ what: 'run' }] };
+function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<AroundTask>> {
+  if (outcome === 'changed') return { status: outcome, changes: [{ what }] };
   if (outcome === 'ok') return { status: outcome, changes: [] };
   const trouble = outcome.startsWith(BEGUN)
     ? {
