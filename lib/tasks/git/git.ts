@@ -18,7 +18,7 @@ import { localFilesFact } from './local-files.ts';
 /**
  * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
  * tracked files, and local commits that would be lost, are errors. Untracked files stay, also ignored ones: one that is in the way
- * stops the task.
+ * stops the task. A tag of the remote replaces a local one of the same name.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
