@@ -22,7 +22,7 @@ const ALLOWED = {
   tasks: 'model',
   report: 'model',
   journal: 'model',
-  run: 'facts vault inventory connection model host journal',
+  run: 'template facts vault inventory connection model host journal',
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
