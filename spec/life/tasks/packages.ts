@@ -13,9 +13,10 @@ import { localFile } from '../../../lib/tasks/files/support/checksum.ts';
 import type { TaskCase } from '../../../lib/testing/index.ts';
 import { folder, ROOT, SERVER } from './world.ts';
 
+/** Empties apt's cache too: apt would take another case's file of the same name and size from it. */
 export const resetPackages = sh`old=$(dpkg-query -W -f '\${Package}:\${Architecture} ' 'zz*' | grep -o '[^ ]*:[^ ][^ ]*') && dpkg -P --force-all $old
 dpkg --remove-architecture i386
-rm -f /etc/apt/*/zz* /var/lib/apt/lists/127.0.0.1* /var/lib/apt/extended_states`;
+rm -f /etc/apt/*/zz* /var/lib/apt/lists/127.0.0.1* /var/lib/apt/extended_states /var/cache/apt/archives/zz*`;
 
 /** `deb NAME VERSION [FIELD]` builds an empty package; `publish NAME [FIELD]` makes a repository of those; `offer` also uses it. */
 export const TOOLS = sh`cd ${ROOT}
@@ -210,7 +211,6 @@ touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1
     changes: ['package zz*'],
   })),
   {
-    // A version of its own: apt would take another case's file of the same name and size from its cache.
     title: 'packageUpgrade leaves out packages, also if they are preferred or needed by others',
     given: sh`${TOOLS}; for n in a b-x c; do deb zz$n 1; done; dpkg -i r/*; deb zza 7; deb zzb-x 7; deb zzc 7 'Depends: zzb-x (>= 7)'; offer
 printf 'Package: zzb-x\nPin: version 7\nPin-Priority: 1001\n' >/etc/apt/preferences.d/zz`,
