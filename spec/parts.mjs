@@ -8,6 +8,7 @@ export const NOT_DEFAULT = /^site\.ts on real hosts in operation /;
 const ALL = ['lint', 'types', 'package', 'api', 'coverage', 'e2e', 'life'];
 /** Specs on real hosts for other platforms, options and rare faults. Each boots a lab of its own, and they don't fit into the hour of CI. */
 export const RARE = [
+  'lifecycle',
   'chores',
   'first-boot',
   'broker-sources',
