@@ -83,7 +83,9 @@ function* inValue(module: string, option: Option, value: unknown, path: string):
 function isAmong(value: unknown, choices: readonly unknown[]): boolean {
   const isTruth = (each: unknown) => KINDS['bool']?.[0](each);
   if (choices.some((each) => String(each) === String(value))) return true;
-  return choices.some((each) => [each, value].some((one) => typeof one === 'boolean') && [each, value].every(isTruth));
+  return choices.some(
+    (each) => [each, value].some((one) => typeof one === 'boolean') && [each, value].every(isTruth),
+  );
 }
 
 function isSet(value: unknown): boolean {

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { entriesOf } from '../../util/files/folders.ts';
 
 /** What Ansible looks for beside a playbook or in a role. */
 const SUBFOLDERS = ['library', 'collections', 'module_utils', 'action_plugins'];
@@ -14,8 +15,13 @@ export function projectFolders(callerFile: string | undefined): readonly string[
   return [...new Set([...own, cwd])].filter(hasModules);
 }
 
-/** Whether Ansible would find modules or collections in a folder. */
-export function hasModules(folder: string): boolean {
+/** The same for all playbooks and roles of a project. */
+export function foldersBelow(project: string): readonly string[] {
+  const roles = entriesOf(join(project, 'roles')).map((name) => join(project, 'roles', name));
+  return [project, join(project, 'playbooks'), ...roles].filter(hasModules);
+}
+
+function hasModules(folder: string): boolean {
   return SUBFOLDERS.some((name) => existsSync(join(folder, name)));
 }
 
