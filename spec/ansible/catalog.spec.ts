@@ -141,6 +141,7 @@ describe("the catalog of Ansible's modules", function () {
     assert.equal((await resolved('shop.tools.old')).summary, 'kept');
     project.write({ [`${COLLECTION}/plugins/doc_fragments/login.py`]: LOGIN.replace('password', 'token') });
     assert.ok((await resolved('shop.tools.old')).options?.['token']);
+    mark();
     assert.equal((await resolved('ping')).summary, 'kept');
     project.write({ 'library/ping.py': moduleSource({}) });
     assert.equal((await resolved('ping')).file, project.path('library/ping.py'));

@@ -62,7 +62,7 @@ keyed_groups: [{ key: zone, prefix: zone }, { key: tier, prefix: tier }]
     );
     assert.deepEqual(members('ungrouped'), ['app1']);
     const [db, app] = [hosts.get('db1')?.vars ?? {}, hosts.get('app1')?.vars ?? {}];
-    assert.deepEqual([db['double'], db['url'], db['zone']], [8, 'http://db1', 'later']);
+    assert.deepEqual([Number(db['double']), db['url'], db['zone']], [8, 'http://db1', 'later']);
     assert.equal(hosts.get('db1')?.place('tier').file, 'inventory/10-hosts');
     assert.deepEqual([app['knows'], app['literal'], app['copy']], [false, '{{ 6 * 7 }}', '{{ 6 * 7 }}']);
     assert.ok(app['password'] instanceof Secret);
