@@ -149,9 +149,10 @@ export class HostSession {
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
     const { apply, as, before, series, recording, onTransfer } = options;
-    const title = series ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
+    const isSeries = series !== undefined && series.changeCount > 1;
+    const title = isSeries ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
     const onLine = this.#linesOfApply(options);
-    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (series ? SERIES_SECONDS : 0);
+    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSeries ? SERIES_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
@@ -239,7 +240,7 @@ export class HostSession {
     return (id, stream, line) => {
       if (!id.startsWith('apply')) return;
       const clean = this.#redactor.clean(line);
-      if (!series?.take(id, stream, clean)) onLine(stream, clean);
+      if (!series?.take(id, stream, clean, line)) onLine(stream, clean);
     };
   }
 

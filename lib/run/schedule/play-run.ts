@@ -351,6 +351,10 @@ export class PlayRun {
         around?.joining?.(given[0]);
         return confirm === undefined || confirm.isCertain?.(proposal(...given)) === true;
       },
+      isPlanned: confirm?.isCertain !== undefined,
+      hasDiffs: options.diff ?? false,
+      variable: (task, name) =>
+        this.#play.views.scope(shells.targetOf(host.name, task).host, this.#play.play.roles).vars[name],
       around: around?.task,
       endsWaits: around?.endsWaits,
       isOver: around?.isOver,

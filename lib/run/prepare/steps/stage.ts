@@ -161,7 +161,7 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
         )
       : asTasks(given, title).map(renewed);
     const own = all.filter(
-      (task) => (!task.options.once || host.name === first) && !(options.drift && task.always),
+      (task) => (!task.options.once || host.name === first) && !(options.drift && task.always && !task.call),
     );
     const tasks = renderTasks(own, {
       host,
