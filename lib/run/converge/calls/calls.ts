@@ -132,6 +132,8 @@ export class Calls {
   async #send(first: Member): Promise<SentCalls> {
     const { answers, markers, options } = this.#step;
     await answers.endSeries();
+    // After a lost connection, a change can be followed only if an earlier batch has seen the host's boot.
+    if (options.changes(first.task.options.on) === 0) await answers.of(first.index);
     const members = this.#membersFrom(first, (task) => this.#isAllowed(task));
     const marks = members.flatMap(({ task }) => markers.before(task) ?? []);
     this.#sent = new SentCalls(members, this.#mode(first, false), answers, {

@@ -32,9 +32,10 @@ export function membersFrom(
   canJoin: (task: Task) => boolean,
 ): Members {
   const members: [Member, ...Member[]] = [first];
+  const { blocks = [] } = first.task;
   for (let index = first.index + 1, last = first; members.length < MAX_CALLS; index += 1) {
     const task = tasks[index];
-    if (task === undefined || isLast(last) || !isDeepStrictEqual(task.blocks, first.task.blocks)) break;
+    if (task === undefined || isLast(last) || !isDeepStrictEqual(task.blocks ?? [], blocks)) break;
     if (!isNext(task)) continue;
     const { call } = task;
     if (call?.group !== first.call.group || !isAlike(task, first.task) || !canJoin(task)) break;
