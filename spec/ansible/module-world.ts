@@ -44,7 +44,9 @@ export class ModuleWorld {
   get log(): string {
     const text = existsSync(this.host.at('log')) ? readFileSync(this.host.at('log'), 'utf8') : '';
     const lines = [...text.matchAll(/(.*) (\d+)\n/g)];
-    return lines.map(([, name, pid], i) => (i > 0 && pid !== lines[i - 1]?.[2] ? `| ${name}` : name)).join(' ');
+    return lines
+      .map(([, name, pid], i) => (i > 0 && pid !== lines[i - 1]?.[2] ? `| ${name}` : name))
+      .join(' ');
   }
 
   within<T>(work: () => T | Promise<T>): Promise<T> {

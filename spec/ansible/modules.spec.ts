@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { ansibleModule, type ModuleResult } from '../../lib/ansible/index.ts';
 import { block, confirmed, file, parseInventory, secret, sh, withResult } from '../../lib/index.ts';
 import { missingAnsible } from '../oracle/ansible.ts';
@@ -38,7 +47,9 @@ describe('ansibleModule', function () {
       await world.play(() => [act('cold')]);
       const names = Array.from({ length: 20 }, (_, n) => `m${n}`);
       world.renew();
-      const played = await world.play(() => names.map((name) => act(name, {}, { notify: handler('reload') })));
+      const played = await world.play(() =>
+        names.map((name) => act(name, {}, { notify: handler('reload') })),
+      );
       assert.equal(world.log, names.join(' '));
       assert.equal(played.roundTrips, 3);
       assert.deepEqual([handled(), played.id, existsSync(world.host.store)], ['', '', false]);
@@ -91,7 +102,8 @@ describe('ansibleModule', function () {
 
     it('passes any text to the module and to withResult, also a very long one', async () => {
       const value = { text: `it's "$HOME" \`x\` \\n ü☃\n\0%s`, list: [1, null, true], gone: undefined };
-      const code = "result = {'value': value, 'env': os.environ['A'], 'long': 'x' * 1500000, 'stdout': 'a\\nb\\n'}";
+      const code =
+        "result = {'value': value, 'env': os.environ['A'], 'long': 'x' * 1500000, 'stdout': 'a\\nb\\n'}";
       let got: ModuleResult | undefined;
       const played = await world.play(() => [
         ...withResult(act('a', { value, code }, { env: { A: 7 } }), ({ data }) => {
@@ -114,7 +126,13 @@ describe('ansibleModule', function () {
         act('b', { code: 'import no_such_library' }, { ignoreFailure: true }),
         act('c', { code: 'os.kill(os.getpid(), 9)' }),
       ]);
-      for (const text of [/"act a": mind this/, /deprecated: old way.*99\.0/, /beside its result: \{ stray/, /Traceback.*no_such_library/s, /exit code 137/])
+      for (const text of [
+        /"act a": mind this/,
+        /deprecated: old way.*99\.0/,
+        /beside its result: \{ stray/,
+        /Traceback.*no_such_library/s,
+        /exit code 137/,
+      ])
         assert.match(played.said, text);
       assert.ok(played.events.some((event) => event.type === 'output' && event.line === 'aside'));
       assert.match(JSON.stringify(played.events), /install the library for/);
@@ -128,7 +146,10 @@ describe('ansibleModule', function () {
     });
 
     it('ends a module at its time limit', async () => {
-      const played = await world.play(() => [act('a', { code: 'import time; time.sleep(600)' }, { timeLimit: 2 }), act('never')]);
+      const played = await world.play(() => [
+        act('a', { code: 'import time; time.sleep(600)' }, { timeLimit: 2 }),
+        act('never'),
+      ]);
       assert.match(played.said, /timed out after 2 s/);
       assert.equal(statuses(played), 'failed, skipped');
     });
@@ -156,22 +177,36 @@ describe('ansibleModule', function () {
     });
 
     it('asks before each module if the run confirms changes', async () => {
-      const played = await world.play(() => [act('a'), act('b'), act('c')], { confirm: async ({ task }) => task !== 'act b' });
+      const played = await world.play(() => [act('a'), act('b'), act('c')], {
+        confirm: async ({ task }) => task !== 'act b',
+      });
       assert.deepEqual([world.log, statuses(played)], ['a | c', 'ok, skipped, ok']);
     });
 
     it('is listed by undo as a change that stays, and refused in confirmed', async () => {
-      await world.play(() => [act('same'), act('other', CHANGES), file({ path: world.host.at('f'), content: '' })]);
+      await world.play(() => [
+        act('same'),
+        act('other', CHANGES),
+        file({ path: world.host.at('f'), content: '' }),
+      ]);
       const undone = JSON.stringify((await world.host.undo()).events);
       assert.match(undone, /act other/);
       assert.doesNotMatch(undone, /act same/);
-      await world.within(() => assert.throws(() => confirmed({ within: 60, tasks: [act('a')] }), /can't revert "act a"/));
+      await world.within(() =>
+        assert.throws(() => confirmed({ within: 60, tasks: [act('a')] }), /can't revert "act a"/),
+      );
     });
   });
 
   describe('in check mode', () => {
     it('predicts without a change, and says what it does not know', async () => {
-      const tasks = () => [act('a'), lineIn('a', 'key=1'), act('b'), act('c', { checks: false }), act('d', FAILS)];
+      const tasks = () => [
+        act('a'),
+        lineIn('a', 'key=1'),
+        act('b'),
+        act('c', { checks: false }),
+        act('d', FAILS),
+      ];
       const played = await world.play(tasks, { check: true });
       assert.equal(statuses(played), 'ok, would change, unknown, unknown, unknown');
       assert.match(JSON.stringify(played.events), /the module has no check mode/);
@@ -202,10 +237,15 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks: [
   describe('on its host', () => {
     it('uses ansible_python_interpreter, and says what to do without it', async () => {
       const python = world.host.at('python');
-      const inventory = await parseInventory(`all: { hosts: { here: { ansible_python_interpreter: ${python} -B } } }`, 'hosts.yml');
+      const inventory = await parseInventory(
+        `all: { hosts: { here: { ansible_python_interpreter: ${python} -B } } }`,
+        'hosts.yml',
+      );
       const tasks = () => [act('a', {}, { notify: handler('reload') })];
       assert.match((await world.play(tasks, { inventory })).said, /the host has no \/.*\/python/);
-      writeFileSync(python, `#!/bin/sh\necho "$1" >${world.host.at('used')}\nexec /usr/bin/python3 "$@"\n`, { mode: 0o755 });
+      writeFileSync(python, `#!/bin/sh\necho "$1" >${world.host.at('used')}\nexec /usr/bin/python3 "$@"\n`, {
+        mode: 0o755,
+      });
       assert.equal(statuses(await world.play(tasks, { inventory })), 'ok, ok');
       assert.deepEqual([world.host.sh('cat used'), handled()], ['-B', '']);
       for (const check of [false, true]) {
@@ -233,10 +273,17 @@ if not respawn.has_respawned():
     respawn.respawn_module('/usr/bin/python3')
 AnsibleModule({}).fail_json(msg=A + close.B + old.C)
 `,
-        'library/lacking.py': 'from ansible.module_utils.basic import AnsibleModule\nimport ansible_collections.shop.none.plugins.module_utils.x\n',
+        'library/lacking.py':
+          'from ansible.module_utils.basic import AnsibleModule\nimport ansible_collections.shop.none.plugins.module_utils.x\n',
       });
-      assert.match((await world.play(() => [ansibleModule('shop.tools.far', {})])).said, /the module failed: abc/);
-      await assert.rejects(world.play(() => [ansibleModule('lacking', {})]), /needs the collection shop\.none/);
+      assert.match(
+        (await world.play(() => [ansibleModule('shop.tools.far', {})])).said,
+        /the module failed: abc/,
+      );
+      await assert.rejects(
+        world.play(() => [ansibleModule('lacking', {})]),
+        /needs the collection shop\.none/,
+      );
     });
 
     it('keeps its files private, replaces damaged ones, and removes old ones', async () => {
