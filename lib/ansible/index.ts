@@ -34,3 +34,5 @@ export function ansibleModule<Name extends keyof AnsibleModules | (string & {})>
   const task = moduleTask(name, args as Readonly<Record<string, unknown>>, options as ModuleOptions);
   return Object.assign(task, { hasData: true } as const);
 }
+
+export { type AnsibleRoleOptions, ansibleRole } from './role/ansible-role.ts';

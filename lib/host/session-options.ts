@@ -53,6 +53,15 @@ export interface ExecOptions {
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
 }
 
+/** A command of another program. */
+export interface RelayOptions extends Pick<ApplyOptions, 'title' | 'as'> {
+  readonly script: Script;
+  /** Whether it needs the lease. */
+  readonly isChange: boolean;
+  /** Ends it on the host, in place of the session's signal. */
+  readonly signal: AbortSignal;
+}
+
 export interface SessionOptions {
   /** The user to become; a string is the name of one who is reached with passwordless sudo. Default: the login user. */
   readonly become?: BecomeUser | string | undefined;

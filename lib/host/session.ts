@@ -12,13 +12,15 @@ import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts
 import { type Held, HostCommands } from './commands.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
-import type { Applied, ApplyOptions, ExecOptions, SessionOptions } from './session-options.ts';
+import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
 import type { OnLine } from './shell/frame.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
 /** Default time limit of one look, in seconds. */
 const LOOK_SECONDS = 60;
 const APPLY_SECONDS = 600;
+/** Other programs have time limits of their own. */
+const RELAY_SECONDS = 7 * 24 * 3600;
 /** How often the uploads of one apply begin again after a lost connection. */
 const MAX_UPLOADS = 10;
 
@@ -210,6 +212,25 @@ export class HostSession {
         },
       });
       return result.frames.reply(part.id) ?? cutIn(result);
+    } finally {
+      this.#countChange();
+    }
+  }
+
+  /** Runs a command of another program, and keeps all its output. As a change, it runs once, also if the connection is lost. */
+  async relay({ title, script, as, isChange, signal }: RelayOptions): Promise<Reply | Cut> {
+    const parts = [{ id: 'relay', script, as, isPrivate: true }];
+    // No other run can take its result.
+    const record = makeRecord(this.#author, this.#redactor.clean(title), 'relay');
+    this.#countChange();
+    try {
+      const result = await (isChange
+        ? this.#changes.make(parts, RELAY_SECONDS, { record, identify: () => '', signal })
+        : this.#batches.run(parts, RELAY_SECONDS, { signal }));
+      return result.frames.reply('relay') ?? cutIn(result);
+    } catch (thrown) {
+      if (thrown instanceof Waited) return await this.relay({ title, script, as, isChange, signal });
+      throw thrown;
     } finally {
       this.#countChange();
     }
