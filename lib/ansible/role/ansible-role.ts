@@ -28,10 +28,10 @@ const KEYS = keysOf<AnsibleRoleOptions>({ vars: true, tags: true, gatherFacts: t
 
 const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
 
-/** Stands for a task of the role in lists and selections. */
-const standIn = defineTask<string, undefined>({
+/** Stands for a task of the role in lists and selections. Its title is a function, so that Jinja in it is no slip. */
+const standIn = defineTask<() => string, undefined>({
   name: 'task of an Ansible role',
-  title: (title) => title,
+  title: (title) => title(),
   sideEffects: () => 'anything',
   fact: () => nothing,
   diff: () => [],
@@ -79,7 +79,7 @@ export function ansibleRole(name: string, options: AnsibleRoleOptions = {}): Rol
         const { tasks, hasIncludes } = outlineOf(role);
         // A step that asks has tasks and tags that only a run knows.
         if (hasIncludes) await context.query([], nothing);
-        const all = tasks.map(({ title, tags: own }) => standIn(title, { tags: own }));
+        const all = tasks.map(({ title, tags: own }) => standIn(() => title, { tags: own }));
         return () => all;
       },
     ],

@@ -49,7 +49,7 @@ export class Transport {
       this.#job.warn(`a role asks for the login ${login}, but it stays ${host.login}: use become_user`, name);
     if (flags) this.#job.warn(`become_flags of a role have no effect: ${flags}`);
     // The dots keep a last line break.
-    const script = sh`unset LC_ALL; cd 2>/dev/null
+    const script = sh`unset LC_ALL; cd 2>/dev/null || :
 ${printing(Buffer.from(stdin, 'base64'))} | ( eval ${command} )
 code=$?; printf .; printf . >&2; exit "$code"`;
     const reply = await host.run({ title: this.#titleOn(name), script, user: user ?? undefined, signal });

@@ -5,7 +5,15 @@ import { userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AnsibleRoleOptions, ansibleRole } from '../../../lib/ansible/index.ts';
 import { connectLocal } from '../../../lib/connection/local.ts';
-import { file, type Play, parseInventory, prepare, type RunOptions, run, secret } from '../../../lib/index.ts';
+import {
+  file,
+  type Play,
+  parseInventory,
+  prepare,
+  type RunOptions,
+  run,
+  secret,
+} from '../../../lib/index.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { outlineOf } from '../../../lib/temporal/worker/outline.ts';
@@ -35,6 +43,7 @@ const ROLES = {
 - { name: back, fetch: { src: "{{ out }}/copy", dest: "{{ out }}/fetched", flat: true } }
 `,
   fragile: `- { name: reach, raw: "true", remote_user: other, become: true, become_user: "{{ me }}", become_flags: -i }
+- meta: reset_connection
 - { name: once, fail: { msg: for all }, run_once: true }
 `,
   slow: `- { name: wait, raw: "echo {{ lookup('env', 'TS_PLAY_ROLE_FOLDER') }} {{ lookup('pipe', 'echo $PPID') }} >{{ out }}/own; sleep 600 & echo $! >{{ out }}/pid; wait" }\n`,
@@ -48,7 +57,8 @@ describe('a role of Ansible', function () {
   before(function () {
     if (missingAnsible()) this.skip();
     project = new AnsibleProject();
-    for (const [name, text] of Object.entries(ROLES)) project.write({ [`roles/${name}/tasks/main.yml`]: text });
+    for (const [name, text] of Object.entries(ROLES))
+      project.write({ [`roles/${name}/tasks/main.yml`]: text });
   });
   after(() => project?.dispose());
 
@@ -112,7 +122,10 @@ describe('a role of Ansible', function () {
   it('starts no Ansible if the tags select none of its tasks', async () => {
     const tasks = [file({ path: project.path('log'), content: '' }, { title: 'own', tags: ['own'] })];
     await play(() => [{ roles: [role('steps')], tasks }], { tags: ['own'] });
-    assert.deepEqual(statuses().filter((line) => !line.endsWith('skipped')), ['one own: ok']);
+    assert.deepEqual(
+      statuses().filter((line) => !line.endsWith('skipped')),
+      ['one own: ok'],
+    );
   });
 
   it('gets secrets, vault passwords and files, and shows no secret', async () => {
@@ -146,20 +159,28 @@ describe('a role of Ansible', function () {
       }, 1).unref();
       return {
         run: (command, options) =>
-          real.run(command, { ...options, signal: AbortSignal.any([lost.signal, options?.signal ?? lost.signal]) }),
+          real.run(command, {
+            ...options,
+            signal: AbortSignal.any([lost.signal, options?.signal ?? lost.signal]),
+          }),
         close: () => real.close().finally(() => clearInterval(timer)),
       };
     };
     const tasks = [file({ path: project.path('log'), content: 'went on' })];
-    const { exitCode, errors } = await play(() => [{ hosts: 'all', roles: [role('fragile', { vars: { me: userInfo().username } })], tasks }], {
-      connect,
-      reconnectSeconds: 0,
-    });
+    const { exitCode, errors } = await play(
+      () => [{ hosts: 'all', roles: [role('fragile', { vars: { me: userInfo().username } })], tasks }],
+      {
+        connect,
+        reconnectSeconds: 0,
+      },
+    );
     assert.equal(exitCode, 4);
     assert.deepEqual(
       errors.map(({ host, what }) => `${host}: ${what}`),
       ['three: the cable is cut', 'one: for all', 'two: Ansible has stopped the role'],
     );
+    for (const text of [/the login other/, /become_flags/, /a new login/])
+      assert.match(JSON.stringify(events), text);
     assert.equal(read('log'), '');
   });
 
@@ -195,7 +216,10 @@ describe('a role of Ansible', function () {
 
   it('is refused before any host is contacted', async () => {
     const refuses = async (name: string, options: Partial<RunOptions>, expected: object) => {
-      await assert.rejects(play(() => [{ roles: [role(name)] }], options), { kind: 'input', ...expected });
+      await assert.rejects(
+        play(() => [{ roles: [role(name)] }], options),
+        { kind: 'input', ...expected },
+      );
       assert.ok(!events.some(({ type }) => type === 'connecting'));
     };
     await refuses('shop.nothing', {}, { next: /ansible-galaxy role install shop.nothing$/ });
@@ -203,7 +227,10 @@ describe('a role of Ansible', function () {
     await refuses('steps', { tags: ['erly'] }, { next: /early/ });
     await refuses('steps', { check: true, basis: true }, { what: /^a plan can't have the role steps/ });
     const prepared = () => prepareRun(playbookOf([{ roles: [role('steps')] }]), { inventory: inventory() });
-    await assert.rejects(project.within(async () => outlineOf(await prepared(), 'queue')), { what: /on Temporal/ });
+    await assert.rejects(
+      project.within(async () => outlineOf(await prepared(), 'queue')),
+      { what: /on Temporal/ },
+    );
     await assert.rejects(project.within(prepared, { PATH: project.folder }), { next: /apt install ansible/ });
   });
 });

@@ -45,11 +45,16 @@ describe('roles of Ansible on the command line', function () {
     for (const [host, counts] of Object.entries(recap?.hosts ?? {})) {
       const { ok, changed, failed, skipped, rescued, ignored } = counts;
       const expected = `ok=${ok + changed + ignored} changed=${changed} unreachable=0 failed=${failed} skipped=${skipped} rescued=${rescued} ignored=${ignored}`;
-      assert.equal(new RegExp(`^${host} +: (.*)`, 'm').exec(theirs.stdout)?.[1]?.trim().replaceAll(/ +/g, ' '), expected);
+      assert.equal(
+        new RegExp(`^${host} +: (.*)`, 'm').exec(theirs.stdout)?.[1]?.trim().replaceAll(/ +/g, ' '),
+        expected,
+      );
     }
     const tasks = events.filter((event) => event.type === 'task');
     const on = (name: string) =>
-      tasks.filter(({ host }) => host === name).map(({ role, task, status }) => `${role} | ${task}: ${status}`);
+      tasks
+        .filter(({ host }) => host === name)
+        .map(({ role, task, status }) => `${role} | ${task}: ${status}`);
     assert.deepEqual(on('one'), [
       'site | base : remember: ok',
       'site | write values: changed',

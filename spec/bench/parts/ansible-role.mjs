@@ -16,7 +16,8 @@ export async function ansibleRole({ bareLab: lab, temp: folder, rounds }) {
   /** @param {typeof throughTsPlay} side */
   const timed = (side) => async () => {
     const { ms, code, changed, output } = await side(trial);
-    if (code !== 0 || changed.length > 0) throw new Error(`the role has failed, or changed ${changed}:\n${output}`);
+    if (code !== 0 || changed.length > 0)
+      throw new Error(`the role has failed, or changed ${changed}:\n${output}`);
     return ms;
   };
   // It converges the host, and fills the caches.

@@ -41,7 +41,10 @@ async function observed(host, run) {
   const after = await state();
   const [was, is] = [new Set(before), new Set(after)];
   const added = after.filter((line) => !was.has(line)).sort();
-  return { output, compared: { code, counts, changed, added, removed: before.filter((line) => !is.has(line)).sort() } };
+  return {
+    output,
+    compared: { code, counts, changed, added, removed: before.filter((line) => !is.has(line)).sort() },
+  };
 }
 
 /** @param {(typeof ROLES)[number]} role @returns {Promise<boolean>} whether both have succeeded in the same way */
@@ -57,7 +60,9 @@ async function compare({ name, repository, commit, vars }) {
   ]);
   const { code, counts, added } = ours.compared;
   const isSame = isDeepStrictEqual(ours.compared, theirs.compared);
-  console.log(`${isSame ? 'same' : 'DIFFERENT'}: ${name}: exit code ${code}, ${counts}, ${added.length} new lines of state`);
+  console.log(
+    `${isSame ? 'same' : 'DIFFERENT'}: ${name}: exit code ${code}, ${counts}, ${added.length} new lines of state`,
+  );
   if (!isSame || code !== 0) console.dir({ ours, theirs }, { depth: null, maxArrayLength: null });
   return isSame && code === 0;
 }

@@ -35,7 +35,11 @@ export const ROLES = [
     repository: 'geerlingguy/ansible-role-firewall',
     commit: '00cae1460faba30acdd482a3736c4c668c6bb260',
     // Not every kernel lets a container filter packets.
-    vars: { firewall_allowed_tcp_ports: [22, 8080], firewall_state: 'stopped', firewall_flush_rules_and_chains: false },
+    vars: {
+      firewall_allowed_tcp_ports: [22, 8080],
+      firewall_state: 'stopped',
+      firewall_flush_rules_and_chains: false,
+    },
   },
   {
     name: 'willshersystems.sshd',

@@ -30,7 +30,11 @@ async function prepare({ folder, roles, name, host, user }, side, connection, fi
   await writeFile(join(own, 'hosts.yml'), JSON.stringify({ all: { hosts: { [host]: vars } } }));
   await writeFile(join(own, file), playbook);
   const env = { ANSIBLE_ROLES_PATH: roles, ANSIBLE_PIPELINING: 'true', ANSIBLE_NOCOLOR: 'true' };
-  return { own, args: [join(own, file), '-i', join(own, 'hosts.yml')], options: { env, codes: [0, 1, 2, 4] } };
+  return {
+    own,
+    args: [join(own, file), '-i', join(own, 'hosts.yml')],
+    options: { env, codes: [0, 1, 2, 4] },
+  };
 }
 
 /** @param {Trial} trial @returns {Promise<Side>} */
@@ -51,7 +55,9 @@ export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: tr
     code,
     // Ansible's `ok` includes two of the others.
     counts: `ok=${ok + changed + ignored} changed=${changed} unreachable=${unreachable} failed=${failed} skipped=${skipped} rescued=${rescued} ignored=${ignored}`,
-    changed: events.flatMap(({ status, task }) => (status === 'changed' ? task.replace(/^handler: /, '') : [])),
+    changed: events.flatMap(({ status, task }) =>
+      status === 'changed' ? task.replace(/^handler: /, '') : [],
+    ),
     output: [...events.flatMap(({ error }) => (error ? JSON.stringify(error) : [])), stderr].join('\n'),
   };
 }

@@ -1,6 +1,7 @@
 """Tells ts-play about tasks and their results. It also gives the play what a playbook in a temporary folder can't say."""
 import json
 import os
+import shutil
 import signal
 import sys
 
@@ -16,6 +17,7 @@ def tell(**message):
         return ask(**message)
     except OSError:
         # Nothing may go on when ts-play was killed.
+        shutil.rmtree(os.environ['TS_PLAY_ROLE_FOLDER'], ignore_errors=True)
         os.killpg(0, signal.SIGKILL)
 
 

@@ -22,6 +22,7 @@ options:
 '''
 
 import base64
+import multiprocessing
 import os
 import sys
 
@@ -72,7 +73,9 @@ class Connection(ConnectionBase):
         self._copy('get', os.path.abspath(out_path), in_path)
 
     def reset(self):
-        ask(type='reset')
+        # Workers call it while they wait for a host, and then ts-play connects again by itself.
+        if multiprocessing.parent_process() is None:
+            ask(type='reset')
 
     def close(self):
         self._connected = False
