@@ -3,7 +3,7 @@ import type { TaskWithData } from '../model/task.ts';
 import type { ModuleResult } from './module/result.ts';
 import { type ModuleOptions, moduleTask } from './module/task.ts';
 
-export type { ModuleOptions, ModuleResult };
+export type { ModuleOptions, ModuleResult, TaskWithData };
 
 /**
  * The arguments and results of modules by name, each as `{ args, result }`. The files of `ts-play ansible add` extend it.

@@ -68,7 +68,7 @@ def new_folder(parent, prefix):
     return path
 
 
-def lock(path, how):
+def lock(path, how, is_needed=False):
     """Returns the descriptor that holds the lock; None if another process has it, or the folder is gone."""
     try:
         descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
@@ -76,11 +76,11 @@ def lock(path, how):
         return None
     try:
         fcntl.flock(descriptor, how)
-    except BlockingIOError:
-        os.close(descriptor)
-        return None
-    except OSError:
-        pass  # The file system has no locks.
+    except OSError as error:
+        # Any other error is that of a file system without such locks.
+        if is_needed or isinstance(error, BlockingIOError):
+            os.close(descriptor)
+            return None
     return descriptor
 
 
@@ -154,7 +154,7 @@ class Cache:
             else:
                 total += size_of(path) if has_grown else 0
                 is_due = total > MAX_BYTES or age > MAX_DAYS * 86400
-            descriptor = lock(path, fcntl.LOCK_EX | fcntl.LOCK_NB) if is_due else None
+            descriptor = lock(path, fcntl.LOCK_EX | fcntl.LOCK_NB, age < 86400) if is_due else None
             if descriptor is not None:
                 self.discard(path)
                 os.close(descriptor)

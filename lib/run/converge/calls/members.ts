@@ -46,7 +46,7 @@ export function membersFrom(
 }
 
 function isLast({ task, call }: Member): boolean {
-  return call.isLast || (task.continuation ?? task.options.retry?.until) !== undefined;
+  return call.isLast || (task.continuation ?? task.options.retry) !== undefined;
 }
 
 function isAlike(one: Task, other: Task): boolean {

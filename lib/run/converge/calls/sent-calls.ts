@@ -59,8 +59,9 @@ export class SentCalls {
 
   #withLater(thrown: unknown): unknown {
     const later = this.members.slice(this.#taken).map(({ task }) => `"${task.title}"`);
-    const mayHaveRun = thrown instanceof PlayError && (thrown.kind === 'unreachable' || this.#taken > 1);
-    if (!mayHaveRun || later.length === 0) return thrown;
+    if (!(thrown instanceof PlayError) || later.length === 0) return thrown;
+    // Other errors, such as that of a busy host, come before the script begins.
+    if (thrown.kind !== 'unreachable' && !thrown.why?.includes('may be incomplete')) return thrown;
     const why = [thrown.why, `these were sent with it, and may have run, too: ${later.join(', ')}`];
     return new PlayError({ ...thrown.toTrouble(), why: why.filter(Boolean).join('\n') });
   }
