@@ -51,6 +51,8 @@ export interface ForeignJob {
   /** Removes a host from the play for another reason than a task of its own. */
   drop(host: string, error: PlayError): void;
   warn(text: string, host?: string): void;
+  /** Hides the value of a secret in all output. It may come from another copy of the library. */
+  hide(value: string): void;
 }
 
 /** A host, over the run's connection. Outside of check mode, commands take its lease. Each function throws a PlayError. */

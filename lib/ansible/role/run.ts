@@ -3,7 +3,6 @@ import { join, resolve } from 'node:path';
 import type { ForeignJob } from '../../model/foreign.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
-import { runRedactor } from '../../util/secrets/redact.ts';
 import { withSecrets } from '../../util/secrets/slow-secrets.ts';
 import { type AnsibleRole, extraVarsOf, inventoryOf, playbookOf, type RoleEntry } from './documents.ts';
 import type { Message } from './messages.ts';
@@ -126,7 +125,7 @@ class RoleRun {
   async #secret(number: number): Promise<object> {
     try {
       const value = await withSecrets(() => this.#yaml.secret(number)?.reveal() ?? '');
-      runRedactor().learn(value);
+      this.#job.hide(value);
       return { value };
     } catch (thrown) {
       const { what, why, next } = asPlayError(thrown, 'failed');

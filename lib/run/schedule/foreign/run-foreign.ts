@@ -92,6 +92,7 @@ function jobOf(batch: ForeignBatch, tasks: ForeignTasks): ForeignJob {
     vaultPasswords,
     host: (name) => lentHost(hostOf(name), shells, running),
     begin: (task) => tasks.begin(hostOf(task.host), task),
+    hide: (value) => running.redactor.learn(value),
     drop: (host, error) => hosts.drop(host, error),
     warn: (text, host) => emit({ type: 'warning', text, ...(host && { host }) }),
   };
