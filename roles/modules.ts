@@ -4,10 +4,7 @@ import type { ShippedModules } from '../lib/load/loader.ts';
 export const lazyModules: ShippedModules = {
   async modules() {
     const { shippedModules } = await import('./index.ts');
-    const { optionalModules } = await import('./optional.ts');
-    // Their entries may be getters.
-    const [shipped, optional] = [shippedModules, optionalModules].map(Object.getOwnPropertyDescriptors);
-    return Object.defineProperties({}, { ...shipped, ...optional });
+    return shippedModules;
   },
   async deprecatedModules() {
     const { deprecatedModules } = await import('./deprecated/modules.ts');

@@ -87,8 +87,7 @@ function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('base64');
 }
 
-/** The passwords of the current run. */
-export function currentVault(): Vault {
+function currentVault(): Vault {
   return ofRun().vault ?? byDefault ?? ofEnvironment();
 }
 

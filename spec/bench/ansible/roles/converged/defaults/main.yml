@@ -1,2 +1,0 @@
-converged_folder: /srv/converged
-converged_sites: [shop, blog, wiki]
