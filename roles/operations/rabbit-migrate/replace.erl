@@ -32,12 +32,12 @@ replace(Id, Vhost, Tries) ->
     Names = [Name || {Name, _, _, _} <- saved:queues(Vhost), is_classic(Vhost, Name)],
     empty(Id, Vhost, Names),
     keep_exchanges(Vhost),
-    Guards = suspend(Vhost, Names),
-    % Dead letters came until now. A queue that still has messages could dead-letter one to a missing queue.
-    try Guards =:= [] orelse empty(Id, Vhost, Names),
+    Senders = dead_lettering(Vhost, Names),
+    suspended:during(Senders, fun() ->
+        % Dead letters came until now. A queue that still has messages could send one to a missing queue.
+        Senders =:= [] orelse empty(Id, Vhost, Names),
         filled(Vhost, Names) =:= [] andalso each(fun(Queue) -> swap(Vhost, Queue) end, saved:queues(Vhost))
-    after [begin Guard ! resume, receive {'DOWN', Ref, _, _, _} -> ok end end || {Guard, Ref} <- Guards]
-    end,
+    end),
     case [Name || Name <- Names, is_classic(Vhost, Name)] of
         [] -> release_exchanges(Vhost);
         Left when Tries =:= 1 ->
@@ -69,24 +69,13 @@ keep_exchanges(Vhost) ->
 release_exchanges(Vhost) ->
     rabbit_exchange:delete(rabbit_misc:r(Vhost, exchange, <<"ts-play.keeper">>), false, actor()).
 
-suspend(Vhost, Except) ->
+%% The processes of the queues that may dead-letter a message.
+dead_lettering(Vhost, Except) ->
     Others = [staging:name_of(Queue) || Queue <- rabbit_amqqueue:list(Vhost),
                                         amqqueue:get_type(Queue) =/= rabbit_stream_queue,
                                         staging:has(<<"dead-letter-exchange">>, Queue)],
-    [guard(Queue) || Name <- filled(Vhost, Others -- Except), Queue <- [find(Vhost, Name)], Queue =/= none].
-
-%% A process beside the queue suspends it, and resumes it also if this node dies.
-guard(Queue) ->
-    {Job, Process} = {self(), amqqueue:get_pid(Queue)},
-    {Guard, Ref} = spawn_monitor(amqqueue:qnode(Queue), fun() ->
-        Watch = monitor(process, Job),
-        catch sys:suspend(Process, 10000),
-        Job ! {suspended, self()},
-        receive resume -> ok; {'DOWN', Watch, _, _, _} -> ok end,
-        catch sys:resume(Process, 10000)
-    end),
-    receive {suspended, Guard} -> ok after 15000 -> ok end,
-    {Guard, Ref}.
+    [{amqqueue:qnode(Queue), amqqueue:get_pid(Queue)}
+     || Name <- filled(Vhost, Others -- Except), Queue <- [find(Vhost, Name)], Queue =/= none].
 
 %% Queues that expire are filled last.
 refill(Id, Vhost) ->

@@ -32,9 +32,15 @@ move(Id, Bases, Items) ->
 
 %% Also removes the shovels that an earlier job has left.
 stop() ->
-    [rabbit_runtime_parameters:clear(field(vhost, Shovel), <<"shovel">>, Name, actor())
+    [remove(field(vhost, Shovel), Name)
      || Shovel <- rabbit_runtime_parameters:list_component(<<"shovel">>),
         <<"ts-play-move-", _/binary>> = Name <- [field(name, Shovel)]].
+
+%% Once a minute, the status process of each node removes the shovels that have ended. If it meets one that
+%% is being removed, the supervisor of all shovels crashes.
+remove(Vhost, Name) ->
+    suspended:during([{Node, rabbit_shovel_status} || Node <- [node() | nodes()]],
+                     fun() -> rabbit_runtime_parameters:clear(Vhost, <<"shovel">>, Name, actor()) end).
 
 %% Eight queues are moved at the same time.
 pump(_, _, [], [], _) -> ok;
@@ -74,7 +80,7 @@ start(Bases, {{Vhost, Name, ToVhost, To, More} = Item, Count}) ->
     #{item => Item, taken => Taken, before => Before, left => Taken, carried => IsCarried, batch => Batch}.
 
 finish(Id, Bases, #{item := {Vhost, Name, ToVhost, To, _}, taken := Taken, before := Before, left := Left}) ->
-    rabbit_runtime_parameters:clear(Vhost, <<"shovel">>, shovel(Name), actor()),
+    remove(Vhost, shovel(Name)),
     {After, Consumers} = case held(Bases, ToVhost, To) of
         % A busy quorum queue says 0 instead of answering late.
         {0, 0} -> timer:sleep(200), held(Bases, ToVhost, To);

@@ -113,6 +113,16 @@ Items = [{Here, Subject, Here, To, []} || To <- [<<"other">>, <<"missing">>]],
 Must(Refuses(fun() -> shovels:move(<<"spec">>, Local, Items) end), "the move has succeeded"),
 Must(shovels:count(Here, <<"other">>) =:= 1, "nothing has moved")`,
   },
+  'removes its shovels while each node looks for those that have ended': {
+    erlang: `Plain(Here, <<"other">>, false, []), Channel = Session(Here),
+Supervisor = whereis(rabbit_shovel_dyn_worker_sup_sup),
+Look = fun(Node) -> catch begin {rabbit_shovel_status, Node} ! check, sys:get_state({rabbit_shovel_status, Node}, 60000) end end,
+Lookers = [spawn_link(fun() -> [begin Look(Node), timer:sleep(2) end || _ <- lists:seq(1, 50000)] end) || Node <- [node() | nodes()]],
+[begin Put(Channel, <<>>), shovels:move(<<"spec">>, Local, [{Here, Subject, Here, <<"other">>, []}]) end || _ <- lists:seq(1, 12)],
+[exit(Looker, kill) || Looker <- Lookers],
+Must(whereis(rabbit_shovel_dyn_worker_sup_sup) =:= Supervisor, "the supervisor has crashed"),
+Must(shovels:count(Here, <<"other">>) =:= 12, "a message is missing or double")`,
+  },
 };
 
 /** The tests of what keeps a migration from deleting messages. Each takes away the guards before its own. */

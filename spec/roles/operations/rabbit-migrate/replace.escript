@@ -20,5 +20,6 @@ undefined_function(saved, queues, _) -> [{name, durable, arguments, []}];
 undefined_function(staging, is_classic, _) -> true;
 undefined_function(staging, filled, [_, Names]) -> [Name || Name <- get(filled), lists:member(Name, Names)];
 undefined_function(job, each, [Work, Items]) -> lists:foreach(Work, Items);
+undefined_function(suspended, during, [_, Work]) -> Work();
 undefined_function(job, fail, _) -> failed;
 undefined_function(_, _, _) -> [].
