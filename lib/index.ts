@@ -61,6 +61,7 @@ export type { HostQuery, TaskFunction, TaskList } from './model/flow/task-list.t
 export { withResult } from './model/flow/with-result.ts';
 export type { CheckedVars, HostView, RoleHost, RoleSettings } from './model/host-view.ts';
 export { type Keys, keysOf } from './model/keys.ts';
+export { newPath } from './model/new-path.ts';
 export {
   defineOperation,
   type NoVars,

@@ -4,7 +4,10 @@ import type { ShippedModules } from '../lib/load/loader.ts';
 export const lazyModules: ShippedModules = {
   async modules() {
     const { shippedModules } = await import('./index.ts');
-    return shippedModules;
+    const { optionalModules } = await import('./optional.ts');
+    // Their entries may be getters.
+    const [shipped, optional] = [shippedModules, optionalModules].map(Object.getOwnPropertyDescriptors);
+    return Object.defineProperties({}, { ...shipped, ...optional });
   },
   async deprecatedModules() {
     const { deprecatedModules } = await import('./deprecated/modules.ts');

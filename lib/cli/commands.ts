@@ -119,6 +119,11 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: async () => (await import('./commands/types.ts')).typesCommand,
   },
   {
+    name: 'ansible',
+    description: () => "writes the types of Ansible's modules: ts-play ansible add MODULE",
+    load: async () => (await import('./commands/ansible.ts')).ansibleCommand,
+  },
+  {
     name: 'completion',
     description: () => 'prints the completion script for bash, zsh or fish',
     load: async () => (await import('./commands/completion.ts')).completionCommand,

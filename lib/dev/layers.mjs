@@ -26,12 +26,13 @@ const ALLOWED = {
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
+  ansible: 'vault inventory connection model host tasks run',
   testing: 'inventory connection model host run index',
-  load: 'vault inventory model tasks run index',
+  load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
   request: 'vault inventory connection model host report journal run load saved-plan adhoc',
   temporal: 'vault inventory connection model host journal run load request',
-  cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc index',
+  cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index',
 };
 
 /** @param {string} file */

@@ -20,6 +20,8 @@ export interface Part {
   readonly mustPrint?: Script;
   /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure. */
   readonly aside?: 'now' | 'exit';
+  /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
+  readonly isPrivate?: boolean;
   /** Called when all output of the earlier parts has arrived. */
   readonly onBegin?: (frames: FrameReader) => void;
 }

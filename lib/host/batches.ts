@@ -137,7 +137,7 @@ export class HostBatches {
     const result = await this.#complete(parts, options, restartSeconds);
     const { frames, ending } = result;
     this.#boot = frames.boot ?? this.#boot ?? '';
-    for (const part of parts) if (!part.aside) onScript?.(part, frames.reply(part.id));
+    for (const part of parts) if (!part.aside && !part.isPrivate) onScript?.(part, frames.reply(part.id));
     if (frames.lacks) throw this.failed(...unsupported(frames.lacks));
     // When a script killed the batch, the error belongs to that script. The others have answered or will run again.
     if (ending === 'died' && frames.running === undefined) {

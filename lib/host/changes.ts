@@ -184,8 +184,10 @@ export class HostChanges {
   async #join(found: readonly Underway[], options: ChangeOptions): Promise<Reply | undefined> {
     if (this.#options.patience !== 'follow') return undefined;
     let reply: Reply | undefined;
+    // Its output must not pass for that of this run's own batch.
+    const onLine: ChangeOptions['onLine'] = (id, ...line) => options.onLine?.(`${id}.other`, ...line);
     for (const each of found) {
-      const followed = await this.#read(each, options);
+      const followed = await this.#read(each, { ...options, onLine });
       if (followed && isSame(followed, options)) reply = followed.reply;
     }
     return reply;

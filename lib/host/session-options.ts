@@ -29,7 +29,10 @@ export interface ApplyOptions {
   /** A script that runs as the play's user directly before the apply. The apply only runs if it succeeds. */
   readonly before?: Script | undefined;
   /** The changes that follow this one in its batch. */
-  readonly series?: Pick<Series, 'parts' | 'changeCount' | 'take'>;
+  readonly series?: Pick<Series, 'parts' | 'changeCount'> & {
+    /** Takes a line of output; `raw` still has its secrets. @returns false if `onLine` must get it */
+    take(id: string, stream: 'stdout' | 'stderr', line: string, raw: string): boolean;
+  };
   readonly recording?: Recording | undefined;
   readonly onTransfer?: (transfer: Transfer) => void;
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
@@ -48,6 +51,15 @@ export interface ExecOptions {
   readonly timeLimit: number;
   /** Called with each line of output as it arrives, also with empty ones. */
   readonly onLine: (stream: 'stdout' | 'stderr', line: string) => void;
+}
+
+/** A command of another program. */
+export interface RelayOptions extends Pick<ApplyOptions, 'title' | 'as'> {
+  readonly script: Script;
+  /** Whether it needs the lease. */
+  readonly isChange: boolean;
+  /** Ends it on the host, in place of the session's signal. */
+  readonly signal: AbortSignal;
 }
 
 export interface SessionOptions {

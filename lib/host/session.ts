@@ -12,13 +12,15 @@ import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts
 import { type Held, HostCommands } from './commands.ts';
 import { type Author, makeAuthor, makeRecord, type Underway } from './lease/apply-record.ts';
 import { type Answer, type Cut, cutIn, Look } from './look.ts';
-import type { Applied, ApplyOptions, ExecOptions, SessionOptions } from './session-options.ts';
+import type { Applied, ApplyOptions, ExecOptions, RelayOptions, SessionOptions } from './session-options.ts';
 import type { OnLine } from './shell/frame.ts';
 import { claimFolder, type Delivery, type UploadFolder } from './upload-folder.ts';
 
 /** Default time limit of one look, in seconds. */
 const LOOK_SECONDS = 60;
 const APPLY_SECONDS = 600;
+/** Other programs have time limits of their own. */
+const RELAY_SECONDS = 7 * 24 * 3600;
 /** How often the uploads of one apply begin again after a lost connection. */
 const MAX_UPLOADS = 10;
 
@@ -149,9 +151,10 @@ export class HostSession {
    */
   async apply(options: ApplyOptions, probes: readonly Probe[]): Promise<Applied> {
     const { apply, as, before, series, recording, onTransfer } = options;
-    const title = series ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
+    const isSeries = series !== undefined && series.changeCount > 1;
+    const title = isSeries ? `${options.title} (first of ${series.changeCount} changes)` : options.title;
     const onLine = this.#linesOfApply(options);
-    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (series ? SERIES_SECONDS : 0);
+    const timeLimit = (options.timeLimit ?? APPLY_SECONDS) + (isSeries ? SERIES_SECONDS : 0);
     const uploads = apply.uploads ?? [];
     // The title may contain a secret that is known only from this script.
     this.#redactor.add(...apply.script.secrets);
@@ -214,6 +217,25 @@ export class HostSession {
     }
   }
 
+  /** Runs a command of another program, and keeps all its output. As a change, it runs once, also if the connection is lost. */
+  async relay({ title, script, as, isChange, signal }: RelayOptions): Promise<Reply | Cut> {
+    const parts = [{ id: 'relay', script, as, isPrivate: true }];
+    // No other run can take its result.
+    const record = makeRecord(this.#author, this.#redactor.clean(title), 'relay');
+    this.#countChange();
+    try {
+      const result = await (isChange
+        ? this.#changes.make(parts, RELAY_SECONDS, { record, identify: () => '', signal })
+        : this.#batches.run(parts, RELAY_SECONDS, { signal }));
+      return result.frames.reply('relay') ?? cutIn(result);
+    } catch (thrown) {
+      if (thrown instanceof Waited) return await this.relay({ title, script, as, isChange, signal });
+      throw thrown;
+    } finally {
+      this.#countChange();
+    }
+  }
+
   /** Copies files to a new folder on the host, again from the beginning after a lost connection. @returns the folder */
   async #upload(
     delivery: Delivery,
@@ -239,7 +261,7 @@ export class HostSession {
     return (id, stream, line) => {
       if (!id.startsWith('apply')) return;
       const clean = this.#redactor.clean(line);
-      if (!series?.take(id, stream, clean)) onLine(stream, clean);
+      if (!series?.take(id, stream, clean, line)) onLine(stream, clean);
     };
   }
 

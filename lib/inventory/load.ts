@@ -53,8 +53,8 @@ export interface LoadOptions {
 
 /**
  * Reads an inventory from one or several sources; later ones override earlier ones. Each is a file in YAML, JSON or INI, an
- * executable script, a TypeScript file, a folder of those, or a list of hosts such as `web1,web2,`. Files in `group_vars` and
- * `host_vars` next to them are read, too. A host's `place()` of a variable it doesn't have is where the host was first named.
+ * executable script, a TypeScript file, the settings of an inventory plugin, a folder of those, or a list of hosts such as
+ * `web1,web2,`. Files in `group_vars` and `host_vars` next to them are read, too. A host's `place()` of a variable it doesn't have is where the host was first named.
  * A source can also be data, or a function as for `defineInventory`: its strings are literal, and its secrets stay secrets.
  * @throws PlayError of kind `input` with file, line and column; further mistakes are in its `others`. `aborted` for the signal.
  */
@@ -83,15 +83,12 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
   const reading = found.map((each) =>
     'data' in each ? readData(each.data, options) : readSource(each, options),
   );
-  const parts = (await readAll(reading)).flat();
   const sources = found.flatMap((each) => ('data' in each ? [] : each));
+  const near = sources.flatMap(({ folder }) => folder ?? []);
+  const parts = await withPlugins((await readAll(reading)).flat(), near, options);
   const draft = draftOf(parts);
   draft.warnings.push(...(ansible?.warnings ?? []));
-  const folders = await readFolders(
-    draft,
-    sources.flatMap(({ folder }) => folder ?? []),
-    options.playbookFolder,
-  );
+  const folders = await readFolders(draft, near, options.playbookFolder);
   const paths = sources.flatMap(({ given, files }) => (files === undefined ? [] : [given]));
   const inventory = inventoryOf(draft, {
     parts,
@@ -106,6 +103,16 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
 export function parseInventory(text: string | InventoryData, file: string): Inventory {
   const parts = [typeof text === 'string' ? textPart(text, file) : valuePart('data', text, file)];
   return inventoryOf(draftOf(parts), { parts, sources: [file], folders: { inventory: [], playbook: [] } });
+}
+
+async function withPlugins(
+  parts: readonly Part[],
+  folders: readonly string[],
+  { seconds = SECONDS, playbookFolder }: LoadOptions,
+): Promise<readonly Part[]> {
+  if (parts.every(({ plugin }) => plugin === undefined)) return parts;
+  const { runPlugins } = await import('./sources/plugin/plugins.ts');
+  return runPlugins(parts, { folders, playbookFolder, seconds });
 }
 
 function readSource({ given, files }: Source, options: LoadOptions): Promise<readonly Part[]> {

@@ -60,7 +60,7 @@ function commandLine(source, common) {
 const lazyShipped = {
   name: 'lazy-shipped',
   setup: ({ onLoad }) =>
-    onLoad({ filter: /\/dist\/roles\/(index|deprecated\/modules)\.js$/ }, ({ path }) => ({
+    onLoad({ filter: /\/dist\/roles\/(index|optional|deprecated\/modules)\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8')
         .replace(/^import \* as (\w+) from (.+);$/gm, 'const $1 = () => require($2);')
         .replace(/^ +('.+'): (\w+),$/gm, 'get $1() { return $2(); },'),

@@ -4,6 +4,7 @@ import { defaultCacheDir } from '../run/options.ts';
 import { refuseBundled } from '../util/package.ts';
 import { importCode, isSyntaxError, isTypeScript } from './import-code.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
+import { moduleTypes } from './module-types.ts';
 import { typeCheck } from './type-check.ts';
 import { rolesDefinedIn, varTypes } from './var-types.ts';
 
@@ -34,12 +35,13 @@ export async function withTypes<T extends { readonly files: readonly string[] }>
     // The type checker explains a misspelt name better than the error that it causes.
     if (isTypeScript(path) && !isSyntaxError((thrown as Error).cause)) {
       const roles = [...rolesWithFiles().values()].filter(({ folder }) => existsSync(folder));
-      await typeCheck([path, ...(await varTypes(path, roles, cacheDir))], cacheDir);
+      const declared = [...(await varTypes(path, roles, cacheDir)), ...(await moduleTypes(path, [path]))];
+      await typeCheck([path, ...declared], cacheDir);
     }
     throw thrown;
   });
   const typed = loaded.files.filter(isTypeScript);
   const vars = typed.length === 0 ? [] : await varTypes(path, rolesDefinedIn(loaded.files), cacheDir);
-  await typeCheck([...typed, ...vars], cacheDir, misspelt(loaded));
+  await typeCheck([...typed, ...vars, ...(await moduleTypes(path, typed))], cacheDir, misspelt(loaded));
   return loaded;
 }

@@ -5,6 +5,7 @@ import { isMap } from '../util/kinds.ts';
 import type { BranchPart } from './flow/branch.ts';
 import { GATE_KEYS, type Gate } from './flow/gate.ts';
 import type { TaskFunction, TaskList } from './flow/task-list.ts';
+import type { Foreign } from './foreign.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from './host-view.ts';
 import { keysOf } from './keys.ts';
 import { inRoleFolder } from './local-path.ts';
@@ -122,6 +123,8 @@ export interface RoleUse {
   readonly tags: readonly string[];
   /** @internal The call that has defined it. */
   readonly definedAt?: Traced;
+  /** @internal The program that runs it in place of the engine. */
+  readonly foreign?: Foreign;
   /** Warnings about unknown keys. */
   readonly warnings?: readonly string[];
   /** The branches that contain the role, outermost first. Set by `parallel`. */

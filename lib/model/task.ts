@@ -4,6 +4,7 @@ import { perRun } from '../util/run-scope.ts';
 import { runSources } from '../util/run-sources.ts';
 import type { Script } from '../util/sh.ts';
 import { callerFolder } from '../util/stack.ts';
+import type { Call } from './call.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
 import type { ConfirmedPart } from './flow/confirmation.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
@@ -105,6 +106,8 @@ export interface TaskType<Want, State> {
   wait?(want: Want): Wait;
   /** For a type whose script says by its result whether it has failed, or has changed something. */
   judge?(want: Want): Judge | undefined;
+  /** @internal For a type with `always` whose program on the host decides what to change. It replaces the fact and the script. */
+  call?(want: Want): Call<Change>;
   /** For a type whose change is a copy from the host to the controller. It is made after the script. */
   download?(want: Want): Download;
   /** The default title of a task, as in `file /etc/motd`. */
@@ -269,6 +272,8 @@ export interface Task {
   readonly wait?: Wait | undefined;
   /** Set if the result of its script needs more than the exit code. */
   readonly judge?: Judge | undefined;
+  /** @internal Set for a task whose program on the host decides what to change. */
+  readonly call?: Call<Change> | undefined;
   /** Set for a task that copies a file to the controller. */
   readonly download?: Download | undefined;
   /** Whether the pending handlers of the earlier tasks of its step run before it. */
@@ -316,6 +321,14 @@ export interface Task {
     predicted?: Predicted,
     step?: () => readonly Resource[],
   ): Assessment;
+}
+
+/** A task whose result for `withResult` also has `data`. */
+export interface TaskWithData<Data> extends Task {
+  /** Only a type: it is never set. */
+  readonly dataType?: Data;
+  /** Tells it from other tasks. */
+  readonly hasData: true;
 }
 
 /** A state that check mode predicts. Only tasks of the type that made it can read it. */
@@ -414,6 +427,7 @@ export function defineTask<Want, State>(
       always: type.always ?? false,
       wait: type.wait?.(want),
       judge: type.judge?.(want),
+      ...(type.call && { call: type.call(want) }),
       download: type.download?.(want),
       options,
       warnings,
@@ -466,6 +480,7 @@ export function defineTask<Want, State>(
 const UNKNOWN = [
   'wait',
   'judge',
+  'call',
   'download',
   'given',
   'claims',

@@ -87,7 +87,8 @@ function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('base64');
 }
 
-function currentVault(): Vault {
+/** The passwords of the current run. */
+export function currentVault(): Vault {
   return ofRun().vault ?? byDefault ?? ofEnvironment();
 }
 

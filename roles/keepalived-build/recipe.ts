@@ -26,7 +26,8 @@ export function keepalivedRecipe(vars: KeepalivedVars): Recipe {
     needs: (platform) => needs(platform, ['openssl', 'libnl']),
     // The build excludes the files for /etc and lib (a sample configuration, an init script or unit): only the folder is
     // packed. Its configure script always adds -g, so -g0 is needed: debug symbols make the build slower, and are stripped.
-    script: (folder) => sh`case $(./configure --version) in
+    script: (folder) => sh`found=$(./configure --version)
+case $found in
   *" "${version}"
 "*) ;;
   *) printf 'the source does not hold Keepalived %s\n' ${version} >&2; exit 1 ;;

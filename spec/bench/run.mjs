@@ -1,6 +1,6 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
 //   --only NAME   one part: first-run, floor, converged, latency, ad-hoc, many-hosts, size, growth, version, loading,
-//                 tree, large-file, file-tasks, fleet-ssh, fleet-simulated (repeatable)
+//                 tree, large-file, file-tasks, ansible-modules, ansible-role, fleet-ssh, fleet-simulated (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { Ansible, ensureAnsible } from './ansible.mjs';
+import { ansibleModules } from './changes/ansible-modules.mjs';
 import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
 import { smallFiles } from './changes/tree.mjs';
@@ -17,6 +18,7 @@ import { Lab, root } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
+import { ansibleRole } from './parts/ansible-role.mjs';
 import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
@@ -31,6 +33,8 @@ const parts = {
   'large-file': { measure: largeFile, rounds: 3, lab: true },
   'files-and-tree': { measure: filesAgainstTree, rounds: 5, lab: true },
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
+  'ansible-modules': { measure: ansibleModules, rounds: 5, lab: true },
+  'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   floor: { measure: againstFloor, rounds: 15, lab: true },
   converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true },

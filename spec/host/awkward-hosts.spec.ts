@@ -116,6 +116,34 @@ describe(`an awkward host${reason ? ` (skipped: ${reason})` : ''}`, function () 
     });
   });
 
+  describe('that sets TMOUT', () => {
+    it('waits for input in locks, probes and changes, although bash is its sh and the variable is read-only', async () => {
+      const host = session(
+        withRc(mounted('mount --bind /bin/bash /bin/sh'), 'export TMOUT=0.01; readonly TMOUT'),
+      );
+      const script = sh`{ sleep 0.2; echo late; } | { read -r line; echo "\${BASH:+bash} $line"; }`;
+      const held = await host.hold(script);
+      held.release();
+      assert.equal(held.line, 'bash late');
+      const late = { code: 0, stdout: 'bash late', stderr: '' };
+      assert.deepEqual(await host.ask([{ script }]), [late]);
+      const { reply } = await host.apply(
+        { title: APPLIES, apply: { script }, timeLimit: 50, onLine() {} },
+        [],
+      );
+      assert.deepEqual(reply, late);
+    });
+
+    it('does not pass it on if sudo sets it again', async () => {
+      const sudoers = 'Defaults env_file=/etc/hardened\nann ALL=(ALL) ALL';
+      const script = sh`echo "$HARDENED \${TMOUT-unset}"`;
+      const connect = () => login({ sudoers, hardened: 'HARDENED=yes\nTMOUT=900' });
+      const reply = { code: 0, stdout: 'yes unset', stderr: '' };
+      assert.deepEqual(await session(connect(), ROOT).ask([{ script }]), [reply]);
+      assert.deepEqual(await session(connect()).ask([{ script, as: 'bob' }]), [reply]);
+    });
+  });
+
   it('gets no password that sudo has not asked for', async () => {
     const sudoers = `Defaults log_input, !compress_io, iolog_dir=${folder}\nann ALL=(ALL) NOPASSWD: ALL`;
     for (const become of [ROOT, undefined]) {

@@ -104,7 +104,7 @@ describe('mistakes in an inventory', () => {
       'an inventory plugin',
       'plugin: amazon.aws.aws_ec2',
       'f:1:1',
-      { what: /plugins are not supported: amazon\.aws\.aws_ec2/, next: /convert it: ansible-inventory/ },
+      { what: /plugin amazon\.aws\.aws_ec2 needs its file/, next: /loadInventory/ },
     ],
     [
       'a key twice',

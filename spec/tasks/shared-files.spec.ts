@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { symlinkSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import {
   archive,
@@ -125,6 +126,13 @@ echo other >f/${STAMP}; touch -d 2021-01-01 f/${STAMP}; touch f/notes`,
       changes: [`content ${path}/*`],
     },
   ]);
+
+  it('do not take a link for a removed directory, unless a task makes that link', async () => {
+    symlinkSync('shared', path);
+    const [task] = (await runHere([removed, link({ path: `${path}2`, to: 'shared' })], { check: true }))
+      .tasks;
+    assert.match(task?.error?.what ?? '', /is a symbolic link/);
+  });
 
   it('refuse to remove the directory after the link is made', async () => {
     await assert.rejects(runHere([link({ path, to: 'shared' }), removed]), /different states/);

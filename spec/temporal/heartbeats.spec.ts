@@ -28,7 +28,12 @@ describe('the heartbeats of an attempt on Temporal', () => {
   const stops = () => Object.entries(beats.stops).flatMap(([how, { signal }]) => (signal.aborted ? how : []));
 
   /** @param answers to the heartbeats, in order */
-  function begin(answers: Error[], described: unknown = workflow('RUNNING'), leaving?: AbortSignal) {
+  function begin(
+    answers: Error[],
+    described: unknown = workflow('RUNNING'),
+    leaving?: AbortSignal,
+    heartbeatTimeoutMs = 0,
+  ) {
     const answer = async (value: unknown) => (value instanceof Error ? Promise.reject(value) : value);
     const [sdk, sent]: [AbortController, unknown[]] = [new AbortController(), []];
     const client = {
@@ -39,7 +44,12 @@ describe('the heartbeats of an attempt on Temporal', () => {
       },
       workflow: { getHandle: () => ({ describe: () => answer(described) }) },
     };
-    const info = { activityId: 'a', attempt: 1, workflowExecution: { workflowId: 'w', runId: 'r' } };
+    const info = {
+      activityId: 'a',
+      attempt: 1,
+      heartbeatTimeoutMs,
+      workflowExecution: { workflowId: 'w', runId: 'r' },
+    };
     beats = new Heartbeats({ client, info, cancellationSignal: sdk.signal } as unknown as Context, leaving);
     return { sdk, sent };
   }
@@ -84,6 +94,19 @@ describe('the heartbeats of an attempt on Temporal', () => {
     beats.end();
     begin([new Error('away')], {}, AbortSignal.abort());
     assert.deepEqual([await beats.save('x'), stops()], [false, ['handover']]);
+  });
+
+  it('ask the server before a change, if the last answer is too old', async () => {
+    const answers: Error[] = [];
+    begin(answers, workflow('RUNNING', HEARTBEAT), undefined, 600_000);
+    assert.equal(await beats.fence(), true);
+    answers.push(gone);
+    // As after the sleep of a machine.
+    const { now } = Date;
+    Date.now = () => now() + 600_000;
+    const fence = beats.fence();
+    Date.now = now;
+    assert.equal(await fence, false);
   });
 
   it("hand over when the SDK's worker shuts down, but not for the SDK's own clock", async () => {

@@ -51,8 +51,49 @@ for (const [name, call] of Object.entries(calls)) results[name] = await (async (
 console.log(JSON.stringify(results));
 `;
 
+/** Reads files that have changed during a task on the worker: without a pull, before one, and with one. */
+const PULLED = `import { execSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { KeptFiles } from '${lib('temporal/worker/kept/files')}';
+import { redirectReads } from '${lib('temporal/worker/kept/redirect')}';
+const [real, pause] = [execSync, () => new Promise((done) => setTimeout(done, 60))];
+const files = new KeptFiles(process.argv[2]);
+redirectReads(files);
+files.keep(['built', 'pulled', 'same']);
+for (const script of ['echo own > built', 'echo new | tee pulled late >> "$1/logs/HEAD"']) {
+  await pause();
+  const end = files.writing();
+  real('set -- ' + process.argv[3] + '; ' + script);
+  end();
+}
+const read = (path) => { try { return readFileSync(path, 'utf8').trim(); } catch (error) { return error.what; } };
+console.log(JSON.stringify(['built', 'same', 'pulled', 'late'].map(read)));
+`;
+
 describe('the project in the process of a run', function () {
   this.timeout(120_000);
+  for (const git of ['.git', 'elsewhere'])
+    it(`does not take a pull during a task on the worker for the work of that task, with git in ${git}`, () => {
+      const [place, copies] = [new Workplace(), new Workplace()];
+      try {
+        for (const folder of ['project', `${git}/logs`]) mkdirSync(place.path(folder), { recursive: true });
+        const old = ['built', 'pulled', 'same', 'late'].map((name) => [`project/${name}`, 'old']);
+        const link = git !== '.git' && { '.git': `gitdir: ${git}\n` };
+        place.write({ ...Object.fromEntries(old), ...link, 'program.mjs': PULLED });
+        spawnSync('chmod', ['644', place.path('project/late')]);
+        const options = { cwd: place.path('project'), encoding: 'utf8' } as const;
+        const args = ['../program.mjs', copies.path('.'), `../${git}`];
+        const { stdout, stderr } = spawnSync(process.execPath, args, options);
+        assert.deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), [
+          'own',
+          'old',
+          ...['pulled', 'late'].map((name) => `${name} has changed on the worker since the run began`),
+        ]);
+      } finally {
+        for (const each of [place, copies]) each.dispose();
+      }
+    });
+
   it('is read as it was, apart from what the run has written', () => {
     const [place, copies] = [new Workplace(), new Workplace()];
     try {

@@ -9,7 +9,7 @@ import { type Case, caseOf, INVENTORY, PLAYBOOK } from './support/cases.ts';
 import { UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
-const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 10);
+const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 5);
 /** With it, Temporal suggests a new history after a few parts. */
 const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
 

@@ -147,6 +147,25 @@ describe('tasks that run at most once on Temporal', () => {
     assert.equal((await run(state(), 'changed', other)).status, 'changed');
   });
 
+  it('runs an action with once on no second host, if other hosts have failed than before', async () => {
+    const left = await leftBy(dump({ once: true }), 'changed');
+    const changesOf = async (task: Task, branch = '') => {
+      const { run, stepAt, log } = attemptAfter(left);
+      const { changes } = await run(task, 'changed', stepAt({ ...PLACE, host: 'back', branch }));
+      return [log.includes('work'), ...changes.map(({ what }) => what)];
+    };
+    assert.deepEqual(await changesOf(dump({ once: true })), [false, 'has run on h']);
+    assert.deepEqual(await changesOf(dump()), [true]);
+    assert.deepEqual(await changesOf(dump({ once: true }), '/1'), [true]);
+  });
+
+  it('runs an action with once in a later play of the same name', async () => {
+    const { run, stepAt, log } = attemptAfter(await leftBy(dump({ once: true }), 'changed'));
+    await run(dump({ once: true }));
+    await run(dump({ once: true }), 'changed', stepAt({ ...PLACE, host: 'other' }));
+    assert.ok(log.includes('work'));
+  });
+
   it('keeps the names under which earlier workers have stored outcomes', async () => {
     assert.deepEqual(await leftBy(dump(), 'ok'), { h: { '65215e3ef6': 'ok' } });
   });

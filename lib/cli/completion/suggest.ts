@@ -35,6 +35,8 @@ const SOURCES: Readonly<Record<string, Source>> = {
       : (await project.variables()).map((name) => `${name}=`),
   playbook: playbooks,
   playbooks,
+  modules: async () => (await import('./modules.ts')).installedModules(),
+  added: async () => (await import('./modules.ts')).addedModules(),
 };
 
 /**

@@ -17,7 +17,7 @@ export function defineAs(mark: string): Script {
   return sh`as() {
   if [ "$(id -un)" = "$1" ]; then here "$2"; return; fi
   mark switch
-  inner='while read -r line && [ "$line" != ${mark} ]; do :; done; unset line
+  inner='unset TMOUT; while read -r line && [ "$line" != ${mark} ]; do :; done; unset line
 mark() { printf "\n%s %s\n" ${mark} "$1"; printf "\n%s %s\n" ${mark} "$1" >&2; }
 mark inside; (eval "$(cat)"); set -- $?; mark outside; exit $1'
   uid=$(id -u)

@@ -98,7 +98,7 @@ function onTerminal(doas: string, user: string, code: string): string {
   return `if ${doas} -n ${user} -- true </dev/null 2>/dev/null; then exec ${doas} -n ${user} -- ${shell}; fi
 command -v ${doas} >/dev/null || { echo 'doas: not found' >&2; exit 127; }
 command -v script >/dev/null || { echo 'script: not found' >&2; exit 127; }
-exec 3<&0 4>&1 5>&2
+exec 3<&0 4>&1 5>&2; unset TMOUT
 answer() { IFS= read -r line; printf '%s\\n' "$line"; }
 question() { [ -z "$(head -c 1)" ] || printf 'password: ' >&5; cat >/dev/null; }
 code=$({ { answer | script -qec ${quote(`${doas} ${user} -- ${shell} <&3 >&4 2>&5`)} /dev/null; echo $? >&6; } | question; } 6>&1)

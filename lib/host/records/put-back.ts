@@ -1,4 +1,5 @@
 // Puts single paths back. It works inside of their directory, and only if no link leads there: its owner may have swapped it.
+import { newPath } from '../../model/new-path.ts';
 import { sh } from '../../util/sh.ts';
 
 /**
@@ -31,7 +32,9 @@ put() {
   enter "$1" || return
   if [ $# = 6 ] && [ "$(sha256sum <"$5")" != "$6  -" ]; then printf 'the copy of %s is damaged\n' "$1" >&2; return 1; fi
   if [ $# -gt 4 ]; then replace "$5" || return
-  elif [ $((0x$2 / 4096)) = 4 ] && ! is_directory; then rm -f "$name" && mkdir -m 700 "$name" || return
+  elif [ $((0x$2 / 4096)) = 4 ] && ! is_directory; then
+    rm -f "$name" || return
+    ${newPath(sh`"$name"`, sh`mkdir -m 700 "$name" || return`)}
   fi
   [ "$(stat -c %u:%g "$name")" = "$3:$4" ] || chown -h "$3:$4" "$name" || return
   [ -L "$name" ] || [ "$(stat -c %f "$name")" = "$2" ] || chmod "$(printf %05o $((0x$2 % 4096)))" "$name"

@@ -5,12 +5,15 @@ const markText = (mark: string) => `<${mark}>`;
  * The words before a command that make it print the marks. The command line itself does not contain their text, because a
  * login with `set -x` prints it, and sudo writes it to a log that someone may fetch. After the last mark it waits for
  * the end of its stdin.
+ *
+ * Every command on a host begins here, so this also removes `TMOUT`, after which bash gives up each `read`. The login may have
+ * made it read-only, but a new shell does not inherit that.
  * @param hasEnd false for a command that must replace its parent; it prints only the first mark
  */
 export function markingPrefix(mark: string, hasEnd: boolean): string {
   const print = (rest: string) => `echo "<$0>${rest}"; echo "<$0>${rest}" >&2`;
   const run = hasEnd ? `"$@"; set -- $?; ${print('$1')}; read -r line; exit $1` : 'exec "$@"';
-  return `/bin/sh -c '${print('')}; ${run}' ${mark} `;
+  return `/bin/sh -c '${print('')}; unset TMOUT; ${run}' ${mark} `;
 }
 
 /** For hosts that execute nothing: a command line without its prefixes, and the first marks that they would print. */

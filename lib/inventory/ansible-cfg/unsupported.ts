@@ -20,7 +20,6 @@ const UNSUPPORTED: Readonly<Record<string, readonly [next: string, same?: string
   'defaults.force_handlers': ['the handlers of a failed host stay pending until the next run', false],
   'defaults.force_valid_group_names': ['groups keep their names', 'never|ignore'],
   'defaults.inventory_ignore_patterns': [IGNORED],
-  'defaults.inventory_plugins': [PLUGINS],
   'defaults.jinja2_extensions': ['templates have no extensions of your choice'],
   'defaults.jinja2_native': ['a single expression always keeps its type', true],
   'defaults.lookup_plugins': [PLUGINS],

@@ -1,5 +1,5 @@
 import { extname } from 'node:path';
-import { inputError, type PlayError } from '../../util/errors.ts';
+import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { isVaultText } from '../../vault/envelope.ts';
 import type { Draft } from '../draft.ts';
 import { readIni } from '../ini/ini.ts';
@@ -17,6 +17,8 @@ export interface Part {
   readonly file: string;
   /** It contains nothing but comments. */
   readonly isEmpty: boolean;
+  /** The file configures an inventory plugin, which has not run yet. With `usesFolders`, it reads `group_vars` and `host_vars`. */
+  readonly plugin?: { readonly name: string; readonly place: Place; readonly usesFolders: boolean };
   /** Adds its groups and hosts to the draft. @throws PlayError with all mistakes */
   addTo(draft: Draft): void;
 }
@@ -51,10 +53,21 @@ export function textPart(text: string, file: string): Part {
   const entries = yaml.entries(yaml.data);
   const plugin = entries.find(({ key, value }) => key === 'plugin' && typeof value === 'string');
   if (plugin !== undefined) {
-    throw inputError(`inventory plugins are not supported: ${String(plugin.value)}`, {
-      where: plugin.place,
-      next: `convert it: ansible-inventory -i ${file} --list --yaml --output hosts.yml`,
-    });
+    const name = String(plugin.value);
+    const addTo = () => {
+      throw inputError(`the inventory plugin ${name} needs its file`, {
+        where: plugin.place,
+        next: 'read the file with loadInventory, which calls ansible-inventory',
+      });
+    };
+    const usesFolders = entries.some(({ key, value }) => key === 'use_vars_plugins' && value !== false);
+    return {
+      kind: 'script',
+      file,
+      isEmpty: false,
+      addTo,
+      plugin: { name, place: plugin.place, usesFolders },
+    };
   }
   return entries.some(({ key }) => key === '_meta')
     ? scriptPart(yaml.data, yaml.mistakes, file)

@@ -1,7 +1,7 @@
-import { templateIn } from '../../template/template.ts';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
 import { addChild, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
 import type { Value } from '../inventory.ts';
+import { readMarked } from './marked-json.ts';
 
 /** The keys of a group in the output of an inventory script. */
 const KEYS = ['hosts', 'vars', 'children'];
@@ -81,7 +81,7 @@ export function readScriptGroups(
     }
     for (const [name, value] of Object.entries(given)) {
       if (group === undefined || name !== 'ansible_group_priority') {
-        define(into, name, { value, place, template: templateIn(value) ? place : undefined });
+        define(into, name, { ...readMarked(value, place), place });
         continue;
       }
       const wrong = setPriority(group, value);

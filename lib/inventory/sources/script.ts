@@ -17,6 +17,21 @@ interface Answer {
   readonly stderr: string;
 }
 
+/** A program that prints an inventory. */
+export interface Call {
+  /** The source that it stands for. */
+  readonly file: string;
+  /** Its name in errors, as in `the inventory script`. */
+  readonly subject: string;
+  readonly program: string;
+  readonly args: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  /** What a user types to try it. */
+  readonly command: string;
+  /** The part of its stderr that explains a failure. Default: the end. */
+  readonly reason?: (stderr: string) => string;
+}
+
 /** What an inventory script returned. */
 export interface ScriptData {
   /** The output of `--list`. */
@@ -37,7 +52,7 @@ export async function runScript(
   seconds: number,
   hostsIn: (list: unknown) => readonly string[],
 ): Promise<ScriptData> {
-  const { data: list, stderr } = await answer(file, ['--list'], seconds);
+  const { data: list, stderr } = await answer(scriptCall(file, ['--list']), seconds);
   const known = hostVarsIn(list, { file });
   if (known !== undefined) return { list, varsOf: (host) => known.get(host), stderr };
   const hosts = hostsIn(list);
@@ -45,27 +60,30 @@ export async function runScript(
   const waiting = hosts.values();
   await Promise.all(
     Array.from({ length: AT_ONCE }, async () => {
-      for (const host of waiting) vars.set(host, (await answer(file, ['--host', host], seconds)).data);
+      for (const host of waiting)
+        vars.set(host, (await answer(scriptCall(file, ['--host', host]), seconds)).data);
     }),
   );
   return { list, varsOf: (host) => vars.get(host), stderr };
 }
 
-async function answer(file: string, args: readonly string[], seconds: number): Promise<Answer> {
-  const { stdout, stderr } = await output(file, args, seconds);
+/** Runs a program, and reads its JSON. @throws PlayError `input` */
+export async function answer(call: Call, seconds: number): Promise<Answer> {
+  const { file, subject, args, command } = call;
+  const { stdout, stderr } = await output(call, seconds);
   // An older script prints nothing for a host without variables.
   if (args[0] === '--host' && stdout.trim() === '') return { data: {}, stderr };
   try {
     // Only long numbers can be too large; the check of all values takes time.
     const data: unknown = /\d{16}/.test(stdout) ? JSON.parse(stdout, exact) : JSON.parse(stdout);
-    refuseDeepData(data, 'the output of the inventory script');
+    refuseDeepData(data, `the output of ${subject}`);
     return { data, stderr };
   } catch (error) {
     if (error instanceof PlayError) throw error.at({ file });
-    throw inputError(`the output of the inventory script is not JSON`, {
+    throw inputError(`the output of ${subject} is not JSON`, {
       where: { file },
       why: [whyNotJson(stdout, error), lastLines(stderr)].filter(Boolean).join('\n'),
-      next: `see what it prints: ${commandOf(file, args)}`,
+      next: `see what it prints: ${command}`,
       cause: error,
     });
   }
@@ -91,22 +109,21 @@ function exact(key: string, value: unknown): unknown {
 }
 
 function output(
-  file: string,
-  args: readonly string[],
+  { file, subject, program, args, env, command, reason = lastLines }: Call,
   seconds: number,
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
   return new Promise((done, failed) => {
     const chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
     const text = (of: keyof typeof chunks) => Buffer.concat(chunks[of]).toString();
     const where = { file };
-    const child = endingWithRun(spawn(resolve(file), args, { stdio: ['ignore', 'pipe', 'pipe'] }));
+    const child = endingWithRun(spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'] }));
     const timer = setTimeout(() => {
       killTree(child);
       failed(
-        inputError(`the inventory script did not end within ${seconds} s`, {
+        inputError(`${subject} did not end within ${seconds} s`, {
           where,
           why: lastLines(text('stderr')) || undefined,
-          next: `try it: ${commandOf(file, args)}\nTS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`,
+          next: `try it: ${command}\nTS_PLAY_LOAD_SECONDS=${seconds * 5} allows more time`,
         }),
       );
     }, seconds * 1000);
@@ -115,7 +132,7 @@ function output(
     child.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
       failed(
-        inputError(`the inventory script can't be started`, {
+        inputError(`${subject} can't be started`, {
           where,
           why: error.code === 'ENOENT' ? 'the program in its first line does not exist' : error.message,
           cause: error,
@@ -128,8 +145,8 @@ function output(
       else {
         failed(
           inputError(
-            `the inventory script failed with ${signal === null ? `exit code ${code}` : `the signal ${signal}`}`,
-            { where, why: lastLines(text('stderr')) || undefined, next: `try it: ${commandOf(file, args)}` },
+            `${subject} failed with ${signal === null ? `exit code ${code}` : `the signal ${signal}`}`,
+            { where, why: reason(text('stderr')) || undefined, next: `try it: ${command}` },
           ),
         );
       }
@@ -137,8 +154,9 @@ function output(
   });
 }
 
-function commandOf(file: string, args: readonly string[]): string {
-  return [file.includes('/') ? file : `./${file}`, ...args].join(' ');
+function scriptCall(file: string, args: readonly string[]): Call {
+  const command = [file.includes('/') ? file : `./${file}`, ...args].join(' ');
+  return { file, subject: 'the inventory script', program: resolve(file), args, command };
 }
 
 /** The end of a script's messages: a traceback has its reason there. */

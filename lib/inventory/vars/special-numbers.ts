@@ -26,6 +26,11 @@ export function markNumber(place: Place, source = '.0'): Place {
   return place;
 }
 
+/** What {@link markNumber} has remembered. */
+export function numberSource(place: Place): string | undefined {
+  return sources.get(place);
+}
+
 /** The number as templates see it. */
 export function specialNumber(value: number, place: Place): number | WholeFloat {
   const source = sources.get(place);

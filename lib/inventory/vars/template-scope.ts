@@ -111,7 +111,7 @@ function allVars(vars: Vars, scope: HostScope, readVariable: ReadVariable): Lazy
 }
 
 /** The file that names the host first. Hosts that were given with `-i web1,web2` have none. */
-function inventoryFile(host: InventoryHost): string | undefined {
+export function inventoryFile(host: InventoryHost): string | undefined {
   const { file } = host.place('');
   return file !== undefined && existsSync(file) ? resolve(file) : undefined;
 }

@@ -1,8 +1,10 @@
 import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
-import type { ScriptResult, Task } from '../task.ts';
+import type { ScriptResult, Task, TaskWithData } from '../task.ts';
 import { isUnmade } from './renewal.ts';
 import type { TaskList } from './task-list.ts';
+
+type ResultOf<T> = T extends TaskWithData<infer Data> ? ScriptResult & { readonly data: Data } : ScriptResult;
 
 /**
  * Runs a task, and then the tasks that a function makes of its result, as with Ansible's `register`:
@@ -10,9 +12,9 @@ import type { TaskList } from './task-list.ts';
  * share the handlers of its step. Check mode runs no script, so it reports them as `unknown`, unless the task has nothing to do.
  * @throws PlayError `input` if it does not get one task and a function
  */
-export function withResult(
-  task: Task,
-  next: (result: ScriptResult) => TaskList | Promise<TaskList>,
+export function withResult<T extends Task>(
+  task: T,
+  next: (result: ResultOf<T>) => TaskList | Promise<TaskList>,
 ): readonly Task[] {
   const isTask = isUnmade(task) || task?.probe !== undefined;
   if (!isTask || task.continuation !== undefined || typeof next !== 'function')

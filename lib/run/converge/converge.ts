@@ -4,61 +4,29 @@ import type { Answer } from '../../host/look.ts';
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Reply } from '../../model/fact.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
-import type { Apply, Assessment, Change, ScriptResult, Task, Wait } from '../../model/task.ts';
+import type { Assessment, Change, Task, Wait } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
-import type { BasisOf } from '../predict/basis.ts';
 import { resourcesBeside } from '../predict/claims.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
-import type { PendingChanges } from '../predict/pending-changes.ts';
 import { Prediction } from '../predict/prediction.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
 import type { StepRecords } from '../undo/step-records.ts';
-import { Answers, type TaskHosts } from './answers.ts';
+import { Answers } from './answers.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
+import type { Calls } from './calls/calls.ts';
 import { exitFailure, failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
-import { type AroundTask, describeChange, type TaskOutcome } from './outcome.ts';
-import type { Progress } from './progress.ts';
+import type { ConvergeOptions } from './options.ts';
+import { describeChange, type TaskOutcome } from './outcome.ts';
 import { Results } from './results.ts';
 import { isCondition, resultOf } from './script-result.ts';
 import { StepMarkers } from './step-markers.ts';
-import type { Turns } from './turns.ts';
 import { waitUntilNothingDiffers } from './wait.ts';
 
 type Outcome = Omit<TaskOutcome, 'durationMs'>;
 
-export interface ConvergeOptions extends TaskHosts {
-  readonly host: string;
-  readonly check: boolean;
-  readonly turns: Turns;
-  /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
-  pendingChanges(on: string | undefined): PendingChanges;
-  /** Whether the tasks are those of a role of ts-play. */
-  readonly isShipped?: boolean;
-  /** False for a task that the tags exclude, or that is omitted. */
-  readonly selected: (task: Task) => boolean;
-  /** Why a task is omitted, if it is not because of tags. */
-  readonly whyOmitted?: (task: Task) => string | undefined;
-  /** Only in check mode: hashes what a predicted change rests on. */
-  readonly basis?: BasisOf | undefined;
-  /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
-  readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
-  /** Whether `confirm` will agree. Only then may the changes be sent before it is called. */
-  readonly isConfirmed?: (task: Task, changes: readonly Change[]) => boolean;
-  /** Called when a change is sent to its host. */
-  readonly onApply?: (task: Task, apply: Apply) => void;
-  /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
-  readonly records?: (() => Promise<StepRecords>) | undefined;
-  readonly around?: AroundTask | undefined;
-  readonly endsWaits?: AbortSignal | undefined;
-  /** Whether an earlier attempt has finished the whole step. */
-  readonly isOver?: boolean | undefined;
-  /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
-  readonly after?: (task: Task, result: ScriptResult) => Promise<readonly Task[]>;
-  readonly progress: Progress;
-  readonly signal?: AbortSignal | undefined;
-}
+export type { ConvergeOptions };
 
 /**
  * Runs the tasks on one host, in order, and stops at the first failure that is neither ignored nor rescued.
@@ -88,6 +56,7 @@ class Convergence {
   readonly #beforeWait: BeforeWait;
   readonly #markers: StepMarkers;
   #records: StepRecords | undefined;
+  #calls: Calls | undefined;
   /** All parts share this list, and see what is inserted. */
   readonly #tasks: Task[];
   /** For each task that has run here, the last answer of its script; null if it needed none. */
@@ -151,7 +120,7 @@ class Convergence {
 
   /** Inserts the tasks of `withResult`. If they can't be known, one result stands for them. @returns false if that is a failure */
   async #continue(index: number, task: Task, outcome: TaskOutcome): Promise<boolean> {
-    const { check, after, isOver } = this.#options;
+    const { check, after, isOver, signal } = this.#options;
     if (isOver || (!check && outcome.status === 'skipped')) return true;
     const { continuation: _, ...rest } = task;
     const standIn = {
@@ -180,7 +149,7 @@ class Convergence {
       return true;
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', { task: standIn.title });
-      if (error.kind === 'aborted' || error.kind === 'unreachable') throw error;
+      if (error.kind === 'aborted' || error.kind === 'unreachable' || signal?.aborted) throw error;
       return report({ status: this.#blocks.isRescued ? 'rescued' : 'failed', changes: [], error });
     }
   }
@@ -242,6 +211,10 @@ class Convergence {
         if (task.confirmed.part === 'decide') return await this.#decide();
         this.#records?.enter(task.confirmed.of, task.confirmed.part === 'flush');
       }
+      if (task.call) {
+        this.#calls ??= await this.#loadCalls();
+        return await this.#calls.run({ index, task, call: task.call });
+      }
       const assessment = await this.#assess(index, task);
       const { changes, warnings = [] } = assessment;
       for (const text of warnings) this.#options.progress.warn(text);
@@ -271,6 +244,21 @@ class Convergence {
       const pending = task.type === 'handler' || task.wait ? [] : this.#beforeWait.pending(index);
       return { status: 'failed', changes: [], error: withPending(error, pending) };
     }
+  }
+
+  async #loadCalls(): Promise<Calls> {
+    const { Calls } = await import('./calls/calls.ts');
+    return new Calls({
+      tasks: this.#tasks,
+      options: this.#options,
+      answers: this.#answers,
+      markers: this.#markers,
+      prediction: this.#prediction,
+      replies: this.#replies,
+      isNext: (task) => this.#blocks.isNext(task),
+      notifiedBy: (task) => this.#beforeWait.notifiedBy(task),
+      records: async () => (this.#records ??= await this.#options.records?.()),
+    });
   }
 
   async #decide(): Promise<Outcome> {

@@ -15,7 +15,8 @@ export function resultOf(task: Task, { status, reply, error }: TaskOutcome, hasR
       next: 'check on the host what is left to do, then run the playbook again',
     });
   const { code, stdout, stderr } = reply ?? { code: error ? 1 : 0, stdout: '', stderr: error?.what ?? '' };
-  return { code, stdout, stderr, changed: status === 'changed', failed: status === 'ignored' };
+  const data = task.call && { data: task.call.data(reply) };
+  return { code, stdout, stderr, changed: status === 'changed', failed: status === 'ignored', ...data };
 }
 
 /** Whether the task is a `check` or an `until`: its only script is its probe. */

@@ -70,7 +70,8 @@ export class Prediction {
 
   /** Later tasks are compared with the host as it is, so the task is not recorded. */
   #unchanged(task: Task, assessment: Pick<Assessment, 'leaves'>): Outcome {
-    const cause = this.#of(task).doubt(task, assessment, this.#isShipped);
+    // Nobody knows what a call reads.
+    const cause = task.call ? this.awaited(task) : this.#of(task).doubt(task, assessment, this.#isShipped);
     if (cause === undefined) return { status: 'ok', changes: [] };
     return this.#mayChange(task, `${IN_DOUBT}; it may depend on "${cause}"`);
   }

@@ -35,6 +35,11 @@ export class PlayHosts {
     return [...this.#left.values()];
   }
 
+  /** The maximum number of its hosts in parallel. */
+  get forks(): number {
+    return this.#queue.concurrency;
+  }
+
   /** Whether the host belongs to the play and has not failed. */
   has(name: string): boolean {
     return this.#left.has(name);

@@ -160,25 +160,27 @@ export class PlayRun {
   async lookAhead(stages = stagesOf(this.#play, this.#running)): Promise<void> {
     // A single step has no other steps to share round trips with.
     if (stages.length < 2 || isInProcessPlay(this.#play.play)) return;
-    const steps = stages.map(
-      (stage): AheadStep => ({
-        step: stage.step,
-        view: this.#view(stage),
-        probes: (layout, query) => {
-          const first = this.#first(stage);
-          const probesOf = async (host: InventoryHost) => {
-            const reading: Reading = {
-              query: (fact) => query(host.name, fact),
-              settle: async (code) => code(),
+    const steps = stages
+      .filter(({ foreign }) => !foreign)
+      .map(
+        (stage): AheadStep => ({
+          step: stage.step,
+          view: this.#view(stage),
+          probes: (layout, query) => {
+            const first = this.#first(stage);
+            const probesOf = async (host: InventoryHost) => {
+              const reading: Reading = {
+                query: (fact) => query(host.name, fact),
+                settle: async (code) => code(),
+              };
+              return (await stage.layOutReading(host, layout, first, reading))
+                .filter((task) => stage.selected(task) && task.options.on === undefined && !isRescue(task))
+                .map(({ probe }) => probe);
             };
-            return (await stage.layOutReading(host, layout, first, reading))
-              .filter((task) => stage.selected(task) && task.options.on === undefined && !isRescue(task))
-              .map(({ probe }) => probe);
-          };
-          return new Map(this.#hosts.left.map((host) => [host.name, probesOf(host)]));
-        },
-      }),
-    );
+            return new Map(this.#hosts.left.map((host) => [host.name, probesOf(host)]));
+          },
+        }),
+      );
     const ask: Ask = (name, probes) =>
       this.#hosts.inTurn(async () => {
         const shell = await this.#shells.of(name);
@@ -215,8 +217,9 @@ export class PlayRun {
       if (laid.awaits) break;
       laidOut.push({ ...laid, stage, shells, whyOmitted: this.#omits(stage, laid.tasks) });
     }
+    const done = stages[0]?.foreign ? await this.#runForeign(laidOut, shells) : undefined;
     await this.#hosts.onAll(async (host) => {
-      for (const laid of laidOut) {
+      for (const laid of done?.has(host) ? [] : laidOut) {
         // It can also fail in another branch.
         if (!this.#hosts.has(host.name)) return;
         if (this.#isStopped) this.#unfinished.add(host.name);
@@ -224,6 +227,31 @@ export class PlayRun {
       }
     });
     return laidOut.length;
+  }
+
+  /** @returns the hosts of the program. On the others no stand-in is selected, so they only report these as skipped */
+  async #runForeign(laidOut: readonly LaidOutStage[], shells: Shells): Promise<ReadonlySet<InventoryHost>> {
+    const omissions = ({ name }: InventoryHost) =>
+      laidOut.flatMap(({ stage, tasks, whyOmitted }) =>
+        (tasks.get(name) ?? []).filter(stage.selected).map((task) => whyOmitted(name, task)),
+      );
+    const chosen = this.#hosts.left.filter((host) => omissions(host).includes(undefined));
+    const [standIn] = laidOut.flatMap(({ tasks }) => tasks.get(chosen[0]?.name ?? '') ?? []);
+    if (standIn === undefined) return new Set();
+    const { runForeign } = await import('./foreign/run-foreign.ts');
+    await runForeign({
+      play: this.#play.name,
+      planned: this.#play,
+      stages: laidOut.map(({ stage }) => stage),
+      standIn,
+      chosen,
+      startsWithin: chosen.flatMap(omissions).some((why) => why !== undefined && why !== FINISHED),
+      hosts: this.#hosts,
+      shells,
+      running: this.#running,
+      pendingChanges: (name) => this.#pendingChangesOf(name),
+    });
+    return new Set(chosen);
   }
 
   /** Notes what a step has claimed that has run elsewhere. */
@@ -351,6 +379,10 @@ export class PlayRun {
         around?.joining?.(given[0]);
         return confirm === undefined || confirm.isCertain?.(proposal(...given)) === true;
       },
+      isPlanned: confirm?.isCertain !== undefined,
+      hasDiffs: options.diff ?? false,
+      variable: (task, name) =>
+        this.#play.views.scope(shells.targetOf(host.name, task).host, this.#play.play.roles).vars[name],
       around: around?.task,
       endsWaits: around?.endsWaits,
       isOver: around?.isOver,

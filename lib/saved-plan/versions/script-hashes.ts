@@ -1,7 +1,9 @@
 // Plans before version 3 have only a hash of the whole script of a change. If today's script has the same hash, the change is the
 // same. If not, that says something only about code that ts-play has not changed since.
+
 import { createHash, createHmac } from 'node:crypto';
 import { Markers } from '../../model/handler-marker.ts';
+import { withoutLabels } from '../../model/new-path.ts';
 import { applyOf, hashOf, type PredictedChange } from '../../run/predict/basis.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { type Interpolated, quote, Script } from '../../util/sh.ts';
@@ -53,7 +55,7 @@ function inWords(value: Interpolated, reveals: boolean): string {
   if (typeof value === 'string' || typeof value === 'number') return quote(value);
   if (value instanceof Secret) return reveals ? quote(value.reveal()) : '***';
   if (!(value instanceof Script)) return value.map((item) => inWords(item, reveals)).join(' ');
-  const { source } = value;
+  const { source } = withoutLabels(value);
   if (source === undefined || source.literals.length === 0) return reveals ? value.reveal() : String(value);
   const holes = source.values.map((each) => inWords(each, reveals));
   return source.literals.map((literal, at) => literal + (holes[at] ?? '')).join('');

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
+import { newPath, relabel } from '../../model/new-path.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { listMounts } from '../files/support/mounts.ts';
-import { relabel } from '../files/support/replace.ts';
 import { hostPath } from '../support/paths.ts';
 
 /** Throws if it is not what /etc/shadow can hold. A password itself would be stored there as it is. */
@@ -40,7 +40,7 @@ if [ -d ${home} ] && { [ -L ${home} ] || [ "$(stat -c %u -- ${home})" != "$(id -
 export function makeHome(name: string, home: string): Script {
   const beside = `${hostPath(home)}.ts-play`;
   return sh`rm -rf -- ${beside}
-mkdir -p -- ${posix.dirname(home)}
+${newPath(posix.dirname(home))}
 mkdir -m 0700 -- ${beside}
 if [ -d /etc/skel ]; then cp -RPp /etc/skel/. ${beside}; fi
 chown -Rh ${`${name}:`} ${beside}

@@ -1,10 +1,11 @@
 // The file with a user's authorized keys. The user can put links into their home, so root follows none there with its own rights.
+
 import { posix } from 'node:path';
 import { defineFact, type Fact } from '../../model/fact.ts';
+import { relabel } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
-import { relabel } from '../files/support/replace.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 export interface KeyFile extends HostText {

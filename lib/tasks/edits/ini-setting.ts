@@ -88,16 +88,18 @@ function fileEdit(want: IniSettingWant): FileEdit {
   const hasSecret = want.secret === true || [want.value].flat().some((each) => each instanceof Secret);
   const to = values.length === 0 || state === 'absent' ? 'absent' : values.join(', ');
   const only = want.exclusive === false ? (state === 'absent' ? 'remove' : 'add') : undefined;
-  const parts = values.map((each) => [
+  const parts = (only ? values : []).map((each) => [
     `${nameOf(want)} = ${hasSecret ? fingerprint(each) : each}`,
     state ?? 'present',
   ]);
+  // A task that removes the section would remove the key, too.
+  if (section !== '' && state !== 'absent' && values.length > 0) parts.push([`[${section}]`, 'present']);
   return {
     file: want,
     hasSecret,
     part: nameOf(want),
     wish: only ? 'several values' : hasSecret ? fingerprint(to) : to,
-    ...(only && { more: Object.fromEntries(parts) }),
+    more: Object.fromEntries(parts),
     change: { what: 'setting', to: hasSecret ? '***' : to },
     ifMissing: ifMissing(state, create),
     edit: (text) => withSetting(text, { path, section, key, values, separator, only }),

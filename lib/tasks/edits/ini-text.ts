@@ -14,6 +14,7 @@ export interface IniEdit {
 }
 
 const BOM = '\ufeff';
+const OTHER_FORMAT = /^\s*(?:\{\s*"|<\?xml|---\r?\n)/;
 
 /** Returns the text in which the key has these values. @throws Error if programs differ in how they read its lines */
 export function withSetting(text: string, edit: IniEdit): string {
@@ -23,8 +24,12 @@ export function withSetting(text: string, edit: IniEdit): string {
   const inside = all.filter((line) => line.section === section);
   const own = inside.filter((line) => key === undefined || (line.key === key && line.kind !== 'comment'));
   const { gone, values } = differenceOf(own, edit);
+  if (own.length === 0) refuseSpaced(inside, edit);
   if (gone.length + values.length === 0) return text;
-  if (key !== undefined) refuseUnclear(all, own, edit);
+  if (OTHER_FORMAT.test(text))
+    throw new Error(`${edit.path} looks like JSON, XML or YAML, not like INI: use replace() or template()`);
+  if (key === undefined) refuseSubsections(all, own, edit);
+  else refuseUnclear(all, own, edit);
   const removed = new Set(gone.map(({ at }) => at));
   const rest = mapLines(text, (line, at) => (removed.has(at) ? undefined : line));
   if (values.length === 0) return rest;
@@ -33,11 +38,19 @@ export function withSetting(text: string, edit: IniEdit): string {
   const wanted = (indent = '') =>
     values.map((value) => `${indent}${key}${value === null ? '' : separator + value}`);
   if (first) return spliced(rest, only ? (own.at(-1) ?? first).at + 1 : first.at, 0, wanted(first.indent));
-  const indent = inside.find(({ kind }) => kind === 'setting')?.indent;
+  const settings = inside.filter(({ kind, maybePartOf }) => kind === 'setting' && !maybePartOf);
+  // A line that is deeper than the setting above it may continue that one's value.
+  const added = (at: number) => wanted((settings.findLast((line) => line.at < at) ?? settings[0])?.indent);
   const commented = inside.find((line) => line.key === key && !isWithinValue(all, line));
-  if (commented) return spliced(text, commented.at, 1, wanted(indent));
+  if (commented) return spliced(text, commented.at, 1, added(commented.at));
   const last = inside.findLast(({ kind, header }) => kind !== 'comment' && header === inside[0]?.header);
-  if (last || section === '') return spliced(text, (last?.at ?? -1) + 1, 0, wanted(indent));
+  const end = (last?.at ?? -1) + 1;
+  if (last || section === '') return spliced(text, end, 0, added(end));
+  const similar = all.find((line) => line.section.toLowerCase() === section.toLowerCase());
+  if (similar)
+    throw new Error(
+      `line ${similar.at + 1} of ${edit.path} has the section [${similar.section}], which many programs take for [${section}]: spell the section as the file does, or use textBlock()`,
+    );
   return spliced(text, all.length, 0, [`[${section}]`, ...wanted()]);
 }
 
@@ -76,6 +89,22 @@ function refuseUnclear(all: readonly IniLine[], own: readonly IniLine[], edit: I
     throw new Error(
       `line ${similar.at + 1} of ${path} has the key ${similar.key}, which many programs take for ${key}: spell the key as the file does, or use line()`,
     );
-  const spaced = settings.find((line) => line.value === null && line.key?.split(/\s/)[0] === key);
+}
+
+function refuseSpaced(inside: readonly IniLine[], { path, key }: IniEdit): void {
+  const spaced = inside.find((line) => line.value === null && line.key?.split(/\s/)[0] === key);
   if (spaced) throw new Error(`line ${spaced.at + 1} of ${path} sets ${key} without '=': use line()`);
+}
+
+/** Without its section, `[[name]]` would belong to the one above. */
+function refuseSubsections(
+  all: readonly IniLine[],
+  own: readonly IniLine[],
+  { path, section }: IniEdit,
+): void {
+  const next = own.map(({ at }) => all[at + 1]).find((line) => line?.section.startsWith('['));
+  if (next)
+    throw new Error(
+      `line ${next.at + 1} of ${path} may begin a part of [${section}]: use replace() or template()`,
+    );
 }

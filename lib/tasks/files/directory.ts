@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newPath, relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -21,7 +22,6 @@ import { jointEntry } from './support/joint-paths.ts';
 import { directoryMode, isSymbolic } from './support/mode.ts';
 import { listMounts, refuseMounts, requireNoMounts } from './support/mounts.ts';
 import { withOwnerAliases } from './support/owner-aliases.ts';
-import { relabel } from './support/replace.ts';
 import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/tree.ts';
 
 /** A directory; missing parents are created with mode 0755. A symbolic link to a directory counts as a directory. */
@@ -187,12 +187,10 @@ function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryS
   const attributes = setAttributes(sh`${path}`, { ...want, mode: directoryMode(want.mode) });
   if ('mode' in now && exists(now)) return attributes ?? sh`:`;
   // With an octal mode, nobody else can open it until it has that. Otherwise it inherits from its parent, as with mkdir.
-  return lines(
+  const make =
     want.mode === undefined || isSymbolic(want.mode)
       ? sh`(umask 022; mkdir -p -- ${path})`
       : sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
-[ -d ${path} ] || mkdir -m 0700 -- ${path}`,
-    attributes,
-    relabel(sh`${path}`),
-  );
+[ -d ${path} ] || mkdir -m 0700 -- ${path}`;
+  return lines(newPath(posix.dirname(path), make), attributes, relabel(sh`${path}`));
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newLink } from '../../model/new-path.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
@@ -111,5 +112,5 @@ function apply(want: LinkWant, _changes: readonly Change[], { kind }: LinkState)
 ${clear}
 rm -f -- ${beside}
 ln -s -- ${want.to} ${beside}
-mv -fT -- ${beside} ${path}`;
+${newLink(path, sh`mv -fT -- ${beside} ${path}`)}`;
 }

@@ -1,3 +1,4 @@
+import { newPath } from '../../model/new-path.ts';
 import {
   type Change,
   defineTask,
@@ -49,10 +50,14 @@ const touchType: TaskType<TouchWant, Entry> = {
   expects: (want) => (entry) => expectedEntry(entry.kind, entry, want),
   apply(want, changes, entry) {
     const path = sh`${hostPath(want.path)}`;
+    const made = entry.kind === 'dangling' ? sh`"$(readlink -f -- ${path})"` : path;
     if (!exists(entry) && want.mode === undefined)
-      return lines(sh`(umask 022; touch -- ${path})`, setAttributes(path, want));
+      return lines(newPath(made, sh`(umask 022; touch -- ${path})`), setAttributes(path, want));
     if (!exists(entry))
-      return lines(sh`(umask 077; touch -- ${path})`, setAttributes(path, withOctalMode(want, 0o644)));
+      return lines(
+        newPath(made, sh`(umask 077; touch -- ${path})`),
+        setAttributes(path, withOctalMode(want, 0o644)),
+      );
     return lines(setChanged(path, want, changes), want.updateTimes && sh`touch -- ${path}`);
   },
 };

@@ -1,3 +1,4 @@
+import { newPath, withSelinux } from '../../model/new-path.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
@@ -18,7 +19,7 @@ import { localFilesFact } from './local-files.ts';
 /**
  * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
  * tracked files, and local commits that would be lost, are errors. Untracked files stay, also ignored ones: one that is in the way
- * stops the task.
+ * stops the task. A tag of the remote replaces a local one of the same name.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
@@ -129,7 +130,7 @@ function apply(want: GitWant, _changes: readonly Change[], { target }: Checkout)
   return lines(
     gitEnvironment(want),
     sh`p=${path} made=
-[ -d "$p" ] || { mkdir -p -- "$p"; made=1; }
+[ -d "$p" ] || { ${newPath(sh`"$p"`)}; made=1; }
 cd "$p"
 if [ ! -e .git ]; then
   trap 'rm -rf -- "$p/.git"; [ -z "$made" ] || rmdir -- "$p"' EXIT
@@ -142,6 +143,7 @@ commit=$(git rev-parse -q --verify ${`${target.commit}^{commit}`}) || ${abort(`$
     want.verify && verifySignature(target, want.verify),
     !want.force && refuseLostSubmodules(submodules),
     sh`trap - EXIT
+old=$(git rev-parse -q --verify HEAD) || old=
 git checkout -q ${want.force ? force : KEEP_FILES} ${branch ? ['-B', branch] : '--detach'} "$commit" --
 git update-ref ${`${DEPLOYED}/${branch ? `heads/${encodeURIComponent(branch)}` : 'detached'}`} "$commit"`,
     branch !== undefined &&
@@ -154,8 +156,14 @@ git config branch.${branch}.merge refs/heads/${branch}`,
   ${want.force ? sh`:` : sh`git submodule -q foreach --recursive ${MOVE_SUBMODULE.quoted()}`}
   git submodule -q update --init --checkout --recursive ${force}
 fi`,
+    withSelinux(LABEL_WRITTEN),
   );
 }
+
+/** Git makes a new file for each one that it changes. Local files keep their labels. */
+const LABEL_WRITTEN = sh`[ -n "$old" ] || { old=$(git hash-object -t tree /dev/null); restorecon -R .git; }
+  changed() { git diff-tree -r -z --name-only "$@" "$old" "$commit"; }
+  { changed -t --diff-filter=A; changed --diff-filter=MT; } | xargs -0 -r restorecon -R -i --`;
 
 /** With `submodule.recurse`, git would check out the submodules without the first. */
 const KEEP_FILES = ['--no-overwrite-ignore', '--no-recurse-submodules'];

@@ -23,9 +23,12 @@ export function localFilesFact(
 work=$(mktemp -d) || exit
 trap 'rm -rf -- "$work"' EXIT
 git -c core.quotePath=false ls-files -o >"$work/local"
-git -c core.quotePath=false ls-files -v | sed -n 's/^[a-zS] //p' | while IFS= read -r f; do
-  [ ! -f "$f" ] || [ "$(git hash-object -- "$f")" = "$(git rev-parse ":$f")" ] || printf '%s\n' "$f"
-done >>"$work/local"
+git -c core.quotePath=false ls-files -v | grep '^[a-zS] ' | while IFS= read -r row; do
+  f=\${row#? }
+  if [ ! -f "$f" ] || [ "$(git hash-object -- "$f")" = "$(git rev-parse ":$f")" ]; then continue; fi
+  printf '%s\n' "$f" >>"$work/local"
+  case $row in h*) printf 'assumed %s\n' "$f" ;; esac
+done
 [ -s "$work/local" ] || exit 0
 head=$(git rev-parse HEAD) objects=$(cd "$(git rev-parse --git-path objects)" && pwd)
 git init -q --bare "$work/git" && cd "$work/git" || exit
@@ -45,7 +48,9 @@ grep -F -f "$work/top" "$work/local" | sed 's/^/local /'`,
       const lost = all('local ')
         .filter((each) => folders.has(each) || [each, ...parentsOf(each)].some((part) => files.has(part)))
         .map((each) => each.slice(1));
-      if (force || lost.length === 0) return losses('local file', lost);
+      // A forced checkout resets files with assume-unchanged, also those that are equal in both commits.
+      const reset = force ? all('assumed ').map((each) => each.slice(1)) : [];
+      if (force || lost.length === 0) return losses('local file', [...new Set([...lost, ...reset])]);
       throw new Error(
         `${path} has local files that the commit would overwrite: ${lost.slice(0, 10).join(', ')}: save them, or set force: true to discard them`,
       );

@@ -44,9 +44,11 @@ export function formatEntry({ source, path, type, options, dump, pass }: FstabEn
     .join(' ');
 }
 
-/** Returns the table with only this entry for the key, or with none. An equal line keeps its layout. */
+/** Returns the table with only this entry for the key, or with none. An equal line keeps its layout, and another its comment. */
 export function withEntry(text: string, key: FstabKey, entry: FstabEntry | undefined): string {
   const line = entry && formatEntry(entry);
   if (entriesOf(text, key).map(formatEntry).join('\n') === line) return text;
-  return withOnly(text, (each) => entriesOf(each, key).length > 0, line);
+  const isOwn = (each: string) => entriesOf(each, key).length > 0;
+  const comment = /\s#.*/.exec(linesOf(text).find(isOwn) ?? '')?.[0] ?? '';
+  return withOnly(text, isOwn, line && line + comment);
 }

@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -220,7 +221,7 @@ function apply(want: MountWant, changes: readonly Change[], state: MountState): 
     // With nofail, mount succeeds without the device.
     has('mount') &&
       sh`made=
-[ -e ${path} ] || { (umask 022; mkdir -p -- ${path}); made=1; }
+[ -e ${path} ] || { ${newPath(path, sh`(umask 022; mkdir -p -- ${path})`)}; made=1; }
 if ! { mount -t ${type} -o ${options} -- ${source} ${path} && findmnt -M ${path} >/dev/null; }; then
   [ -z "$made" ] || rmdir -- ${path}
   ${abort(`${source} was not mounted, and ${fstab} was not changed`)}

@@ -114,7 +114,9 @@ export function requestScript(request: HttpRequest): Script {
 export function parseResponse({ stdout, stderr }: Reply): HttpResponse | string {
   const end = /\nstatus (\d+), exit (\d+)$/.exec(stdout);
   if (!end) throw new Error(stderr.trim());
-  if (end[2] !== '0') return stderr.trim().replace(/\n.*/s, '');
+  const reason = stderr.trim().replace(/\n.*/s, '');
+  if (end[2] === '61') return `${reason} To take the response as it is, set decompress: false`;
+  if (end[2] !== '0') return reason;
   const body = stdout.slice(0, end.index);
   return {
     status: Number(end[1]),

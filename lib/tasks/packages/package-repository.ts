@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newPath } from '../../model/new-path.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
@@ -143,7 +144,7 @@ function apply(
   return lines(
     check,
     ...changed.flatMap(({ path, content }) => [
-      sh`mkdir -p -- ${path.slice(0, path.lastIndexOf('/'))}`,
+      newPath(path.slice(0, path.lastIndexOf('/'))),
       replaceFile({
         path,
         content: typeof content === 'string' ? textContent(content) : content.write,

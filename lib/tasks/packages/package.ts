@@ -32,7 +32,7 @@ export interface PackageWant {
    * yum have them in the list of excluded packages of dnf.conf or yum.conf.
    */
   readonly hold?: boolean | undefined;
-  /** apt, with `absent`: also delete the configuration files, even if the package was removed earlier. Each one is reported. */
+  /** apt, with `absent`: also delete the configuration files, even if the package was removed earlier. Each one is reported. The package's own script may delete more, such as its data. */
   readonly purge?: boolean | undefined;
   /** apt: prefer this release, as in `bookworm-backports`, also for dependencies. An installed version stays, unless `state` is `latest`. */
   readonly targetRelease?: string | undefined;
@@ -157,7 +157,7 @@ function predict(now: PackageState, want: PackageWant, pending: readonly Pending
   return { ...now, installed, newer, broken, held, automatic };
 }
 
-function diff(state: PackageState, want: PackageWant): readonly Change[] {
+function diff(state: PackageState, want: PackageWant, pending: readonly Pending[]): readonly Change[] {
   const { installed, broken, newer, held, stale, automatic } = state;
   if (
     state.manager === 'apt' &&
@@ -200,7 +200,22 @@ function diff(state: PackageState, want: PackageWant): readonly Change[] {
       changes.push({ what: `hold of ${name}`, from, to });
     }
   }
+  if (want.state === 'latest' && changes.length === 0) requireCandidates(state, want, pending);
   return changes;
+}
+
+/** @throws Error unless the host's package lists can show that there is no newer version */
+function requireCandidates(
+  { lacksCandidates }: PackageState,
+  { targetRelease }: PackageWant,
+  pending: readonly Pending[],
+): void {
+  if (pending.some(({ type }) => type === 'package-lists' || type === 'package-repository'))
+    throw new Error('the newest versions are not known yet');
+  if (lacksCandidates && targetRelease !== undefined)
+    throw new Error(
+      `apt's lists have no release ${targetRelease}: correct targetRelease, or add packageLists() before it`,
+    );
 }
 
 /** The other packages that the manager would remove. */

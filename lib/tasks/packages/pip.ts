@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -69,10 +70,8 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
     const creator =
       want.creator === 'virtualenv' ? ['virtualenv', '--python', python] : [python, '-m', 'venv'];
     const create = sh`${creator} ${systemPackages ? '--system-site-packages' : []} ${virtualenv}`;
-    return inContext(
-      lines(sh`umask ${umask}`, !state && create, rowsOf(want).length > 0 && callPip(want)),
-      want,
-    );
+    const all = lines(sh`umask ${umask}`, !state && create, rowsOf(want).length > 0 && callPip(want));
+    return inContext(state ? all : newPath(virtualenv, all), want);
   },
 };
 

@@ -4,7 +4,7 @@ import { validateName } from './names.ts';
 
 /** Who asks a server. */
 export interface Login {
-  /** Headers of the request, by name. */
+  /** Headers of the request, by name. After a redirect, another server gets them too, except `Authorization` and `Cookie`. */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** For basic authentication. */
   readonly user?: string | undefined;

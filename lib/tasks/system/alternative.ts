@@ -1,4 +1,5 @@
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newPath } from '../../model/new-path.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -125,7 +126,7 @@ function apply(want: AlternativeWant, changes: readonly Change[], now: Alternati
   const slaves = now.slaves.flatMap((slave) => ['--slave', ...slave]);
   return lines(
     changes.some(({ what }) => what !== 'selected') &&
-      sh`update-alternatives --install ${[link, name, path, priority, ...slaves]}`,
+      newPath(link, sh`update-alternatives --install ${[link, name, path, priority, ...slaves]}`),
     state === 'selected' && sh`update-alternatives --set ${name} ${path}`,
   );
 }

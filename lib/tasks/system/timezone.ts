@@ -1,8 +1,9 @@
 import { defineFact } from '../../model/fact.ts';
+import { relabel } from '../../model/new-path.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
-import { relabel, replaceFile } from '../files/support/replace.ts';
+import { replaceFile } from '../files/support/replace.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateName } from '../support/names.ts';
 import { contentId, pathResource } from '../support/path-resource.ts';

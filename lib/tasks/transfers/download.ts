@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
+import { newPath } from '../../model/new-path.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
@@ -155,7 +156,7 @@ function apply(want: DownloadWant, changes: readonly Change[], { entry, source }
   const content = lines(script, sh`[ "$from" = "$candidate" ] || cat <"$from" >"$candidate"`);
   const attributes = source && !exists(entry) ? withOctalMode(want, source.mode & 0o777) : want;
   return {
-    script: lines(sh`mkdir -p -- ${posix.dirname(path)}`, replaceFile({ path, content, attributes })),
+    script: lines(newPath(posix.dirname(path)), replaceFile({ path, content, attributes })),
     uploads,
     // Some URLs return something else each time.
     ...(isAskedAgain(want) && { probe: downloadType.fact({ ...want, update: undefined }).script }),

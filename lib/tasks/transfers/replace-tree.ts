@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
+import { newPath, relabel } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type Attributes, setAttributes } from '../files/support/attributes.ts';
 import { directoryMode } from '../files/support/mode.ts';
 import { requireNoMounts } from '../files/support/mounts.ts';
-import { relabel } from '../files/support/replace.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
 import { besideName } from '../support/paths.ts';
 
@@ -29,7 +29,7 @@ umask 022
 # Only root can empty a read-only directory.
 remove() { rm -rf -- "$@" 2>/dev/null || { find "$@" -type d -exec chmod u+rwx {} + 2>/dev/null || :; rm -rf -- "$@"; }; }
 path=${path}
-mkdir -p -- ${posix.dirname(path)}
+${newPath(posix.dirname(path))}
 if [ -L "$path" ]; then path=$(readlink -f -- "$path"); fi
 dir=${isMountPoint ? sh`$path` : sh`\${path%/*}`}/
 old=$dir${`${beside}old`}

@@ -35,26 +35,30 @@ export function atMostOnce(
   const steps = new Map<string, number>();
   /** By host, the outcomes of earlier attempts whose tasks this one has not come to. */
   const ahead = new Map(Object.entries(outcomes).map(([host, own]) => [host, new Set(Object.keys(own))]));
-  return ({ play, role, host }) => {
+  return ({ play, role, host, branch }) => {
     // A step may return other tasks to the next attempt. That must not shift those of later steps.
     const step = counted(steps, `${play}\n${role}\n${host}`);
     const titles = new Map<string, number>();
     const around: Once['task'] = async (task, work, isFinished) => {
       const count = counted(titles, task.title);
       const key = () => digest([play, role, step, task.title, count].join('\n')).slice(0, 10);
-      const own = () => (Object.hasOwn(outcomes, host) ? outcomes[host] : undefined);
+      // A task with `once` goes to the first host that has not failed. In an earlier attempt, that may have been another one.
+      const isShared = task.options.once && branch === '' && !ahead.get(host)?.has(key());
+      const holder = (isShared ? [...ahead].find(([, keys]) => keys.has(key()))?.[0] : undefined) ?? host;
+      const own = () => (Object.hasOwn(outcomes, holder) ? outcomes[holder] : undefined);
       const note = (outcome: string) => {
-        outcomes[host] = { ...own(), [key()]: outcome };
+        outcomes[holder] = { ...own(), [key()]: outcome };
         return attempt.save();
       };
       let earlier = own()?.[key()];
       for (let tries = 0; earlier?.startsWith(BEGUN) && tries < LATE_TRIES; tries += 1) {
         if (tries > 0) await sleep(1000);
-        earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[host]?.[key()] ?? earlier;
+        earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[holder]?.[key()] ?? earlier;
         if (!earlier.startsWith(BEGUN)) void note(earlier);
       }
-      ahead.get(host)?.delete(key());
-      if (earlier !== undefined && earlier !== UNSENT) return repeated(earlier, task.title);
+      ahead.get(holder)?.delete(key());
+      if (earlier !== undefined && earlier !== UNSENT)
+        return repeated(earlier, task.title, holder === host ? 'run' : `has run on ${holder}`);
       if (isFinished) return work();
       const isAction = task.always && !isCheck;
       if (isAction) {
@@ -78,8 +82,8 @@ export function atMostOnce(
   };
 }
 
-function repeated(outcome: string, task: string): Awaited<ReturnType<AroundTask>> {
-  if (outcome === 'changed') return { status: outcome, changes: [{ what: 'run' }] };
+function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<AroundTask>> {
+  if (outcome === 'changed') return { status: outcome, changes: [{ what }] };
   if (outcome === 'ok') return { status: outcome, changes: [] };
   const trouble = outcome.startsWith(BEGUN)
     ? {

@@ -1,6 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import { undoName } from '../../model/play.ts';
+import { refuseForeign } from '../../run/prepare/foreign.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';
@@ -30,6 +31,8 @@ export async function outlineOf(prepared: PreparedRun, queue: string): Promise<O
     throw inputError(`play "${writing.name}" would change the files of only one worker`, {
       next: 'add --no-write, and make the change that it shows in the project; or run it without Temporal',
     });
+  const twice = 'after the loss of a worker, its commands would run twice';
+  refuseForeign(prepared.plays, 'a run on Temporal', twice, 'run it without Temporal');
   const plays: TiedPlay[] = [];
   for (const planned of prepared.plays) plays.push({ ...planned, ties: await tiesOf(planned, prepared) });
   const spans = new Map(

@@ -27,7 +27,7 @@ export const buildType: TaskType<BuildWant, string | undefined> = {
   apply,
 };
 
-/** Compiles a source in a temporary folder and archives what it installs. */
+/** Compiles a source in a hidden folder next to the installed builds, and archives what it installs. */
 export const build = defineTask(buildType);
 
 function apply({ recipe, print, how }: BuildWant): Script | Apply {
@@ -41,17 +41,18 @@ function apply({ recipe, print, how }: BuildWant): Script | Apply {
       ? sh`archive=${uploadedPath({ sha256 })}`
       : sh`archive=$work/source.tar
 ${downloadTo(source.url, sha256, sh`"$archive"`, 'set the source to a path on the controller')}`;
-  const make = sh`${obtain}
+  const make = sh`${workFolder(recipe)}
+${obtain}
 ${compile(recipe, `${home}/${name}`, print)}
 from=$work/root${home}`;
   const script = sh`(
 umask 022
 mkdir -p /var/cache/ts-play/builds
+# Earlier releases compiled here.
 find /var/tmp/ts-play-build-???????? -maxdepth 0 -type d -user "$(id -u)" -mmin +120 -exec rm -rf -- {} + 2>/dev/null || :
 work= next=
 trap 'code=$?; cd /; rm -rf -- \${work:+"$work"} \${next:+"$next"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM
-work=$(mktemp -d /var/tmp/ts-play-build-XXXXXXXX)
 ${how === 'compile' ? make : sh`from=${home}`}
 next=$(mktemp ${`${artifact}.XXXXXX`})
 tar -c -z -f "$next" --numeric-owner -C "$from" ${name}
@@ -63,6 +64,18 @@ next=
 printf '%s\n' "\${sum%% *}" >${`${artifact}.sha256`}
 )`;
   return how === 'compile' && upload ? { script, uploads: [upload] } : script;
+}
+
+/** Makes `$work` below the root, where programs must run anyway: hardened hosts mount all temporary folders with `noexec`. */
+function workFolder(recipe: Recipe): Script {
+  const home = homeOf(recipe);
+  const advice = `programs can't run in ${home}: mount it without noexec, or set ${recipe.name}_root to another folder`;
+  return sh`mkdir -p -- ${home}
+rm -rf -- ${home}/.ts-play-work-??????
+work=$(mktemp -d ${`${home}/.ts-play-work-XXXXXX`})
+export TMPDIR="$work"
+printf '#!/bin/sh\n' >"$work/trial"; chmod 700 "$work/trial"
+"$work/trial" || { printf '%s\n' ${advice} >&2; exit 1; }`;
 }
 
 function compile(recipe: Recipe, folder: string, print: string): Script {

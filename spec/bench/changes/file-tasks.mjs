@@ -7,7 +7,7 @@ import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 import { HOST, nearAndFar, TARGET } from './route.mjs';
 
-const MITOGEN = {
+export const MITOGEN = {
   ANSIBLE_STRATEGY: 'mitogen_linear',
   ANSIBLE_STRATEGY_PLUGINS: '/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy',
 };

@@ -61,7 +61,6 @@ export const badInputs: Readonly<Record<string, readonly BadInput[]>> = {
     ),
     inventory('two documents', 'all:\n  hosts:\n    web1:\n---\nall:\n'),
     inventory('a section that is not closed', '[web\nweb1\nweb2\n'),
-    inventory('a plugin of Ansible', 'plugin: aws_ec2\nregions: [eu-west-1]\n'),
     inventory('a value with spaces in INI', '[web]\nweb1 ansible_ssh_common_args=-o ProxyCommand="ssh -W"\n'),
     { title: 'a host without a comma', args: ['../site.mjs', '-i', 'web1'] },
     { title: 'a missing file', args: ['../site.mjs', '-i', '../hots.yml'] },

@@ -158,15 +158,18 @@ describe('connecting to a host with a problem', () => {
     assert.match(next ?? '', /--private-key FILE/);
   });
 
-  it('reports a host that offers only outdated algorithms', async () => {
-    const port = await listen((socket) => {
-      socket.write('SSH-2.0-old\r\n');
-      socket.once('data', () => socket.write(offer('diffie-hellman-group1-sha1')));
+  for (const exchange of ['diffie-hellman-group1-sha1', 'mlkem768x25519-sha256']) {
+    it(`names OpenSSH's client for a host that offers only ${exchange}`, async () => {
+      const port = await listen((socket) => {
+        socket.write('SSH-2.0-other\r\n');
+        socket.once('data', () => socket.write(offer(exchange)));
+      });
+      const { what, why, next } = await failure(port);
+      assert.equal(what, 'the SSH handshake with web1 failed');
+      assert.match(why ?? '', /no matching key exchange/);
+      assert.match(next ?? '', /ansible_connection: openssh/);
     });
-    const { what, next } = await failure(port);
-    assert.equal(what, 'the SSH handshake with web1 failed');
-    assert.match(next ?? '', /the host offers only outdated algorithms: update its sshd/);
-  });
+  }
 
   it('tries again when a host drops the first connections of a burst', async () => {
     let tries = 0;

@@ -63,6 +63,19 @@ function inFolder(title: string, body: () => void): void {
 }
 
 inFolder('withResult', () => {
+  it('is left behind at an abort, which is no failure of a task', async () => {
+    const stop = new AbortController();
+    const next = () => {
+      stop.abort();
+      return new Promise<never>(() => {});
+    };
+    const result = await play({ tasks: withResult(act('one', sh`:`), next) }, { signal: stop.signal });
+    assert.deepEqual(
+      [result.exitCode, result.lines, result.errors.map(({ kind }) => kind)],
+      [130, ['changed one'], ['aborted']],
+    );
+  });
+
   it('runs the tasks of a result in their place, also nested ones and templates', async () => {
     writeFileSync(at('t.j2'), '{{ leaf }} {{ word }}');
     const tasks = [

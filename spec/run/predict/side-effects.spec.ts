@@ -84,6 +84,17 @@ describe('check mode after a package or a script', () => {
     );
   });
 
+  it('does not trust a file where packages have theirs', () => {
+    const changes = new PendingChanges();
+    changes.changed({ ...installing('additions'), isShipped: false });
+    const doubt = (path: string) => changes.doubt(file({ path, content: '' }), {}, false);
+    assert.deepEqual(['/usr/bin/a', '/usr/local/bin/a', '/etc/a'].map(doubt), [
+      'the package',
+      undefined,
+      undefined,
+    ]);
+  });
+
   it('tells an installation from an upgrade and a hold', () => {
     const { sideEffects } = packages({ names: 'web' });
     const changes = [

@@ -37,6 +37,10 @@ describe('iniSetting and the dialects of INI files', () => {
     ['does not cut a value at a comment', 'a = 1\n#k = 1\n  b\n', 'a = 1\n#k = 1\n  b\nk = 2\n'],
     ['refuses the key in other letters', 'K = 1\n', /has the key K/],
     ['refuses a file without =', 'k 1\n', /without '='/],
+    ['refuses to take such a key for absent', 'k 1\n', /without '='/, { state: 'absent' }],
+    ['indents a new key like the one above it', '  a = 1\nb = 1\n', '  a = 1\nb = 1\nk = 2\n'],
+    ['refuses the section in other letters', '[S]\nk = 1\n', /has the section \[S\]/, { section: 's' }],
+    ['refuses JSON', '{\n  "k": 1\n}\n', /looks like JSON/],
     ['adds a value to a repeated key', 'k = 1\nz = 1\n', 'k = 1\nk = 2\nz = 1\n', some],
     ['finds one there', 'k = 1\nk=2\n', 'k = 1\nk=2\n', some],
     ['removes only one', 'k = 1\nk=2\n', 'k = 1\n', { ...some, state: 'absent' }],
@@ -46,6 +50,14 @@ describe('iniSetting and the dialects of INI files', () => {
       if (after instanceof RegExp) return assert.throws(() => edited(before, want), after);
       assert.deepEqual([edited(before, want), edited(after, want)], [after, after]);
     });
+
+  it('removes no section with subsections, or with a key of another task', () => {
+    const gone = iniSetting({ path: '/f', section: 's', state: 'absent' });
+    const text = btoa('[s]\na = 1\n[[sub]]\nb = 1\n');
+    assert.throws(() => assessed(gone, `9:81a4:0:0:root:root\n${text}`), /line 3 .* a part of \[s\]/);
+    assert.throws(() => new ClaimBook().add([gone, task({ section: 's' })]), /different states/);
+    new ClaimBook().add([gone, task({ section: 't' }), task({ section: 's', state: 'absent' })]);
+  });
 
   it('lets tasks add values to one key, unless another one removes them', () => {
     new ClaimBook().add([task(some), task({ ...some, value: 3 })]);

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { cron, iniSetting, line, replace, secret, type Task, textBlock } from '../../../lib/index.ts';
 import { describeChange } from '../../../lib/run/converge/outcome.ts';
+import { inNewScope } from '../../../lib/util/run-scope.ts';
+import { announce } from '../../../lib/util/secrets/secret.ts';
 import { assessed } from '../../support/decisions.ts';
 
 describe('what an edit removes', () => {
@@ -17,6 +19,22 @@ describe('what an edit removes', () => {
     assert.deepEqual(told(block, '# BEGIN\nmine\n\n# END\n'), ['mine']);
     const [change] = assessed(cron({ name: 'MAILTO', value: 'b' }), btoa('MAILTO=a\n')).changes;
     assert.match(change ? describeChange(change) : '', /MAILTO= …/);
+  });
+
+  it('is named although an equal line stays elsewhere', () => {
+    const setting = iniSetting({ path, section: 't', key: 'k', value: 2 });
+    assert.deepEqual(told(setting, '[s]\nk = 1\n[t]\nk = 1\nk = 2\n'), ['k = 1']);
+    const first = line({ path, match: '^a', line: 'a 2', firstMatch: true, secret: true });
+    assert.deepEqual(told(first, 'a 1\nb\na 1\n'), ['number 1']);
+    assert.deepEqual(told(replace({ path, match: 'a\nb\n', with: 'b\na\n' }), 'a\nb\n'), [undefined]);
+  });
+
+  it('hides a line that gives way to a known secret in plain text', () => {
+    const token = 'a-token-of-this-spec';
+    inNewScope(() => {
+      announce(token);
+      assert.deepEqual(told(line({ path, match: '^pin', line: `pin ${token}` }), 'pin old\n'), ['pin …']);
+    });
   });
 
   it('is counted if it is much', () => {

@@ -160,6 +160,14 @@ git -C ${path}/sub config protocol.file.allow always; cd ${path}; ${work}`,
       assert.match(String(await statuses([git({ repo, path })], true)), /would overwrite: \.env, f: save/);
     });
 
+    it('names a folder in the way, a file where a folder comes, and a hidden change that force resets', async () => {
+      cloneThenAdvance(sh`mkdir .env; echo own | tee .env/a d >>.gitignore; git update-index --assume-unchanged .gitignore
+cd ${remote}; mkdir d; echo 1 >d/a; git add d; commit 6`);
+      const [task] = (await runHere([git({ repo, path, force: true })], { check: true })).tasks;
+      const named = task?.changes.filter(({ what }) => what === 'local file').map(({ from }) => from);
+      assert.deepEqual(named, ['.env/a', 'd', '.gitignore']);
+    });
+
     it('updates a submodule without local work', async () => {
       cloneThenAdvance(sh`:`);
       assert.deepEqual(await statuses([git({ repo, path })]), ['changed']);

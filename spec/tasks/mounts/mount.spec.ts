@@ -19,6 +19,12 @@ describe('mount', () => {
         'LABEL=d\t/data/  xfs defaults # d\n',
       ],
       [
+        'keeps the comment of a line that it changes (ansible.posix#595)',
+        'LABEL=d /data xfs ro 0 0 # the disk\n',
+        mount(line),
+        'LABEL=d /data xfs defaults 0 0 # the disk\n',
+      ],
+      [
         'begins a line of its own (ansible.posix#180)',
         '# x',
         mount({ ...line, path: '/a b', options: ['ro', 'nofail'], pass: 2 }),

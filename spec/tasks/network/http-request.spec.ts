@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type HttpWant, http, secret } from '../../../lib/index.ts';
+import { parseResponse } from '../../../lib/tasks/network/http-request.ts';
 
 describe('the arguments of http', () => {
   const url = 'https://example.org/';
@@ -16,4 +17,11 @@ describe('the arguments of http', () => {
   ];
   for (const [what, want, error] of wrong)
     it(`are refused with ${what}`, () => assert.throws(() => http(want), error));
+});
+
+describe('a response in an unknown encoding', () => {
+  it('names the argument that accepts it', () => {
+    const reply = { code: 0, stdout: '\nstatus 200, exit 61', stderr: 'curl: (61) Unknown.' };
+    assert.match(String(parseResponse(reply)), /Unknown\. .* decompress: false/);
+  });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describeChange } from '../../../lib/run/converge/outcome.ts';
 import { IMPOSSIBLE } from '../../../lib/tasks/packages/managers/manager.ts';
 import { type PackageWant, packages } from '../../../lib/tasks/packages/package.ts';
+import { packageLists } from '../../../lib/tasks/packages/package-lists.ts';
 import { assessed, decides } from '../../support/decisions.ts';
 
 describe('what packages decides', () => {
@@ -37,6 +38,13 @@ describe('what packages decides', () => {
     ['does not upgrade unasked', { updateCache: true }, newer + STALE, ''],
     ['upgrades for latest', latest, newer + STALE, 'package curl 7 → 8'],
     ['leaves the latest', { ...latest, updateCache: true }, has(), ''],
+    ['waits for new lists', latest, has(), /not known yet/, () => [packageLists()]],
+    [
+      'refuses an unknown release',
+      { ...latest, targetRelease: 'x' },
+      `${has()}\npolicy|failed`,
+      /no release x/,
+    ],
     ['refreshes old lists', { ...latest, updateCache: true }, has() + STALE, 'package lists old → fresh'],
     ['protects a dependency from autoremove', {}, has() + AUTO, 'mark of curl automatic → manual'],
     ['leaves its mark if asked to', { markManual: false }, has() + AUTO, ''],
@@ -45,6 +53,8 @@ describe('what packages decides', () => {
     ['keeps a hold', { hold: true }, has('installed', 'hold'), ''],
     ['releases a package', { hold: false }, has('installed', 'hold'), 'hold of curl on → off'],
   ]);
+
+  it('purges only what is absent', () => assert.throws(() => task({ purge: true }), /purge needs state/));
 
   /** The further changes, if the simulation removes curl and git. */
   function others(

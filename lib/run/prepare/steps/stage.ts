@@ -4,6 +4,7 @@ import type { BranchPart } from '../../../model/flow/branch.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
+import type { Foreign } from '../../../model/foreign.ts';
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Play } from '../../../model/play.ts';
@@ -39,6 +40,10 @@ export interface Stage {
   readonly branches?: readonly BranchPart[] | undefined;
   /** In check mode: whether its role is one of ts-play. */
   readonly isShipped?: boolean | undefined;
+  /** The program that runs its role. Its tasks are then only stand-ins. */
+  readonly foreign?: Foreign | undefined;
+  /** The tags of its play and its role. */
+  readonly tags?: readonly string[];
   /** Whether it is the last step of its role. */
   readonly last: boolean;
   /** Whether the step looks at the hosts before it returns their tasks. */
@@ -88,6 +93,8 @@ export function stagesOf(
         role: use.name,
         name: nameOfStep(step),
         branches: use.branches,
+        foreign: use.foreign,
+        tags: [...(play.tags ?? []), ...use.tags],
         isShipped: options.check && use.definedAt && isEngineError(use.definedAt),
         ...common,
         validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
@@ -130,7 +137,9 @@ export function joined(
   const groups: Stage[][] = [];
   for (const stage of stages) {
     const last = groups.at(-1);
-    if (last !== undefined && strategy === 'free' && !stage.hasContext) last.push(stage);
+    const isSameProgram = stage.foreign?.program === last?.[0]?.foreign?.program;
+    if (last && isSameProgram && (stage.foreign || (strategy === 'free' && !stage.hasContext)))
+      last.push(stage);
     else groups.push([stage]);
   }
   return groups;
@@ -161,7 +170,7 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
         )
       : asTasks(given, title).map(renewed);
     const own = all.filter(
-      (task) => (!task.options.once || host.name === first) && !(options.drift && task.always),
+      (task) => (!task.options.once || host.name === first) && !(options.drift && task.always && !task.call),
     );
     const tasks = renderTasks(own, {
       host,

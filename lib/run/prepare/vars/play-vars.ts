@@ -59,7 +59,8 @@ export function refuseUnknownExtraVars(
   extra: ExtraVars,
 ): void {
   const own = plays.flatMap(({ vars }) => (vars === undefined ? [] : [vars]));
-  if (own.length === 0) return;
+  // Nobody knows the variables of another program's role.
+  if (own.length === 0 || plays.some(({ roles = [] }) => roles.some(({ foreign }) => foreign))) return;
   const ofRoles = plays.flatMap(({ roles = [] }) => roles).map(({ schema }) => schema);
   const schemas = [...own, ...ofRoles, ...('params' in requested ? [requested.params] : [])];
   const declared = new Set(

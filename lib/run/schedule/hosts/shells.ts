@@ -1,5 +1,7 @@
+import type { BecomeUser } from '../../../host/become/become-user.ts';
 import type { HostSession, Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { overlay } from '../../../inventory/vars/templates.ts';
 import type { Task } from '../../../model/task.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
@@ -51,6 +53,26 @@ export class Shells {
       if (shell === undefined) throw new RangeError(`no session for ${on}`);
       return shell;
     };
+  }
+
+  /**
+   * The session for scripts of any user, and their option `as`. Only root and the play's user get one of their own, because a
+   * login has few channels.
+   * @param user none for the login user
+   */
+  async forUser(
+    host: InventoryHost,
+    user: string | undefined,
+  ): Promise<{ session: HostSession; as?: string }> {
+    const { options, pool, connections, branch } = this.#running;
+    const open = (become: BecomeUser | undefined) => pool.session(host, become, branch);
+    if (user === undefined || user === connections.route(host).user)
+      return { session: await open(undefined) };
+    const own = becomeUser(host, this.#planned.play.become, options.become, connections, options);
+    if (user === own?.user) return { session: await open(own) };
+    if (user !== 'root') return { session: await open(own?.user === 'root' ? own : undefined), as: user };
+    const vars = overlay(host.vars, { ansible_become: true, ansible_become_user: user });
+    return { session: await open(becomeUser({ ...host, vars }, user, undefined, connections, options)) };
   }
 
   /** What records the changes of a step on a host. */

@@ -1,3 +1,4 @@
+import { newPath, relabel } from '../../../model/new-path.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { besideName } from '../../support/paths.ts';
@@ -174,16 +175,9 @@ export function keepOld(backup: Backup, path: string, file = sh`${path}`): Scrip
   // A second change within one second must not overwrite the copy of the original.
   const copy = sh`copy=${file}.$(date +%Y%m%d-%H%M%S)~
 while [ -e "$copy" ]; do copy=$copy~; done
-cp -p -- ${file} "$copy"`;
+${newPath(sh`"$copy"`, sh`cp -p -- ${file} "$copy"`)}`;
   if (backup !== 'foreign') return sh`if [ -f ${file} ]; then ${copy}; fi`;
   return sh`if [ -f ${file} ] && ! { ${isAsWritten(path)}; }; then ${copy}; fi`;
-}
-
-/** Sets the default SELinux label of a new path, on hosts with SELinux. */
-export function relabel(path: Script): Script {
-  return sh`if command -v selinuxenabled >/dev/null && selinuxenabled && command -v restorecon >/dev/null; then
-  restorecon ${path}
-fi`;
 }
 
 function guard(expect: string, isSecret: boolean): Script {

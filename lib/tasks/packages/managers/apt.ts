@@ -48,7 +48,7 @@ fi`,
   dpkg-query -W -f '\${Conffiles}\n' "$name" 2>/dev/null | sed -nE "s, [0-9a-f]{32}.*,,; s,^ /,conffile|$name|/,p"
 done`,
     state === 'latest' &&
-      sh`apt-cache ${[...releaseOptions(targetRelease), 'policy', ...names]} 2>/dev/null </dev/null`,
+      sh`apt-cache ${[...releaseOptions(targetRelease), 'policy', ...names]} 2>/dev/null </dev/null || echo 'policy|failed'`,
     state === 'latest' &&
       updateCache &&
       sh`if [ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -60 2>/dev/null)" ]; then echo 'lists|stale'; fi`,
@@ -112,6 +112,7 @@ function parse(rows: readonly string[], { names, purge }: Packages): PackageStat
     stale: rows.includes('lists|stale'),
     automatic,
     ...(purge && { configured }),
+    ...(rows.includes('policy|failed') && { lacksCandidates: true }),
   };
 }
 

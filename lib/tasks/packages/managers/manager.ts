@@ -36,6 +36,8 @@ export interface PackageState {
   readonly automatic?: ReadonlySet<string>;
   /** Only for `purge`: the wanted names that dpkg has not forgotten, with their configuration files. */
   readonly configured?: ReadonlyMap<string, readonly string[]>;
+  /** Only for `latest`: apt can't tell the newest versions, as for a release that it does not know. */
+  readonly lacksCandidates?: true;
 }
 
 /** The exit code of a simulation that the manager refuses. */

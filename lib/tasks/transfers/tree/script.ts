@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
+import { newPath, relabel } from '../../../model/new-path.ts';
 import type { Apply } from '../../../model/task.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { octal } from '../../files/support/attributes.ts';
 import { escapeBytes, printfWord } from '../../files/support/bytes.ts';
 import { portions } from '../../files/support/joint-paths.ts';
 import { directoryMode, modeAfter } from '../../files/support/mode.ts';
-import { keepOld, relabel, replaceFile } from '../../files/support/replace.ts';
+import { keepOld, replaceFile } from '../../files/support/replace.ts';
 import { hostPath } from '../../support/paths.ts';
 import type { Comparison, Removal, Update } from './compare.ts';
 import { pack } from './pack.ts';
@@ -47,7 +48,7 @@ export function treeApply({ updates, removals }: Comparison, want: TreeWant, has
         );
   const renamed = all.filter(({ into, now }) => into !== undefined && !now?.isShared);
   const script = lines(
-    sh`mkdir -p -- ${path}; cd ${path}
+    sh`${newPath(path)}; cd ${path}
 unstage() { :
 ${forAll(stages, (some) => sh`rm -rf ${some}`)}
 }

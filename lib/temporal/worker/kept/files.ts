@@ -5,6 +5,7 @@ import { defaultRunsFolder } from '../../../journal/folder.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { runSources } from '../../../util/run-sources.ts';
+import { lastMove } from './checkout.ts';
 
 /** The functions of Node.js, before reads are redirected. */
 const { constants, copyFileSync, lstatSync, readdirSync, readlinkSync, statSync } = fs;
@@ -23,6 +24,14 @@ export interface Kept {
   readonly content: string;
 }
 
+/** When programs of the run could write in the project. */
+interface Time {
+  readonly from: number;
+  to: number;
+  /** Whether git has moved the checkout meanwhile. Undefined until it is over. */
+  hasMoved?: boolean;
+}
+
 /** The files and folders of the project, as they were when this process began. What the run writes itself is read anew. */
 export class KeptFiles {
   /** The files that were kept because they were read, by their paths from the project. */
@@ -34,8 +43,7 @@ export class KeptFiles {
   readonly #others: readonly string[];
   readonly #kept = new Map<string, Kept>();
   readonly #written = new Set<string>();
-  /** When programs of the run could write here. */
-  readonly #times: { readonly from: number; to: number }[] = [];
+  readonly #times: Time[] = [];
 
   /** @param folder private, for the copies */
   constructor(folder: string) {
@@ -59,7 +67,9 @@ export class KeptFiles {
     const path = resolve(given);
     const kept = this.#kept.get(path) ?? this.#missing(path);
     if (kept === undefined && !this.#isOfProject(path)) return undefined;
-    if (this.#isWritten(path)) return undefined;
+    const writer = this.#writerOf(path);
+    if (writer === 'run') return undefined;
+    if (writer === 'unknown' && kept) throw this.#mixed(path);
     if (kept?.content === path && kept.stats?.isFile() && liveStats(path)?.ctimeMs !== kept.stats.ctimeMs)
       throw this.#changed(path);
     return kept ?? this.#keepLate(path, isWhole);
@@ -73,12 +83,13 @@ export class KeptFiles {
     this.read.delete(this.#inner(path));
   }
 
-  /** Until the returned function is called, what changes in the project counts as written by the run. */
+  /** Until the returned function is called, what changes in the project counts as written by the run, unless git moves it. */
   writing(): () => void {
-    const time = { from: Date.now() - COARSE_MS, to: Number.POSITIVE_INFINITY };
+    const time: Time = { from: Date.now() - COARSE_MS, to: Number.POSITIVE_INFINITY };
     this.#times.push(time);
     return () => {
       time.to = Date.now() + 1;
+      time.hasMoved = this.#hasMoved(time);
     };
   }
 
@@ -102,7 +113,7 @@ export class KeptFiles {
   #keep(path: string, above: readonly string[], isLate: boolean): void {
     if (this.#kept.has(path)) return;
     const [own, stats] = [liveStats(path, lstatSync), liveStats(path)];
-    if (isLate && stats?.isFile() && stats.ctimeMs > this.#began && !this.#isWritten(path))
+    if (isLate && stats?.isFile() && stats.ctimeMs > this.#began && this.#writerOf(path) !== 'run')
       throw this.#changed(path);
     const link = own?.isSymbolicLink() ? { stats: own, target: readlinkSync(path) } : undefined;
     const isCopied = stats?.isFile() && stats.size <= MOST_COPY;
@@ -126,15 +137,22 @@ export class KeptFiles {
     return undefined;
   }
 
-  #isWritten(path: string): boolean {
-    if (this.#written.has(`${path}/`)) return true;
+  /** Who has changed a path while the run could write. Undefined if nobody has. */
+  #writerOf(path: string): 'run' | 'unknown' | undefined {
+    if (this.#written.has(`${path}/`)) return 'run';
     for (let each = path; each !== dirname(each); each = dirname(each))
-      if (this.#written.has(each)) return true;
-    if (this.#times.length === 0) return false;
+      if (this.#written.has(each)) return 'run';
+    if (this.#times.length === 0) return undefined;
     // The folder of a file that was removed has the time of that.
     const stats = liveStats(path) ?? (this.#kept.get(path)?.stats && liveStats(dirname(path)));
     const at = stats && stats.ctimeMs !== this.#kept.get(path)?.stats?.ctimeMs ? stats.ctimeMs : 0;
-    return this.#times.some(({ from, to }) => from <= at && at <= to);
+    const times = this.#times.filter(({ from, to }) => from <= at && at <= to);
+    if (times.length === 0) return undefined;
+    return times.some((time) => this.#hasMoved(time)) ? 'unknown' : 'run';
+  }
+
+  #hasMoved({ from, hasMoved }: Time): boolean {
+    return hasMoved ?? lastMove(this.#project) >= from;
   }
 
   #isOfProject(path: string): boolean {
@@ -148,6 +166,13 @@ export class KeptFiles {
 
   #inner(path: string): string {
     return relative(this.#project, path);
+  }
+
+  #mixed(path: string): PlayError {
+    return new PlayError({
+      ...this.#changed(path).toTrouble(),
+      why: 'git has moved the checkout while the run worked on this machine, so the file may belong to another version',
+    });
   }
 
   #changed(path: string): PlayError {

@@ -68,6 +68,10 @@ function memberReason(
     ];
   }
   if (repaired.includes(host)) return [];
+  if (own?.silent !== undefined)
+    return [
+      `${node} runs, but does not answer (${own.silent}): look at the load and the broker's log on ${host}, then run this again`,
+    ];
   return [
     runs
       ? `the cluster lists ${node} as a member, but the node itself does not: ts-play playbooks/site.ts -i INVENTORY joins it again`

@@ -22,7 +22,6 @@ chmod 755 "$dest$prefix/sbin/tool"`;
 
 function prepared(box: Sandbox, changed: Partial<Recipe> = {}): Recipe {
   box.rebase('/var/cache/ts-play', '/usr/app');
-  mkdirSync(box.path('var/tmp'), { recursive: true });
   mkdirSync(box.path('source/tool-1.0'), { recursive: true });
   writeFileSync(box.path('source/tool-1.0/tool.c'), 'int main() {}');
   const source = box.path('tool.tar.gz');
@@ -45,7 +44,7 @@ function installed(box: Sandbox, recipe: Recipe) {
   return install({ recipe, print, artifact: { path, sha256 } });
 }
 
-const leftovers = (box: Sandbox) => readdirSync(box.path('var/tmp'));
+const leftovers = (box: Sandbox) => readdirSync(box.path('usr/app/tool'));
 
 inEveryShell('a build', (box) => {
   it('compiles once and keeps the archive with its sum', async () => {
@@ -86,6 +85,26 @@ inEveryShell('a build', (box) => {
       `${print}.tar.gz`,
       `${print}.tar.gz.sha256`,
     ]);
+  });
+
+  it('compiles below its root, also with temporary files, and removes what a killed build has left', async () => {
+    const recipe = prepared(box());
+    mkdirSync(box().path('usr/app/tool/.ts-play-work-killed/source'), { recursive: true });
+    box().standIn('make', `printf '%s\\n' "$PWD" "$TMPDIR" >@ROOT@/places\n${MAKE}`);
+    await converge(box(), tasks(recipe));
+    const places = readFileSync(box().path('places'), 'utf8').trim().split('\n');
+    assert.equal(places.length, 2);
+    for (const place of places) assert.ok(place.startsWith(box().path('usr/app/tool/.')), place);
+    assert.deepEqual(leftovers(box()), []);
+  });
+
+  it('names the variable to set when no program can run below its root', async () => {
+    const recipe = prepared(box());
+    // Without the mode, the kernel refuses the program as on a mount with noexec.
+    box().standIn('chmod');
+    const { reply } = await applyOnce(box(), tasks(recipe));
+    assert.match(reply?.stderr ?? '', /programs can't run in .*usr\/app\/tool: .*set tool_root/);
+    assert.deepEqual(leftovers(box()), []);
   });
 
   it('is made again when its archive on the host is damaged', async () => {

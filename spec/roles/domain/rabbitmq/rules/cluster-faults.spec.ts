@@ -71,6 +71,13 @@ describe('the faults of a cluster', () => {
     assert.deepEqual(reasons(stopped, { repaired: ['c'] }), []);
   });
 
+  it('do not call a member stopped whose process runs', () => {
+    const frozen = { ...down('c', [a, b, c]), unit: 'active', silent: 'Error: timeout' };
+    assert.deepEqual(reasons({ ...whole, c: frozen }), [
+      "rabbit@c runs, but does not answer (Error: timeout): look at the load and the broker's log on c, then run this again",
+    ]);
+  });
+
   it('include a member that is down and not in the inventory, but none on a host that does not answer', () => {
     const { c: _, ...rest } = {
       ...whole,

@@ -1,0 +1,73 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CallMode } from '../../model/call.ts';
+import { packageRoot, refuseBundled } from '../../util/package.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import type { Module } from '../catalog/module.ts';
+import { corePackage, modulePackage } from './packages.ts';
+import type { Separated } from './values.ts';
+
+/** The system's own comes first: it has the libraries that packages install. */
+const PYTHONS = [
+  '/usr/bin/python3',
+  '/usr/libexec/platform-python',
+  'python3',
+  ...[14, 13, 12, 11, 10, 9, 8].map((minor) => `python3.${minor}`),
+];
+
+/** All else comes on stdin, where other users can't see it. */
+const START =
+  'import sys; sys.path = list(filter(None, sys.path)); parts = sys.stdin.buffer.read().split(bytes(1)); exec(parts[0]); main(*parts[1:])';
+
+/** One call of a module. The values are `{ args, env }`. */
+export interface Item extends Separated {
+  readonly module: Module;
+  readonly python: string | undefined;
+}
+
+/** The program for hosts. @throws Error in a program's bundle */
+export const hostProgram: () => readonly string[] = perRun(() => {
+  refuseBundled();
+  return ['runner.py', 'cache.py'].map((name) =>
+    readFileSync(join(packageRoot, 'lib/ansible/module/host', name), 'utf8'),
+  );
+});
+
+/** The script that runs modules with one Python. */
+export function modulesScript(items: readonly Item[], mode: CallMode): Script {
+  const packages = [corePackage(), ...items.map(({ module }) => modulePackage(module))];
+  const request = {
+    core: corePackage().key,
+    check: mode.isCheck,
+    diff: mode.hasDiffs,
+    seconds: mode.seconds,
+    calls: items.map(({ module, data, secrets }) => ({
+      name: module.name,
+      module: module.pythonName,
+      package: modulePackage(module).key,
+      ...data,
+      secrets: secrets.map(({ path }) => path),
+    })),
+    packed: Object.fromEntries(
+      packages.flatMap((each) => (mode.needs.includes(each.key) ? [[each.key, each.packed()]] : [])),
+    ),
+  };
+  const secrets = items.flatMap((item) => item.secrets.map(({ secret }) => secret));
+  const [python, ...words] = commandOf(items[0]?.python ?? mode.variable('ansible_python_interpreter'));
+  return sh`unset LC_ALL
+for python in ${python === undefined ? PYTHONS : [python]}; do
+  [ -x "$(command -v "$python")" ] || continue
+  printf '%s\0' ${[...hostProgram(), JSON.stringify(request), ...secrets]} | "$python" ${words} -c ${START}
+  exit
+done
+printf '%s\n' ${`call= ${JSON.stringify({ problem: 'python', python })}`}`;
+}
+
+/** The words of an interpreter, such as `/usr/bin/env python3`. None for Ansible's ways to search for one. */
+function commandOf(given: unknown): readonly string[] {
+  if (given === undefined || given === null) return [];
+  if (typeof given !== 'string')
+    throw new Error('ansible_python_interpreter must be a path, such as /usr/bin/python3');
+  return /^auto(?:_legacy)?(?:_silent)?$/.test(given) ? [] : given.split(/\s+/).filter(Boolean);
+}

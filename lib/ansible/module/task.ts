@@ -1,0 +1,121 @@
+import type { Reply } from '../../model/fact.ts';
+import type { Retry } from '../../model/flow/retry.ts';
+import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { validateContext } from '../../tasks/commands/script-context.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
+import { sh } from '../../util/sh.ts';
+import { callerFile } from '../../util/stack.ts';
+import { checkArguments } from '../catalog/check-arguments.ts';
+import { resolveModule } from '../catalog/resolve.ts';
+import { readAnswer } from './answer.ts';
+import { modulePackage } from './packages.ts';
+import type { ModuleResult, Verdicts } from './result.ts';
+import { hostProgram, type Item, modulesScript } from './script.ts';
+import { separate } from './values.ts';
+
+/** The arguments that name what a module manages, for its title. */
+const SUBJECTS = ['path', 'dest', 'name', 'db', 'user', 'lv', 'vg', 'dev', 'section'];
+
+/** The options of every task, and those that only modules have. */
+export interface ModuleOptions<Result = ModuleResult> extends Omit<TaskOptions, 'retry'>, Verdicts<Result> {
+  /** More environment variables, as Ansible's `environment`. */
+  readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
+  /** The Python on the host, such as that of a virtual environment. Default: `ansible_python_interpreter`, or the system's. */
+  readonly python?: string | undefined;
+  /** If the task fails, try again. `until` gets the module's result as `data`. */
+  readonly retry?: Omit<Retry, 'until'> & {
+    readonly until?: (reply: Reply & { readonly data: Result }) => true | string;
+  };
+}
+
+interface Want extends Pick<ModuleOptions, 'env' | 'python' | 'changedWhen' | 'failedWhen'> {
+  readonly name: string;
+  readonly args: Readonly<Record<string, unknown>>;
+  /** The file that makes the task. */
+  readonly caller: string | undefined;
+}
+
+const make = defineTask<Want, undefined>({
+  name: 'ansibleModule',
+  always: true,
+  title: ({ name, args }) => [name, subjectOf(args)].filter(Boolean).join(' '),
+  validate(want) {
+    const { name, caller, args, python, changedWhen = false, failedWhen = false } = want;
+    hostProgram();
+    const module = resolveModule(name, caller);
+    checkArguments(module, args);
+    const own = Object.keys(args).find((key) => key.startsWith('_ansible_'));
+    if (own !== undefined) throw new Error(`${own} is set by the run: remove it`);
+    validateContext({ env: want.env });
+    if (python !== undefined && (typeof python !== 'string' || python.trim() === ''))
+      throw new Error('python must be a path, such as /usr/bin/python3');
+    if (!['boolean', 'function'].includes(typeof changedWhen))
+      throw new Error('changedWhen must be true, false or a function of the result');
+    if (failedWhen !== false && typeof failedWhen !== 'function')
+      throw new Error('failedWhen must be false or a function of the result');
+    modulePackage(module);
+    // The run must hide them also in the output of earlier tasks.
+    for (const { secret } of itemOf(want).secrets) secret.reveal();
+  },
+  judge: ({ changedWhen }) => (changedWhen === false ? { hasChanged: false } : undefined),
+  sideEffects: ({ changedWhen }) => (changedWhen === false ? undefined : 'anything'),
+  fact: ({ name }) => ({ name, script: sh`:`, parse: () => undefined }),
+  diff: () => [{ what: 'run' }],
+  apply: (want) =>
+    modulesScript([itemOf(want)], {
+      isCheck: false,
+      hasDiffs: false,
+      seconds: 0,
+      needs: [],
+      variable: () => undefined,
+    }),
+  call(want) {
+    const { name, args, python = '', changedWhen, failedWhen } = want;
+    const item = itemOf(want);
+    const reading = { ...item, subject: subjectOf(args) || name, changedWhen, failedWhen };
+    return {
+      group: `ansibleModule ${python}`,
+      item,
+      // The host can't know whether these fail.
+      isLast: typeof changedWhen === 'function' || failedWhen !== undefined,
+      script: (items, mode) => modulesScript(items as readonly Item[], mode),
+      read: (answer, isCheck) => readAnswer(answer, isCheck, reading),
+      data: dataOf,
+    };
+  },
+});
+
+/** The task of `ansibleModule`, without the types of single modules. */
+export function moduleTask(name: string, args: Want['args'], options: ModuleOptions): Task {
+  const { env, python, changedWhen, failedWhen, retry, ...common } = options;
+  const caller = callerFile(new Error());
+  const until = retry?.until;
+  const withData = typeof until === 'function' && {
+    until: (reply: Reply) => until({ ...reply, data: dataOf(reply) }),
+  };
+  const task = make(
+    { name, args, caller, env, python, changedWhen, failedWhen },
+    { ...common, ...(retry && { retry: { ...(retry as Retry), ...withData } }) },
+  );
+  const { name: real, deprecation } = resolveModule(name, caller);
+  if (deprecation === undefined) return task;
+  return Object.assign(task, {
+    warnings: [...(task.warnings ?? []), `${real} is deprecated: ${deprecation}`],
+  });
+}
+
+function itemOf({ name, caller, args, env = {}, python }: Want): Item {
+  return { module: resolveModule(name, caller), python, ...separate({ args, env }) };
+}
+
+function dataOf(reply: Reply | undefined): ModuleResult {
+  return reply ? JSON.parse(reply.stdout) : { changed: false, failed: true };
+}
+
+function subjectOf(args: Want['args']): string {
+  const values = SUBJECTS.map((key) => [args?.[key]].flat().filter((each) => typeof each === 'string'));
+  const text = values.find((each) => each.length > 0)?.join(', ') ?? '';
+  // A URL can have a password.
+  const [line = ''] = text.includes('://') ? [] : text.split('\n');
+  return line.length > 100 ? `${line.slice(0, 99)}…` : line;
+}

@@ -1,0 +1,99 @@
+// What a result of Ansible means here.
+import type { ForeignJob, ForeignOutcome } from '../../model/foreign.ts';
+import type { Change } from '../../model/task.ts';
+import { PlayError } from '../../util/errors.ts';
+import { isMap } from '../../util/kinds.ts';
+import type { Result, ResultMessage } from './messages.ts';
+
+/** The modules that have no state, and so no drift. */
+const ACTIONS = new Set(['command', 'shell', 'raw', 'script']);
+/** The keys of a result of `debug` that are not its message. */
+const NO_MESSAGE = /^(?:_ansible|ansible_(?:loop|index)|changed$|failed$|skipped$|warnings$|deprecations$)/;
+
+export function outcomeOf(
+  { status, result, action, isReal }: ResultMessage,
+  { check, drift }: Pick<ForeignJob, 'check' | 'drift'>,
+): ForeignOutcome {
+  const parts = partsOf(result);
+  if (status !== 'ok' && status !== 'skipped')
+    return { status: status === 'unreachable' ? 'failed' : status, changes: [], error: failureOf(result) };
+  if (status === 'ok' && result['changed'] === true) {
+    const changes = parts.filter((part) => part['changed'] !== false).flatMap(changesIn);
+    return { status: check && !isReal ? 'would change' : 'changed', changes };
+  }
+  // A condition gives a `skip_reason`, and a module without check mode a message.
+  const unrun = parts.find((part) => part['skipped'] === true && /check[ _]mode/i.test(textOf(part['msg'])));
+  const isBlind = unrun !== undefined || (status === 'skipped' && isBare(result) && ACTIONS.has(action));
+  if (check && isBlind && !(drift && ACTIONS.has(action)))
+    return { status: 'unknown', changes: [], reason: `${action} does not run in check mode` };
+  const reason = textOf(result['skip_reason'] ?? result['skipped_reason'] ?? result['msg']);
+  return { status, changes: [], ...(status === 'skipped' && reason && { reason }) };
+}
+
+/** What a task of `debug` prints. */
+export function messagesOf({ action, status, result }: ResultMessage): readonly string[] {
+  if (action !== 'debug' || status !== 'ok' || 'censored' in result) return [];
+  return partsOf(result)
+    .filter((part) => part['skipped'] !== true)
+    .map((part) => {
+      const shown = Object.entries(part).filter(([key]) => !NO_MESSAGE.test(key));
+      return 'msg' in part ? textOf(part['msg']) : textOf(Object.fromEntries(shown));
+    });
+}
+
+/** The results of a loop's items, or else the result itself. */
+function partsOf(result: Result): readonly Result[] {
+  const { results } = result;
+  const items = Array.isArray(results) ? results.filter((item) => isMap(item)) : [];
+  return items.some((item) => 'ansible_loop_var' in item) ? items : [result];
+}
+
+function isBare(result: Result): boolean {
+  return !['skip_reason', 'skipped_reason', 'censored', 'results'].some((key) => key in result);
+}
+
+function failureOf(result: Result): PlayError {
+  if ('censored' in result) return new PlayError({ kind: 'failed', what: 'no_log hides the reason' });
+  const failed = partsOf(result).filter((part) => part['failed'] === true || part['unreachable'] === true);
+  const texts = (failed.length > 0 ? failed : [result]).flatMap((part) => {
+    const item = part['_ansible_item_label'] ?? part[textOf(part['ansible_loop_var'])];
+    const code = typeof part['rc'] === 'number' && part['rc'] !== 0 ? ` (exit code ${part['rc']})` : '';
+    const fallback = part['failed_when_result'] ? 'failed_when is true' : 'the task has failed';
+    const [first, ...rest] = (textOf(part['msg'] ?? part['reason']).trim() || fallback).split('\n');
+    const output = ['assertion', 'stderr', 'stdout', 'module_stderr', 'module_stdout'].map((key) =>
+      textOf(part[key]).trim(),
+    );
+    return [`${item === undefined ? '' : `item ${oneLine(item)}: `}${first}${code}`, ...rest, ...output];
+  });
+  const [what = '', ...why] = texts.filter(Boolean);
+  return new PlayError({ kind: 'failed', what, why: why.join('\n') || undefined });
+}
+
+function changesIn(result: Result): readonly Change[] {
+  return [result['diff']].flat().flatMap((diff): readonly Change[] => {
+    if (!isMap(diff)) return [];
+    const { before = '', after = diff['prepared'] ?? '' } = diff;
+    if (isMap(before) && isMap(after))
+      return Object.keys({ ...before, ...after })
+        .map((what) => ({ what, from: oneLine(before[what]), to: oneLine(after[what]) }))
+        .filter(({ from, to }) => from !== to);
+    const path = textOf(diff['before_header'] ?? result['dest'] ?? result['path']).replace(
+      / \(content\)$/,
+      '',
+    );
+    const text = { before: textOf(before), after: textOf(after), ...(path && { path }) };
+    return text.before === text.after ? [] : [{ what: 'content', text }];
+  });
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string'
+    ? value
+    : value === null
+      ? ''
+      : (JSON.stringify(value, undefined, 2) ?? '');
+}
+
+function oneLine(value: unknown): string | undefined {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}

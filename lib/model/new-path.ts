@@ -1,0 +1,45 @@
+// A new path inherits the SELinux label of its directory, which is often not the one that the policy has for it.
+import { lines, type Script, sh } from '../util/sh.ts';
+
+const makers = new WeakMap<Script, Script>();
+
+/** Runs code only on a host that has SELinux and `restorecon`. */
+export function withSelinux(code: Script): Script {
+  return sh`if command -v selinuxenabled >/dev/null && selinuxenabled && command -v restorecon >/dev/null; then
+  ${code}
+fi`;
+}
+
+/** Sets the policy's label of a path that the script has just put there. */
+export function relabel(path: Script): Script {
+  return withSelinux(sh`restorecon ${path}`);
+}
+
+/**
+ * Shell code for the `apply` of a task type: it makes a path, and gives all that is new, also its parents and its contents, the labels
+ * of the host's SELinux policy. What existed keeps its label.
+ * @param path a text, or a quoted shell word
+ * @param make the code that makes it, without a further `newPath`. Default: it becomes a directory, with its parents.
+ */
+export function newPath(path: string | Script, make: Script = sh`mkdir -p -- ${path}`): Script {
+  const findTop = sh`new_top= new_at=${path}
+while [ ! -e "$new_at" ] && [ ! -L "$new_at" ] && [ "$new_at" != "$new_top" ]; do
+  new_top=$new_at; new_at=\${new_at%/*}; new_at=\${new_at:-/}
+done`;
+  return labelling(make, lines(findTop, make, sh`[ -z "$new_top" ] || ${relabel(sh`-R "$new_top"`)}`));
+}
+
+/** Like {@link newPath}, for code that puts a new link in the place of whatever is there. */
+export function newLink(path: string, make: Script): Script {
+  return labelling(make, lines(make, relabel(sh`${path}`)));
+}
+
+/** The code that {@link newPath} or {@link newLink} was given, if the script is theirs. Plans of earlier versions have only that. */
+export function withoutLabels(script: Script): Script {
+  return makers.get(script) ?? script;
+}
+
+function labelling(make: Script, whole: Script): Script {
+  makers.set(whole, make);
+  return whole;
+}

@@ -1,0 +1,46 @@
+import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
+import type { BasisOf } from '../predict/basis.ts';
+import type { PendingChanges } from '../predict/pending-changes.ts';
+import type { StepRecords } from '../undo/step-records.ts';
+import type { TaskHosts } from './answers.ts';
+import type { AroundTask } from './outcome.ts';
+import type { Progress } from './progress.ts';
+import type { Turns } from './turns.ts';
+
+export interface ConvergeOptions extends TaskHosts {
+  readonly host: string;
+  readonly check: boolean;
+  readonly turns: Turns;
+  /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
+  pendingChanges(on: string | undefined): PendingChanges;
+  /** Whether the tasks are those of a role of ts-play. */
+  readonly isShipped?: boolean;
+  /** False for a task that the tags exclude, or that is omitted. */
+  readonly selected: (task: Task) => boolean;
+  /** Why a task is omitted, if it is not because of tags. */
+  readonly whyOmitted?: (task: Task) => string | undefined;
+  /** Only in check mode: hashes what a predicted change rests on. */
+  readonly basis?: BasisOf | undefined;
+  /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
+  readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
+  /** Whether `confirm` will agree. Only then may the changes be sent before it is called. */
+  readonly isConfirmed?: (task: Task, changes: readonly Change[]) => boolean;
+  /** Whether `confirm` allows the changes of a plan, and refuses others. */
+  readonly isPlanned?: boolean;
+  /** Whether the run shows the texts of changes. */
+  readonly hasDiffs?: boolean;
+  /** A variable of the host on which a task runs. */
+  readonly variable?: (task: Task, name: string) => unknown;
+  /** Called when a change is sent to its host. */
+  readonly onApply?: (task: Task, apply: Apply) => void;
+  /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
+  readonly records?: (() => Promise<StepRecords>) | undefined;
+  readonly around?: AroundTask | undefined;
+  readonly endsWaits?: AbortSignal | undefined;
+  /** Whether an earlier attempt has finished the whole step. */
+  readonly isOver?: boolean | undefined;
+  /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
+  readonly after?: (task: Task, result: ScriptResult) => Promise<readonly Task[]>;
+  readonly progress: Progress;
+  readonly signal?: AbortSignal | undefined;
+}

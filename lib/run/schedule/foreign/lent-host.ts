@@ -1,0 +1,46 @@
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { ForeignHost } from '../../../model/foreign.ts';
+import { uploadedPath } from '../../../model/task.ts';
+import { PlayError } from '../../../util/errors.ts';
+import { sh } from '../../../util/sh.ts';
+import type { Shells } from '../hosts/shells.ts';
+import type { Running } from '../running.ts';
+
+/** A host for another program. It is contacted by the first call. */
+export function lentHost(
+  host: InventoryHost,
+  shells: Shells,
+  { connections, options }: Running,
+): ForeignHost {
+  const cut = (how: string) =>
+    new PlayError({
+      kind: 'failed',
+      what: how === 'died' ? 'a command has killed the shell on the host' : 'a command has timed out',
+    });
+  return {
+    login: connections.route(host).user,
+    async run({ user, ...command }) {
+      const { session, as } = await shells.forUser(host, user);
+      const reply = await session.relay({ ...command, as, isChange: !options.check });
+      if (typeof reply === 'string') throw cut(reply);
+      return reply;
+    },
+    async put(title, from, to) {
+      const hash = createHash('sha256');
+      for await (const chunk of createReadStream(from)) hash.update(chunk);
+      const upload = { from, sha256: hash.digest('hex') };
+      const apply = { script: sh`cat <${uploadedPath(upload)} >${to}`, uploads: [upload] };
+      const { session } = await shells.forUser(host, undefined);
+      for (;;) {
+        const { reply } = await session.apply({ title, apply, onLine() {} }, []);
+        if (typeof reply === 'object') return reply;
+        if (reply !== 'outdated') throw cut(reply);
+      }
+    },
+    async get(from, to) {
+      await (await shells.forUser(host, undefined)).session.download(from, to);
+    },
+  };
+}

@@ -1,0 +1,6 @@
+import * as ansible from '../lib/ansible/index.ts';
+
+/** The parts above the engine that a playbook can import, by specifier. */
+export const optionalModules: Readonly<Record<string, object>> = {
+  'ts-play/ansible': ansible,
+};

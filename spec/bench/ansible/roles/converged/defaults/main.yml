@@ -1,0 +1,2 @@
+converged_folder: /srv/converged
+converged_sites: [shop, blog, wiki]

@@ -1,0 +1,85 @@
+// @ts-check
+// One role on one host of a lab, through ts-play or through ansible-playbook.
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { tsPlay } from '../../bench/lab.mjs';
+
+/**
+ * @typedef {object} Trial
+ * @property {import('../../bench/lab.mjs').Lab} lab
+ * @property {string} folder for the playbooks
+ * @property {string} roles the folder of the roles
+ * @property {string} name
+ * @property {Record<string, unknown>} vars
+ * @property {string} host
+ * @property {string} user who logs in, and then becomes root
+ */
+/** @typedef {{ ms: number, code: number, counts: string, changed: string[], output: string }} Side */
+
+/**
+ * @param {Trial} trial
+ * @param {string} side
+ * @param {Record<string, unknown>} connection
+ * @param {string} file
+ * @param {string} playbook
+ */
+async function prepare({ folder, roles, name, host, user }, side, connection, file, playbook) {
+  const own = join(folder, `${name}-${side}`);
+  const vars = { ansible_user: user, ansible_python_interpreter: '/usr/bin/python3', ...connection };
+  await mkdir(own, { recursive: true });
+  await writeFile(join(own, 'hosts.yml'), JSON.stringify({ all: { hosts: { [host]: vars } } }));
+  await writeFile(join(own, file), playbook);
+  const env = { ANSIBLE_ROLES_PATH: roles, ANSIBLE_PIPELINING: 'true', ANSIBLE_NOCOLOR: 'true' };
+  return {
+    own,
+    args: [join(own, file), '-i', join(own, 'hosts.yml')],
+    options: { env, codes: [0, 1, 2, 4] },
+  };
+}
+
+/** @param {Trial} trial @returns {Promise<Side>} */
+export async function throughTsPlay(trial) {
+  const { lab, name, vars, host } = trial;
+  const playbook = `import { definePlaybook } from 'ts-play';
+import { ansibleRole } from 'ts-play/ansible';
+const roles = [ansibleRole('${name}', { vars: ${JSON.stringify(vars)} })];
+export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: true, roles }] });
+`;
+  const connection = { ansible_connection: 'lab', lab_name: lab.name };
+  const { args, options } = await prepare(trial, 'ours', connection, 'site.ts', playbook);
+  const { ms, code, stdout, stderr } = await tsPlay([...args, '--output', 'json'], options);
+  const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
+  const { ok, changed, ignored, unreachable, failed, skipped, rescued } = events.at(-1)?.hosts[host] ?? {};
+  return {
+    ms,
+    code,
+    // Ansible's `ok` includes two of the others.
+    counts: `ok=${ok + changed + ignored} changed=${changed} unreachable=${unreachable} failed=${failed} skipped=${skipped} rescued=${rescued} ignored=${ignored}`,
+    changed: events.flatMap(({ status, task }) =>
+      status === 'changed' ? task.replace(/^handler: /, '') : [],
+    ),
+    output: [...events.flatMap(({ error }) => (error ? JSON.stringify(error) : [])), stderr].join('\n'),
+  };
+}
+
+/** Ansible has pipelining, and one SSH connection for the run. @param {Trial} trial @returns {Promise<Side>} */
+export async function throughAnsible(trial) {
+  const { lab, name, vars } = trial;
+  const playbook = JSON.stringify([{ hosts: 'all', become: true, roles: [{ role: name, vars }] }]);
+  const connection = { ansible_ssh_common_args: `-F ${lab.sshConfig}` };
+  const { own, args, options } = await prepare(trial, 'theirs', connection, 'site.yml', playbook);
+  const sockets = { ANSIBLE_SSH_CONTROL_PATH_DIR: own, ANSIBLE_SSH_CONTROL_PATH: '%(directory)s/s' };
+  const { ms, code, stdout, stderr } = await lab.enter(['ansible-playbook', ...args], {
+    ...options,
+    env: { ...options.env, ...sockets },
+  });
+  await lab.enter(['ssh', '-O', 'exit', '-S', join(own, 's'), 'any'], { codes: [0, 255] });
+  const tasks = stdout.split(/^(?:TASK|RUNNING HANDLER) \[/m).filter((text) => /^changed: /m.test(text));
+  return {
+    ms,
+    code,
+    counts: /^\S+ +: (ok=.*)/m.exec(stdout)?.[1]?.trim().replaceAll(/ +/g, ' ') ?? '',
+    changed: tasks.map((text) => text.replace(/\] \*+\n.*/s, '').replace(`${name} : `, '')),
+    output: `${stdout.slice(-1500)}\n${stderr.slice(-1500)}`,
+  };
+}
