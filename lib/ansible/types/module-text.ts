@@ -56,14 +56,14 @@ function argumentsObject(options: Options): string {
 }
 
 function argumentType(option: Option): string {
-  const { type, elements = 'raw', choices, options } = option;
+  const { type, choices, options, elements = options === undefined ? 'raw' : 'dict' } = option;
   if (type === 'list') {
     const item = argumentType({ ...option, type: elements === 'list' ? 'raw' : elements });
     if (item === 'unknown') return `readonly unknown[] | ${TEXT}`;
     // Ansible takes one text or number for a list of one.
     return `readonly (${item})[]${options !== undefined || item === ANY_OBJECT ? '' : ` | ${item}`}`;
   }
-  if (options !== undefined) return argumentsObject(options);
+  if (options !== undefined && type === 'dict') return argumentsObject(options);
   if (choices !== undefined && type !== 'bool') return choicesType(type, choices);
   return type === 'dict' ? ANY_OBJECT : (ARGUMENTS[type] ?? 'unknown');
 }
