@@ -49,7 +49,8 @@ function argumentsObject(options: Options): string {
     ];
   });
   const alternatives = entries.flatMap(([name, { required, aliases = [] }]) => {
-    const each = [name, ...aliases].map((key) => `{ readonly ${keyText(key)}: NonNullable<unknown> }`);
+    // The compiler names the last one if all are missing.
+    const each = [...aliases, name].map((key) => `{ readonly ${keyText(key)}: NonNullable<unknown> }`);
     return required && aliases.length > 0 ? `(${each.join(' | ')})` : [];
   });
   return [braced(members), ...alternatives].join(' & ');
