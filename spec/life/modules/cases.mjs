@@ -51,7 +51,12 @@ mariadb-dump --skip-comments --databases shop; mariadb -Ne 'show grants for shop
 :`;
 
 /** @type {(prefix: string, common?: Partial<Case>) => (name: string, args: Case['args'], more?: Partial<Case>) => Case} */
-const collection = (prefix, common) => (name, args, more) => ({ module: `${prefix}${name}`, args, ...common, ...more });
+const collection = (prefix, common) => (name, args, more) => ({
+  module: `${prefix}${name}`,
+  args,
+  ...common,
+  ...more,
+});
 const builtin = collection('ansible.builtin.');
 const posix = collection('ansible.posix.');
 const general = collection('community.general.');
@@ -64,7 +69,13 @@ const inShop = { login_db: 'shop' };
 /** @type {readonly Case[]} */
 export const CASES = [
   builtin('group', { name: 'twin', gid: 4000 }),
-  builtin('user', { name: 'twin', uid: 4000, group: 'twin', groups: ['users'], comment: 'Zoë "$HOME" \\ 双' }),
+  builtin('user', {
+    name: 'twin',
+    uid: 4000,
+    group: 'twin',
+    groups: ['users'],
+    comment: 'Zoë "$HOME" \\ 双',
+  }),
   builtin('file', { path: `${DIR}/keys`, state: 'directory', mode: '0750', owner: 'twin' }),
   builtin('lineinfile', { path: `${DIR}/old.conf`, regexp: '^a =', line: "a = '`id`' %s" }),
   builtin('blockinfile', { path: `${DIR}/block.conf`, block: 'one\n\ttwo\n', create: true }),
@@ -74,33 +85,75 @@ export const CASES = [
   builtin('slurp', { src: `${DIR}/old.conf` }),
   builtin('getent', { database: 'passwd', key: 'twin' }),
   builtin('cron', { name: 'report', user: 'twin', minute: '5', job: 'date +\\%F' }),
-  builtin('known_hosts', { path: `${DIR}/known_hosts`, name: 'a.example.org', key: `a.example.org ${SSH_KEY}` }),
+  builtin('known_hosts', {
+    path: `${DIR}/known_hosts`,
+    name: 'a.example.org',
+    key: `a.example.org ${SSH_KEY}`,
+  }),
   builtin('git', { repo: '/srv/origin', dest: `${DIR}/clone` }),
-  builtin('get_url', { url: `file://${DIR}/block.conf`, dest: `${DIR}/fetched`, mode: '0640' }, { varies: ['src'] }),
+  builtin(
+    'get_url',
+    { url: `file://${DIR}/block.conf`, dest: `${DIR}/fetched`, mode: '0640' },
+    { varies: ['src'] },
+  ),
   builtin('apt', { name: 'hello' }, { varies: ['stdout', 'stderr', 'cache_update_time'] }),
   builtin('dpkg_selections', { name: 'hello', selection: 'hold' }),
   builtin('debconf', { name: 'twin', question: 'twin/question', vtype: 'string', value: 'yes' }),
   builtin('systemd', { name: 'twin', state: 'started', enabled: true }, { varies: ['status'] }),
   builtin('expect', { command: "sh -c 'printf name:; read a; echo got $a'", responses: { 'name:': 'twin' } }),
-  posix('acl', { path: `${DIR}/old.conf`, entity: 'twin', etype: 'user', permissions: 'rw', state: 'present' }),
+  posix('acl', {
+    path: `${DIR}/old.conf`,
+    entity: 'twin',
+    etype: 'user',
+    permissions: 'rw',
+    state: 'present',
+  }),
   posix('authorized_key', { user: 'twin', key: `${SSH_KEY} twin` }),
   posix('sysctl', { name: 'net.ipv4.tcp_fin_timeout', value: '31', sysctl_file: '/etc/sysctl.d/twin.conf' }),
-  posix('mount', { path: `${DIR}/mnt`, src: 'tmpfs', fstype: 'tmpfs', state: 'present', fstab: `${DIR}/fstab` }),
+  posix('mount', {
+    path: `${DIR}/mnt`,
+    src: 'tmpfs',
+    fstype: 'tmpfs',
+    state: 'present',
+    fstab: `${DIR}/fstab`,
+  }),
   // A short name that is a redirect, as a user without privileges.
-  { module: 'ini_file', args: { path: `${DIR}/keys/a.ini`, section: 's', option: 'k', value: 'ü' }, as: 'twin' },
+  {
+    module: 'ini_file',
+    args: { path: `${DIR}/keys/a.ini`, section: 's', option: 'k', value: 'ü' },
+    as: 'twin',
+  },
   general('xml', { path: `${DIR}/site.xml`, xpath: '/site/port', value: '8080' }),
   general('htpasswd', { path: `${DIR}/htpasswd`, name: 'twin', password: 'twin-password' }),
   general('archive', { path: [`${DIR}/old.conf`, `${DIR}/site.xml`], dest: `${DIR}/keys/all.tgz` }),
   general('xattr', { path: `${DIR}/old.conf`, key: 'twin', value: 'yes' }),
   general('capabilities', { path: `${DIR}/tool`, capability: 'cap_net_raw+ep' }),
   general('alternatives', { name: 'twin', link: '/usr/local/bin/twin', path: `${DIR}/tool` }),
-  general('pam_limits', { domain: 'twin', limit_type: 'soft', limit_item: 'nofile', value: '4096', dest: '/etc/security/limits.d/twin.conf' }),
+  general('pam_limits', {
+    domain: 'twin',
+    limit_type: 'soft',
+    limit_item: 'nofile',
+    value: '4096',
+    dest: '/etc/security/limits.d/twin.conf',
+  }),
   general('sudoers', { name: 'twin', user: 'twin', commands: ['/bin/true'] }),
   general('cronvar', { name: 'MAILTO', value: 'root', user: 'twin' }),
   general('git_config', { name: 'core.editor', value: 'vi', scope: 'system' }),
-  crypto('openssl_privatekey', { path: `${DIR}/keys/site.key`, type: 'Ed25519' }, { varies: ['fingerprint'] }),
-  crypto('openssl_csr', { path: `${DIR}/keys/site.csr`, privatekey_path: `${DIR}/keys/site.key`, common_name: 'a.example.org' }),
-  crypto('openssh_keypair', { path: `${DIR}/keys/id`, type: 'ed25519', comment: 'twin' }, { varies: ['fingerprint', 'public_key'] }),
+  crypto(
+    'openssl_privatekey',
+    { path: `${DIR}/keys/site.key`, type: 'Ed25519' },
+    { varies: ['fingerprint'] },
+  ),
+  crypto('openssl_csr', {
+    path: `${DIR}/keys/site.csr`,
+    privatekey_path: `${DIR}/keys/site.key`,
+    common_name: 'a.example.org',
+  }),
+  crypto(
+    'openssh_keypair',
+    { path: `${DIR}/keys/id`, type: 'ed25519', comment: 'twin' },
+    { varies: ['fingerprint', 'public_key'] },
+  ),
   postgres('user', { name: 'shop', password: 'twin-password' }),
   postgres('db', { name: 'shop', owner: 'shop' }),
   postgres('schema', { ...inShop, name: 'sales', owner: 'shop' }),
@@ -108,11 +161,20 @@ export const CASES = [
   postgres('query', { ...inShop, query: 'create table if not exists sales.items as select 1.5 as price' }),
   postgres('privs', { ...inShop, roles: 'shop', schema: 'sales', objs: 'items', privs: 'SELECT' }),
   postgres('set', { name: 'work_mem', value: '8MB' }),
-  postgres('pg_hba', { dest: '/etc/postgresql/15/main/pg_hba.conf', contype: 'host', source: '192.0.2.0/24', method: 'md5' }),
+  postgres('pg_hba', {
+    dest: '/etc/postgresql/15/main/pg_hba.conf',
+    contype: 'host',
+    source: '192.0.2.0/24',
+    method: 'md5',
+  }),
   mysql('db', { ...socket, name: 'shop', encoding: 'utf8mb4' }),
   mysql('user', { ...socket, name: 'shop', password: 'twin-password', priv: 'shop.*:SELECT,INSERT' }),
   mysql('role', { ...socket, name: 'reader', priv: 'shop.*:SELECT' }),
-  mysql('query', { ...socket, ...inShop, query: ['create table if not exists items (id int)', 'select 1 as one'] }),
+  mysql('query', {
+    ...socket,
+    ...inShop,
+    query: ['create table if not exists items (id int)', 'select 1 as one'],
+  }),
   mysql('variables', { ...socket, variable: 'max_connections', value: '77' }),
   builtin('lineinfile', { path: `${DIR}/none`, line: 'a' }, { fails: true }),
   postgres('query', { query: 'select * from none' }, { fails: true }),

@@ -17,7 +17,11 @@ import { withAnsible, withTsPlay } from './sides.mjs';
 /** @type {readonly import('./sides.mjs').Pass[]} */
 const PASSES = ['check', 'first', 'again'];
 const { values } = parseArgs({
-  options: { name: { type: 'string', default: 'modules' }, passes: { type: 'string', default: PASSES.join() }, keep: { type: 'boolean' } },
+  options: {
+    name: { type: 'string', default: 'modules' },
+    passes: { type: 'string', default: PASSES.join() },
+    keep: { type: 'boolean' },
+  },
 });
 const passes = values.passes.split(',').map((name) => {
   const pass = PASSES.find((each) => each === name);
@@ -39,13 +43,12 @@ async function seen(side, host, pass) {
 
 try {
   const [version] = (await execute('ansible', ['--version'])).stdout.split('\n');
-  console.log(`${version}: ${CASES.length} tasks of ${new Set(CASES.map(({ module }) => module)).size} modules`);
+  console.log(
+    `${version}: ${CASES.length} tasks of ${new Set(CASES.map(({ module }) => module)).size} modules`,
+  );
   await prepareHosts(lab, folder);
   for (const pass of passes) {
-    const [ours, theirs] = await Promise.all([
-      seen(withTsPlay, OURS, pass),
-      seen(withAnsible, THEIRS, pass),
-    ]);
+    const [ours, theirs] = await Promise.all([seen(withTsPlay, OURS, pass), seen(withAnsible, THEIRS, pass)]);
     const found = differences(pass, ours, theirs);
     const changed = theirs.outcomes.filter(({ status }) => status === 'changed').length;
     const counts = `${changed} changed, ${theirs.state.split('\n').length} lines of state`;

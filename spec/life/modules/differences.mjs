@@ -5,7 +5,8 @@ import { CASES } from './cases.mjs';
 /** @typedef {{ outcomes: import('./sides.mjs').Outcome[], state: string }} Seen */
 
 /** What `ansible-playbook` adds to a result or takes from it. */
-const OF_CONTROLLER = /^(?:_ansible.*|action|invocation|failed|diff|exception|warnings|deprecations|std(?:out|err)_lines)$/;
+const OF_CONTROLLER =
+  /^(?:_ansible.*|action|invocation|failed|diff|exception|warnings|deprecations|std(?:out|err)_lines)$/;
 /** What differs between equal hosts, at any depth. */
 const BY_CHANCE = /^(?:[acm]time|inode|dev|version|start|end|delta|elapsed|execution_time_ms)$/;
 
@@ -26,7 +27,9 @@ export function differences(pass, ours, theirs) {
     return Object.keys({ ...x, ...y })
       .filter((key) => !OF_CONTROLLER.test(key) && !BY_CHANCE.test(key) && !varies.includes(key))
       .filter((key) => !isDeepStrictEqual(steady(x[key]), steady(y[key])))
-      .map((key) => `${module}: ${key} is ${JSON.stringify(x[key])}, but ${JSON.stringify(y[key])} with Ansible`);
+      .map(
+        (key) => `${module}: ${key} is ${JSON.stringify(x[key])}, but ${JSON.stringify(y[key])} with Ansible`,
+      );
   });
   const [here, there] = [ours.state.split('\n'), theirs.state.split('\n')];
   return [

@@ -42,9 +42,18 @@ async function install(lab, status, folder) {
     `Dir::Cache::archives=${debs}`,
     'Debug::NoLocking=true',
   ].flatMap((setting) => ['-o', setting]);
-  await execute('apt-get', [...settings, '-qy', '--download-only', '--no-install-recommends', 'install', ...PACKAGES]);
+  await execute('apt-get', [
+    ...settings,
+    '-qy',
+    '--download-only',
+    '--no-install-recommends',
+    'install',
+    ...PACKAGES,
+  ]);
   const inside = [process.execPath, join(root, 'lib', 'bin.mjs'), 'lab', 'exec', '--name', lab.name];
   const send = (/** @type {string} */ host) =>
-    execute('sh', ['-c', 'tar c *.deb | "$@"', 'sh', ...inside, host, '--', 'sh', '-c', INSTALL], { cwd: debs });
+    execute('sh', ['-c', 'tar c *.deb | "$@"', 'sh', ...inside, host, '--', 'sh', '-c', INSTALL], {
+      cwd: debs,
+    });
   await Promise.all([OURS, THEIRS].map(send));
 }
