@@ -7,6 +7,12 @@ import { bundleErlang } from './erlang.mjs';
 import { notices } from './notices.mjs';
 
 /**
+ * In a program's bundle of the format `esm`, esbuild's `require` throws as soon as a dependency loads. Each file of the library
+ * begins with this, because only that runs before the dependencies. Outside of a bundle, an ES module has no `require`.
+ */
+const REFUSE_ESM_BUNDLE = `if (typeof require === "function") try { require("node:os"); } catch { throw new Error("ts-play can't be part of a bundle in the format esm: keep it external, as with esbuild's --external:ts-play, and install it beside the bundle"); }`;
+
+/**
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
  * package.json. The program `cli` is the command line.
  */
@@ -124,6 +130,7 @@ function library(root, programs, common) {
     splitting: true,
     format: 'esm',
     packages: 'external',
+    banner: { js: REFUSE_ESM_BUNDLE },
   });
 }
 

@@ -29,6 +29,9 @@ export const WORKER_TIMEOUT = 20;
 /** How many seconds a run waits for the first sign of a worker. */
 export const WORKER_WAIT = 6;
 
+/** The tie of a play with `withResult`. Its function can set a variable for any later play, so its span has all of them. */
+export const RESULT_TIE = 'has tasks that depend on the result of another';
+
 /** The queue for short activities, which must not wait behind slices. */
 export const controlQueue = (queue: string): string => `${queue}.control`;
 

@@ -58,19 +58,21 @@ export function seal(events: readonly RunEvent[], key: string): Pick<Chunk, 'eve
     return String(texts.get(value));
   };
   const packed = pack(events.map((event) => mapped(event, numbered)));
+  return { events: packed, texts: encrypt([...texts.keys()], key) };
+}
+
+/** Plain data as a text that only the owner of a public key can read. */
+export function encrypt(value: unknown, key: string): string {
   const own = generateKeyPairSync('x25519');
   const cipher = createCipheriv('aes-256-gcm', ...secretOf(own.privateKey, Buffer.from(key, 'base64')));
-  const body = Buffer.concat([
-    cipher.update(deflateRawSync(JSON.stringify([...texts.keys()]))),
-    cipher.final(),
-  ]);
+  const body = Buffer.concat([cipher.update(deflateRawSync(JSON.stringify(value))), cipher.final()]);
   const sender = own.publicKey.export({ format: 'der', type: 'spki' });
-  return { events: packed, texts: Buffer.concat([sender, cipher.getAuthTag(), body]).toString('base64') };
+  return Buffer.concat([sender, cipher.getAuthTag(), body]).toString('base64');
 }
 
 /** The events of a chunk. With another key than that of the run, they have no texts. */
 export function unseal(chunk: Chunk, key: KeyObject): { events: readonly RunEvent[]; hasTexts: boolean } {
-  const texts = decrypt(Buffer.from(chunk.texts, 'base64'), key);
+  const texts = decrypt<readonly unknown[]>(chunk.texts, key);
   const restored = (value: unknown, name: string): unknown => {
     if (PLAIN.has(name)) return value;
     if (typeof value !== 'string') return mapped(value, restored);
@@ -88,7 +90,9 @@ function mapped(value: unknown, change: (item: unknown, name: string) => unknown
   return changed;
 }
 
-function decrypt(bytes: Buffer, key: KeyObject): readonly unknown[] | undefined {
+/** Undefined if the text was encrypted for another key. */
+export function decrypt<T>(text: string, key: KeyObject): T | undefined {
+  const bytes = Buffer.from(text, 'base64');
   try {
     const decipher = createDecipheriv('aes-256-gcm', ...secretOf(key, bytes.subarray(0, PUBLIC_BYTES)));
     decipher.setAuthTag(bytes.subarray(PUBLIC_BYTES, PUBLIC_BYTES + TAG_BYTES));

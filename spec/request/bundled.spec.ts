@@ -10,11 +10,12 @@ import { Workplace } from '../cli/command.ts';
 describe('a program that has bundled ts-play', function () {
   this.timeout(120_000);
 
-  it('runs its own playbook, and says what to keep external for one in a file', async () => {
+  it('runs its own playbook, and says what to keep external for one in a file, and in the format esm', async () => {
     const place = new Workplace();
     try {
       mkdirSync(place.path('node_modules'));
       symlinkSync(packageRoot, place.path('node_modules/ts-play'));
+      symlinkSync(join(packageRoot, 'node_modules/ssh2'), place.path('node_modules/ssh2'));
       place.write({
         'site.ts': 'export default { plays: [] };',
         'main.mjs': `import { action, sh } from 'ts-play';
@@ -26,19 +27,26 @@ runRequest({ playbook: 'p' }, { playbook, inventory })
   .then(() => runRequest({ playbook: 'site.ts' }, { inventory }))
   .catch(({ message }) => console.log(message));`,
       });
-      const outfile = place.path('service.cjs');
-      const entryPoints = [place.path('main.mjs')];
-      await build({
-        entryPoints,
-        outfile,
-        bundle: true,
-        platform: 'node',
-        external: ['ssh2'],
-        logLevel: 'error',
-      });
       const { cwd, env } = place.commandLine().options;
       const options = { cwd, env: { ...env, NODE_PATH: join(packageRoot, 'node_modules') } };
-      const { stdout } = await promisify(execFile)(process.execPath, [outfile], options);
+      const bundled = async (format: 'cjs' | 'esm') => {
+        const outfile = place.path(`service.${format === 'cjs' ? 'cjs' : 'mjs'}`);
+        const entryPoints = [place.path('main.mjs')];
+        await build({
+          external: ['ssh2'],
+          entryPoints,
+          outfile,
+          format,
+          bundle: true,
+          platform: 'node',
+          logLevel: 'error',
+        });
+        return promisify(execFile)(process.execPath, [outfile], options);
+      };
+      await assert.rejects(bundled('esm'), {
+        stderr: /^Error: ts-play can't be part of a bundle.*--external:ts-play/m,
+      });
+      const { stdout } = await bundled('cjs');
       assert.match(stdout, /^ran\nts-play is part of a bundle.*--external:ts-play/);
     } finally {
       place.dispose();

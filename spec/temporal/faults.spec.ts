@@ -11,7 +11,7 @@ const PLAYBOOK = `import { action, command, definePlaybook, sh } from 'ts-play';
 export default definePlaybook({ plays: [{ name: 'work', hosts: 'all', tasks: ({ name, vars }) => {
   const out = String(vars['out']);
   const log = (title: string) => sh\`echo \${title} $WORKER >> \${out}/\${name}\`;
-  const run = sh\`read -r pid _ </proc/self/stat; echo $pid > \${out}/\${name}.pid; : > \${out}/\${name}.begun; i=0; until [ -e \${out}/go ]; do [ $((i += 1)) -lt 1200 ]; sleep 0.1; done
+  const run = sh\`read -r pid _ </proc/self/stat; echo $pid > \${out}/\${name}.pid; : > \${out}/\${name}.begun; i=0; until [ -e \${out}/go ]; do [ $((i += 1)) -lt 2400 ]; sleep 0.1; done
 \${log('middle')}; : > \${out}/\${name}.done\`;
   const isAction = name === 'h2' && vars['second'] === 'action';
   return [
@@ -37,7 +37,7 @@ const tasks = (host) => [
 ];
 const rest = (host) => [
   command({ creates: at(host, '.done'), run: sh\`: > \${at(host, '.begun')}
-i=0; until [ -e \${host.inventoryVars.out}/go ]; do [ $((i += 1)) -lt 1200 ]; sleep 0.1; done; : > \${at(host, '.done')}\` }, { title: 'middle' }),
+i=0; until [ -e \${host.inventoryVars.out}/go ]; do [ $((i += 1)) -lt 2400 ]; sleep 0.1; done; : > \${at(host, '.done')}\` }, { title: 'middle' }),
   action({ title: 'last', run: log(host, 'last') }),
 ];
 export const sliced = { plays: [{ name: 'all', hosts: 'all', tasks: (host) => [...tasks(host), ...rest(host)] }] };
@@ -46,7 +46,18 @@ export const locked = { lock: { name: 'spec', hosts: 'all' }, plays: [
   { name: 'rest', hosts: 'all', tasks: rest },
 ] };
 `;
-const TIMEOUT = 8;
+const HOSTS = ['h1', 'h2'];
+/** Only a test that loses its worker waits for the timeout. In the others, a busy machine must not look like a loss. */
+const TIMEOUT = { short: ['--worker-timeout', '8'], long: ['--worker-timeout', '60'] };
+
+/** The letter that `ps` shows. Undefined if the process is gone. */
+function stateOf(pid: number | string | undefined): string | undefined {
+  try {
+    return /\) (\w) /.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
+  } catch {
+    return undefined;
+  }
+}
 
 describe('a run through workers, with faults', function () {
   this.timeout(240_000);
@@ -66,6 +77,7 @@ describe('a run through workers, with faults', function () {
   });
   beforeEach(() => fleet().clear());
 
+  const hasBegun = () => HOSTS.every((host) => existsSync(join(fleet().out, `${host}.begun`)));
   const go = () => fleet().write({ go: '' }, fleet().out);
   const results = ({ events }: Program, host: string) =>
     events.flatMap((event) =>
@@ -75,32 +87,21 @@ describe('a run through workers, with faults', function () {
 
   /** Starts a run, and waits until both hosts are in the middle task and the server knows it. */
   async function begun(playbook = 'work.ts', ...more: readonly string[]): Promise<Program> {
-    const args = [
-      '-i',
-      'inventory.yml',
-      '-e',
-      `out=${fleet().out}`,
-      '--worker-timeout',
-      String(TIMEOUT),
-      '--output',
-      'json',
-    ];
+    const timeout = more.includes('--worker-timeout') ? [] : TIMEOUT.long;
+    const args = ['-i', 'inventory.yml', '-e', `out=${fleet().out}`, '--output', 'json', ...timeout];
     const client = fleet().submit([playbook, ...args, ...more]);
     const isInMiddle = (host: string) =>
       existsSync(join(fleet().out, `${host}.begun`)) &&
       client.events.some(
         (event) => event.type === 'applying' && event.host === host && event.task === 'middle',
       );
-    await until(
-      'the hosts are in the middle',
-      () => ['h1', 'h2'].every(isInMiddle) || client.code !== undefined,
-    );
+    await until('the hosts are in the middle', () => HOSTS.every(isInMiddle) || client.code !== undefined);
     assert.equal(client.code, undefined, client.output);
     return client;
   }
 
   it('continues on another worker after one is killed, and fails the host whose action was running', async () => {
-    const [client, lost] = [await begun('work.ts', '-e', 'second=action'), name];
+    const [client, lost] = [await begun('work.ts', '-e', 'second=action', ...TIMEOUT.short), name];
     worker.child.kill('SIGKILL');
     await nextWorker();
     await until('the next attempt has begun', () => client.stdout.includes('continues its hosts'));
@@ -115,8 +116,9 @@ describe('a run through workers, with faults', function () {
   });
 
   it('ends while the first worker is frozen, which changes nothing when it continues', async () => {
-    const [client, frozen, lost] = [await begun(), worker, name];
+    const [client, frozen, lost] = [await begun('work.ts', ...TIMEOUT.short), worker, name];
     frozen.child.kill('SIGSTOP');
+    await until('the worker is frozen', () => stateOf(frozen.child.pid) === 'T');
     go();
     await nextWorker();
     await client.ended;
@@ -124,7 +126,7 @@ describe('a run through workers, with faults', function () {
     // It ends only after its activity.
     for (const signal of ['SIGCONT', 'SIGTERM'] as const) frozen.child.kill(signal);
     await frozen.ended;
-    for (const host of ['h1', 'h2']) {
+    for (const host of HOSTS) {
       assert.deepEqual(fleet().lines(host), [`first ${lost}`, `middle ${lost}`, `last ${name}`]);
       assert.deepEqual(results(client, host), ALL_CHANGED);
     }
@@ -146,14 +148,15 @@ describe('a run through workers, with faults', function () {
     ['locked', 'SIGKILL'],
   ] as const) {
     it(`changes nothing again that has finished: ${kind}, after ${signal}`, async () => {
-      const [client, lost] = [await begun(`${kind}.mjs`), worker];
+      const timeout = signal === 'SIGKILL' ? TIMEOUT.short : [];
+      const [client, lost] = [await begun(`${kind}.mjs`, ...timeout), worker];
       lost.child.kill(signal);
       await until('the worker stops', () => lost.code !== undefined || lost.stderr.includes('stopping'));
       go();
       await Promise.all([nextWorker(), client.ended]);
       assert.equal(client.code, 0, client.output);
       assert.match(client.stdout, /continues its hosts/);
-      for (const host of ['h1', 'h2']) {
+      for (const host of HOSTS) {
         assert.deepEqual(fleet().lines(`${host}.dump`), ['new']);
         assert.deepEqual(
           fleet().lines(host),
@@ -178,7 +181,7 @@ describe('a run through workers, with faults', function () {
     await fleet().server.start();
     await attached.ended;
     assert.equal(attached.code, 0, attached.output);
-    for (const host of ['h1', 'h2']) {
+    for (const host of HOSTS) {
       assert.deepEqual(fleet().lines(host), [`first ${name}`, `middle ${name}`, `last ${name}`]);
       assert.deepEqual(results(attached, host), ALL_CHANGED);
     }
@@ -202,16 +205,10 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
   });
 
   /** Waits until no process runs the middle task. */
-  const stopped = () =>
-    until(
-      'the scripts are stopped',
-      () => {
-        const path = join(fleet().out, 'h1.pid');
-        const stat = `/proc/${readFileSync(path, 'utf8').trim()}/stat`;
-        return !existsSync(stat) || /\) Z /.test(readFileSync(stat, 'utf8'));
-      },
-      60,
-    );
+  const stopped = () => {
+    const isOver = (host: string) => (stateOf(fleet().lines(`${host}.pid`)[0]) ?? 'Z') === 'Z';
+    return until('the scripts are stopped', () => HOSTS.every(isOver), 60);
+  };
 
   it('stops its scripts if it is terminated, and says why', async () => {
     const client = await begun();
@@ -229,16 +226,13 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
   });
 
   let users: Program | undefined;
-  const ownOnce = () => {
-    users ??= ownWorker(fleet());
-    return users;
-  };
   const ownRequest = () => ({ playbook: 'work.ts', inventory: 'inventory.yml', vars: { out: fleet().out } });
   async function ownBegun(id: string, type: string, more: unknown): Promise<void> {
-    ownOnce();
+    users ??= ownWorker(fleet());
     const input = [ownRequest(), more].flatMap((each) => ['--input', JSON.stringify(each)]);
     fleet().server.command('workflow', 'start', '-w', id, '--type', type, '--task-queue', 'own', ...input);
-    await until('the script runs', () => existsSync(join(fleet().out, 'h1.begun')));
+    await until('the scripts run', () => hasBegun() || users?.code !== undefined);
+    assert.equal(users?.code, undefined, users?.output);
   }
 
   for (const [how, title] of [
@@ -269,21 +263,11 @@ await connection.close();`;
   });
 
   it("is cancelled with a user's workflow that calls runPlaybook", async () => {
-    const [request, own] = [ownRequest(), ownOnce()];
     for (const type of ['TRY_CANCEL', 'WAIT_CANCELLATION_COMPLETED']) {
       fleet().clear();
       const workflow = (...args: readonly string[]) =>
         fleet().server.command('workflow', ...args, '-w', type);
-      const input = [request, { cancellationType: type }].flatMap((each) => [
-        '--input',
-        JSON.stringify(each),
-      ]);
-      workflow('start', '--type', 'release', '--task-queue', 'own', ...input);
-      await until(
-        'the script runs',
-        () => existsSync(join(fleet().out, 'h1.begun')) || own.code !== undefined,
-      );
-      assert.equal(own.code, undefined, own.output);
+      await ownBegun(type, 'release', { cancellationType: type });
       workflow('cancel');
       await stopped();
       const status = () => JSON.parse(workflow('describe', '--output', 'json')).workflowExecutionInfo.status;

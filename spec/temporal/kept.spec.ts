@@ -62,12 +62,33 @@ redirectReads(files);
 files.keep(['built', 'pulled', 'same']);
 for (const script of ['echo own > built', 'echo new | tee pulled late >> "$1/logs/HEAD"']) {
   await pause();
-  const end = files.writing();
+  const end = files.writing(() => script, process.cwd());
   real('set -- ' + process.argv[3] + '; ' + script);
   end();
 }
 const read = (path) => { try { return readFileSync(path, 'utf8').trim(); } catch (error) { return error.what; } };
 console.log(JSON.stringify(['built', 'same', 'pulled', 'late'].map(read)));
+`;
+
+/** During a task, the script of a case runs. Prints what the run then reads. */
+const UPDATED = `import { execSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { runSources } from '${lib('util/run-sources')}';
+import { KeptFiles } from '${lib('temporal/worker/kept/files')}';
+const pause = () => new Promise((done) => setTimeout(done, 60));
+const results = [];
+runSources().add(process.cwd() + '/www');
+for (const [task, script] of JSON.parse(process.argv[3])) {
+  execSync('rm -rf www; mkdir www; echo old | tee site.ts page.j2 www/a www/b.js');
+  await pause();
+  const files = new KeptFiles(process.argv[2]);
+  files.keep(['www', 'site.ts', 'page.j2']);
+  const end = files.writing(() => task, '/');
+  execSync('echo new > www/a; ' + script);
+  end();
+  try { results.push(readFileSync(files.find('www/a')?.content ?? 'www/a', 'utf8').trim()); } catch (error) { results.push(error.why); }
+}
+console.log(JSON.stringify(results));
 `;
 
 describe('the project in the process of a run', function () {
@@ -93,6 +114,39 @@ describe('the project in the process of a run', function () {
         for (const each of [place, copies]) each.dispose();
       }
     });
+
+  it('tells an update without git from the work of a task', () => {
+    const [place, copies] = [new Workplace(), new Workplace()];
+    try {
+      place.write({ 'program.mjs': UPDATED });
+      symlinkSync(place.path('.'), copies.path('current'));
+      const [make, dated] = [`cd ${copies.path('current')} && make`, 'touch -d 2020-01-01'];
+      const cases = [
+        ['sleep 5', ':', 'update'],
+        [make, 'echo new > www/b.js; chmod 600 www/b.js', 'new'],
+        [make, `${dated} www/a`, 'update'],
+        [make, `${dated} www/b.js`, 'update'],
+        [make, `rm www/b.js; ${dated} www`, 'update'],
+        [make, 'echo new > site.ts', 'update'],
+        [make, 'echo new > page.j2', 'update'],
+        [`tar -xf site.tar -C '${place.path('www')}'`, `${dated} www/a www`, 'new'],
+        [`${make} www page.j2`, `${dated} www/a; echo new > page.j2`, 'new'],
+        [`${make} www`, 'echo new > site.ts', 'update'],
+      ];
+      const args = ['program.mjs', copies.path('.'), JSON.stringify(cases)];
+      const { stdout, stderr } = spawnSync(process.execPath, args, {
+        cwd: place.path('.'),
+        encoding: 'utf8',
+      });
+      const results: string[] = JSON.parse(stdout || JSON.stringify([stderr]));
+      assert.deepEqual(
+        results.map((text) => /update/.exec(text)?.[0] ?? text),
+        cases.map(([, , expected]) => expected),
+      );
+    } finally {
+      for (const each of [place, copies]) each.dispose();
+    }
+  });
 
   it('is read as it was, apart from what the run has written', () => {
     const [place, copies] = [new Workplace(), new Workplace()];

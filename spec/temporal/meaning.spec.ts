@@ -141,6 +141,15 @@ describe('a run through workers', function () {
     );
   });
 
+  it('keeps all plays after withResult on its worker, also if only the facts show it', async () => {
+    for (const ask of [item('ask'), item('ask', 'h1', 'h2')]) {
+      const { unsliced } = await compare(
+        fixed([ask, item('log')].map((task) => ({ hosts: 'h1', tasks: [task] }))),
+      );
+      assert.match(unsliced.join(), /^the plays "p0", "p1" run unsliced .* depend on the result of another$/);
+    }
+  });
+
   it('runs what ties hosts together on one worker, and says why', async () => {
     const { unsliced } = await compare(
       fixed([

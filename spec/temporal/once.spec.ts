@@ -80,6 +80,7 @@ describe('tasks that run at most once on Temporal', () => {
     for (const [status, changes] of [
       ['changed', [{ what: 'run' }]],
       ['ok', []],
+      ['skipped', []],
     ] as const) {
       const { run, log } = attemptAfter(await leftBy(dump(), status));
       assert.deepEqual([await run(dump()), log], [{ status, changes }, []]);

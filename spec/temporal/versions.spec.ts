@@ -100,6 +100,23 @@ export default { plays: [
     assert.deepEqual(fleet().lines('h1.source'), ['built'], output);
   });
 
+  it('sends no source that others have changed during a task on the worker', async () => {
+    const { out } = fleet();
+    fleet().write({
+      'slow.mjs': `import { action, file, sh } from 'ts-play';
+export default { plays: [
+  { name: 'wait', hosts: 'localhost', tasks: [action({ title: 'wait', run: sh\`: > ${out}/begun; until [ -e ${out}/go ]; do [ -d ${out} ]; sleep 0.1; done\` })] },
+  { name: 'send', hosts: 'h1', tasks: [file({ path: '${out}/h1.source', source: 'files/text' })] },
+] };`,
+    });
+    const client = submit('slow.mjs');
+    await until('the task runs', () => existsSync(join(out, 'begun')) || client.code !== undefined);
+    fleet().write({ 'files/text': 'two\n' });
+    go();
+    assert.match((await client.ended).output, /files\/text has changed on the worker since the run began/);
+    assert.deepEqual([client.code, fleet().lines('h1.source')], [2, []]);
+  });
+
   for (const [what, code, message] of [
     [
       'a rejected promise',

@@ -37,7 +37,7 @@ export interface ConvergeOptions extends TaskHosts {
   readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundTask | undefined;
   readonly endsWaits?: AbortSignal | undefined;
-  /** Whether an earlier attempt has finished the whole step. */
+  /** Whether an earlier attempt has finished the whole step, and the results for `withResult` are lost. */
   readonly isOver?: boolean | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult) => Promise<readonly Task[]>;

@@ -39,14 +39,14 @@ export interface AroundStep {
   readonly task: AroundTask;
   /** Ends the tasks that wait, with its reason. Running changes continue. */
   readonly endsWaits?: AbortSignal | undefined;
-  /** Whether an earlier attempt has finished the whole step. */
+  /** Whether an earlier attempt has finished the whole step, and the results for `withResult` are lost. */
   readonly isOver?: boolean | undefined;
   /** Called before the change of a task is sent. */
-  applying?(task: Task): void;
+  applying?(task: Task, apply?: Apply): void;
   /** Called for a task whose change may be sent before its turn, in a series. */
   joining?(task: Task): void;
-  /** Called when the step has ended without a failure of the host. */
-  ended?(): void;
+  /** Called when the step has ended. @param isOk false if a task has failed the host */
+  ended?(isOk: boolean): void;
 }
 
 /** Whether the next task must not run. A `rescued` task has failed, too: the `rescue` of its block comes next. */

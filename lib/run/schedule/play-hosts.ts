@@ -1,10 +1,11 @@
+import { setImmediate as turn } from 'node:timers/promises';
 import PQueue from 'p-queue';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { eventError } from '../emit.ts';
 import { connectingAhead } from './hosts/connect-ahead.ts';
-import type { Running } from './running.ts';
+import type { AroundBatch, Running } from './running.ts';
 
 /** The default for the maximum number of hosts in parallel. */
 export const FORKS = 20;
@@ -16,6 +17,8 @@ export class PlayHosts {
   readonly #left: Map<string, InventoryHost>;
   readonly #failed: string[] = [];
   readonly #queue: PQueue;
+  #around: AroundBatch | undefined;
+  #phase = 0;
 
   /** @param forks the maximum number of the play's hosts in parallel */
   constructor(
@@ -50,14 +53,23 @@ export class PlayHosts {
     return this.#failed;
   }
 
+  /** Lets an executor see and decide which hosts are dropped. */
+  follow(around: AroundBatch | undefined): void {
+    this.#around = around;
+  }
+
   /** Calls `work` for every host that has not failed. If it throws, the host is removed from the play. */
   async onAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
     const { signal } = this.#running.options;
+    const phase = ++this.#phase;
     await allEnded(
       this.left.map((host) =>
         this.inTurn(async () => {
           signal?.throwIfAborted();
           try {
+            const failure = this.#around?.failure(host.name, phase);
+            // The hosts that had begun beside it must begin again.
+            if (failure) throw await turn(failure);
             await work(host);
           } catch (thrown) {
             const error = asPlayError(thrown, 'failed', { host: host.name });
@@ -67,6 +79,11 @@ export class PlayHosts {
         }),
       ),
     );
+    this.#phase += 1;
+    for (const { name } of this.#around ? this.left : []) {
+      const failure = this.#around?.failure(name, this.#phase);
+      if (failure) this.drop(name, failure);
+    }
   }
 
   /** Like {@link PlayHosts.onAll}, for work that connects to the hosts. */
@@ -84,6 +101,7 @@ export class PlayHosts {
     if (!this.has(name)) return;
     const { emit } = this.#running;
     const report = eventError(error);
+    this.#around?.dropped(name, this.#phase, error);
     if (error.kind === 'unreachable') emit({ type: 'unreachable', host: name, error: report });
     else emit({ type: 'host-failed', play: this.#play, host: name, error: report });
     this.leave(name);

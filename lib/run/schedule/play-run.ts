@@ -31,7 +31,7 @@ import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
 import { MadeChanges } from './made-changes.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
 import { readFact, realMode } from './real-mode.ts';
-import type { Running } from './running.ts';
+import type { BatchResult, Running } from './running.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
 
 /** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
@@ -103,6 +103,14 @@ export class PlayRun {
     this.#facts = new PlayFacts(this.#mode({ role: 'facts' }, this.#shells, (name) => this.#hosts.has(name)));
   }
 
+  /** Runs it as a batch of its play, with what an executor adds. */
+  async batch(): Promise<BatchResult> {
+    const around = this.#running.aroundBatch?.(this.#play.name, this.#running.branch);
+    this.#hosts.follow(around);
+    const result = { failed: await this.run(), unfinished: [...this.#unfinished] };
+    return around?.ended(result) ?? result;
+  }
+
   /** @returns the hosts that failed or lost their connection */
   async run(): Promise<readonly string[]> {
     const work = workOf(this.#play.play);
@@ -139,11 +147,6 @@ export class PlayRun {
     for (const stage of stagesOf(this.#play, this.#running))
       tasks.push([...(await this.#layOut(stage, this.#shells)).tasks.values()].flat().filter(stage.selected));
     return tasks.flat();
-  }
-
-  /** The hosts that have not failed, but did not run all steps because too many others failed. */
-  get unfinished(): readonly string[] {
-    return [...this.#unfinished];
   }
 
   get #isStopped(): boolean {
@@ -372,7 +375,7 @@ export class PlayRun {
       basis: options.basis ? basis : undefined,
       onApply: (task, apply) => {
         this.#made.add(of, task, apply);
-        around?.applying?.(task);
+        around?.applying?.(task, apply);
       },
       confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
       isConfirmed: (...given) => {
@@ -403,7 +406,7 @@ export class PlayRun {
           records: () => shells.records(host.name, tasks, opened),
         })
       : convergeInProcess(tasks.filter(isInProcessTask), how));
-    if (ok) around?.ended?.();
+    around?.ended?.(ok);
     if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...this.#made.summary(of) });
     if (!ok) this.#hosts.leave(host.name);
   }

@@ -20,15 +20,12 @@ export function rollWork(
   return {
     emit,
     gates: (moment, next, waits) => checkPlayGates(planned, running, moment, next, waits),
-    async batch(hosts, how) {
-      const playRun = new PlayRun(planned, hosts, running, how);
-      return { failed: await playRun.run(), unfinished: playRun.unfinished };
-    },
+    batch: (hosts, how) => new PlayRun(planned, hosts, running, how).batch(),
     async undo(hosts) {
       if (planned.play.undo === undefined || options.check) return;
       const play = undoName(planned.name);
       emit({ type: 'play', play, hosts: hosts.map((host) => host.name) });
-      await undoRun(planned, hosts, running).run();
+      await undoRun(planned, hosts, running).batch();
       emit({ type: 'play-end', play });
     },
     wasReached: (host) => isInProcessPlay(planned.play) || pool.roundTrips(host) > 0 || reached.has(host),

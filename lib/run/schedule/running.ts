@@ -23,6 +23,23 @@ export interface Door {
   readonly become: boolean | string | undefined;
 }
 
+/** How a batch of a play has ended. */
+export interface BatchResult {
+  readonly failed: readonly string[];
+  /** The hosts that have not failed, but did not run all steps because too many others failed. */
+  readonly unfinished: readonly string[];
+}
+
+/** What an executor does around a batch. A phase is some work on all its hosts, or the time between two of these. */
+export interface AroundBatch {
+  /** The error with which a host must leave the batch in this phase. */
+  failure(host: string, phase: number): PlayError | undefined;
+  /** Called for a host that is unreachable, or whose facts or step have failed. */
+  dropped(host: string, phase: number, error: PlayError): void;
+  /** @returns the result that counts */
+  ended(result: BatchResult): BatchResult;
+}
+
 /** The state that all plays of a run share. */
 export interface Running {
   readonly playbook: Playbook;
@@ -56,6 +73,8 @@ export interface Running {
   readonly waysIn: Map<string, Door & { readonly task: string }>;
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
+  /** For executors: what surrounds a batch of a play. */
+  readonly aroundBatch?: ((play: string, branch: string) => AroundBatch) | undefined;
   /** For executors: what surrounds a step on a host. */
   readonly around?: ((of: StepPlace, tasks: readonly Task[]) => AroundStep) | undefined;
 }

@@ -104,7 +104,9 @@ export class Merge {
     } else if (event.type === 'script') this.emit(event);
     else if ('id' in event) this.#showOfTask(event, part, open);
     else {
-      const name = JSON.stringify({ ...event, durationMs: 0 });
+      // A later attempt knows that a host has failed, but not why.
+      const isDrop = event.type === 'unreachable' || event.type === 'host-failed';
+      const name = JSON.stringify({ ...event, durationMs: 0, ...(isDrop && { error: 0 }) });
       const key = `${name} ${counted(open.counts, name)}`;
       const isElsewhere = event.type === 'warning' && !event.host && (this.#once.get(name) ?? part) !== part;
       if (!open.shown.has(key) && !isElsewhere) this.emit(event);

@@ -8,6 +8,7 @@ import { PlayError } from '../../util/errors.ts';
 import type { Outcomes, PartResult } from '../protocol.ts';
 import { isController } from '../zones.ts';
 import { type Attempt, handedOver } from './attempt.ts';
+import { contactsOf } from './batches.ts';
 import { Finished } from './finished.ts';
 import type { KeptFiles } from './kept/files.ts';
 import { atMostOnce } from './once.ts';
@@ -48,8 +49,15 @@ export async function attemptPart(
   });
   try {
     const signal = AbortSignal.any([attempt.signal, idle.signal]);
+    const contacts = contactsOf(attempt.checkpoint);
     const hooks = hooksOf(loaded.prepared, place, tasks);
-    const result = await runPart(loaded, part, { ...(queue && { queue }), signal, listener, hooks });
+    const result = await runPart(loaded, part, {
+      ...(queue && { queue }),
+      signal,
+      listener,
+      hooks,
+      contacts,
+    });
     if (signal.aborted) throw handedOver();
     return result;
   } finally {
@@ -72,12 +80,16 @@ function hooksOf(
   const around = (of: StepPlace, all: readonly Task[]): AroundStep => {
     const step: AroundStep = finished?.around(of, once(of), all) ?? once(of);
     const writes = new Map<Task, () => void>();
+    const isHere = (task: Task) => writesHere(task, of.host, prepared);
     return {
       ...step,
       endsWaits: attempt.handover,
-      applying(task) {
+      applying(task, apply) {
         step.applying?.(task);
-        if (!writes.has(task) && writesHere(task, of.host, prepared)) writes.set(task, files.writing());
+        if (writes.has(task) || !isHere(task)) return;
+        // Its change may be sent together with those of later tasks.
+        const text = () => [apply?.script, ...all.filter(isHere).map(textOf)].join('\n');
+        writes.set(task, files.writing(text));
       },
       task(task, work) {
         tasks.running += 1;
@@ -92,9 +104,15 @@ function hooksOf(
   return {
     author: authorOf(prepared, identity),
     around,
+    aroundBatch: finished && ((play, branch) => finished.batches.around(play, branch)),
     beforeChange: () => finished?.beforeChange() ?? attempt.fence(),
     onSession: identity.attempt > 1 && !isCheck ? (session) => takeOver(session, identity) : undefined,
   };
+}
+
+/** What has the paths that a task manages. */
+function textOf({ probe, call }: Task): string {
+  return call ? JSON.stringify(call.item) : String(probe.script);
 }
 
 /** Whether the change of a task can write files of the worker. */

@@ -1,7 +1,18 @@
+import type { BatchResult } from '../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
 import { type Fingerprint, MOST_PAYLOAD, type Outcomes, VERSION } from '../protocol.ts';
 import { pack, unpack } from '../sealed.ts';
 import type { AttemptInfo, Services, Stop } from './process/messages.ts';
+
+/** When and how a host has left a batch. */
+export type Drop = readonly [host: string, phase: number, isUnreachable: boolean];
+
+/** What an attempt has stored of a batch of a play. */
+export interface StoredBatch {
+  readonly drops?: readonly Drop[];
+  /** Set when it has ended. */
+  readonly result?: Partial<BatchResult>;
+}
 
 /** What an attempt leaves to the next one, in its heartbeats. */
 export interface Checkpoint {
@@ -9,6 +20,10 @@ export interface Checkpoint {
   readonly outcomes: Outcomes;
   /** By host: the steps and tasks that have finished. Workers of earlier releases left none. */
   finished?: Outcomes;
+  /** How hosts have left the batches of plays, and how these have ended. */
+  batches?: Record<string, StoredBatch>;
+  /** The replies for `withResult`, encrypted. */
+  replies?: Record<string, string>;
   /** How many signals and bytes the attempts have added to the history. */
   signals: number;
   bytes: number;

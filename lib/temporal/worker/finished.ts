@@ -2,22 +2,36 @@
 // what a later action has written. So each attempt stores how far its hosts have come, before it begins the next change.
 import { hostname } from 'node:os';
 import type { Task } from '../../model/task.ts';
-import type { AroundStep, StepPlace } from '../../run/converge/outcome.ts';
+import type { AroundStep, AroundTask, StepPlace } from '../../run/converge/outcome.ts';
+import { replyOf } from '../../run/converge/script-result.ts';
 import { CONTROLLER } from '../../run/prepare/hosts-of.ts';
 import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
 import type { Attempt } from './attempt.ts';
+import { Batches, failedBefore } from './batches.ts';
 import type { Once } from './once.ts';
+import { Replies } from './replies.ts';
 
 /** A step or a task has finished without a change; a task has changed something, or is about to. */
 const [OK, CHANGED, BEGUN] = ['o', 'c', 'b'];
 /** So many changes of finished steps are kept, to show them if their events were lost. A heartbeat may have 2 MB. */
 const MOST_CHANGES = 20_000;
 
+type Outcome = Awaited<ReturnType<AroundTask>>;
+const NEW_TASK: Outcome = {
+  status: 'skipped',
+  changes: [],
+  reason: 'the step did not have it when it began',
+};
+
 /** Keeps the attempts of an activity from repeating what has finished on a host. */
 export class Finished {
+  readonly batches: Batches;
   readonly #attempt: Attempt;
+  readonly #replies: Replies;
+  /** The hosts that have failed because a reply is lost. Their `undo`, and plays with `always`, may follow. */
+  readonly #refused = new Set<string>();
   readonly #hosts: Record<string, Record<string, string>>;
   readonly #steps = new Map<string, number>();
   /** The hosts on which a worker of an earlier release has run an action. It has not stored what came before. */
@@ -29,6 +43,10 @@ export class Finished {
 
   constructor(attempt: Attempt) {
     this.#attempt = attempt;
+    this.#replies = new Replies(attempt.checkpoint);
+    this.batches = new Batches(attempt.checkpoint, this.#replies, () => {
+      this.#noted += 1;
+    });
     const { finished, outcomes } = attempt.checkpoint;
     this.#unknown = new Set(Object.keys(outcomes).filter((host) => !Object.hasOwn(finished ?? {}, host)));
     // A host may have any name.
@@ -50,7 +68,8 @@ export class Finished {
 
   /**
    * @param inner knows the outcomes of actions and of tasks that have failed
-   * @throws PlayError if the step now lacks a task that an earlier attempt still had to do
+   * @param tasks grows by those of `withResult`
+   * @throws PlayError if the step can't continue as it would have with the earlier attempt
    */
   around({ play, role, host, branch }: StepPlace, inner: Once, tasks: readonly Task[] = []): AroundStep {
     if (this.#unknown.has(host)) return withoutRecord(inner);
@@ -60,6 +79,9 @@ export class Finished {
     // The files of a worker are not those of the next one, unless that is on the same machine.
     const step = [name, counted(this.#steps, `${host}\n${name}`), host === CONTROLLER.name && hostname()];
     const isOver = own[keyOf(step)] !== undefined;
+    if (!isOver) this.#refuseRest(play, host);
+    const replies = this.#replies;
+    const prefix = `${this.batches.prefix(play, host)} ${keyOf(step)}`;
     const titles = new Map<string, number>();
     const keys: string[] = [];
     const current = new Map<Task, string>();
@@ -67,9 +89,10 @@ export class Finished {
     const keyAt = (title: string, count: number, place?: string) => keyOf([...step, title, count, place]);
     // The changes of a lost worker can alter the facts from which a step makes its tasks. Its first list holds.
     const listKey = keyOf([...step, 'tasks']);
+    const initial = [...tasks];
     const listed = () => {
       const counts = new Map<string, number>();
-      return tasks.map(({ title }) => keyAt(title, counted(counts, title)));
+      return initial.map(({ title }) => keyAt(title, counted(counts, title)));
     };
     const first = own[listKey]?.split(' ');
     const now = first ? listed() : [];
@@ -81,28 +104,54 @@ export class Finished {
       own[key] = state;
       this.#noted += 1;
     };
+    // What has run in a step that has failed is known, so all other work would be new.
+    const failedKey = keyOf([...step, 'failed']);
+    const hasFailed = own[failedKey] !== undefined;
+    // The function of `withResult` may read the host, too.
+    let continued: { key: string; from: number } | undefined;
+    const compareAdded = () => {
+      if (continued === undefined) return;
+      const key = keyOf([continued.key, 'added']);
+      const added = keyOf(tasks.slice(continued.from).map(({ title }) => title));
+      continued = undefined;
+      if (hasFailed && left[key] === undefined) throw failedBefore(host);
+      if ((left[key] ?? added) !== added) throw withoutRest();
+      keys.push(key);
+      note(key, added);
+    };
     return {
-      isOver,
+      isOver: isOver && replies.isLost,
       task: async (task, work) => {
+        compareAdded();
         const count = counted(titles, task.title);
         const key = keyAt(task.title, count, task.download && hostname());
         const earlier = left[key];
         const plain = first && keyAt(task.title, count);
-        if (plain && now.includes(plain) && !first.includes(plain))
-          return { status: 'skipped', changes: [], reason: 'the step did not have it when it began' };
+        if (plain && now.includes(plain) && !first.includes(plain)) return NEW_TASK;
+        const reply = task.continuation && replies.earlier(`${prefix} ${key}`);
+        if (task.continuation && isOver && !reply && !replies.isLost && !task.download) return NEW_TASK;
+        const withReply = (outcome: Outcome): Outcome => {
+          if (task.continuation && !isOver) continued = { key, from: tasks.length };
+          return reply && !outcome.reply ? { ...outcome, reply } : outcome;
+        };
         // The markers on the host say whether a handler of an unfinished step is pending.
         const isFinished =
           (isOver && !task.download) ||
-          (earlier !== undefined && earlier !== BEGUN && task.type !== 'handler');
+          (earlier !== undefined && earlier !== BEGUN && (task.type !== 'handler' || hasFailed));
         if (!task.download) keys.push(key);
-        if (isFinished)
-          return inner.task(
-            task,
-            async () => ({ status: earlier === CHANGED ? 'changed' : 'ok', changes: [] }),
-            true,
-          );
+        const repeat = async () => ({ status: earlier === CHANGED ? 'changed' : 'ok', changes: [] }) as const;
+        if (isFinished) return withReply(await inner.task(task, repeat, true));
+        const keeping = async () => {
+          if (hasFailed) throw failedBefore(host);
+          const done = await work();
+          // If a lost worker has made the change, only that has seen the reply.
+          const isKnown = done.reply !== undefined || earlier === undefined;
+          if (task.continuation && isKnown && done.status !== 'skipped')
+            replies.keep(`${prefix} ${key}`, replyOf(done));
+          return done;
+        };
         current.set(task, key);
-        const outcome = await inner.task(task, work).finally(() => current.delete(task));
+        const outcome = withReply(await inner.task(task, keeping).finally(() => current.delete(task)));
         if (task.type === 'confirm') note(trialKey, OK);
         if (outcome.status !== 'ok' && outcome.status !== 'changed') return outcome;
         // A lost worker has made the change that this one finds.
@@ -121,13 +170,30 @@ export class Finished {
       joining(task) {
         if (!current.has(task)) note(keyAt(task.title, (titles.get(task.title) ?? 0) + 1), BEGUN);
       },
-      ended: () => {
+      ended: (isOk) => {
+        replies.passed(prefix);
+        if (!isOk) return isOver ? undefined : note(failedKey, OK);
+        compareAdded();
+        if (hasFailed) throw failedBefore(host);
         for (const key of [listKey, trialKey]) delete own[key];
         note(keyOf(step), OK);
         const isKept = (key: string) => own[key] === CHANGED && this.#changes <= MOST_CHANGES;
         for (const key of keys) if (!isKept(key)) delete own[key];
       },
     };
+  }
+
+  /** @throws PlayError if a host must not begin or continue a step that has not finished */
+  #refuseRest(play: string, host: string): void {
+    this.batches.refuseDropped(play, host);
+    if (!this.#replies.isLost || this.#refused.has(host)) return;
+    this.#refused.add(host);
+    throw new PlayError({
+      kind: 'failed',
+      what: 'its outcome is unknown: a result of withResult was lost with its worker, and later tasks may depend on it',
+      why: 'it had a secret, was too large, is encrypted for another worker, or its host or its task is gone',
+      next: 'check what is left to do, then run the playbook again; give all workers the same TS_PLAY_HASH_KEY',
+    });
   }
 }
 

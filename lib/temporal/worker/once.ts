@@ -84,7 +84,7 @@ export function atMostOnce(
 
 function repeated(outcome: string, task: string, what: string): Awaited<ReturnType<AroundTask>> {
   if (outcome === 'changed') return { status: outcome, changes: [{ what }] };
-  if (outcome === 'ok') return { status: outcome, changes: [] };
+  if (outcome === 'ok' || outcome === 'skipped') return { status: outcome, changes: [] };
   const trouble = outcome.startsWith(BEGUN)
     ? {
         what: 'its outcome is unknown, because its worker was lost while it ran',

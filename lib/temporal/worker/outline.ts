@@ -83,6 +83,7 @@ function stretchesOf(plays: readonly TiedPlay[], { playbook, options }: Prepared
     const group = play.play.branches?.[0]?.parallel;
     const names = new Set([...play.hosts.map((host) => host.name), ...ties.others]);
     const isJoined = (other: TiedPlay) =>
+      ties.hasResults ||
       (ties.isShared && other.ties.isShared) ||
       (ties.writesHere && (other.ties.readsHere || other.ties.writesHere)) ||
       (group !== undefined && other.play.branches?.[0]?.parallel === group) ||

@@ -13,8 +13,16 @@ import type { Running } from '../../run/schedule/running.ts';
 import { stopOf } from '../../run/stop.ts';
 import { Tally } from '../../run/tally.ts';
 import { PlayError } from '../../util/errors.ts';
-import { type Part, type PartResult, QUEUE_VARIABLE, type SliceWork, type SpanWork } from '../protocol.ts';
+import {
+  type Part,
+  type PartResult,
+  QUEUE_VARIABLE,
+  RESULT_TIE,
+  type SliceWork,
+  type SpanWork,
+} from '../protocol.ts';
 import { isController, queueOf } from '../zones.ts';
+import { type Contacts, failedBefore } from './batches.ts';
 import type { Loaded } from './project.ts';
 import { tieOf } from './ties.ts';
 
@@ -27,6 +35,7 @@ export interface Site {
   readonly signal: AbortSignal;
   readonly listener: Listener;
   readonly hooks: RunHooks;
+  readonly contacts: Contacts;
 }
 
 /** Runs a part on its hosts. Its last event is a recap of these. @throws PlayError that has stopped it, but no interrupt */
@@ -37,7 +46,7 @@ export async function runPart(
     forks,
   }: Pick<Loaded, 'prepared' | 'forks'> & { ticket: Pick<Loaded['ticket'], 'queue'> },
   { work, drifted }: Pick<Part, 'work' | 'drifted'>,
-  { queue, signal, listener, hooks }: Site,
+  { queue, signal, listener, hooks, contacts: { reached, absent } }: Site,
 ): Promise<PartResult> {
   const tally = new Tally();
   const counted: Listener = (event) => {
@@ -45,6 +54,7 @@ export async function runPart(
     if (work.kind !== 'survey') listener(event);
   };
   const connect: Connect = async (host, signal) => {
+    if (absent.has(host.name)) throw failedBefore(host.name, true);
     const own = queue === undefined || isController(host) ? queue : queueOf(host, ticket.queue);
     if (own === queue) return prepared.connections.route(host).open(signal);
     // In another network, its address may be that of another machine.
@@ -70,7 +80,7 @@ export async function runPart(
         plays,
         running,
         async () => {
-          found = await runSpan(plays, work, running);
+          found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
         },
       );
   } catch (thrown) {
@@ -85,7 +95,7 @@ export async function runPart(
   counted({ type: 'recap', exitCode: tally.exitCode, durationMs: 0, hosts });
   return {
     ...{ failed: [], unfinished: [], ...found },
-    unreached: [...new Set(names)].filter((host) => pool.roundTrips(host) === 0),
+    unreached: [...new Set(names)].filter((host) => pool.roundTrips(host) === 0 && !reached.has(host)),
     drifted: Object.entries(options.check ? hosts : {}).flatMap(([host, { changed, unknown }]) =>
       changed + unknown > 0 ? host : [],
     ),
@@ -101,11 +111,12 @@ async function runSlice(plays: readonly PlannedPlay[], work: SliceWork, running:
   if (planned === undefined) throw new RangeError(`no play ${work.play}`);
   const hosts = among(planned, new Set(work.hosts));
   const playRun = new PlayRun(planned, hosts, running, { steps, mayFail, isRest });
-  if (kind === 'steps') return { failed: await playRun.run(), unfinished: playRun.unfinished };
+  if (kind === 'steps') return playRun.batch();
   const undo = undoRun(planned, hosts, running);
-  if (kind === 'undo') return { failed: await undo.run() };
+  if (kind === 'undo') return undo.batch();
   const tasks = [...(await playRun.tasks()), ...(running.options.check ? [] : await undo.tasks())];
-  return { tie: tasks.map(tieOf).find(Boolean) };
+  const ties = tasks.map(tieOf);
+  return { tie: ties.includes(RESULT_TIE) ? RESULT_TIE : ties.find(Boolean) };
 }
 
 async function runSpan(plays: readonly PlannedPlay[], work: SpanWork, running: Running): Promise<Found> {

@@ -12,6 +12,7 @@ import { joined, type Stage, stagesOf } from '../../run/prepare/steps/stage.ts';
 import { TagBook } from '../../run/prepare/steps/tag-book.ts';
 import { undoPlay } from '../../run/schedule/roll-work.ts';
 import { isSecretRefusal } from '../../util/secrets/deferred-secret.ts';
+import { RESULT_TIE } from '../protocol.ts';
 import { isController } from '../zones.ts';
 
 /** What is known about a play before any host is contacted. */
@@ -23,6 +24,8 @@ export interface Ties {
   writesHere: boolean;
   readsHere: boolean;
   hasPreflight: boolean;
+  /** Whether it has a task with `withResult`. */
+  hasResults?: boolean;
   needsFacts: boolean;
   /** The hosts that its tasks name in `on`. */
   readonly others: Set<string>;
@@ -32,7 +35,7 @@ export interface Ties {
 /** Why a task needs the other hosts of its play on the same worker. */
 export function tieOf(task: Task): string | undefined {
   const { once, on } = task.options;
-  if (task.continuation) return 'has tasks that depend on the result of another';
+  if (task.continuation) return RESULT_TIE;
   if (once) return 'has a task with once';
   if (on !== undefined) return 'has a task with on';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
@@ -111,7 +114,10 @@ function inspect(
     for (const task of tasks.filter(stage.selected)) {
       const { on } = task.options;
       ties.why ??= tieOf(task);
-      if (task.continuation) unknown(ties, 'has tasks that depend on the result of another');
+      if (task.continuation) {
+        unknown(ties, RESULT_TIE);
+        ties.hasResults = true;
+      }
       ties.isShared ||= takesTurns(task);
       ties.writesHere ||= task.download !== undefined || on === 'localhost';
       ties.readsHere ||= hasSource(task);

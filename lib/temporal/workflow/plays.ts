@@ -4,6 +4,7 @@ import {
   type Outline,
   type PlayOutline,
   positionsOf,
+  RESULT_TIE,
   type SliceWork,
   type Span,
 } from '../protocol.ts';
@@ -54,7 +55,7 @@ async function spanOf(
   const { tie } = await waves.run(`facts for ${play.name}`, jobs);
   if (tie === undefined) return undefined;
   // Later plays need what check mode predicts for this one.
-  const end = outline.isCheck ? outline.plays.length : index + 1;
+  const end = outline.isCheck || tie === RESULT_TIE ? outline.plays.length : index + 1;
   const others = outline.plays.slice(index + 1, end).flatMap((each) => hostsOf(each, outline));
   const queues = [...new Set([...hosts, ...others].map(({ queue }) => queue))];
   const why = `play "${play.name}" ${tie}`;

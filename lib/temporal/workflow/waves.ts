@@ -5,6 +5,7 @@ import { TagBook } from '../../run/prepare/steps/tag-book.ts';
 import {
   type Outline,
   type PartResult,
+  RESULT_TIE,
   type SliceWork,
   type SpanWork,
   type Submission,
@@ -173,7 +174,7 @@ export class Waves {
       failed: [...known.failed, ...failed],
       unfinished: [...known.unfinished, ...unfinished],
       hasReached: known.hasReached || failed.some((host) => this.reached.has(host)),
-      tie: known.tie ?? tie,
+      tie: tie === RESULT_TIE ? tie : (known.tie ?? tie),
       isOver,
     };
   }

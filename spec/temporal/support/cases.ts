@@ -16,7 +16,7 @@ export const INVENTORY = `all:
 
 /** Each task that runs appends a line to `log`. */
 export const PLAYBOOK = `import { readFileSync } from 'node:fs';
-import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, type Play, type Task } from 'ts-play';
+import { action, block, defineConnection, defineHandoff, defineParametricPlaybook, defineRole, directory, file, flushHandlers, line, parallel, PlayError, sh, withResult, type Play, type Task } from 'ts-play';
 
 interface Item { kind: string; on: string[] }
 const count = defineHandoff<number>({ name: 'count', from: 'the role', scope: 'run' });
@@ -47,6 +47,7 @@ export default defineParametricPlaybook({
           case 'once': return [action({ title, run: log }, { once: true })];
           case 'on': return [action({ title, run: log }, { on: 'h2' })];
           case 'turns': return [action({ title, run: log }, { oneAtATime: 'turn' })];
+          case 'ask': return on.length > 1 && !facts?.() ? [] : withResult(action({ title, run: log }), () => []);
           case 'facts': return facts?.() ? [action({ title, run: log }, { once: on.length > 1 })] : [];
           default: return [action({ title, run: sh\`\${log}; echo \${title}\` })];
         }

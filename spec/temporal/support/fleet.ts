@@ -115,7 +115,7 @@ export class Fleet {
 
   /** Empties the folder of the hosts. */
   clear(): void {
-    rmSync(this.out, { recursive: true });
+    rmSync(this.out, { recursive: true, maxRetries: 5 });
     mkdirSync(this.out);
   }
 
@@ -140,7 +140,8 @@ export class Fleet {
     const cache = join(this.folder, 'cache/playbooks');
     copyWorkflows(WORKFLOWS, cache);
     const worker = this.submit(['worker', ...args], { ...place, env: { WORKER: name, ...place.env } });
-    await until('the worker is ready', () => worker.stdout.includes('ready') || worker.code !== undefined);
+    const isUp = () => worker.stdout.includes('ready') || worker.code !== undefined;
+    await until('the worker is ready', isUp, 400);
     if (worker.code !== undefined) throw new Error(worker.output);
     copyWorkflows(cache, WORKFLOWS);
     return worker;

@@ -5,14 +5,14 @@ import { defaultRunsFolder } from '../../../journal/folder.ts';
 import { defaultCacheDir } from '../../../run/options.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { runSources } from '../../../util/run-sources.ts';
-import { lastMove } from './checkout.ts';
+import { Writing } from './writing.ts';
 
 /** The functions of Node.js, before reads are redirected. */
 const { constants, copyFileSync, lstatSync, readdirSync, readlinkSync, statSync } = fs;
 /** A larger file is not copied: it must stay as it is. In bytes. */
 const MOST_COPY = 256 * 1024 * 1024;
-/** The clock of files is behind by up to so many milliseconds. */
-const COARSE_MS = 20;
+/** Files that a project has in its version, and that no task builds, unless they are sources. */
+const AUTHORED = /\.([cm]?[jt]s|ya?ml|ini)$|(^|\/)(group|host)_vars\//;
 
 /** A path as it was. */
 export interface Kept {
@@ -22,14 +22,6 @@ export interface Kept {
   readonly entries?: readonly Dirent[] | undefined;
   /** Where its content is. */
   readonly content: string;
-}
-
-/** When programs of the run could write in the project. */
-interface Time {
-  readonly from: number;
-  to: number;
-  /** Whether git has moved the checkout meanwhile. Undefined until it is over. */
-  hasMoved?: boolean;
 }
 
 /** The files and folders of the project, as they were when this process began. What the run writes itself is read anew. */
@@ -43,7 +35,7 @@ export class KeptFiles {
   readonly #others: readonly string[];
   readonly #kept = new Map<string, Kept>();
   readonly #written = new Set<string>();
-  readonly #times: Time[] = [];
+  readonly #times: Writing[] = [];
 
   /** @param folder private, for the copies */
   constructor(folder: string) {
@@ -69,7 +61,7 @@ export class KeptFiles {
     if (kept === undefined && !this.#isOfProject(path)) return undefined;
     const writer = this.#writerOf(path);
     if (writer === 'run') return undefined;
-    if (writer === 'unknown' && kept) throw this.#mixed(path);
+    if (writer === 'unknown' && (kept || runSources().has(path))) throw this.#mixed(path);
     if (kept?.content === path && kept.stats?.isFile() && liveStats(path)?.ctimeMs !== kept.stats.ctimeMs)
       throw this.#changed(path);
     return kept ?? this.#keepLate(path, isWhole);
@@ -83,14 +75,14 @@ export class KeptFiles {
     this.read.delete(this.#inner(path));
   }
 
-  /** Until the returned function is called, what changes in the project counts as written by the run, unless git moves it. */
-  writing(): () => void {
-    const time: Time = { from: Date.now() - COARSE_MS, to: Number.POSITIVE_INFINITY };
+  /**
+   * Until the returned function is called, a program of the run may write in the project.
+   * @param text the program @param folder its working directory; default: that of local hosts
+   */
+  writing(text: () => string, folder?: string): () => void {
+    const time = new Writing(this.#project, text, folder);
     this.#times.push(time);
-    return () => {
-      time.to = Date.now() + 1;
-      time.hasMoved = this.#hasMoved(time);
-    };
+    return () => time.end();
   }
 
   /** A file that the fingerprint lacks: a source that depends on facts, or one that code or a template reads. */
@@ -139,20 +131,39 @@ export class KeptFiles {
 
   /** Who has changed a path while the run could write. Undefined if nobody has. */
   #writerOf(path: string): 'run' | 'unknown' | undefined {
-    if (this.#written.has(`${path}/`)) return 'run';
-    for (let each = path; each !== dirname(each); each = dirname(each))
-      if (this.#written.has(each)) return 'run';
+    if (this.#isWritten(path)) return 'run';
     if (this.#times.length === 0) return undefined;
     // The folder of a file that was removed has the time of that.
     const stats = liveStats(path) ?? (this.#kept.get(path)?.stats && liveStats(dirname(path)));
     const at = stats && stats.ctimeMs !== this.#kept.get(path)?.stats?.ctimeMs ? stats.ctimeMs : 0;
-    const times = this.#times.filter(({ from, to }) => from <= at && at <= to);
+    const times = this.#times.filter((time) => time.covers(at));
     if (times.length === 0) return undefined;
-    return times.some((time) => this.#hasMoved(time)) ? 'unknown' : 'run';
+    const isUpdated = (time: Writing) =>
+      time.hasUpdate(() => [...this.#kept.keys()].some((each) => this.#isOfUpdate(each, time)));
+    const writers = times.filter((time) => time.reachesProject);
+    const isNamed = writers.some((time) => time.names(path));
+    const isBuilt = isNamed || (writers.length > 0 && !writers.some((time) => this.#isOfUpdate(path, time)));
+    return isBuilt && !writers.some(isUpdated) ? 'run' : 'unknown';
   }
 
-  #hasMoved({ from, hasMoved }: Time): boolean {
-    return hasMoved ?? lastMove(this.#project) >= from;
+  /** Whether a path that no program names has changed in this time, as it would by an update and not by a build. */
+  #isOfUpdate(path: string, time: Writing): boolean {
+    const [stats, before] = [liveStats(path), this.#kept.get(path)?.stats];
+    if (!stats || !time.covers(stats.ctimeMs) || stats.ctimeMs === before?.ctimeMs) return false;
+    if (this.#isWritten(path) || this.#times.some((each) => each.covers(stats.ctimeMs) && each.names(path)))
+      return false;
+    const isSource = () => [...runSources()].some((source) => `${path}/`.startsWith(`${source}/`));
+    const isAuthored = path.endsWith('.j2') || (AUTHORED.test(this.#inner(path)) && !isSource());
+    // rsync and tar keep the times of what they copy.
+    const isCopy =
+      stats.mtimeMs !== before?.mtimeMs && !this.#times.some((each) => each.covers(stats.mtimeMs));
+    return isCopy || (before !== undefined && stats.isFile() && isAuthored);
+  }
+
+  #isWritten(path: string): boolean {
+    for (let each = path; each !== dirname(each); each = dirname(each))
+      if (this.#written.has(each)) return true;
+    return this.#written.has(`${path}/`);
   }
 
   #isOfProject(path: string): boolean {
@@ -171,7 +182,8 @@ export class KeptFiles {
   #mixed(path: string): PlayError {
     return new PlayError({
       ...this.#changed(path).toTrouble(),
-      why: 'git has moved the checkout while the run worked on this machine, so the file may belong to another version',
+      why: 'that was while the run worked on this machine, but it looks like an update of the checkout',
+      next: 'run the playbook again; if one of its tasks writes this file, name the file or its folder in that task',
     });
   }
 

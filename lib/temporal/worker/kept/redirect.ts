@@ -75,10 +75,11 @@ export function redirectReads(files: KeptFiles): void {
 
 /** A program that the playbook's code starts may build a file that a later task sends. */
 function watchPrograms(files: KeptFiles): void {
-  const begin = () => (ownPlace(new Error()) ? files.writing() : () => {});
+  const begin = (words: unknown) =>
+    ownPlace(new Error()) ? files.writing(() => [words].flat(2).join(' '), process.cwd()) : () => {};
   for (const name of ['execSync', 'execFileSync', 'spawnSync'])
     replace(childProcess, name, (real, args) => {
-      const end = begin();
+      const end = begin(args.filter((each) => typeof each === 'string' || Array.isArray(each)));
       try {
         return real(...args);
       } finally {
@@ -86,7 +87,7 @@ function watchPrograms(files: KeptFiles): void {
       }
     });
   replace(ChildProcess.prototype, 'spawn', (real, args, child) => {
-    if (child instanceof ChildProcess) child.once('close', begin());
+    if (child instanceof ChildProcess) child.once('close', begin(Object(args[0]).args));
     return real(...args);
   });
 }

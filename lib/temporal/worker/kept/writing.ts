@@ -1,0 +1,81 @@
+// The kernel does not say who has written a file. So a change counts as the work of a task only if nothing speaks for an update.
+import fs from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { lastMove } from './checkout.ts';
+
+/** The clock of files is behind by up to so many milliseconds. */
+const COARSE_MS = 20;
+
+/** A time in which a program of the run could write in the project. */
+export class Writing {
+  readonly #from = Date.now() - COARSE_MS;
+  #to = Number.POSITIVE_INFINITY;
+  readonly #project: string;
+  readonly #text: () => string;
+  readonly #folder: string;
+  #paths: readonly string[] | undefined;
+  #hasMoved: boolean | undefined;
+  #hasUpdate: boolean | undefined;
+
+  /** @param text the program @param folder its working directory */
+  constructor(project: string, text: () => string, folder = homedir()) {
+    this.#project = project;
+    this.#text = text;
+    this.#folder = folder;
+  }
+
+  end(): void {
+    this.#to = Date.now() + 1;
+    this.#hasMoved = this.#isMoved();
+  }
+
+  covers(time: number): boolean {
+    return this.#from <= time && time <= this.#to;
+  }
+
+  /** Whether the program has the path, a folder of the project that contains it, or a file directly in it. */
+  names(path: string): boolean {
+    const isAt = (own: string) => `${path}/`.startsWith(`${own}/`) || dirname(own) === path;
+    return this.#inProject().some((own) => own !== this.#project && isAt(own));
+  }
+
+  /** Whether git has moved the checkout in this time, or `look` finds other signs of an update. */
+  hasUpdate(look: () => boolean): boolean {
+    const found = this.#hasUpdate ?? (this.#isMoved() || look());
+    if (Number.isFinite(this.#to)) this.#hasUpdate = found;
+    return found;
+  }
+
+  /** Whether the program runs in the project, or has one of its paths. */
+  get reachesProject(): boolean {
+    return this.#inProject().length > 0;
+  }
+
+  #isMoved(): boolean {
+    return this.#hasMoved ?? lastMove(this.#project) >= this.#from;
+  }
+
+  #inProject(): readonly string[] {
+    if (this.#paths) return this.#paths;
+    // The path of the project may have any characters.
+    const text = this.#text().replaceAll(this.#project, '\0');
+    const words = new Set(text.replaceAll(/['"]/g, '').match(/[\0\p{L}\p{N}_.@+/-]+/gu));
+    const paths = [...words].map((word) => real(resolve(this.#folder, word.replace('\0', this.#project))));
+    // After `cd`, paths are relative to the project.
+    const isInside = (path: string) => `${path}/`.startsWith(`${this.#project}/`);
+    const reached = [this.#folder, ...paths].filter(isInside);
+    const relative = reached.length > 0 ? [...words].map((word) => resolve(this.#project, word)) : [];
+    this.#paths = [...reached, ...relative.filter(isInside)];
+    return this.#paths;
+  }
+}
+
+/** The project may be named through a link, such as `current`. */
+function real(path: string): string {
+  try {
+    return fs.realpathSync.native(path);
+  } catch {
+    return path;
+  }
+}
