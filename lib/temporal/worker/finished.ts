@@ -147,7 +147,7 @@ export class Finished {
           // If a lost worker has made the change, only that has seen the reply.
           const isKnown = done.reply !== undefined || earlier === undefined;
           if (task.continuation && isKnown && done.status !== 'skipped')
-            replies.keep(`${prefix} ${key}`, replyOf(done));
+            replies.keep(`${prefix} ${key}`, task.call ? done.reply : replyOf(done));
           return done;
         };
         current.set(task, key);

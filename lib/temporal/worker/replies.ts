@@ -41,15 +41,17 @@ export class Replies {
     return this.#earlier.get(name);
   }
 
-  keep(name: string, { code, stdout, stderr }: Reply): void {
+  /** @param reply undefined if it can't be repeated */
+  keep(name: string, reply: Reply | undefined): void {
     const replies = this.#checkpoint.replies ?? {};
     if (LOST in replies) return;
     this.#key ??= userKey();
-    const hasSecret = [stdout, stderr].some((text) => runRedactor().clean(text) !== text);
-    const text = hasSecret ? '' : encrypt({ code, stdout, stderr }, publicKeyOf(this.#key));
+    const { code, stdout = '', stderr = '' } = reply ?? {};
+    const isPublic = reply && [stdout, stderr].every((text) => runRedactor().clean(text) === text);
+    const text = isPublic ? encrypt({ code, stdout, stderr }, publicKeyOf(this.#key)) : '';
     this.#size += name.length + text.length;
     this.#checkpoint.replies =
-      hasSecret || this.#size > MOST_SIZE ? { [LOST]: '' } : Object.assign(replies, { [name]: text });
+      isPublic && this.#size <= MOST_SIZE ? Object.assign(replies, { [name]: text }) : { [LOST]: '' };
   }
 
   /** Notes that this attempt will not come to the replies whose names begin so. */
