@@ -85,10 +85,10 @@ export function resumeRun(
 export function undoRun(
   run?: number | string,
   changes: Partial<RunRequest> = {},
-  { approve, ...context }: RequestContext & Pick<UndoOptions, 'approve'> = {},
+  { approve, force, ...context }: RequestContext & Pick<UndoOptions, 'approve' | 'force'> = {},
 ): Promise<RequestResult> {
   return performed('undo', context, async () =>
-    (await import('./undo.ts')).openUndoing(run, changes, { ...context, approve }),
+    (await import('./undo.ts')).openUndoing(run, changes, { ...context, approve, force }),
   );
 }
 

@@ -26,7 +26,7 @@ const ACCESS =
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, ...opening }: Opening & Pick<UndoOptions, 'approve'>,
+  { approve, force, ...opening }: Opening & Pick<UndoOptions, 'approve' | 'force'>,
 ): Promise<Job> {
   const name = run?.toString();
   const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
@@ -40,7 +40,7 @@ export async function openUndoing(
     : [{ hosts: 'all' }];
   const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
   const id = isId ? name : places[0]?.id;
-  const open = (store?: string) => undoPlays(targets, { id, store, approve });
+  const open = (store?: string) => undoPlays(targets, { id, store, approve, force });
   const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open() });
   const { undo } = job.request;
   return {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { UndoProposal } from '../../lib/adhoc/index.ts';
 import {
   action,
+  archive,
   defineRole,
   directory,
   file,
@@ -133,6 +134,55 @@ describe('undo', () => {
     }
   });
 
+  it('does without gates or a lock with force, unless the playbook has a role of ts-play', async () => {
+    const gates: readonly Gate[] = [{ name: 'well', check: () => [] }];
+    // Specs are compiled into the package, so their roles count as shipped.
+    const roles = [defineRole({ name: 'r', tasks: [] })()];
+    for (const [name, more, code] of [
+      ['own', {}, 0],
+      ['shipped', { roles }, 2],
+    ] as const) {
+      const { id } = await world().run({
+        plays: [{ name, hosts: 'all', gates, tasks: [write(name)], ...more }],
+      });
+      assert.equal((await world().undo({ id, force: true })).exitCode, code);
+    }
+    assert.equal(world().sh('ls'), 'shipped');
+  });
+
+  it('leaves the files of a handler together if one has no copy, and takes back the others', async () => {
+    world().sh('echo old | tee f key other >/dev/null');
+    const notify = logging();
+    await world().change([
+      file({ path: world().at('f'), content: 'new\n' }, { notify }),
+      file({ path: world().at('other'), content: 'new\n' }, { notify: { name: 'other', script: sh`:` } }),
+      file({ path: world().at('key'), content: secret('hunter-1\n') }, { notify }),
+    ]);
+    const { exitCode, said } = await world().undo();
+    assert.match(said, /\/f: "log" needs it together with .*\/key/);
+    assert.deepEqual([exitCode, world().sh('cat f other ../log')], [2, 'new\nold\nnew']);
+    assert.equal((await world().undo({ force: true })).exitCode, 0);
+    assert.equal(world().sh('cat f ../log'), 'old\nnew\nold');
+  });
+
+  it('brings back hard links, names those that it cannot, and writes through no new one', async () => {
+    world().sh(`mkdir d s; echo 1 >d/a; ln d/a d/b; echo 2 >d/c; ln d/c outside
+echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s/x; tar -cf ../two.tar -C s .`);
+    const unpack = (name: string) =>
+      archive({ source: { path: `${world().top}/${name}.tar` }, to: world().at('app') });
+    await world().change([unpack('one')], { undo: false });
+    await world().change([
+      directory({ path: world().at('d'), state: 'absent', recurse: true }),
+      unpack('two'),
+    ]);
+    const { exitCode, said } = await world().undo();
+    assert.deepEqual(
+      [exitCode, said.match(/hard links of \S+/g)],
+      [0, [`hard links of ${world().at('d/c')}:`]],
+    );
+    assert.equal(world().sh('[ d/a -ef d/b ]; cat d/b app/x app/y'), '1\n3\n44');
+  });
+
   it('runs the handlers of a rolling play on one host at a time, and stops at a failure', async () => {
     const inventory = await parseInventory(
       'all: { vars: { ansible_connection: local }, hosts: { a: {}, b: {} } }',
@@ -202,6 +252,21 @@ mkdir abcdefabcd01; touch abcdefabcd01/run; truncate -s 17M ../root/large`);
       );
       await world().change([write('f')]);
       assert.equal(world().sh('ls ../store | wc -l'), '2');
+    });
+
+    it('are neither written nor read where other users can write', async () => {
+      await world().change([write('f')]);
+      for (const [open, close] of [
+        ['g+w ../store', 'g-w ../store'],
+        ['o+w ..', '+t ..'],
+      ]) {
+        world().sh(`chmod ${open}`);
+        await world().change([write('g', open)]);
+        assert.match((await world().undo()).said, /other users can write/);
+        world().sh(`chmod ${close}`);
+      }
+      assert.equal((await world().undo()).exitCode, 0);
+      assert.equal(world().sh('ls'), 'g');
     });
 
     it('leave the other things in their folder alone', async () => {

@@ -1,8 +1,10 @@
 import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { Now, Recorded, RecordedEntry } from './read.ts';
 import { describeNode, hasSameContent, type Node, typeOf } from './states.ts';
+import type { Held } from './together.ts';
 
 /** One thing that undo does. */
 export interface Action {
@@ -36,14 +38,19 @@ export class PathPlan {
   readonly refused = new Map<string, string>();
   /** Paths without a usable record. */
   readonly lost = new Map<string, string>();
+  /** The refused paths that stay only because of others. */
+  readonly held: string[] = [];
   readonly #recorded: Recorded;
   readonly #steps = new Map<RecordedEntry, ReadonlyMap<string, Step>>();
   /** The paths that must go back. */
   readonly #due = new Set<string>();
   readonly #current: Map<string, Node>;
   readonly #children = new Map<string, Set<string>>();
+  /** The files with hard links that come back as a new inode. */
+  readonly #copied = new Map<string, Node>();
 
-  constructor(recorded: Recorded, now: Now) {
+  /** @param held why a path of an entry must stay, although it could go back */
+  constructor(recorded: Recorded, now: Now, held: Held) {
     this.#recorded = recorded;
     this.#current = new Map(now.nodes);
     for (const path of now.children) this.#siblings(path).add(path);
@@ -54,6 +61,13 @@ export class PathPlan {
       for (const [path, step] of steps) histories.set(path, [...(histories.get(path) ?? []), step]);
     }
     for (const [path, history] of histories) this.#judge(path, history, now.nodes.get(path));
+    for (const [entry, steps] of this.#steps)
+      for (const path of steps.keys()) {
+        const why = this.#due.has(path) && this.#hasCopy(entry, path) && held(entry, path);
+        if (!why) continue;
+        this.#leave(this.refused, path, why);
+        this.held.push(path);
+      }
   }
 
   /** The actions for an entry. Call it for the last entry first. */
@@ -66,6 +80,13 @@ export class PathPlan {
       step.before ? this.#put(entry, path, step.before, step) : [],
     );
     return [...drops, ...puts];
+  }
+
+  /** Whether the records have all that it takes to put the path back. */
+  #hasCopy(entry: RecordedEntry, path: string): boolean {
+    const { before, isRewritten } = this.#steps.get(entry)?.get(path) ?? {};
+    const needsCopy = isRewritten && before !== undefined && typeOf(before) !== 'directory';
+    return !needsCopy || this.#recorded.copies.has(`${entry.name}.old${path}`);
   }
 
   #stepsOf({ before, after }: RecordedEntry, now: Now): ReadonlyMap<string, Step> {
@@ -127,7 +148,17 @@ export class PathPlan {
     const change = hasSameAttributes(was, now)
       ? { what: path, to: was.target === undefined ? 'old content' : `link to ${was.target}` }
       : { what: path, from: describeNode(now), to: `${describeNode(was)}${copy ? ', old content' : ''}` };
-    return [{ change, script: sh`put ${path} ${was.mode} ${was.uid} ${was.gid} ${from}` }];
+    const isApart = copy !== undefined && was.inode !== undefined && was.inode !== now?.inode;
+    if (isApart && was.links > 1) this.#copied.set(path, was);
+    const script = sh`apart=${isApart ? '1' : ''}; put ${path} ${was.mode} ${was.uid} ${was.gid} ${from}`;
+    return [{ change, script }];
+  }
+
+  /** The files that come back without some of their hard links. Read it after all actions. */
+  get unlinked(): readonly string[] {
+    return [...groupBy([...this.#copied], ([, { inode = '' }]) => inode).values()].flatMap((twins) =>
+      twins.flatMap(([path, { links }]) => (twins.length < links ? path : [])),
+    );
   }
 
   /** Refuses a directory that has something which stays. */

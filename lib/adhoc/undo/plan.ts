@@ -2,6 +2,7 @@ import type { StoredHandler } from '../../host/records/entry.ts';
 import { sh } from '../../util/sh.ts';
 import { type Action, PathPlan } from './paths.ts';
 import type { Now, Recorded, RecordedEntry } from './read.ts';
+import { type Held, handlersOf, heldBy } from './together.ts';
 
 /** How one entry goes back. */
 export interface Part {
@@ -21,28 +22,50 @@ export interface Plan {
   readonly lost: readonly string[];
 }
 
-export function planOf(recorded: Recorded, now: Now): Plan {
-  const paths = new PathPlan(recorded, now);
-  const values = new ValuePlan(recorded, now);
+/** @param blocked for each handler that must not run, what can't go back */
+export function planOf(recorded: Recorded, now: Now, blocked: ReadonlyMap<string, string> = new Map()): Plan {
+  const paths = new PathPlan(recorded, now, heldBy(blocked));
+  const values = new ValuePlan(recorded, now, heldBy(blocked));
   const parts = recorded.entries.toReversed().map((entry): Part => {
     const { title, count, handlers } = entry.about;
     return {
       title: `undo ${title}${count > 1 ? ` and ${count - 1} more` : ''}`,
       paths: paths.actionsOf(entry),
       values: values.actionsOf(entry),
-      handlers,
+      handlers: handlers.filter(({ name }) => !blocked.has(name)),
     };
   });
+  const stay = recorded.isForced ? [] : [...paths.lost.keys(), ...values.lost.keys(), ...paths.held];
+  const all = new Map([...blockedBy(recorded, stay), ...blocked]);
+  if (all.size > blocked.size) return planOf(recorded, now, all);
   const listed = (...all: readonly ReadonlyMap<string, string>[]) =>
     all.flatMap((some) => [...some].map(([name, why]) => `${name}: ${why}`));
   const lost = [
     ...recorded.entries.flatMap(({ about }) => about.lost),
     ...listed(paths.lost, values.lost),
+    ...paths.unlinked.map((path) => `all hard links of ${path}: it comes back as a file of its own`),
     ...(recorded.isComplete
       ? []
       : ['further changes: their records were too large, or the disk was nearly full']),
   ];
   return { parts, refused: listed(paths.refused, values.refused), lost: [...new Set(lost)] };
+}
+
+/** The handlers that these paths or values have notified, each with one of them. */
+function blockedBy({ entries }: Recorded, names: readonly string[]): readonly (readonly [string, string])[] {
+  return entries.flatMap((entry) =>
+    names
+      .filter((name) => isOf(entry, name))
+      .flatMap((name) => handlersOf(entry, name).map((each) => [each.name, name] as const)),
+  );
+}
+
+function isOf({ about, before }: RecordedEntry, name: string): boolean {
+  return (
+    before.nodes.has(name) ||
+    before.unlisted.includes(name) ||
+    about.values.some((each) => each.name === name)
+  );
 }
 
 /** Like {@link PathPlan}, for what is no file. */
@@ -53,7 +76,7 @@ class ValuePlan {
   /** The values that must go back, as they are at this point of the plan. */
   readonly #due = new Map<string, { readonly sha256: string; readonly text: string }>();
 
-  constructor(recorded: Recorded, now: Now) {
+  constructor(recorded: Recorded, now: Now, held: Held) {
     this.#recorded = recorded;
     const names = new Map(recorded.entries.flatMap(({ about }) => about.values).map((v) => [v.key, v.name]));
     for (const [key, name] of names) {
@@ -65,8 +88,12 @@ class ValuePlan {
       if (history.length === 0 || (value && history[0]?.[0] === value.sha256)) continue;
       if (value === undefined || history.some(([before]) => before === undefined))
         this.lost.set(name, 'it has had a secret, or could not be read');
-      else if (history.flat().includes(value.sha256)) this.#due.set(key, value);
-      else this.refused.set(name, 'it has changed since the run');
+      else if (!history.flat().includes(value.sha256)) this.refused.set(name, 'it has changed since the run');
+      else {
+        const [why] = recorded.entries.flatMap((entry) => (isOf(entry, name) && held(entry, name)) || []);
+        if (why === undefined) this.#due.set(key, value);
+        else this.refused.set(name, why);
+      }
     }
   }
 

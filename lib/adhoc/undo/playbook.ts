@@ -30,6 +30,11 @@ export interface UndoOptions {
   readonly id?: string | undefined;
   /** The folder of the records on the hosts, if the run had another one in its option `undo`. */
   readonly store?: string | undefined;
+  /**
+   * Also take back a run without the gates or the lock of its playbook, unless that has a role of ts-play; and take back things
+   * without another one that notified the same handler and has no copy. What has changed since the run stays.
+   */
+  readonly force?: boolean | undefined;
   /** Called before the first change, but not in check mode. If the result is false, nothing is changed. */
   readonly approve?: ((proposals: readonly UndoProposal[]) => boolean | Promise<boolean>) | undefined;
 }
@@ -65,18 +70,22 @@ export function undoPlays(targets: readonly Target[], options: UndoOptions): Pla
 
 type Plans = ReadonlyMap<string, { readonly recorded: Recorded; readonly plan: Plan }>;
 
-async function approved(context: Context, { id, store, approve }: UndoOptions): Promise<Plans> {
+async function approved(
+  context: Context,
+  { id, store, approve, force = false }: UndoOptions,
+): Promise<Plans> {
   const usual = process.env['TS_PLAY_UNDO']?.match(/^\/.+/)?.[0];
   const stores = await context.query(context.hosts, storeFact(store ?? usual));
   if (stores.size === 0) return new Map();
   const run = chosen(stores, id);
-  if (run.guard !== undefined)
+  if (run.guard !== undefined && !(force && run.isOwnGuard))
     throw new PlayError({
       kind: 'failed',
       what: `undo refuses this run of ${run.playbook}, and has changed nothing`,
       why: `the playbook protects its changes with ${run.guard}; undo would change all hosts at once, without that`,
-      next: 'restore the old variables, and run the playbook again',
+      next: `restore the old variables, and run the playbook again${run.isOwnGuard ? '; or add --force, and --limit for one host at a time' : ''}`,
     });
+  if (run.guard !== undefined) context.warn(`undo does without ${run.guard} of ${run.playbook}`);
   const has = (each: Store) => each.runs.find((one) => one.id === run.id);
   if (id !== undefined)
     for (const [host, each] of stores)
@@ -84,7 +93,7 @@ async function approved(context: Context, { id, store, approve }: UndoOptions): 
         context.warn(`${host} has no records of this run: they have expired, or were never written`);
   const records = await ofEach(context, stores, (each) => {
     const own = has(each);
-    return own && recordedFact(each.folder, own);
+    return own && recordedFact(each.folder, own, force);
   });
   const read = async (): Promise<Plans> => {
     const now = await ofEach(context, records, nowFact);

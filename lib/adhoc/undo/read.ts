@@ -1,7 +1,7 @@
 // The facts that read the records of a host, and the state that it has now.
 import type { About, StoredRun } from '../../host/records/entry.ts';
 import { defineLook, defineValue, LISTS, readSecrets } from '../../host/records/look.ts';
-import { FORMAT, findStore, STORE } from '../../host/records/store.ts';
+import { FORMAT, findStore, STORE, UNSAFE } from '../../host/records/store.ts';
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { parseStates, type States, typeOf } from './states.ts';
@@ -33,6 +33,8 @@ export interface Recorded {
   readonly copies: ReadonlySet<string>;
   readonly isComplete: boolean;
   readonly isRolling: boolean;
+  /** Whether all that can go back does, also without what belongs to it. */
+  readonly isForced: boolean;
 }
 
 /** The state of what a run has recorded, and all that is in the directories that it has made. */
@@ -50,6 +52,7 @@ export function storeFact(folder: string | undefined): Fact<Store> {
     name: 'recorded runs',
     fresh: true,
     script: sh`${findStore(folder)}
+[ -n "$store" ] || [ -z "$unsafe" ] || { printf '%s: %s; its records may be forged\n' ${UNSAFE} "$unsafe" >&2; exit 1; }
 printf '%s\n' "$store"
 [ ! -d ${STORE} ] || [ -x ${STORE} ] || echo root
 [ -z "$store" ] || for run in "$store"/*/run; do [ ! -f "$run" ] || cat "$run"; done`,
@@ -62,7 +65,11 @@ printf '%s\n' "$store"
 }
 
 /** @throws Error for records of another format */
-export function recordedFact(store: string, { id, version, isRolling = false }: StoredRun): Fact<Recorded> {
+export function recordedFact(
+  store: string,
+  { id, version, isRolling = false }: StoredRun,
+  isForced: boolean,
+): Fact<Recorded> {
   if (version !== FORMAT)
     throw new Error(
       `the records of ${id} have format ${version}, but this ts-play reads ${FORMAT}: use a newer one`,
@@ -92,7 +99,7 @@ done <index`,
       });
       const listed = entries.filter(({ name }) => copies.has(`${name}.about`));
       if (listed.length < entries.length) throw new Error(`the records in ${folder} are damaged`);
-      return { store, folder, entries, copies, isRolling, isComplete: !copies.has('incomplete') };
+      return { store, folder, entries, copies, isRolling, isForced, isComplete: !copies.has('incomplete') };
     },
   });
 }

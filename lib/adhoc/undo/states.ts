@@ -8,6 +8,9 @@ export interface Node {
   readonly stamp: string;
   /** False if only the attributes were recorded. */
   readonly hasContent: boolean;
+  /** The number of its hard links, and its inode; not in all records. */
+  readonly links: number;
+  readonly inode: string | undefined;
   sha256?: string;
   /** Of a link. */
   target?: string;
@@ -30,12 +33,21 @@ export function parseStates(lines: readonly string[]): States {
   let link: Node | undefined;
   for (const line of lines) {
     const path = line.slice(line.indexOf('/'));
-    const [, care, mode, uid = '', gid = '', stamp = ''] =
-      /^([ac]):(\w+):(\d+):(\d+):([^/]*)/.exec(line) ?? [];
+    const [, care, mode, uid = '', gid = '', stamp = '', links = 1, inode] =
+      /^([ac]):(\w+):(\d+):(\d+):([^/#]*)(?:#(\d+)#(\d+))?/.exec(line) ?? [];
     const [, escaped, sum] = /^(\\?)([0-9a-f]{64}) {2}\//.exec(line) ?? [];
     const [, key, sha256 = '', text = ''] = /^value (\w+) (\w+) ?(.*)/.exec(line) ?? [];
     if (mode !== undefined)
-      nodes.set(path, { ...nodes.get(path), mode, uid, gid, stamp, hasContent: care === 'c' });
+      nodes.set(path, {
+        ...nodes.get(path),
+        mode,
+        uid,
+        gid,
+        stamp,
+        hasContent: care === 'c',
+        links: Number(links),
+        inode,
+      });
     else if (key !== undefined) values.set(key, { sha256, text });
     else if (line.startsWith('! ')) unlisted.push(path);
     else if (line.startsWith('link ')) link = nodes.get(path);

@@ -35,6 +35,8 @@ export interface StoredRun {
   readonly since: string;
   /** What has protected the run's changes, in words. Undo lacks that, so it refuses the run. */
   readonly guard?: string | undefined;
+  /** Whether `force` may do without the guard: it is the user's own, and no role of ts-play depends on it. */
+  readonly isOwnGuard?: boolean | undefined;
   /** Whether a play has changed only some hosts at a time. */
   readonly isRolling?: boolean | undefined;
 }
@@ -44,6 +46,8 @@ export interface StoredHandler {
   readonly script: string;
   readonly timeLimit?: number | undefined;
   readonly oneAtATime?: string | undefined;
+  /** The paths and the names of the values of the tasks that notify it. */
+  readonly things?: readonly string[];
 }
 
 /** The file `ENTRY.about`. It has no secret. */
@@ -53,6 +57,8 @@ export interface About {
   readonly count: number;
   readonly values: readonly Readonly<Record<'key' | 'name' | 'read' | 'restore', string>>[];
   readonly handlers: readonly StoredHandler[];
+  /** Like those of a handler, for all tasks; only if there is a handler. */
+  readonly things?: readonly string[];
   /** What can't be taken back. */
   readonly lost: readonly string[];
 }

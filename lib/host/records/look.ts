@@ -15,7 +15,7 @@ IFS=$nl; set -f`;
 
 /**
  * Defines `look LIST`, which prints these lines, and fails if they are not complete:
- * `CARE:MODE:UID:GID:SIZE:TIME PATH` for what exists, `link PATH` and then `to TARGET`, `SHA256  PATH`, and `! PATH` for a
+ * `CARE:MODE:UID:GID:SIZE:TIME [#LINKS#INODE] PATH` for what exists, `link PATH` and then `to TARGET`, `SHA256  PATH`, and `! PATH` for a
  * directory that can't be listed. It sets `$items` to all that exists, and `$files` to the files with a checksum.
  * `$secrets` has the paths that get none.
  */
@@ -48,7 +48,7 @@ look() {
   [ -z "$1" ] || items=$(expand "$1")
   [ -n "$items" ] || return 0
   case $nl$items in *"$nl"a*) stat -c 'a:%f:%u:%g:%s:%y %n' -- $(pick a a) || return ;; esac
-  case $nl$items in *"$nl"[cs]*) stat -c 'c:%f:%u:%g:%s:%y %n' -- $(pick c s) || return; files=$(hashed) ;; esac
+  case $nl$items in *"$nl"[cs]*) stat -c 'c:%f:%u:%g:%s:%y #%h#%i %n' -- $(pick c s) || return; files=$(hashed) ;; esac
   for item in $items; do
     p=\${item#?}
     case $item in '!'*) printf '! %s\n' "$p"; continue ;; esac

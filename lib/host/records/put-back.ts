@@ -5,7 +5,8 @@ import { sh } from '../../util/sh.ts';
 /**
  * Defines `drop PATH`, which removes a file or an empty directory, and `put PATH MODE UID GID [COPY [SHA256]]`. The mode is in
  * hex, with the type. Without a copy, `put` makes a directory, or sets only the attributes. Each sets `$units` if systemd must
- * read its files again.
+ * read its files again. Copies that are hard links of each other come back as such. With `$apart`, the file that is there now is
+ * not the old one, so its other names stay as they are.
  */
 export const definePutBack = sh`enter() {
   name=./\${1##*/}
@@ -15,17 +16,26 @@ export const definePutBack = sh`enter() {
 }
 is_directory() { [ -d "$name" ] && [ ! -L "$name" ]; }
 drop() { enter "$1" && if is_directory; then rmdir "$name"; else rm -f "$name"; fi; }
+copy_back() {
+  twin=$(stat -c twin_%h_%i "$1") first= inode=
+  case $twin in twin_1_*) cp -a "$1" "$new/old"; return ;; esac
+  eval 'first=\${'"$twin"'-} inode=\${inode_'"$twin"'-}'
+  [ -z "$first" ] || ! ln "$first" "$new/old" 2>/dev/null || [ "$(stat -c %i "$new/old")" != "$inode" ] || return 0
+  rm -f "$new/old" && cp -a "$1" "$new/old" || return
+  first=\${PWD%/}\${name#.} inode=$(stat -c %i "$new/old")
+  eval "$twin=\$first inode_$twin=\$inode"
+}
 replace() {
   ! is_directory || rmdir "$name" || return
   if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
-    ! cmp -s "$1" "$name" 2>/dev/null || return 0
+    [ -n "\${apart-}" ] || ! cmp -s "$1" "$name" 2>/dev/null || return 0
     # Other names of the file, and a mount point, need the same inode.
-    if [ "$(stat -c %h "$name")" != 1 ] || grep -qF " \${PWD%/}\${name#.} " /proc/self/mountinfo; then
+    if { [ -z "\${apart-}" ] && [ "$(stat -c %h "$name")" != 1 ]; } || grep -qF " \${PWD%/}\${name#.} " /proc/self/mountinfo; then
       cat "$1" >"$name"; return
     fi
   fi
   new=$(mktemp -d ./.ts-play.XXXXXX) || return
-  cp -a "$1" "$new/old" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$new/old" 2>/dev/null || :; } && mv -fT "$new/old" "$name"
+  copy_back "$1" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$new/old" 2>/dev/null || :; } && mv -fT "$new/old" "$name"
   set -- $?; rm -rf "$new"; sync . 2>/dev/null || :; return "$1"
 }
 put() {

@@ -25,14 +25,29 @@ export const BOUNDS = {
   paths: 10_000,
 } as const;
 
-/** Sets `$store`, or makes it empty if the user has none. Starts no program. @param folder replaces the usual places */
+/**
+ * Defines `safe PATH`: whether only this user can put records there, which undo would run as code. Otherwise it sets `$unsafe` to the
+ * path. Without the sticky bit, whoever can write to a folder above it can swap it.
+ */
+const defineSafe = sh`safe() {
+  own "$1" || return
+  above=$1; set -- "$1"
+  while above=\${above%/*}; [ -n "$above" ]; do set -- "$@" "$above"; done
+  case $(stat -L -c %A -- "$@") in d????w* | d???????w* | *d???????w[x-]*) unsafe=$1; return 1 ;; esac
+}`;
+
+/** Why a store is not used. */
+export const UNSAFE = 'other users can write to the folder for records, or to one above it';
+
+/** Sets `$store`, or makes it empty if the user has none. @param folder replaces the usual places */
 export function findStore(folder: string | undefined): Script {
   return lines(
     defineOwn,
-    sh`machine=
+    defineSafe,
+    sh`machine= unsafe=
 { read -r machine </etc/machine-id || read -r machine </proc/sys/kernel/hostname || :; } 2>/dev/null
 private=\${HOME-}/.local/state/ts-play/undo-$machine
-for store in ${folder ?? sh`${STORE} "$private"`} ''; do ! own "$store" || break; done`,
+for store in ${folder ?? sh`${STORE} "$private"`} ''; do ! safe "$store" || break; done`,
   );
 }
 
@@ -40,11 +55,15 @@ for store in ${folder ?? sh`${STORE} "$private"`} ''; do ! own "$store" || break
 export function openStore(folder: string | undefined): Script {
   return lines(
     findStore(folder),
-    sh`[ -n "$store" ] || { store=${folder ?? STORE}; mkdir -p -m 700 "$store" 2>/dev/null || :; }
+    sh`if [ -z "$store" ]; then
+store=${folder ?? STORE}; mkdir -p -m 700 "$store" 2>/dev/null || :
 umask 077`,
     folder === undefined &&
       sh`own "$store" || { store=$private; [ ! -O "\${HOME-}" ] || mkdir -p "$store"; }`,
-    sh`own "$store" || { echo 'this user has no folder for records' >&2; exit 1; }`,
+    sh`own "$store" || { echo 'this user has no folder for records' >&2; exit 1; }
+safe "$store" || { printf '%s: %s\n' ${UNSAFE} "$store" >&2; exit 1; }
+fi
+umask 077`,
   );
 }
 

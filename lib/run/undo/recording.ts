@@ -4,7 +4,9 @@ import { keepAfter, keepBefore } from '../../host/records/keep.ts';
 import { FORMAT } from '../../host/records/store.ts';
 import type { Recording } from '../../host/session-options.ts';
 import { notified } from '../../model/handler.ts';
+import type { RoleUse } from '../../model/role.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { isEngineError } from '../../util/stack.ts';
 import type { Sent } from '../converge/outcome.ts';
 import type { Running } from '../schedule/running.ts';
 import { hasSecret, type Things } from './things.ts';
@@ -37,13 +39,16 @@ export function recordingOf(
 function runOf({ author, playbook: { lock, plays } }: Running): StoredRun {
   const { run: id, playbook, who, since } = author;
   const hasGates = plays.flatMap((play) => [play, ...(play.roles ?? [])]).some(({ gates }) => gates?.length);
+  const guard = hasGates ? 'gates' : lock && `the lock ${lock.name}`;
+  const isShipped = ({ definedAt }: RoleUse) => definedAt !== undefined && isEngineError(definedAt);
   return {
     version: FORMAT,
     id,
     playbook: withoutSecrets(playbook),
     who,
     since,
-    guard: hasGates ? 'gates' : lock && `the lock ${lock.name}`,
+    guard,
+    isOwnGuard: guard === undefined ? undefined : !plays.some(({ roles }) => roles?.some(isShipped)),
     isRolling: plays.some(({ serial, throttle }) => (serial ?? throttle) !== undefined) || undefined,
   };
 }
@@ -64,13 +69,26 @@ function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
   )) {
     if (afterUndo.secrets.length > 0 || hasSecret(`${name}\n${afterUndo}`))
       lost.push(`the handler "${name}": it has a secret, so run it yourself`);
-    else handlers.set(name, { name, script: afterUndo.reveal(), timeLimit, oneAtATime });
+    else if (!handlers.has(name)) {
+      const own = things.filter(
+        (_, i) => sent[i] && notified(sent[i].task).some((each) => each.name === name),
+      );
+      handlers.set(name, { name, script: afterUndo.reveal(), timeLimit, oneAtATime, things: namesOf(own) });
+    }
   }
   return {
     title: withoutSecrets(sent[0]?.task.title ?? ''),
     count: sent.length,
     values,
     handlers: [...handlers.values()],
+    ...(handlers.size > 0 && { things: namesOf(things) }),
     lost: [...new Set(lost)].map(withoutSecrets),
   };
+}
+
+function namesOf(things: readonly Things[]): readonly string[] {
+  return things.flatMap(({ paths, values }) => [
+    ...paths.map(({ path }) => path),
+    ...values.map(({ name }) => withoutSecrets(name)),
+  ]);
 }

@@ -15,6 +15,11 @@ import { runCommand } from '../../run-command.ts';
 /** The most lines of one kind that are shown for a host. */
 const MAX_LINES = 200;
 
+interface UndoFlags {
+  readonly yes?: boolean;
+  readonly force?: boolean;
+}
+
 /** `ts-play undo`. */
 export function undoCommand({ args, exit }: CommandContext): Command {
   const command = new Command('undo')
@@ -23,8 +28,9 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       'the number of a run, or the name of its records; default: the last one that changed something',
     )
     .option('-y, --yes', 'do not ask')
+    .option('--force', "do without your playbook's gates or lock, and without files that have no copy")
     .option('-C, --check', 'only show what would be put back')
-    .action(async (run: string | undefined, { yes, ...flags }: AdHocFlags & { readonly yes?: boolean }) => {
+    .action(async (run: string | undefined, { yes, force, ...flags }: AdHocFlags & UndoFlags) => {
       let isUnasked = false;
       const approve = async (proposals: readonly UndoProposal[]) => {
         writeErr(`${proposals.flatMap(linesOf).map(printable).join('\n')}\n`);
@@ -36,7 +42,7 @@ export function undoCommand({ args, exit }: CommandContext): Command {
         usage: 'ts-play undo',
         reporter: (options) => adHocReporter(options, true),
         open: ({ playbook: _, ...changes }, { playbook: _none, ...opening }) =>
-          openUndoing(run, changes, { ...opening, approve: yes ? undefined : approve }),
+          openUndoing(run, changes, { ...opening, force, approve: yes ? undefined : approve }),
       });
       const unasked = () =>
         inputError("undo has changed nothing: it can't ask without a terminal", { next: 'add --yes' });
