@@ -21,6 +21,7 @@ import {
   underLock,
 } from '../domain/rabbitmq/scripts/commands.ts';
 import { cookieFile, findBroker, refuseForeign } from '../domain/rabbitmq/scripts/process.ts';
+import { written } from '../domain/written.ts';
 
 /** The cookie of the broker's account. */
 export const COOKIE_FILE = `${BROKER_HOME}/.erlang.cookie`;
@@ -82,7 +83,7 @@ esac`,
 export const cookie = defineTask<CookieWant, CookieState>({
   name: 'erlang-cookie',
   title: ({ foreign }) => `Erlang cookie ${pathOf(foreign)}`,
-  claims: ({ cookie, foreign }) => ({ [`file ${pathOf(foreign)}`]: cookie.fingerprint() }),
+  resources: ({ cookie, foreign }) => [written('file', pathOf(foreign), cookie.fingerprint())],
   fact: () => cookieFact,
   diff,
   apply,

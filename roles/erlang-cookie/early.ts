@@ -1,5 +1,6 @@
 import { atomicWrite, defineFact, defineTask, lines, sh } from '../../lib/index.ts';
 import { BROKER_HOME } from '../domain/rabbitmq/scripts/commands.ts';
+import { written } from '../domain/written.ts';
 import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange } from './cookie.ts';
 
 /** Whether the broker is not installed yet. Its package starts it immediately. */
@@ -23,7 +24,7 @@ const hash = defineFact({
 export const earlyCookie = defineTask<CookieWant, string | undefined>({
   name: 'erlang-cookie-early',
   title: () => 'Erlang cookie, before the broker is installed',
-  claims: ({ cookie }) => ({ [`file ${COOKIE_FILE}`]: cookie.fingerprint() }),
+  resources: ({ cookie }) => [written('file', COOKIE_FILE, cookie.fingerprint())],
   fact: () => hash,
   diff: valueChange,
   apply: ({ cookie }) =>

@@ -7,6 +7,7 @@ import {
   type TaskType,
   uploadedPath,
 } from '../../../lib/index.ts';
+import { written } from '../written.ts';
 import { artifactPath, folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
 import { artifactFact } from './survey.ts';
 
@@ -21,7 +22,7 @@ export interface BuildWant {
 export const buildType: TaskType<BuildWant, string | undefined> = {
   name: 'build',
   title: ({ recipe, how }) => `${how === 'pack' ? 'pack' : 'build'} ${recipe.name} ${recipe.version}`,
-  claims: ({ print }) => ({ [`file ${artifactPath(print)}`]: 'build' }),
+  resources: ({ print }) => [written('file', artifactPath(print), 'build')],
   fact: ({ print }) => artifactFact(print),
   diff: (sha256, { print }) => (sha256 === undefined ? [{ what: 'build', from: 'absent', to: print }] : []),
   apply,

@@ -7,6 +7,7 @@ import {
   type TaskType,
   uploadedPath,
 } from '../../../lib/index.ts';
+import { written } from '../written.ts';
 import type { Artifact } from './cache.ts';
 import { folderName, homeOf, type Recipe, STAMP } from './recipe.ts';
 
@@ -21,7 +22,7 @@ export interface InstallWant {
 export const installType: TaskType<InstallWant, string> = {
   name: 'install',
   title: ({ recipe }) => `install ${recipe.name} ${recipe.version}`,
-  claims: (want) => ({ [`file ${folderOf(want)}`]: want.print }),
+  resources: (want) => [written('directory', folderOf(want), want.print)],
   fact: (want) =>
     defineFact({
       name: `build of ${want.recipe.name}`,
