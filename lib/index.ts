@@ -84,6 +84,7 @@ export {
   type TaskHost,
   type WrittenPlay,
 } from './model/play.ts';
+export type { Program } from './model/programs.ts';
 export { predicted } from './model/resources/predicted.ts';
 export type {
   Properties,

@@ -36,7 +36,7 @@ function rowsOf(path) {
   return exports
     .sort((a, b) => (key(a) < key(b) ? -1 : 1))
     .map(([name, found]) => {
-      const text = prose(found.doc.split(/(?:^|\s)@(?:param|returns|throws|example)\b/)[0] ?? '');
+      const text = prose(found.doc.split(/(?:^|\s)@[a-z]\w*(?=\s)/)[0] ?? '');
       if (text === '') throw new Error(`${path}: the export ${name} needs a doc comment`);
       return [`\`${headingOf(name, found)}\``, `${text}${fieldsOf(found)}`];
     });

@@ -11,6 +11,7 @@ import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
 import { type Keys, keysOf } from './keys.ts';
 import { localPath } from './local-path.ts';
+import { askingFor, checkPrograms, type Program } from './programs.ts';
 import { refuseReplaced } from './replaced-secret.ts';
 import { type Claims, claimsOf, withClaims } from './resources/claims.ts';
 import type { Pending } from './resources/pending.ts';
@@ -141,6 +142,8 @@ export interface TaskType<Want, State> {
    * task has them.
    */
   accounts?(want: Want): readonly string[];
+  /** The programs that it needs and a host may lack. The task fails with the name of a missing one, also in check mode. */
+  programs?(want: Want): readonly Program[];
   /**
    * Returns the arguments with `absolute` applied to every path on the controller. It resolves relative paths from the
    * directory of the file that calls the task type's function.
@@ -419,7 +422,8 @@ export function defineTask<Want, State>(
     const own = type.resources?.(want) ?? [];
     const claims = { ...type.claims?.(want), ...claimsOf(own) };
     const resources = type.claims ? withClaims(own, claims) : own;
-    const probe = { script: fact.script, as: options.as ?? fact.as, joint: fact.joint };
+    const programs = type.programs?.(want) ?? [];
+    const probe = { script: askingFor(programs, fact.script), as: options.as ?? fact.as, joint: fact.joint };
     const stateId = () => wholeStateId(type.name, probe);
     return renewable(make, [want, options], {
       type: type.name,
@@ -441,7 +445,8 @@ export function defineTask<Want, State>(
       predicts: type.predict !== undefined,
       accounts: type.accounts?.(want),
       probe,
-      assess(reply, pending, predicted, step) {
+      assess(answer, pending, predicted, step) {
+        const [reply, possible] = checkPrograms<Change>(programs, answer);
         const whole = type.after && pending.length > 0 && predictedOf(pending, WHOLE_STATE, stateId());
         // The id keeps the states of each task type apart.
         const left = predicted ?? (whole ? (whole['whole'] as Predicted) : undefined);
@@ -455,7 +460,7 @@ export function defineTask<Want, State>(
           ...(type.warnings && { warnings: type.warnings(state, want) }),
           consequences() {
             const more = type.consequences?.(want, changes, state, pending);
-            return more && { ...more, parse: (answer) => assessment([...changes, ...more.parse(answer)]) };
+            return more && { ...more, parse: (later) => assessment([...changes, ...more.parse(later)]) };
           },
           after: () => type.after && { state: type.after(state, want, changes) },
           expected: () => expects?.(state),
@@ -470,7 +475,7 @@ export function defineTask<Want, State>(
             return 'script' in made ? made : { script: made };
           },
         });
-        return assessment(type.diff(state, want, pending));
+        return assessment(possible(type.diff(state, want, pending)));
       },
     });
   };

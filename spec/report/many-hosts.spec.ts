@@ -193,6 +193,7 @@ describe('the texts of views', () => {
     const text = `${painter(true)('red', 'x'.repeat(50))} ${'漢'.repeat(30)}\tend`;
     const folded = fold(text, 20);
     assert.ok(folded.split('\n').every((line) => widthOf(line) <= 20));
+    assert.deepEqual(['サーバー', '「・。」', 'Ａ！', 'ｻｰﾊ'].map(widthOf), [8, 8, 4, 3]);
     assert.equal(folded.replaceAll(/\s/g, ''), text.replaceAll(/\s/g, ''));
   });
 

@@ -121,7 +121,7 @@ describe('task types that share a file', () => {
       title: 'name the files that were written into an archive that is replaced',
       given: sh`cd ${root}; mkdir f; touch -d 2020-01-01 packed f/packed; tar -cf a.tar packed
 echo other >f/${STAMP}; touch -d 2021-01-01 f/${STAMP}; touch f/notes`,
-      tasks: archive({ source: { onHost: `${root}/a.tar` }, to: path }),
+      tasks: archive({ source: { onHost: `${root}/a.tar` }, to: path, force: true }),
       reports: /^archive: .*\nlocal file: notes → removed$/,
       changes: [`content ${path}/*`],
     },

@@ -7,6 +7,13 @@ export type FrameId = string;
 /** Called with each line of output of a script. */
 export type OnLine = (id: FrameId, stream: 'stdout' | 'stderr', line: string) => void;
 
+const refusals = new WeakSet<Reply>();
+
+/** Whether a reply is not that of its script, but of the program that has refused to start it as another user. */
+export function isRefusal(reply: Reply): boolean {
+  return refusals.has(reply);
+}
+
 /** Splits a batch's stdout and stderr at its marker lines into the output of each script. */
 export class FrameReader {
   readonly #mark: string;
@@ -17,6 +24,8 @@ export class FrameReader {
   readonly #codes = new Map<FrameId, number>();
   /** Scripts of another user whose stdout has begun but not ended: sudo with `log_output` can drop its end. */
   readonly #unfinished = new Set<FrameId>();
+  /** Scripts of another user that sudo or the like has not started. */
+  readonly #refused = new Set<FrameId>();
   #running: FrameId | undefined;
   #exit: number | undefined;
   #group: number | undefined;
@@ -102,7 +111,9 @@ export class FrameReader {
         stderr: 'sudo has dropped the end of the output: use become for the play',
       };
     const text = (stream: StreamReader) => (stream.texts.get(id) ?? []).join('\n');
-    return { code, stdout: text(this.#streams.stdout), stderr: text(this.#streams.stderr) };
+    const reply = { code, stdout: text(this.#streams.stdout), stderr: text(this.#streams.stderr) };
+    if (this.#refused.has(id)) refusals.add(reply);
+    return reply;
   }
 
   /** Output outside of all scripts: messages of the host when the batch could not start. */
@@ -157,6 +168,7 @@ export class FrameReader {
       reader.id = '';
     } else if (verb === 'lacks') this.#lacks = id.split(',');
     else if (verb === 'end') {
+      if (reader.isSwitching && stream === 'stdout' && code !== '0') this.#refused.add(id);
       reader.isSwitching = false;
       reader.id = '';
       if (stream === 'stdout') {

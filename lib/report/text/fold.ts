@@ -7,8 +7,9 @@ export const COLUMNS = 80;
 
 /** A colour's escape sequence, or a character. */
 const CELL = /\p{Cc}\[\d+m|./gsu;
-/** Characters that take two columns. */
-const WIDE = /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}]/gu;
+/** Characters that take two columns, also the marks that these scripts share, but not their half-width forms. */
+const WIDE =
+  /(?![\uff61-\uffdc])[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}\u3000-\u3029\u3030-\u303e\u309b-\u3247\u3250-\u33ff\ufe10-\ufe19\ufe30-\ufe6b\uff01-\uff60\uffe0-\uffe6]/gu;
 
 /** The width of a terminal; undefined for a file or a pipe, whose lines stay whole for `grep`. */
 export function columnsOf({ isTTY, columns }: Stream): number | undefined {

@@ -16,7 +16,15 @@ import { Answers } from './answers.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
 import type { Calls } from './calls/calls.ts';
-import { exitFailure, failed, interruptedApply, lastLines, unanswered, withPending } from './failures.ts';
+import {
+  exitFailure,
+  failed,
+  interruptedApply,
+  lastLines,
+  refuseWithoutUser,
+  unanswered,
+  withPending,
+} from './failures.ts';
 import type { ConvergeOptions } from './options.ts';
 import { describeChange, type TaskOutcome } from './outcome.ts';
 import { Results } from './results.ts';
@@ -395,6 +403,7 @@ class Convergence {
   #read(answer: Answer, task: Task): Assessment {
     if (answer === undefined || typeof answer === 'string')
       throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
+    refuseWithoutUser(answer, task, this.#prediction.awaited(task) !== undefined);
     const reply = this.#markers.visible(task, answer);
     if (task.continuation && isCondition(task)) this.#replies.set(task, reply);
     const step = () => resourcesBeside(task, this.#tasks.filter(this.#options.selected));

@@ -1,10 +1,16 @@
+import { becomeError } from '../../host/become/become-error.ts';
 import type { Cut } from '../../host/look.ts';
+import { isRefusal } from '../../host/shell/frame.ts';
 import type { Reply } from '../../model/fact.ts';
+import { notFoundIn } from '../../model/programs.ts';
 import type { Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 
 /** The error of a failed task. */
-export function failed(what: string, rest: { why?: string; next?: string | undefined }): PlayError {
+export function failed(
+  what: string,
+  rest: { why?: string | undefined; next?: string | undefined },
+): PlayError {
   return new PlayError({ kind: 'failed', what, ...rest });
 }
 
@@ -23,8 +29,10 @@ export function interruptedApply(thrown: unknown, task: Task): unknown {
 }
 
 /** The error of a script that has ended, if its exit code is not 0. */
-export function exitFailure({ code }: Reply): string | undefined {
-  return code === 0 ? undefined : `the change failed with exit code ${code}`;
+export function exitFailure({ code, stderr }: Reply): string | undefined {
+  if (code === 0) return undefined;
+  const missing = code === 127 && notFoundIn(stderr);
+  return `the change failed with exit code ${code}${missing ? `: the host has no ${missing}` : ''}`;
 }
 
 /** The last lines that a failed script printed: from stderr, or from stdout if stderr is empty. */
@@ -54,4 +62,19 @@ export function unanswered(answer: Cut | undefined, task: Task, seconds: number)
       ? 'reading the state killed the shell on the host'
       : `reading the state timed out after ${seconds} s`;
   return failed(how, { why: task.probe.script.toString() });
+}
+
+/**
+ * Throws if a task's probe has not run, because the host has refused its `as`.
+ * @param mayCome whether an earlier task may create the user; the type then decides without an answer
+ */
+export function refuseWithoutUser(reply: Reply, { probe }: Task, mayCome: boolean): void {
+  if (!isRefusal(reply)) return;
+  const user = probe.as ?? '';
+  const { what, why, next } = becomeError({ user }, reply.stderr || reply.stdout, reply.code);
+  const isMissing = what.endsWith('does not exist');
+  if (isMissing && mayCome) return;
+  if (isMissing)
+    throw failed(`the host has no user ${user}: add user({ name: '${user}' }) before it`, { why });
+  throw failed(`the task can't run as ${user}: ${what}`, { why, next });
 }

@@ -1,8 +1,8 @@
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
-import { wishesOf } from '../../model/resources/wishes.ts';
+import { type Wish, wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import { isSameValue } from './claims.ts';
-import { type Cause, causeOfDoubt } from './side-effects.ts';
+import { type Cause, causeOfDoubt, filledBy } from './side-effects.ts';
 
 /** A task that would or might change something. */
 export interface Recorded extends Pick<Task, 'type' | 'title' | 'claims' | 'resources' | 'sideEffects'> {
@@ -34,7 +34,19 @@ export class PendingChanges {
       ({ kind, id }) => pendingWishes(this.#pending, kind, id).at(-1)?.at ?? -1,
     );
     const place = places.reduce((a, b) => Math.max(a, b), -1);
-    return this.#pending[place]?.task ?? this.#causes.at(-1)?.title ?? this.#last;
+    const cause = this.#causes.findLast(({ effects }) => typeof effects === 'string');
+    return this.#pending[place]?.task ?? cause?.title ?? this.#last;
+  }
+
+  /** The last earlier task that may bring a program: a package, a script, or files where programs are found. */
+  get installer(): string | undefined {
+    const causes = new Set(this.#causes.map(({ at }) => at));
+    return this.#pending.findLast((task, at) => {
+      const wishes = wishesOf(task);
+      const brings = ({ kind, id, state }: Wish) =>
+        kind === 'package' || (kind === 'file' && state['exists'] !== false && /\/s?bin(?:\/|$)/.test(id));
+      return causes.has(at) || wishes.length === 0 || wishes.some(brings);
+    })?.task;
   }
 
   /** The earlier package or script that may change the answer of a task that finds no difference now. */
@@ -55,6 +67,8 @@ export class PendingChanges {
     // The scripts of the shipped roles concern only their own programs.
     if (effects && !(isShipped && effects === 'anything'))
       this.#causes.push({ title, at: this.#pending.length, effects, isShipped });
+    for (const filled of filledBy({ claims, resources }))
+      this.#causes.push({ title, at: this.#pending.length, effects: filled, isShipped });
     this.#pending.push({ task: title, type, claims, resources });
     this.#last = title;
   }

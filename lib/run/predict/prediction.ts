@@ -1,4 +1,5 @@
 import { notified } from '../../model/handler.ts';
+import { isLacking } from '../../model/programs.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { describeChange, type TaskOutcome } from '../converge/outcome.ts';
@@ -63,7 +64,7 @@ export class Prediction {
 
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
   failed(task: Task, error: PlayError): Outcome {
-    const awaited = this.awaited(task);
+    const awaited = isLacking(error.what) ? this.#of(task).installer : this.awaited(task);
     if (awaited === undefined) return { status: 'failed', changes: [], error };
     return this.unknown(task, `${error.what}; it may depend on "${awaited}"`);
   }

@@ -8,7 +8,8 @@ export interface Cause {
   readonly title: string;
   /** Its index among the pending tasks. */
   readonly at: number;
-  readonly effects: SideEffects;
+  /** `fills` is a directory whose new contents are not known. */
+  readonly effects: SideEffects | { readonly fills: string };
   /** Whether a role of ts-play has the task. These roles predict what their own packages and scripts do. */
   readonly isShipped: boolean;
 }
@@ -29,9 +30,18 @@ export function causeOfDoubt(
   return causes.findLast(({ at, effects }) => {
     // A task in between may have set the resource.
     const open = wishes.filter(({ kind, id }) => (pendingWishes(pending, kind, id).at(-1)?.at ?? -1) < at);
+    if (typeof effects === 'object')
+      return open.some(({ kind, id }) => kind === 'file' && id.startsWith(`${effects.fills}/`));
     if (wishes.length === 0) return true;
     return effects === 'anything' || own.length === 0 ? open.length > 0 : open.some(isUndoneByAdditions);
   });
+}
+
+/** The directories that a task fills as a whole, as with an archive or a clone. */
+export function filledBy(task: Pick<Task, 'claims' | 'resources'>): readonly Cause['effects'][] {
+  return wishesOf(task)
+    .filter(({ kind, state }) => kind === 'file' && state['type'] === 'directory' && state['content'])
+    .map(({ id }) => ({ fills: id }));
 }
 
 function isUndoneByAdditions({ kind, id, state, removes }: Wish): boolean {

@@ -82,8 +82,10 @@ export class OtherVersion {
       // Today's diffs may hide more secrets.
       const diff = isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
       const changes = event.changes.map((was, at) => asNamedToday(was, today.changes[at]));
-      // What a change removes on its way follows from the host's state, too.
-      const removed = today.changes.slice(changes.length).filter(({ to }) => to === 'removed');
+      // What a change removes or reaches on its way follows from the host's state, too.
+      const removed = today.changes
+        .slice(changes.length)
+        .filter(({ what, to }) => to === 'removed' || what === 'contents');
       return { ...event, task: today.task, diff, changes: [...changes, ...removed] };
     });
   }

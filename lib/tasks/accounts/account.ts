@@ -1,9 +1,15 @@
 import { posix } from 'node:path';
 import { newPath, relabel } from '../../model/new-path.ts';
+import type { Program } from '../../model/programs.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { listMounts } from '../files/support/mounts.ts';
 import { hostPath } from '../support/paths.ts';
+
+/** A program of the shadow suite. BusyBox has other ones. */
+export function accountProgram(name: string, isFor: Program['isFor']): Program {
+  return { name, from: 'passwd', isFor };
+}
 
 /** Throws if it is not what /etc/shadow can hold. A password itself would be stored there as it is. */
 export function validatePasswordHash(name: string, hash: string | Secret): void {

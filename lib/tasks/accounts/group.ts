@@ -5,6 +5,8 @@ import { type Change, defineTask, type Pending, type TaskType } from '../../mode
 import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
+import { forChanges } from '../support/programs.ts';
+import { accountProgram } from './account.ts';
 
 /** A group of users. */
 export interface GroupWant {
@@ -44,6 +46,10 @@ export const groupType: TaskType<GroupWant, GroupState> = {
       script: state === 'absent' ? absenceProbe(name) : sh`getent group ${name} || echo absent`,
       parse: (reply) => parse(reply, name),
     }),
+  programs: ({ state }) => [
+    accountProgram(state === 'absent' ? 'groupdel' : 'groupadd', forChanges('group')),
+    accountProgram('groupmod', forChanges('gid')),
+  ],
   diff,
   predict(now, { name }, pending) {
     let group = now;

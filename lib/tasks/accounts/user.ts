@@ -6,7 +6,8 @@ import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
-import { makeHome, setPassword, validatePasswordHash } from './account.ts';
+import { forChanges } from '../support/programs.ts';
+import { accountProgram, makeHome, setPassword, validatePasswordHash } from './account.ts';
 import { groupsOf, userFact } from './user-fact.ts';
 import { userAfter, userResource } from './user-resource.ts';
 import type { UserState, UserWant } from './user-state.ts';
@@ -22,6 +23,13 @@ export const userType: TaskType<UserWant, UserState> = {
     account ? [] : [userResource({ ...want, createHome: want.createHome ?? !want.system })],
   predict: userAfter,
   validate,
+  programs: ({ state, passwordHash }) => [
+    accountProgram(state === 'absent' ? 'userdel' : 'useradd', forChanges('user')),
+    accountProgram('usermod', forChanges('uid', 'group', 'groups', 'home', 'shell', 'comment')),
+    ...(passwordHash === undefined || state === 'absent'
+      ? []
+      : [accountProgram('chpasswd', forChanges('user', 'password'))]),
+  ],
   fact: userFact,
   diff,
   apply,

@@ -9,6 +9,7 @@ import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
+import { FIND } from '../support/programs.ts';
 import {
   type Attributes,
   accountsOf,
@@ -17,6 +18,7 @@ import {
   validateAttributes,
   withAttributes,
 } from './support/attributes.ts';
+import { changedContents, removedContents } from './support/contents.ts';
 import { type Entry, type Existing, entryProbe, exists, newEntry, parseEntry } from './support/entry.ts';
 import { jointEntry } from './support/joint-paths.ts';
 import { directoryMode, isSymbolic } from './support/mode.ts';
@@ -72,7 +74,13 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
     );
   },
   accounts: accountsOf,
+  programs: ({ recurse, state }) => (recurse && state !== 'absent' ? [FIND] : []),
   diff,
+  consequences(want, _changes, now, pending) {
+    const path = hostPath(want.path);
+    if (now.kind === 'full') return removedContents(path, isParent(pending, path));
+    return 'contents' in now ? changedContents(path, now.contents, want) : undefined;
+  },
   apply,
   expects(want) {
     if (want.state === 'absent') return () => sh`absent`;
@@ -192,5 +200,5 @@ function apply(want: DirectoryWant, _changes: readonly Change[], now: DirectoryS
       ? sh`(umask 022; mkdir -p -- ${path})`
       : sh`(umask 022; mkdir -p -- ${posix.dirname(path)})
 [ -d ${path} ] || mkdir -m 0700 -- ${path}`;
-  return lines(newPath(posix.dirname(path), make), attributes, relabel(sh`${path}`));
+  return lines(now.kind === 'orphan' ? newPath(path, make) : make, attributes, relabel(sh`${path}`));
 }

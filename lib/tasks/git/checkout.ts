@@ -45,6 +45,8 @@ export interface Checkout {
   readonly unpushedSubmodules: readonly string[];
   readonly modifiedInSubmodules: readonly string[];
   readonly hasOldSubmodules: boolean;
+  /** The commit of the local tag with the name `ref`, and whether it came from no remote. */
+  readonly tag?: { readonly commit: string; readonly isUnpushed: boolean };
   /** Undefined if the clone is left as it is. */
   readonly target: Target | undefined;
 }
@@ -102,8 +104,12 @@ elif [ -e "$p" ] && [ -n "$(ls -A "$p/" 2>&1 | grep -vxF lost+found)" ]; then
 fi
 unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
 branches() { for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done; }
+tag() {
+  commit=$(git rev-parse -q --verify ${`refs/tags/${ref.replace(/^refs\/tags\//, '')}^{commit}`}) || return 0
+  echo "tag $commit $(unpushed "$commit" "$(cat "$(git rev-parse --git-path shallow)" 2>/dev/null)")"
+}
 if [ -z "$head" ]; then
-  [ ! -e "$p/.git" ] || branches
+  [ ! -e "$p/.git" ] || { branches; tag; }
 else
   echo "head $head"
   ${update ? sh`:` : sh`exit 0`}
@@ -112,6 +118,7 @@ else
   printf '%s\n' "$status" | sed -n 's/^.../modified /p'
   unpushed HEAD '--branches --tags'
   branches
+  tag
   if [ -f .gitmodules ]; then
     git submodule status --recursive | sed -n 's/^[-+U]/submodule /p'
     git submodule -q foreach --recursive ${SUBMODULE_WORK.quoted()} || exit
@@ -128,6 +135,7 @@ function parse(reply: Reply, source: GitSource): Checkout {
   const all = (word: string) =>
     rows.flatMap((row) => (row.startsWith(`${word} `) && row.slice(word.length + 1)) || []);
   const [head] = all('head');
+  const [tagged, unpushed] = all('tag')[0]?.split(' ') ?? [];
   return {
     origin: all('origin')[0],
     head,
@@ -137,6 +145,7 @@ function parse(reply: Reply, source: GitSource): Checkout {
     unpushedSubmodules: all('submodule-unpushed'),
     modifiedInSubmodules: all('submodule-modified'),
     hasOldSubmodules: all('submodule').length > 0,
+    ...(tagged && { tag: { commit: tagged, isUnpushed: Boolean(unpushed) } }),
     target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
   };
 }

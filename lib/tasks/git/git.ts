@@ -2,6 +2,7 @@ import { newPath, withSelinux } from '../../model/new-path.ts';
 import { type Change, defineTask, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
+import { losses } from '../support/losses.ts';
 import { validateName } from '../support/names.ts';
 import { pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -19,7 +20,7 @@ import { localFilesFact } from './local-files.ts';
 /**
  * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
  * tracked files, and local commits that would be lost, are errors. Untracked files stay, also ignored ones: one that is in the way
- * stops the task. A tag of the remote replaces a local one of the same name.
+ * stops the task. Existing tags stay, except the one in `ref`: it follows the remote.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
@@ -88,19 +89,27 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
   const { head, target, origin, modified } = now;
   if (!target) return [];
   const commit = { what: 'commit', from: head?.slice(0, 12) ?? 'absent', to: target.commit.slice(0, 12) };
-  if (!head && !now.unpushed.some((name) => name === target.name)) return [commit];
+  const tag =
+    target.name?.startsWith('refs/tags/') && now.tag?.commit !== target.commit ? now.tag : undefined;
+  if (!head && !tag && !now.unpushed.some((name) => name === target.name)) return [commit];
   const [from, to] = [branchOf(now.branch), branchOf(target.name)];
   const moves = !head?.startsWith(target.commit);
   const switches = to !== undefined && to !== from;
   const lost = now.unpushed.filter((name) =>
     name === 'HEAD' ? moves : name === target.name && (moves || switches),
   );
+  // Ansible writes a path as a URL.
+  const hasOrigin = origin === repo || origin === `file://${repo}`;
   const inSubmodules = submodules ? now.unpushedSubmodules : [];
   // Without force, git itself keeps the changes in a submodule, or refuses.
   const isReset = submodules && force && (moves || switches || now.hasOldSubmodules || modified.length > 0);
+  // The tag moves with any other change.
+  const isApplied =
+    moves || !hasOrigin || modified.length + inSubmodules.length > 0 || (submodules && now.hasOldSubmodules);
+  const oldTags = tag && isApplied ? [`${target.name} at ${tag.commit.slice(0, 12)}`] : [];
   const discarded = Object.entries({
     'local changes': [...modified, ...(isReset ? now.modifiedInSubmodules : [])],
-    'local commits': [...lost, ...inSubmodules],
+    'local commits': [...lost, ...inSubmodules, ...(tag?.isUnpushed ? oldTags : [])],
   })
     .filter(([, names]) => names.length > 0)
     .map(([what, names]) => ({ what, from: names.join(', '), to: 'discarded' }));
@@ -110,14 +119,12 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
       `${path} has ${first.what} in ${first.from}: save them, or set force: true to discard them`,
     );
   return [
-    // Ansible writes a path as a URL.
-    ...(origin === repo || origin === `file://${repo}`
-      ? []
-      : [{ what: 'origin', from: origin?.replace(/\/\/[^/]*@/, '//***@'), to: repo }]),
+    ...(hasOrigin ? [] : [{ what: 'origin', from: origin?.replace(/\/\/[^/]*@/, '//***@'), to: repo }]),
     ...(moves ? [commit] : []),
     ...(switches ? [{ what: 'branch', from: from ?? 'detached', to }] : []),
     ...(submodules && now.hasOldSubmodules ? [{ what: 'submodules', to: 'updated' }] : []),
     ...discarded,
+    ...losses('local tag', tag?.isUnpushed ? [] : oldTags),
   ];
 }
 
@@ -203,15 +210,17 @@ function verifySignature({ name, commit }: Target, keys: true | readonly string[
 
 const ALL_BRANCHES = '+refs/heads/*:refs/remotes/origin/*';
 
-/** Forced, because tags move, too. */
+/** Only the target may replace a tag. Git fails if another one differs, so the second attempt takes no others. */
 function fetchTarget({ commit, name }: Target, { depth }: GitWant): Script {
-  const fetch = sh`git -c fetch.pruneTags=false -c remote.origin.pruneTags=false fetch -q --force --no-recurse-submodules`;
+  const fetch = sh`git -c fetch.pruneTags=false -c remote.origin.pruneTags=false fetch -q --no-recurse-submodules`;
   const branch = branchOf(name);
   const local = branch ? `refs/remotes/origin/${branch}` : name?.startsWith('refs/tags/') && name;
-  const only = local ? `${name}:${local}` : (name ?? commit);
+  const only = local ? `+${name}:${local}` : (name ?? commit);
   if (depth !== undefined && commit.length >= 40) return sh`${fetch} --depth ${depth} origin ${only}`;
-  return sh`deepen=
-[ "$(git rev-parse --is-shallow-repository)" != true ] || deepen=--unshallow
-${fetch} $deepen --prune --tags origin ${ALL_BRANCHES}
+  return sh`fetch_all() {
+  [ "$(git rev-parse --is-shallow-repository)" != true ] || set -- "$@" --unshallow
+  ${fetch} --prune "$@" origin ${ALL_BRANCHES} ${local && !branch ? only : []}
+}
+fetch_all --tags || fetch_all --no-tags
 git cat-file -e ${commit} 2>/dev/null || ${fetch} origin ${only} || :`;
 }

@@ -8,7 +8,7 @@ import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
-import { abort, printedLines, requireProgram } from '../support/programs.ts';
+import { abort, forChanges, printedLines, requireProgram } from '../support/programs.ts';
 import { entriesOf, type FstabEntry, type FstabKey, formatEntry, withEntry } from './fstab.ts';
 
 /**
@@ -57,6 +57,10 @@ const FLAGS = new Map(
 
 const mountType: TaskType<MountWant, MountState> = {
   name: 'mount',
+  programs: () => [
+    { name: 'mount', isFor: forChanges('mount', 'remount') },
+    { name: 'umount', from: 'mount', isFor: forChanges('unmount') },
+  ],
   keys: argumentKeys('MountWant'),
   title: (want) => `mount ${nameOf(want)}${want.state ? ` ${want.state}` : ''}`,
   validate,

@@ -12,6 +12,7 @@ import {
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { requireProgram } from '../support/programs.ts';
+import { followRedirects, hasPrivateHeaders, MOST_REDIRECTS } from '../support/redirects.ts';
 
 /** A request that a host sends with curl. No part of it is in a command line. */
 export interface HttpRequest {
@@ -19,7 +20,7 @@ export interface HttpRequest {
   readonly url: string | Secret;
   /** In capitals. Default `'GET'`. */
   readonly method?: string | undefined;
-  /** By name. */
+  /** By name. If a GET or HEAD is redirected, another server gets only `Accept…`, `Range` and `User-Agent`; otherwise all but `Authorization` and `Cookie`. */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** Sent as it is. */
   readonly body?: string | Secret | undefined;
@@ -41,7 +42,7 @@ export interface HttpRequest {
   readonly insecure?: boolean | undefined;
   /** Follow up to 10 redirects. Default: for GET and HEAD. */
   readonly followRedirects?: boolean | undefined;
-  /** Ask for a compressed response, and unpack it. Default `true`. */
+  /** Ask for a compressed response, and unpack it. Default: for GET and HEAD, which are repeated without it if that fails, and with the header `Accept-Encoding`. */
   readonly decompress?: boolean | undefined;
   /** The URL of a proxy, or `false` for none. Default: that of the host's environment. */
   readonly proxy?: string | Secret | false | undefined;
@@ -58,6 +59,7 @@ export interface HttpResponse {
 }
 
 const BODY_LIMIT = 1024 * 1024;
+const ATTEMPT = '== ts-play sends a request ==';
 
 /** The response to a GET or HEAD request, for steps and gates: `await query(hosts, httpFact({ url }))`. */
 export function httpFact(request: HttpRequest): Fact<HttpResponse> {
@@ -96,28 +98,49 @@ export function validateRequest(request: HttpRequest): void {
     if (path !== undefined) hostPath(path);
 }
 
-/** Prints the body, and a line with the status and curl's exit code. */
+/** Prints the body, and a line with the status and curl's exit code; for each attempt and each redirect that curl does not follow itself. */
 export function requestScript(request: HttpRequest): Script {
-  const body = composed((open) => bodyOf(request, open));
-  const config = composed((open) => configOf(request, open));
+  const { decompress, headers = {}, followRedirects: follows = isReadOnly(request) } = request;
+  const isGuarded = follows && isReadOnly(request) && hasPrivateHeaders(request);
+  const asksForEncoding = Object.keys(headers).some((name) => name.toLowerCase() === 'accept-encoding');
+  const target = (open: Open): readonly CurlOption[] => [
+    ['url', request.url],
+    ...loginOptions(request, open),
+    ['location', follows],
+  ];
+  const ask = lines(
+    sh`ask ${(decompress ?? (isReadOnly(request) || asksForEncoding)) ? '--compressed' : []}`,
+    // The server may name an encoding that it has not used, or a character set in its place.
+    decompress === undefined && isReadOnly(request) && sh`case $code in 23 | 61) ask ;; esac`,
+  );
   return lines(
     requireProgram('curl'),
-    sh`printf %s ${body} | {
-  code=0
-  printf %s ${config} | curl -q -gsS -w '\nstatus %{http_code}' -K - || code=$?
-  echo ", exit $code"
-} 3<&0 | tail -c ${BODY_LIMIT + 100}`,
+    sh`ask() {
+  printf '\n%s\n' ${ATTEMPT}; code=0
+  next=$(printf %s ${composed((open) => bodyOf(request, open))} | {
+    printf '%s\n' ${composed((open) => configOf(request, open))} "$request" |
+      curl -q -gsS -o /dev/fd/4 -w '%{http_code} %{redirect_url}' -K - "$@"
+  } 3<&0) || code=$?
+  printf '\nstatus %s, exit %s' "\${next%% *}" "$code"; next=\${next#* }
+}
+{`,
+    isGuarded
+      ? sh`( ${followRedirects(request.url, request, ask)} ) || printf '\nstatus 0, exit 47'`
+      : lines(sh`request=${composed((open) => curlConfig(target(open), open))}`, ask),
+    sh`} 4>&1 | tail -c ${BODY_LIMIT + 100}`,
   );
 }
 
 /** The response, or why there is none. Throws if no request could be made. */
 export function parseResponse({ stdout, stderr }: Reply): HttpResponse | string {
-  const end = /\nstatus (\d+), exit (\d+)$/.exec(stdout);
+  const last = stdout.split(`\n${ATTEMPT}\n`).at(-1) ?? '';
+  const end = /\nstatus (\d*), exit (\d+)$/.exec(last);
   if (!end) throw new Error(stderr.trim());
-  const reason = stderr.trim().replace(/\n.*/s, '');
+  const errors = stderr.trim().split('\n');
+  const reason = errors.find((line) => line.startsWith(`curl: (${end[2]})`)) ?? errors[0] ?? '';
   if (end[2] === '61') return `${reason} To take the response as it is, set decompress: false`;
   if (end[2] !== '0') return reason;
-  const body = stdout.slice(0, end.index);
+  const body = last.slice(0, end.index);
   return {
     status: Number(end[1]),
     get body() {
@@ -154,19 +177,15 @@ function configOf(request: HttpRequest, open: Open): string {
   const hasBody = json !== undefined || (body ?? form) !== undefined || /^(?:POST|PUT|PATCH)$/.test(method);
   const hasType = Object.keys(headers).some((name) => name.toLowerCase() === 'content-type');
   const options: readonly CurlOption[] = [
-    ['url', request.url],
     // With a named POST, curl would also post to the target of a 303.
     method === 'HEAD' ? ['head', true] : ['request', method !== 'POST' && method],
     ['data-binary', hasBody && '@/dev/fd/3'],
     ['header', json !== undefined && !hasType && 'Content-Type: application/json'],
-    ...loginOptions(request, open),
-    ['compressed', request.decompress ?? true],
     ['cacert', request.ca],
     ['cert', request.clientCert],
     ['key', request.clientKey],
     ['insecure', request.insecure],
-    ['location', request.followRedirects ?? isReadOnly(request)],
-    ['max-redirs', 10],
+    ['max-redirs', MOST_REDIRECTS],
     proxy === false ? ['noproxy', '*'] : ['proxy', proxy],
     ['max-time', request.timeout ?? 30],
   ];

@@ -1,4 +1,5 @@
-import { defineFact } from '../../model/fact.ts';
+import { defineFact, type Reply } from '../../model/fact.ts';
+import { lacking } from '../../model/programs.ts';
 import { defineTask, type TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
@@ -42,12 +43,9 @@ const waitForPortType: TaskType<WaitForPortWant, string> = {
       name: nameOf({ port, host }),
       script: sh`if command -v bash >/dev/null; then set -- bash -c ': <"/dev/tcp/$0/$1"'
 elif command -v nc >/dev/null; then set -- nc -z
-else ${abort('the host has neither bash nor nc: install one')}; fi
+else ${abort(lacking({ name: 'bash or nc', from: 'bash' }))}; fi
 if timeout ${timeout} "$@" ${host} ${port} >&2; then echo open; else echo closed; fi`,
-      parse: (reply) =>
-        /not known|name resolution|No address|bad address/.test(reply.stderr)
-          ? 'unknown: the name does not resolve'
-          : printedLines(reply).join(),
+      parse,
     }),
   diff: (now, want) => (now === (want.state ?? 'open') ? [] : [{ what: `${nameOf(want)} is ${now}` }]),
   apply() {
@@ -61,6 +59,17 @@ if timeout ${timeout} "$@" ${host} ${port} >&2; then echo open; else echo closed
  * waitForPort({ host: 'db1', port: 5432, within: 60 })
  */
 export const waitForPort = defineTask(waitForPortType);
+
+/** A program that has not even tried says nothing about the port. */
+function parse(reply: Reply): string {
+  if (/(?:invalid|illegal|unrecognized|unknown) option|^usage:/im.test(reply.stderr))
+    throw new Error(lacking({ name: 'bash, and its nc has no -z', from: 'bash' }));
+  if (/\/dev\/tcp\/.*No such file/.test(reply.stderr))
+    throw new Error("the host's bash was built without /dev/tcp: use until() with another program");
+  if (/not known|name resolution|No address|bad address/.test(reply.stderr))
+    return 'unknown: the name does not resolve';
+  return printedLines(reply).join();
+}
 
 function nameOf({ port, host = LOOPBACK }: WaitForPortWant): string {
   return `port ${port} of ${host}`;

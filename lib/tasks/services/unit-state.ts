@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
+import { lacking, notFoundIn } from '../../model/programs.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { defineEnablement, enablementOf } from './enablement.ts';
 import {
@@ -115,6 +116,7 @@ const jointUnits: JointProbe = {
 };
 
 function parse({ stdout, stderr }: Reply, name: string): UnitState {
+  if (notFoundIn(stderr) === 'systemctl') throw new Error(lacking({ name: 'systemctl', from: 'systemd' }));
   const values = new Map(
     stdout.split('\n').map((row) => [row.replace(/=.*/, ''), row.replace(/^[^=]*=?/, '')]),
   );

@@ -1,10 +1,11 @@
 // Options that curl reads from its stdin: every user of a host can read a command line.
+
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { validateName } from './names.ts';
 
 /** Who asks a server. */
 export interface Login {
-  /** Headers of the request, by name. After a redirect, another server gets them too, except `Authorization` and `Cookie`. */
+  /** Headers of the request, by name. After a redirect, another server gets only `Accept…`, `Range` and `User-Agent`. */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
   /** For basic authentication. */
   readonly user?: string | undefined;

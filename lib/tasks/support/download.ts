@@ -1,8 +1,9 @@
-import { type Script, sh } from '../../util/sh.ts';
-import { composed, curlConfig, type Login, loginOptions } from './curl-config.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import type { Login } from './curl-config.ts';
 import { requireProgram } from './programs.ts';
+import { followRedirects } from './redirects.ts';
 
-/** How the host reaches a URL. A login and headers need curl. After a redirect to another server, it sends neither the login nor `Authorization` and `Cookie`. */
+/** How the host reaches a URL. A login and headers need curl. After a redirect, another server does not get the login. */
 export interface DownloadOptions extends Login {
   /** The path on the host of the certificates to trust for a URL. Default: those of the system. */
   readonly ca?: string | undefined;
@@ -36,12 +37,11 @@ export function downloadTo(
 ): Script {
   const { ca, insecure, timeout = 20 } = options;
   const curl = [timeout, ...(ca ? ['--cacert', ca] : []), ...(insecure ? ['--insecure'] : [])];
-  const login = composed((open) => curlConfig(loginOptions(options, open), open));
   const check = sha256 === undefined ? sh`:` : verify(url, sha256, file);
-  if (login !== '')
-    return sh`${requireProgram('curl')}
-printf %s ${login} | curl -fgsSL --retry 3 --connect-timeout ${curl} -K - -o ${file} -- ${url}
-${check}`;
+  if (hasLogin(options)) {
+    const ask = sh`next=$(printf %s "$request" | curl -fgsS --retry 3 --connect-timeout ${curl} -K - -o ${file} -w '%{redirect_url}') || exit`;
+    return lines(requireProgram('curl'), followRedirects(url, options, ask), check);
+  }
   const wget = [
     timeout,
     ...(ca ? ['--ca-certificate', ca] : []),
@@ -53,6 +53,11 @@ elif command -v wget >/dev/null; then
   wget -q -T ${wget} -O ${file} -- ${url} </dev/null
 else printf 'the host has neither curl nor wget: install one, or %s\n' ${otherwise} >&2; exit 1; fi
 ${check}`;
+}
+
+/** Whether a download needs curl. */
+export function hasLogin({ user, headers = {} }: Login): boolean {
+  return user !== undefined || Object.keys(headers).length > 0;
 }
 
 /** Ends the script if a file, a quoted shell word, has another checksum. */

@@ -1,5 +1,14 @@
 import type { Reply } from '../../model/fact.ts';
+import { lacking, type Program } from '../../model/programs.ts';
 import { type Script, sh } from '../../util/sh.ts';
+
+/** Minimal hosts of the Red Hat family lack it. */
+export const FIND: Program = { name: 'find', from: 'findutils' };
+
+/** The `isFor` of a program that only changes with one of these names need; without names, any change. */
+export function forChanges(...names: readonly string[]): NonNullable<Program['isFor']> {
+  return (changes) => names.length === 0 || changes.some(({ what }) => names.includes(what));
+}
 
 /** Ends the script with a message. */
 export function abort(message: string): Script {
@@ -8,7 +17,7 @@ export function abort(message: string): Script {
 
 /** Ends the script if the host lacks a program. @param from the package that has it */
 export function requireProgram(program: string, from = program): Script {
-  return sh`command -v ${program} >/dev/null || ${abort(`the host has no ${program}: add packages({ names: ['${from}'] }) before it`)}`;
+  return sh`command -v ${program} >/dev/null || ${abort(lacking({ name: program, from }))}`;
 }
 
 /** The lines that a probe has printed. Throws its error if it has failed. */

@@ -36,7 +36,7 @@ const timezoneType: TaskType<TimezoneWant, Readonly<Record<string, string>>> = {
       name: 'time zone',
       script: sh`[ "$(head -c 4 ${ZONES}/${name} 2>/dev/null)" = TZif ] ||
   ${abort(`the host has no time zone ${name}: see ${ZONES}, of the package tzdata`)}
-readlink ${LINK} || if cmp -s ${LINK} ${ZONES}/${name}; then echo ${name}; else echo unknown; fi
+readlink ${LINK} || if [ "$(sha256sum <${LINK})" = "$(sha256sum <${ZONES}/${name})" ]; then echo ${name}; else echo unknown; fi
 if [ -f ${FILE} ]; then read -r zone <${FILE}; printf '%s\n' "\${zone:-unknown}"; fi`,
       parse(reply) {
         const [link = '', named] = printedLines(reply);

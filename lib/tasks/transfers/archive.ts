@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import {
   accountsOf,
   attributeChanges,
@@ -20,6 +21,8 @@ import { losses } from '../support/losses.ts';
 import { pathResource } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
+import { archivePrograms } from './archive-programs.ts';
+import { listLocalFiles, remadeBy, writeStamp } from './local-files.ts';
 import { replaceTree, STAMP } from './replace-tree.ts';
 import {
   absoluteSource,
@@ -36,12 +39,12 @@ import {
 import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpack.ts';
 
 /**
- * tar may be compressed with gzip, bzip2, xz or zstd; zip needs `unzip` on the host. A URL without `sha256` is downloaded
+ * The host needs `tar`, and `gzip`, `bzip2`, `xz`, `zstd` or `unzip` for these formats. A URL without `sha256` is downloaded
  * again when the URL changes. A directory with a mount below it is not replaced. Set-user-id bits stay only if all
  * members that have one belong to the user who applies, and no other `owner` is given; so do the set-group-id bits of files with the group.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
-  /** Absolute path; missing parents are created. A different archive replaces the whole directory, and names the files that were written there since. */
+  /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
   readonly to: string;
   /** The owner of everything that is unpacked. Default: the user who applies. */
   readonly owner?: string | undefined;
@@ -49,7 +52,7 @@ export interface ArchiveWant extends Sourced, Unpacking {
   readonly group?: string | undefined;
   /** Mode of the directory itself. Default: unchanged, or 0755. */
   readonly mode?: string | undefined;
-  /** Replace a directory that was not unpacked by this task, with all its contents. */
+  /** Also replace a directory with files that no archive has brought, or that have changed since; each is reported. Files that other tasks of the step write need no `force`. */
   readonly force?: boolean | undefined;
 }
 
@@ -64,6 +67,8 @@ export interface ArchiveState {
   readonly source?: SourceState;
   /** The files that were written after another archive was unpacked, or all if none was. */
   readonly local?: readonly string[];
+  /** Those of them that other tasks write again. */
+  readonly remade?: readonly string[];
 }
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
@@ -80,6 +85,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
       claim: `archive ${fingerprint(stampOf(want), want.owner, want.group, want.mode)}`,
     },
   ],
+  beside(now, { to }, step) {
+    const remade = now.local ? remadeBy(step(), hostPath(to), now.local) : [];
+    return remade.length > 0 ? { ...now, remade } : now;
+  },
   localPaths: absoluteSource,
   validate,
   fact: (want) =>
@@ -100,8 +109,7 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   printf '%s\n%s\n' "$full" "$stamp"
   if [ "$stamp" != ${stampOf(want)} ]; then
     ${listMounts(sh`"$p"`)}
-    (cd "$p" && if [ -n "$stamp" ]; then set -- -newer ${STAMP}; else set --; fi &&
-      find . -xdev ! -type d "$@" 2>/dev/null | sort | sed -n 's|^\./|local |p')
+    ${listLocalFiles}
   fi
 fi`,
         ),
@@ -109,6 +117,7 @@ fi`,
       }),
     ),
   accounts: accountsOf,
+  programs: archivePrograms,
   diff,
   apply,
 };
@@ -138,7 +147,11 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
     ...source
   } = parseSource(stdout);
   const mounts = rest.filter((row) => row.startsWith('.'));
-  const local = rest.flatMap((row) => /^local (.*)/.exec(row)?.[1] ?? []);
+  // A mount point keeps the first, and has what an interrupted run left.
+  const spared = mounts.includes('.') ? ['lost+found/', besideName(hostPath(to))] : [];
+  const local = rest
+    .flatMap((row) => /^local (.*)/.exec(row)?.[1] ?? [])
+    .filter((name) => !spared.some((start) => name.startsWith(start)));
   return {
     entry: parseEntry(first, to),
     full: full === 'full',
@@ -150,7 +163,7 @@ function parse({ stdout }: Reply, to: string): ArchiveState {
 }
 
 function diff(
-  { entry, stamp, full: isFull, mounts, source, local = [] }: ArchiveState,
+  { entry, stamp, full: isFull, mounts, source, local = [], remade }: ArchiveState,
   want: ArchiveWant,
   pending: readonly Pending[],
 ): readonly Change[] {
@@ -170,6 +183,14 @@ function diff(
       `${want.to} contains files that no archive task unpacked: set force: true to replace them`,
     );
   }
+  const managed = new Set(remade);
+  const lost = local.filter((name) => !managed.has(name));
+  if (lost.length > 0 && !want.force)
+    throw new Error(
+      `${want.to} has files that were written after its archive was unpacked: ${someOf(lost, 10)}: move them away, or set force: true to discard them`,
+    );
+  if (isParent(pending, hostPath(want.to)) && !want.force)
+    throw new Error(`the contents of ${want.to} are not known yet`);
   return [
     { what: 'archive', from: stamp?.slice(0, 12) ?? 'absent', to: wanted.slice(0, 12) },
     ...losses('local file', local),
@@ -193,7 +214,7 @@ function apply(
   }
   const sha256 = sourceSum(want, source, []);
   const { script, uploads } = obtain(want, sha256, sh`"$file"`);
-  const fill = lines(script, unpack(want), sh`printf '%s\n' ${stampOf(want, sha256)} >"$new"/${STAMP}`);
+  const fill = lines(script, unpack(want), writeStamp(stampOf(want, sha256)));
   return {
     script: replaceTree({ path, fill, attributes: want, isMountPoint: mounts.includes('.') }),
     uploads,

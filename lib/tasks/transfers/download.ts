@@ -18,6 +18,7 @@ import { argumentKeys } from '../support/argument-keys.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
+import { forChanges } from '../support/programs.ts';
 import {
   absoluteSource,
   knownSum,
@@ -26,6 +27,7 @@ import {
   type Sourced,
   type SourceState,
   sourceProbe,
+  sourcePrograms,
   sourceSum,
   validateSource,
 } from './source.ts';
@@ -98,6 +100,7 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
       }),
     ),
   accounts: accountsOf,
+  programs: (want) => sourcePrograms(want, isAskedAgain(want) ? undefined : forChanges('file')),
   diff,
   apply,
 };

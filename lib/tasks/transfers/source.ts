@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
+import type { Program } from '../../model/programs.ts';
 import { type Pending, type Upload, uploadedPath } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
 import { validateLogin } from '../support/curl-config.ts';
-import { type DownloadOptions, downloadTo, validateUrl, verify } from '../support/download.ts';
+import { type DownloadOptions, downloadTo, hasLogin, validateUrl, verify } from '../support/download.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 
@@ -61,6 +62,13 @@ export function sourceName({ source }: Sourced): string {
 /** The checksum, if the controller knows it. */
 export function knownSum({ source, sha256 }: Sourced): string | undefined {
   return sha256?.toLowerCase() ?? ('path' in source ? localFile(source.path).sha256 : undefined);
+}
+
+/** What the host needs to get the source. */
+export function sourcePrograms(want: Sourced, isFor: Program['isFor']): readonly Program[] {
+  if (!('url' in want.source)) return [];
+  if (hasLogin(want)) return [{ name: 'curl', isFor }];
+  return [{ name: 'curl or wget', from: 'curl', test: sh`command -v curl || command -v wget`, isFor }];
 }
 
 /** Prints the first row of a probe, if the source is a readable file on the host. */

@@ -3,6 +3,7 @@ import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { hostPath } from '../support/paths.ts';
+import { FIND } from '../support/programs.ts';
 import { changesOf, compare } from './tree/compare.ts';
 import { excluder } from './tree/exclude.ts';
 import { treeAfter, treeLeaves, treeResources, treeTouches } from './tree/resources.ts';
@@ -23,6 +24,7 @@ const treeType: TaskType<TreeWant, TreeState> = {
   leaves: (state, want) => treeLeaves(state, want, sourceOf(want)),
   predict: (state, want, pending) => treeAfter(state, want, sourceOf(want), pending),
   accounts: accountsOf,
+  programs: () => [FIND],
   undo: (want, state) => ({ files: treeTouches(compare(state, want, sourceOf(want)), want) }),
   fact: (want) => treeFact(want, sourceOf(want)),
   diff: (state, want) => changesOf(compare(state, want, sourceOf(want)), want),

@@ -1,4 +1,5 @@
 import { type Script, sh } from '../../util/sh.ts';
+import { requireProgram } from '../support/programs.ts';
 
 /** Which members of an archive are unpacked, and under which names. */
 export interface Unpacking {
@@ -46,7 +47,7 @@ fi`;
 }
 
 /**
- * Unpacks `$from` in `$new`. Not every tar detects the compression of its input. `cd`, because -C interprets backslashes.
+ * Unpacks `$from` in `$new`. Not every tar detects the compression of its input, or knows zstd. `cd`, because -C interprets backslashes.
  * unzip can't strip names, so a zip archive becomes a tar archive first, whose names begin with `./`.
  */
 export function unpack(want: Unpacking): Script {
@@ -58,9 +59,11 @@ case $(od -A n -t x1 -N 6 <"$from" | tr -d ' \n') in
   1f8b*) packed=-z ;;
   425a68*) packed=-j ;;
   fd377a585a00) packed=-J ;;
-  28b52ffd*) packed=--zstd ;;
+  28b52ffd*)
+    ${requireProgram('zstd')}
+    zstd -dcq <"$from" >"$new/packed.tar"; mv -f -- "$new/packed.tar" "$file"; from=$file ;;
   504b0304* | 504b0506*)
-    command -v unzip >/dev/null || { echo "a zip archive needs unzip: add packages({ names: 'unzip' }) before it" >&2; exit 1; }
+    ${requireProgram('unzip')}
     ln -s -- "$from" "$new/packed.zip"
     (cd "$new"; export LC_ALL=C.UTF-8
     # 1 is a warning, as for backslashes in names, unless a member can't be read. BusyBox has no -Z, and no warnings.

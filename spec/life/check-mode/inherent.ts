@@ -6,6 +6,9 @@ type TaskEvent = Extract<RunEvent, { type: 'task' }>;
 
 const GUARDED = /^(?:command|check that|wait until) /;
 
+const apartFromContents = ({ task, changes, diff }: TaskEvent) =>
+  JSON.stringify([task, diff, changes.filter(({ what }) => what !== 'contents')]);
+
 /** A deviation that no check mode can avoid. docs/running.md has the same list. */
 interface Inherent {
   readonly title: string;
@@ -67,6 +70,15 @@ export const inherent: readonly Inherent[] = [
       status === 'would change' &&
       made.status !== 'failed' &&
       changes.filter(({ what }) => what !== 'unit file').length === made.changes.length,
+  },
+  {
+    title: '`directory` names the contents that exist now',
+    reason: 'earlier tasks may add or remove some',
+    is: (predicted, made, { tasks }) =>
+      tasks.length > 1 &&
+      predicted.status === 'would change' &&
+      made.status === 'changed' &&
+      apartFromContents(predicted) === apartFromContents(made),
   },
   {
     title: 'two paths of one file count as two files',

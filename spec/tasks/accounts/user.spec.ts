@@ -71,6 +71,7 @@ inEveryShell('user', (box) => {
   it('looks for the new home directory, not for the old one', async () => {
     box().standIn('getent', 'echo ann:x:5:5::/:/bin/sh');
     box().standIn('id', 'echo "uid=5(ann) gid=5(ann) groups=5(ann)"');
+    box().standIn('usermod');
     const { changes } = await look(box(), user({ name: 'ann', home: box().path('new'), createHome: true }));
     assert.deepEqual(
       changes.map(({ what }) => what),

@@ -59,6 +59,12 @@ describe('git', () => {
       /local commits in refs\/heads\/main/,
     ],
     [
+      'keeps a commit that only the local tag in ref holds',
+      inClone(sh`git checkout -q --detach; commit 9; git tag -f v1; git checkout -q main`),
+      { ref: 'v1' },
+      /local commits in refs\/tags\/v1/,
+    ],
+    [
       'discards both with force',
       inClone(sh`git checkout -q --detach; commit 8; echo 9 >f`),
       { force: true },
@@ -186,6 +192,22 @@ cd ${remote}; mkdir d; echo 1 >d/a; git add d; commit 6`);
       );
     });
   });
+
+  it('leaves a local tag that the remote has too, and names the one that it moves', async () => {
+    const shell = (script: Script) => String(execFileSync('sh', ['-ec', script.reveal()])).trim();
+    shell(
+      lines(
+        makeRemote(remote),
+        inClone(sh`git tag v2 v1^{}; cd ${remote}; commit 4; git tag v2; git tag v3`),
+      ),
+    );
+    assert.deepEqual(await statuses([git({ repo, path })]), ['changed']);
+    assert.equal(shell(sh`cd ${path}; echo $(cat f; git show v2:f v3:f)`), '4 1 4');
+    shell(sh`git -C ${remote} tag -f v2 next`);
+    const [task] = (await runHere([git({ repo, path, ref: 'v2' })])).tasks;
+    assert.equal(task?.changes.at(-1)?.from, `refs/tags/v2 at ${FIRST_COMMIT.slice(0, 12)}`);
+    assert.equal(shell(sh`cd ${path}; echo $(cat f; git show v2:f)`), '3 3');
+  }).timeout('1m');
 
   it('refuses invalid arguments', () => {
     assert.throws(() => git({ repo: 'https://u:pw@example.org/r', path }), /use user and password/);

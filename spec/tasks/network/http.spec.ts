@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -10,13 +11,26 @@ import { emptyFolder, statuses } from '../../support/local-contract.ts';
 describe('http and waitForPort', function () {
   this.timeout('1m');
   let seen: string[];
+  let tokens: string[];
   let port: number;
+  const REDIRECTS: Readonly<Record<string, string>> = {
+    '/near': '/far',
+    '/far': 'http://localhost:PORT/',
+    '/loop': '/loop',
+    '/file': 'file:///dev/null',
+  };
   const server = createServer((request, response) => {
     const { method, url, headers } = request;
     void text(request).then((body) => {
       seen.push(
         [method, url, headers['content-type'], headers.authorization, body].filter(Boolean).join(' '),
       );
+      tokens.push(`${headers['x-token']} ${headers['user-agent']}`);
+      if (url === '/odd') return response.writeHead(200, { 'content-encoding': 'UTF-8' }).end('fine');
+      if (url === '/fake')
+        return response.writeHead(200, { 'content-encoding': 'gzip' }).end('fine, and long enough');
+      const location = REDIRECTS[url ?? '']?.replace('PORT', `${port}`);
+      if (location) return response.writeHead(302, { location }).end('moved');
       if (url === '/packed')
         return response.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync('fine'));
       const status = url === '/late' && seen.length < 3 ? 503 : Number(url?.slice(1)) || 200;
@@ -27,6 +41,7 @@ describe('http and waitForPort', function () {
   });
   beforeEach(async () => {
     seen = [];
+    tokens = [];
     await once(server.listen(0, '127.0.0.1'), 'listening');
     ({ port } = server.address() as AddressInfo);
   });
@@ -39,8 +54,32 @@ describe('http and waitForPort', function () {
     assert.match(String(await statuses(tasks)), /^ok,ignored/);
   });
 
+  it('take a response as it is if its encoding is wrong, and send a change only once', async () => {
+    const wants = [{}, { method: 'POST' }].map((want) => ({ ...want, contains: /^fine/ }));
+    const tasks = ['/odd', '/fake'].flatMap((path) => wants.map((want) => ask(path, want)));
+    assert.deepEqual(await statuses(tasks), ['ok', 'changed', 'ok', 'changed']);
+    assert.equal(seen.filter((each) => each.startsWith('POST')).length, 2);
+    assert.match(String(await statuses([ask('/odd', { decompress: true })])), /decompress: false/);
+  });
+
   describe('and download', () => {
     const root = emptyFolder();
+    it('keep a token from another server, and follow only so many redirects to http', async () => {
+      const headers = { 'X-Token': 'private', 'User-Agent': 'ours' };
+      const get = (path: string) => {
+        const source = { url: `http://127.0.0.1:${port}${path}` };
+        return download({ source, to: `${root}${path}`, headers }, { ignoreFailure: true });
+      };
+      for (const task of [get('/near'), ask('/near', { headers, contains: /^fine/ })]) {
+        tokens = [];
+        assert.match(String(await statuses([task])), /^(?:changed|ok)$/);
+        assert.deepEqual(tokens, ['private ours', 'private ours', 'undefined ours']);
+      }
+      assert.equal(readFileSync(`${root}/near`, 'utf8'), 'fine\n');
+      const failed = await statuses([get('/file'), ask('/file', { headers }), ask('/loop', { headers })]);
+      assert.match(String(failed), /^ignored.*no http\(s\) URL.*more than 10 redirects/);
+    });
+
     it('send a login and headers', async () => {
       const source = { url: `http://127.0.0.1:${port}/` };
       const login = { user: 'ann', password: secret('pass "word"'), headers: { 'Content-Type': 'a/b' } };

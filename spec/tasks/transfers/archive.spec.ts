@@ -10,6 +10,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -125,6 +126,25 @@ inEveryShell('archive', (box) => {
     spawnSync('tar', ['-rf', mixed, owner, group, '-C', tree, 'run']);
     await converge(box(), archive({ source: { path: mixed }, to }));
     assert.equal(statSync(join(to, 'run')).mode & 0o7777, 0o755);
+  });
+
+  it('needs force for files that were written, changed or moved there, whatever their time', async () => {
+    const to = box().path('app');
+    const [one, two] = [pack('1'), pack('2')];
+    const future = new Date('2100-01-01');
+    utimesSync(join(folder, 'app-1/bin/run'), future, future);
+    spawnSync('tar', ['-cf', `${one.path}.future`, '-C', folder, 'app-1']);
+    await converge(box(), archive({ source: { path: `${one.path}.future` }, to, strip: 1 }));
+    const next = { source: two, to, strip: 1 };
+    assert.equal((await look(box(), archive(next))).changes.length, 1);
+    for (const name of ['bin/run', 'moved here']) writeFileSync(join(to, name), '9');
+    utimesSync(join(to, 'moved here'), 1, 1);
+    await assert.rejects(look(box(), archive(next)), /unpacked: bin\/run, moved here: .*force: true/);
+    const { changes } = await converge(box(), archive({ ...next, force: true }));
+    assert.deepEqual(
+      changes.slice(1).map(({ from }) => from),
+      ['bin/run', 'moved here'],
+    );
   });
 
   it('supports the usual compressions', async () => {
@@ -275,8 +295,7 @@ describe('archive from a URL', () => {
           sha256: packed.sha256,
           to: box().path('app'),
         });
-        const { reply: result } = await applyOnce(box(), task);
-        assert.match(result?.stderr ?? '', /the host has neither curl nor wget/);
+        await assert.rejects(look(box(), task), /the host has no curl or wget/);
       });
   });
 });
