@@ -7,6 +7,7 @@ import {
   rabbitUpgrade,
   repositoryTasks,
   updateLists,
+  upstreamRepositories,
 } from 'ts-play/operations/rabbit-upgrade';
 
 /**
@@ -26,6 +27,7 @@ export default defineParametricPlaybook({
   make: ({ params: { refresh, ...params }, inventory }) =>
     rollOver(inventory, {
       first: {
+        roles: [upstreamRepositories(params.version)],
         tasks: (host) => [
           ...repositoryTasks(host),
           ...(refresh ? [action({ title: 'update the package lists', run: updateLists })] : []),

@@ -43,6 +43,10 @@ function mistakeIn(option: string, answers: Answers): string | undefined {
     return ['source', 'package'].includes(text)
       ? undefined
       : `${JSON.stringify(text)} is neither source nor package`;
+  if (option === 'rabbitmq')
+    return ['distribution', 'upstream'].includes(text)
+      ? undefined
+      : `${JSON.stringify(text)} is neither distribution nor upstream`;
   if (option === 'vip') {
     if (!isVip(text)) return `${JSON.stringify(text)} is not an IPv4 address with an optional prefix`;
     return ownedVip(allHosts(answers), text);
@@ -115,6 +119,8 @@ all:
     # fast: clients work again seconds after a host goes silent. But a broker that only stalls for ${FAST.tickTime} s, as in a
     # snapshot of its VM, counts as lost, too. standard: the others wait a minute for it.
     rabbit_failover: fast
+    # RabbitMQ and Erlang from RabbitMQ's own repositories. Without it: the distribution's, but the Red Hat family has none.
+    ${answers['rabbitmq'] === 'upstream' ? '' : '# '}rabbit_source: { upstream: true }
     # The brokers' administrator. The password is in group_vars/all/vault.yml.
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 

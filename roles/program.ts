@@ -60,6 +60,13 @@ export const shipped: Shipped = {
             "HAProxy and Keepalived: compiled from upstream's source (default), or the distribution's",
           example: 'package',
         },
+        {
+          name: 'rabbitmq',
+          value: 'distribution|upstream',
+          description:
+            "RabbitMQ and Erlang: the distribution's (default), or from RabbitMQ's own repositories, which the Red Hat family needs",
+          example: 'upstream',
+        },
       ],
       load: async () => (await import('./cluster-template.ts')).clusterTemplate,
     },

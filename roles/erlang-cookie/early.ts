@@ -3,13 +3,6 @@ import { BROKER_HOME } from '../domain/rabbitmq/scripts/commands.ts';
 import { written } from '../domain/written.ts';
 import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange } from './cookie.ts';
 
-/** Whether the broker is not installed yet. Its package starts it immediately. */
-export const brokerMissing = defineFact<boolean>({
-  name: 'whether the broker is missing',
-  script: sh`if [ ! -e /usr/lib/rabbitmq/bin ]; then echo missing; fi`,
-  parse: ({ stdout }) => stdout.trim() === 'missing',
-});
-
 /** The sha256 of the existing cookie, in hex; undefined if there is none. */
 const hash = defineFact({
   name: 'Erlang cookie',

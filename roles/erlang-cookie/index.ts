@@ -3,13 +3,14 @@ import { createdOnHost } from '../domain/made/on-host.ts';
 import { askBroker } from '../domain/rabbitmq/facts/snapshot.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { canInstall } from '../domain/rabbitmq/install/gate.ts';
+import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
+import { brokerMissing } from '../domain/rabbitmq/install/installed.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
 import { cookie } from './cookie.ts';
-import { brokerMissing, earlyCookie } from './early.ts';
+import { earlyCookie } from './early.ts';
 import { lintCookie } from './lint.ts';
 import { reachesAllMembers } from './live-change.ts';
 import { sharedCookie } from './shared.ts';
@@ -25,13 +26,17 @@ export const erlangCookie = defineRole({
         throw new Error(`erlang_cookie_seed is ${seed}, which is not a host of this play`);
   },
   lint: lintCookie,
-  gates: [foreignExpected, canInstall, ownUnit, ...oneCluster, reachesAllMembers],
+  gates: [foreignExpected, canInstall, isOffered, ownUnit, ...oneCluster, reachesAllMembers],
   steps: [
     step('copy the cookie', async (context) => {
       const [shared, missing, install, nodes] = await Promise.all([
         sharedCookie(context),
         context.query(context.hosts, brokerMissing),
-        installation(context, ({ vars }) => vars.erlang_packages),
+        installation(
+          context,
+          ({ vars }) => vars.erlang_packages,
+          ({ vars }) => vars.erlang_install,
+        ),
         context.query(context.hosts, askBroker),
       ]);
       return (host) => {

@@ -1,4 +1,5 @@
 import { defineRole, step } from '../../lib/index.ts';
+import { packagesAvailable } from '../domain/build/available.ts';
 import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
 import { switchedTo } from '../domain/haproxy/tasks/held.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
@@ -11,6 +12,7 @@ import { positionOf } from './hard-stop.ts';
 import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
+import { haproxyOrigin } from './recipe.ts';
 import {
   addAccount,
   admitClients,
@@ -27,6 +29,8 @@ export { sessionsQuestion } from '../deprecated/sessions.ts';
 export type { AdminState } from '../domain/haproxy/facts/servers.ts';
 export { serverState, sessionsFact } from '../domain/haproxy/tasks/server-state.ts';
 
+const available = packagesAvailable(haproxySettings, haproxyOrigin, managesHaproxy);
+
 /** Installs and configures HAProxy in front of the brokers. A new configuration or version needs only a reload. */
 export const haproxyBuild = defineRole({
   ...haproxySettings,
@@ -35,6 +39,7 @@ export const haproxyBuild = defineRole({
   validate: validateHaproxy,
   lint: lintHaproxy,
   gates: [
+    available,
     ownFiles,
     ownConfig,
     keepsBrokers,
@@ -66,6 +71,7 @@ export const haproxySource = defineRole({
 export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
   description: 'Updates the proxies that have HAProxy already.',
+  gates: haproxyBuild.definition.gates?.filter((gate) => gate !== available) ?? [],
   steps: haproxyBuild.definition.steps.map(onExisting),
 });
 

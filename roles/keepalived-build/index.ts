@@ -1,4 +1,5 @@
 import { defineRole, step } from '../../lib/index.ts';
+import { packagesAvailable } from '../domain/build/available.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { openFirewalls } from '../domain/protection/gate.ts';
 import { keepalivedNeeds } from '../domain/protection/proxies.ts';
@@ -6,6 +7,7 @@ import { together } from '../domain/together.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
+import { keepalivedOrigin } from './recipe.ts';
 import { addAccount, build, checkAddresses, configureAndStart, install, openPorts } from './steps.ts';
 import { validateKeepalived } from './validate.ts';
 
@@ -16,7 +18,13 @@ export const keepalivedBuild = defineRole({
   appliesTo: managesKeepalived,
   validate: validateKeepalived,
   lint: lintKeepalived,
-  gates: [ownFiles, ownConfig, freeAddresses, openFirewalls('VRRP', keepalivedNeeds, managesKeepalived)],
+  gates: [
+    packagesAvailable(keepalivedSettings, keepalivedOrigin, managesKeepalived),
+    ownFiles,
+    ownConfig,
+    freeAddresses,
+    openFirewalls('VRRP', keepalivedNeeds, managesKeepalived),
+  ],
   steps: [
     step('download and compile', build.make),
     step('install and start', together(openPorts, addAccount, install, configureAndStart)),

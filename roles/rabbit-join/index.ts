@@ -4,7 +4,7 @@ import { openFirewalls } from '../domain/protection/gate.ts';
 import { managesFirewall } from '../domain/protection/step.ts';
 import { foreignExpected } from '../domain/rabbitmq/gates/foreign.ts';
 import { oneCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
-import { canInstall } from '../domain/rabbitmq/install/gate.ts';
+import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
@@ -28,6 +28,7 @@ export const rabbitJoin = defineRole({
   gates: [
     foreignExpected,
     canInstall,
+    isOffered,
     ownUnit,
     ...oneCluster,
     canConnect,

@@ -44,7 +44,11 @@ export const openPorts: Step<Vars> = (context) => protectionTasks(context, broke
 export const install: Step<Vars> = async (context) => {
   const [nodes, packages, limits] = await Promise.all([
     brokersOf(context),
-    installation(context, ({ vars }) => vars.rabbit_packages),
+    installation(
+      context,
+      ({ vars }) => vars.rabbit_packages,
+      ({ vars }) => vars.rabbit_install,
+    ),
     Promise.all(context.hosts.map(async (host) => [host.name, await limitOf(host, context)] as const)),
   ]);
   return (host) => [

@@ -88,6 +88,33 @@ describe('a broker from another source than the distribution', function () {
     assert.deepEqual(await succeeds(run(SITE, BROKERS, from(sources.key, NEW))), []);
   });
 
+  it("takes RabbitMQ's own repositories on a host whose distribution has no broker", async () => {
+    await on(
+      SINGLE,
+      'mkdir /root/lists; mv /etc/apt/sources.list* /root/lists; mkdir /etc/apt/sources.list.d; apt-get update',
+    );
+    const refused = await run(SITE, [SINGLE], {});
+    assert.match(gateReasons(refused), /rabbitmq-server.*rabbit_source: \{ upstream: true \}/);
+    assert.deepEqual(tasksWith('changed', refused), []);
+
+    const { url, fingerprint } = sources;
+    const from = (version: string, fingerprints?: readonly string[]) => ({
+      rabbit_version: version,
+      rabbit_source: { upstream: true, mirror: url, keys: url, fingerprints },
+    });
+    assert.match(gateReasons(await run(SITE, [SINGLE], from(OLD))), /has the key \w{40}, not 0A9AF211/);
+    await succeeds(run(SITE, [SINGLE], from(OLD, [fingerprint])));
+    assert.deepEqual(await succeeds(run(SITE, [SINGLE], from(OLD, [fingerprint]))), []);
+    assert.match(await on(SINGLE, 'apt-cache policy erlang-small'), /Candidate: 1:25\.2\.9-1/);
+
+    const forget = 'rm /etc/apt/*/rabbitmq-upstream*';
+    await on(SINGLE, `${forget}; rabbitmqctl -q enable_feature_flag all`);
+    await succeeds(run(upgrade, [SINGLE], from(NEW, [fingerprint])));
+    assert.deepEqual(await brokerVersions([SINGLE]), [NEW]);
+    await on(SINGLE, `${forget}; cp -a /root/lists/. /etc/apt; apt-get update`);
+    await withoutBroker(SINGLE);
+  });
+
   it('installs package files with their checksum', async () => {
     const name = `rabbitmq-server_${OLD}-1_all.deb`;
     const from = (sha256 = '') => ({

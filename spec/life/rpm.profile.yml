@@ -3,6 +3,8 @@ packages:
   - curl
   - dnf
   - rpm
+  # For a build.
+  - make
   # To build the repository.
   - createrepo-c
   - gnupg

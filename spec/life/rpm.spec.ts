@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -16,6 +18,7 @@ import {
 } from '../../lib/index.ts';
 import { taskContract } from '../../lib/testing/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { keepalivedSource } from '../../roles/keepalived-build/index.ts';
 import { BROKERS, rabbit } from '../e2e/support/cluster.ts';
 import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from '../e2e/support/lab.ts';
 import {
@@ -48,6 +51,8 @@ describe('hosts with dnf', function () {
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'ts-play-rpm-'));
     repository = await rpmLab([...BROKERS, SINGLE]);
+    // The contract reads this host with tar.
+    await on(SECOND, 'dnf -y install tar');
   });
   after(async () => {
     repository?.close();
@@ -55,11 +60,14 @@ describe('hosts with dnf', function () {
     await lab('down');
   });
 
-  /** A version from the repository. */
-  const from = (version: string, key = repository.key) => ({
-    rabbit_version: version,
-    rabbit_source: { repositories: [{ name: 'rabbitmq', url: repository.url, key }] },
-  });
+  /** A version from the copy of RabbitMQ's repositories. */
+  const from = (version: string, other: object = {}) => {
+    const { url, fingerprints } = repository;
+    return {
+      rabbit_version: version,
+      rabbit_source: { upstream: true, mirror: url, keys: `${url}/keys`, fingerprints, ...other },
+    };
+  };
 
   /** Runs a playbook for these brokers. */
   function runFor(
@@ -77,10 +85,8 @@ describe('hosts with dnf', function () {
       ...source,
     };
     const brokers = { hosts: Object.fromEntries(hosts.map((host) => [host, {}])) };
-    writeFileSync(
-      inventory,
-      JSON.stringify({ all: { vars, children: { brokers, proxies: { hosts: {} } } } }),
-    );
+    const proxies = 'keepalived_vips' in source ? brokers : { hosts: {} };
+    writeFileSync(inventory, JSON.stringify({ all: { vars, children: { brokers, proxies } } }));
     return play(playbook, args, { inventory });
   }
 
@@ -97,7 +103,7 @@ describe('hosts with dnf', function () {
       }),
       'hosts.yml',
     );
-    const source = packageRepository({ name: 'small', url: repository.url, key: repository.key });
+    const source = packageRepository({ name: 'small', url: `${repository.url}/base`, key: repository.key });
     const converge = async (task: Task) => {
       const playbook = definePlaybook({ plays: [{ name: 'packages', hosts: 'all', tasks: [task] }] });
       const ends = [];
@@ -126,6 +132,7 @@ pkill -9 -x dnf; rm /run/slow-tree; sleep 1`,
     assert.deepEqual(await converge(packages({ names: 'tree', state: 'latest' })), [1, 1, 0]);
     assert.equal(await installed(SECOND, 'tree'), 'tree 1.1');
     assert.deepEqual(await converge(packages({ names: 'tree', state: 'absent' })), [1, 1, 0]);
+    await on(SECOND, 'rm /etc/yum.repos.d/small.repo');
   });
 
   const TOOLS = sh`cd /tmp
@@ -180,6 +187,63 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
         changes: ['package zzdep'],
       },
       {
+        title: 'install what provides a name or a path',
+        tasks: packages({ names: ['perl(Zz::Top)', '/usr/share/small/zztool'] }),
+        shows: [sh`rpm -q --qf '%{NAME} ' zzperl zztool`, 'zzperl zztool '],
+        changes: ['package zz*'],
+      },
+      {
+        title: 'upgrade what provides a name',
+        given: sh`dnf -y downgrade zzperl-1.0`,
+        tasks: packages({ names: 'perl(Zz::Top)', state: 'latest' }),
+        reports: /^package perl\(Zz::Top\): 1\.0-1 → 1\.1-1$/,
+        changes: ['package zzperl'],
+      },
+      {
+        title: 'name the package that they remove for a path',
+        tasks: packages({ names: '/usr/share/small/zztool', state: 'absent' }),
+        reports: /package zztool: 1-1 → absent/,
+        changes: ['package zztool'],
+      },
+      ...['@zz-tools', '@Small tools', '@zz-all'].flatMap((names) => [
+        { title: `install the group ${names}`, tasks: packages({ names }), changes: ['package zztool'] },
+        {
+          title: `remove the group ${names}`,
+          tasks: packages({ names, state: 'absent' }),
+          reports: /^package @.*: installed → absent\npackage zztool: 1-1 → absent$/,
+          changes: ['package zztool'],
+        },
+      ]),
+      {
+        title: 'install a stream of a module',
+        tasks: packages({ names: '@zznode:18' }),
+        shows: [sh`rpm -q --qf %{VERSION} zznode`, '18'],
+        changes: ['package zznode', '* /etc/dnf/modules.d*'],
+      },
+      {
+        title: 'refuse another stream in check mode, too',
+        tasks: packages({ names: '@zznode:20' }),
+        refused: /switch/,
+      },
+      {
+        title: 'switch to another stream after the removal of the first',
+        tasks: [packages({ names: '@zznode:18', state: 'absent' }), packages({ names: '@zznode:20/common' })],
+        shows: [sh`rpm -q --qf %{VERSION} zznode`, '20'],
+        changes: ['package zznode', '* /etc/dnf/modules.d*'],
+      },
+      {
+        title: 'reset a stream that is only enabled',
+        given: sh`dnf -y module remove zznode:20`,
+        tasks: packages({ names: '@zznode:20', state: 'absent' }),
+        reports: /^package @zznode:20: enabled → absent$/,
+        changes: ['* /etc/dnf/modules.d*'],
+      },
+      {
+        title: 'refuse an unknown group in check mode, too',
+        tasks: packages({ names: '@zznone' }),
+        refused: /zznone/,
+      },
+      {
         title: 'refuse an unknown package in check mode, too',
         tasks: packages({ names: 'zznone' }),
         refused: /zznone/,
@@ -189,8 +253,79 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
   );
   for (const { title, check } of contract) it(title, check);
 
+  const PROXY = {
+    haproxy_stats_password: 'lab-stats-password',
+    keepalived_auth_pass: 'abcdefgh',
+    keepalived_vips: ['192.0.2.200/24'],
+  };
+
+  it('refuse what their repositories lack before any change, with the remedy', async () => {
+    const refusal = async (vars: Readonly<Record<string, unknown>>) => {
+      const played = await runFor(SITE, [FIRST], vars);
+      assert.deepEqual([played.code, tasksWith('changed', played)], [2, []]);
+      return played.events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join('\n');
+    };
+    const bare = await refusal({ ...PROXY, keepalived_install: 'package' });
+    assert.match(bare, /rabbitmq-server.*rabbit_source: \{ upstream: true \}/);
+    assert.match(bare, /pcre2-devel.*haproxy_install: package/);
+    assert.match(bare, /keepalived.*keepalived_install: source/);
+    assert.match(await refusal(from(OLD, { fingerprints: undefined })), /has the key \w{40}, not 0A9AF211/);
+    assert.match(await refusal(from(OLD, { keys: repository.url })), /can't be downloaded.*404/);
+    assert.match(
+      await refusal(from(OLD, { mirror: `${repository.url}/none` })),
+      /404.*rabbit_source\.mirror/s,
+    );
+    assert.equal(
+      await on(FIRST, 'ls /etc/yum.repos.d; ls -d /var/lib/rabbitmq 2>/dev/null || :'),
+      'base.repo',
+    );
+  });
+
+  it('get tar for a build', async () => {
+    const configure = `#!/bin/sh
+case $1 in --version) printf 'Keepalived configure 9.9.9\\nx\\n' ;; *) echo "P=\${1#*=}" >p.mk ;; esac`;
+    mkdirSync(join(folder, 'k'));
+    writeFileSync(join(folder, 'k', 'configure'), configure, { mode: 0o755 });
+    writeFileSync(
+      join(folder, 'k', 'Makefile'),
+      'include p.mk\nall:\ninstall:\n\tinstall -D /bin/true $(DESTDIR)$(P)/sbin/keepalived\n',
+    );
+    const source = join(folder, 'k.tar.gz');
+    execFileSync('tar', ['-czf', source, '-C', folder, 'k']);
+    const vars = {
+      ...PROXY,
+      keepalived_version: '9.9.9',
+      keepalived_source: source,
+      keepalived_sha256: createHash('sha256').update(readFileSync(source)).digest('hex'),
+    };
+    const login = { ansible_connection: 'lab', lab_name: LAB, ansible_user: 'root' };
+    const inventory = parseInventory(
+      JSON.stringify({ all: { vars, hosts: { [SINGLE]: login } } }),
+      'hosts.yml',
+    );
+    const playbook = definePlaybook({
+      plays: [{ name: 'build', hosts: 'all', roles: [keepalivedSource()] }],
+    });
+    const result = await run(playbook, { inventory, cacheDir: join(folder, 'cache') });
+    assert.equal(result.exitCode, 0, JSON.stringify(result));
+    assert.equal(await installed(SINGLE, 'tar'), 'tar 1');
+    assert.match(await on(SINGLE, 'tar -tf /var/cache/ts-play/builds/*.tar.gz'), /sbin\/keepalived/);
+  });
+
   it('refuse a broker that another key has signed', async () => {
-    const refused = await runFor(SITE, [FIRST], from(OLD, repository.wrongKey), ...ROLES);
+    const repositories = ['erlang/el/9/$basearch', 'rabbitmq/el/9/noarch'].map((path, at) => ({
+      name: `wrong${at}`,
+      url: `${repository.url}/${path}`,
+      key: repository.wrongKey,
+      ...(at === 0 && { packages: ['erlang'], series: ERLANG }),
+    }));
+    const refused = await runFor(
+      SITE,
+      [FIRST],
+      { rabbit_version: OLD, rabbit_source: { repositories } },
+      ...ROLES,
+    );
+    await on(FIRST, 'rm /etc/yum.repos.d/wrong*');
     assert.equal(refused.code, 2);
     assert.match(troubles(refused), /GPG check FAILED|Signature verification failed/);
     assert.match(await installed(FIRST, 'rabbitmq-server'), /not installed/);
@@ -220,7 +355,8 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
     const files = (version: string, sum?: string) => ({
       rabbit_source: {
         packages: [`erlang-${ERLANG}`, `rabbitmq-server-${version}`].map((start) => {
-          const [name = '', sha256] = [...repository.sums].find(([each]) => each.startsWith(start)) ?? [];
+          const [name = '', sha256] =
+            [...repository.sums].find(([each]) => each.includes(`/${start}-`)) ?? [];
           return { url: `${repository.url}/${name}`, sha256: sum ?? sha256 };
         }),
       },

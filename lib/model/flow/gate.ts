@@ -18,6 +18,10 @@ export interface GateContext
   readonly next: readonly HostView[];
   /** The names of the roles and operations that the play runs, without those that `--role` leaves out. */
   readonly roles: readonly string[];
+  /** @internal The controller's cache. */
+  readonly cacheDir?: string | undefined;
+  /** @internal In a preflight: whether tasks or roles of the user may change the hosts before the play's shipped roles. */
+  readonly followsOwnTasks?: (() => boolean) | undefined;
 }
 
 /** A condition that must hold for the whole play, not for one host: the next batch starts only if it does. */

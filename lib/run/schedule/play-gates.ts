@@ -1,5 +1,8 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Gate, GateMoment } from '../../model/flow/gate.ts';
+import { isInProcessPlay } from '../../model/in-process.ts';
+import { isEngineError } from '../../util/stack.ts';
+import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { checkGates } from './gates.ts';
 import { PlayRun } from './play-run.ts';
@@ -9,6 +12,7 @@ import type { Running } from './running.ts';
  * Checks the gates of a play and of its roles.
  * @param next the hosts of the next batch
  * @param waits false after a failure: nothing is left that could make a gate hold, so each one is checked once
+ * @param earlier in a preflight, the plays before it
  * @returns whether all of them hold; the events have the reasons
  */
 export async function checkPlayGates(
@@ -17,6 +21,7 @@ export async function checkPlayGates(
   moment: GateMoment,
   next: readonly InventoryHost[],
   waits = true,
+  earlier: readonly PlannedPlay[] = [],
 ): Promise<boolean> {
   const gates = gatesOf(planned).map((gate) => (waits ? gate : { ...gate, within: 0 }));
   const check = running.options.check ?? false;
@@ -29,6 +34,12 @@ export async function checkPlayGates(
     next: next.map((host) => views.of(host)),
     roles: roles.map(({ use }) => use.name),
     check,
+    cacheDir: running.options.cacheDir ?? defaultCacheDir(),
+    followsOwnTasks: () =>
+      earlier.some(({ play }) => play.tasks !== undefined && !isInProcessPlay(play)) ||
+      [...earlier, planned].some((each) =>
+        each.roles.some(({ use }) => !(use.definedAt && isEngineError(use.definedAt))),
+      ),
     playHosts: allHosts,
     group: (group: string) => views.group(group),
   };
@@ -42,12 +53,12 @@ export async function checkPlayGates(
  */
 export async function preflight(plays: readonly PlannedPlay[], running: Running): Promise<boolean> {
   const holds = await Promise.all(
-    plays.map(async (planned) => {
+    plays.map(async (planned, at) => {
       if (!gatesOf(planned).some(({ at }) => at?.includes('preflight'))) return true;
       const own = { ...running, handoffs: running.handoffs.forPlay() };
       running.lookedAhead.set(planned.play, running.pool.epoch);
       const [holds] = await Promise.all([
-        checkPlayGates(planned, own, 'preflight', planned.hosts),
+        checkPlayGates(planned, own, 'preflight', planned.hosts, true, plays.slice(0, at)),
         new PlayRun(planned, planned.batches[0] ?? [], own).lookAhead(),
       ]);
       return holds;

@@ -20,6 +20,8 @@ export function packagePlan(want: {
   const { names, version, repositories = [] } = want;
   return defineFact({
     name: `installation of ${names.join(', ')}`,
+    // The lists of a new host may take minutes.
+    timeLimit: 600,
     script: sh`set -e
 if command -v apt-get >/dev/null; then
 ${aptPlan(names, version, repositories.map(repositoryOf))}

@@ -34,6 +34,8 @@ export interface PackageRepositoryWant {
    * packages only if no other repository has them. Default: all packages, without priority.
    */
   readonly packages?: readonly string[] | undefined;
+  /** With `packages`: only their versions of this series have priority, as in `27` or `26.2`. Default: all versions. */
+  readonly series?: string | undefined;
   /** Whether it must exist. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
 }
@@ -88,6 +90,11 @@ function validate(want: PackageRepositoryWant): void {
   for (const each of [...(suite === undefined ? [] : [suite]), ...components])
     validateName('suite or component', each, /^[A-Za-z0-9./][A-Za-z0-9./_-]*$/);
   for (const each of packages) validateName('package', each, /^[A-Za-z0-9*][A-Za-z0-9+._*-]*$/);
+  if (want.series !== undefined) {
+    validateName('series', want.series, /^\d+(\.\d+)*$/);
+    if (packages.length === 0 || packages.includes('*'))
+      throw new Error('series needs the names in packages');
+  }
   if (want.state !== 'absent') keyText(want.key);
 }
 

@@ -5,6 +5,7 @@ import type { Script } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { losses } from '../support/losses.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
+import { isCollection, isDnfName } from './managers/dnf-names.ts';
 import {
   changedNames,
   IMPOSSIBLE,
@@ -18,7 +19,11 @@ import { managerIn, managerOf, withManager } from './managers/managers.ts';
 
 /** Packages of the host's package manager: apt, dnf or yum. */
 export interface PackageWant {
-  /** Names as the manager knows them. A name that another package provides counts as installed. */
+  /**
+   * Names as the manager knows them. A name that another package provides counts as installed. dnf also takes what a package
+   * provides (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and module streams with an
+   * optional profile (`@nodejs:20`, `@postgresql:16/server`). To switch a stream, make the old one `absent` first.
+   */
   readonly names: string | readonly string[];
   /** `latest` is the newest version in the host's package lists. Default `present`. */
   readonly state?: 'present' | 'absent' | 'latest' | undefined;
@@ -78,7 +83,13 @@ export const packageType: TaskType<PackageWant, PackageState> = {
   validate(want) {
     const names = namesOf(want);
     if (names.length === 0) throw new Error('package needs at least one name');
-    for (const name of names) validateName('package', name, PACKAGE);
+    for (const name of names) {
+      if (!isDnfName(name)) validateName('package', name, PACKAGE);
+      else if (want.version !== undefined || want.hold !== undefined)
+        throw new Error(`version and hold need the name of a package, not ${name}`);
+      else if (want.state === 'latest' && isCollection(name))
+        throw new Error(`${name} can't be latest: make it present, and add packageUpgrade() after it`);
+    }
     for (const ids of [want.enableRepositories ?? [], want.disableRepositories ?? []]) {
       if (!Array.isArray(ids)) throw new Error('enableRepositories and disableRepositories must be lists');
       for (const id of ids) validateName('repository', id, /^[\w*?][\w.:*?-]*$/);
@@ -94,7 +105,7 @@ export const packageType: TaskType<PackageWant, PackageState> = {
       name: `packages ${namesOf(want).join(', ')}`,
       script: probe(want),
       joint:
-        (want.state ?? 'present') === 'present'
+        (want.state ?? 'present') === 'present' && !namesOf(want).some(isDnfName)
           ? { probe: joint(want.manager), item: namesOf(want) }
           : undefined,
       parse: (reply) => parse(reply, want),
@@ -170,6 +181,10 @@ function diff(state: PackageState, want: PackageWant, pending: readonly Pending[
     throw new Error("yum can't remove conflicts: add packages({ names, state: 'absent' }) before it");
   if (state.manager !== 'apt' && want.targetRelease !== undefined)
     throw new Error(`${state.manager} has no target release: use enableRepositories`);
+  const foreign =
+    state.manager !== 'dnf' && namesOf(want).find(state.manager === 'apt' ? isDnfName : isCollection);
+  if (foreign)
+    throw new Error(`${state.manager} can't install or remove ${foreign}: name the packages themselves`);
   const changes: Change[] = [];
   if (want.updateCache && want.state === 'latest' && stale)
     changes.push({ what: 'package lists', from: 'old', to: 'fresh' });

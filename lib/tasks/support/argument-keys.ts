@@ -36,7 +36,7 @@ export const KEYS = {
   PackageFilesWant: 'files',
   PackageFileWant: 'path url sha256',
   PackageListsWant: 'maxAge',
-  PackageRepositoryWant: 'name url key suite components packages state',
+  PackageRepositoryWant: 'name url key suite components packages series state',
   PackageUpgradeWant: 'full except',
   PipWant: 'names requirements state virtualenv systemPackages creator python args umask cwd env',
   ServiceWant: 'name state enabled masked',

@@ -55,23 +55,41 @@ const redhat: Readonly<Record<Library, readonly string[]>> = {
   crypt: ['libxcrypt'],
 };
 
-const RUNTIME: Readonly<Record<string, Readonly<Record<Library, readonly string[]>>>> = {
-  'debian 12': debian,
-  'debian 13': debianTime64,
-  'ubuntu 22.04': debian,
-  'ubuntu 24.04': debianTime64,
-  ...Object.fromEntries(
-    ['rhel', 'rocky', 'almalinux'].flatMap((id) => ['8', '9'].map((version) => [`${id} ${version}`, redhat])),
-  ),
+/** The releases of Debian and Ubuntu, each by its number and its codename. A derivative has the packages of its base. */
+const RELEASES = [
+  ['debian 12', 'bookworm', debian],
+  ['debian 13', 'trixie', debianTime64],
+  ['ubuntu 22.04', 'jammy', debian],
+  ['ubuntu 24.04', 'noble', debianTime64],
+  ['ubuntu 26.04', 'resolute', debianTime64],
+] as const;
+
+/** Up to release 7 of Red Hat, these were part of other packages. */
+const BEFORE_8: Readonly<Record<string, string>> = {
+  'pkgconf-pkg-config': 'pkgconfig',
+  'libxcrypt-devel': 'glibc-devel',
+  libxcrypt: 'glibc',
 };
 
 /**
  * The packages to compile and to run a program with these libraries. On a platform that has no table of runtime
  * packages, the build packages serve both purposes: they depend on the runtime libraries.
  */
-export function needs({ id, version }: Platform, libraries: readonly Library[]): Needs {
-  const family = isRedHat(id) ? 'redhat' : 'debian';
-  const build = [...TOOLS[family], ...libraries.flatMap((library) => HEADERS[family][library])];
-  const table = RUNTIME[`${id} ${version}`];
+export function needs(platform: Platform, libraries: readonly Library[]): Needs {
+  if (isRedHat(platform)) return redHatNeeds(Number(platform.version), libraries);
+  const { id, version, base } = platform;
+  const build = [...TOOLS.debian, ...libraries.flatMap((library) => HEADERS.debian[library])];
+  const [, , table] =
+    RELEASES.find(([number, codename]) => number === `${id} ${version}` || codename === base?.codename) ?? [];
   return { build, runtime: table ? libraries.flatMap((library) => table[library]) : build };
+}
+
+function redHatNeeds(release: number, libraries: readonly Library[]): Needs {
+  const named = (names: readonly string[]) => names.map((name) => (release < 8 && BEFORE_8[name]) || name);
+  // A minimal host can't unpack a source or a build. Before release 9 it has nothing for HAProxy's socket either.
+  const tools = ['tar', 'gzip', ...(release < 9 ? ['socat'] : [])];
+  return {
+    build: named([...TOOLS.redhat, ...libraries.flatMap((library) => HEADERS.redhat[library]), ...tools]),
+    runtime: named([...libraries.flatMap((library) => redhat[library]), ...tools]),
+  };
 }

@@ -147,7 +147,7 @@ function buildTasks(plan: HostPlan, builder: Builder | undefined, trial: Trial |
 
 /** A minimal Debian can't download by HTTPS. Red Hat's systems always have curl. */
 function downloadTools({ recipe, platform }: HostPlan, trial: Trial | undefined): readonly string[] {
-  const isFromUpstream = 'isUpstream' in recipe.source && !isRedHat(platform.id);
+  const isFromUpstream = 'isUpstream' in recipe.source && !isRedHat(platform);
   return isFromUpstream || trial?.hasTool === false ? ['curl', 'ca-certificates'] : [];
 }
 

@@ -16,7 +16,7 @@ import { type Target, targetsOf } from './target.ts';
 export { featureFlags } from './flags.ts';
 export { canUpgrade } from './gate.ts';
 export { brokerPackage, updateLists } from './packages.ts';
-export { repositoryTasks } from './target.ts';
+export { repositoryTasks, upstreamRepositories } from './target.ts';
 
 /** Whether this run has saved the definitions. */
 const areSaved = defineHandoff<boolean>({

@@ -4,13 +4,16 @@ import {
   download,
   type HostView,
   packageRepository,
+  playSteps,
+  type RoleUse,
   type Script,
   type StepContext,
   sh,
+  step,
   type Task,
 } from '../../../lib/index.ts';
 import { CURRENT, versionFolder } from '../../domain/rabbitmq/install/paths.ts';
-import { type Source, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
+import { onHost, type Source, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { unpackTasks } from '../../domain/rabbitmq/install/tarball.ts';
 import { choose } from './offer.ts';
 import { brokerPackage, downloadPackages, install } from './packages.ts';
@@ -82,4 +85,27 @@ rm -f -- ${paths}`,
 export function repositoryTasks(host: Pick<HostView, 'name' | 'setting'>): readonly Task[] {
   const source = wantedBroker(host, 'rabbitmq-server')?.source;
   return source?.kind === 'repositories' ? source.repositories.map((each) => packageRepository(each)) : [];
+}
+
+/**
+ * Does the same for `rabbit_source: { upstream: true }`, whose repositories depend on the host's platform.
+ * @param version the broker's next version, if not that of the host's variables
+ */
+export function upstreamRepositories(version?: string): RoleUse {
+  return playSteps('rabbit-repositories', [
+    step("add RabbitMQ's repositories", async (context) => {
+      const all = context.hosts.map(async (host) => {
+        const wanted = wantedBroker(host, 'rabbitmq-server');
+        const { source } = wanted
+          ? await onHost(context, host, { ...wanted, version: version ?? wanted.version })
+          : {};
+        return [
+          host.name,
+          source?.kind === 'repositories' && source.upstream ? source.repositories : [],
+        ] as const;
+      });
+      const repositories = new Map(await Promise.all(all));
+      return ({ name }) => repositories.get(name)?.map((each) => packageRepository(each)) ?? [];
+    }),
+  ]);
 }

@@ -32,6 +32,10 @@ describe('ts-play init --template rabbitmq', function () {
       clusterTemplate.mistakeIn('install', { install: 'apt' }) ?? '',
       /neither source nor package/,
     );
+    assert.match(
+      clusterTemplate.mistakeIn('rabbitmq', { rabbitmq: 'new' }) ?? '',
+      /neither distribution nor upstream/,
+    );
     assert.deepEqual(readdirSync(place.folder), ['cache']);
   });
 
@@ -63,6 +67,8 @@ describe('ts-play init --template rabbitmq', function () {
       'd',
       '--install',
       'package',
+      '--rabbitmq',
+      'upstream',
       '--no-host-keys',
     );
     const child = spawn('script', ['-qec', argv.map(quote).join(' '), '/dev/null'], options);
@@ -83,6 +89,7 @@ describe('ts-play init --template rabbitmq', function () {
     assert.equal(hosts.get('a')?.vars['ansible_host'], '192.0.2.11');
     assert.deepEqual(hosts.get('no')?.vars['keepalived_vips'], ['192.0.2.200/24']);
     assert.equal(hosts.get('d')?.vars['ansible_user'], 'ops');
+    assert.deepEqual(hosts.get('a')?.vars['rabbit_source'], { upstream: true });
     assert.equal(hosts.get('a')?.vars['haproxy_install'], 'package');
     assert.equal(hosts.get('a')?.vars['keepalived_install'], 'package');
   });

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { command, on } from './lab.ts';
@@ -12,6 +12,8 @@ export interface Sources {
   /** Paths of armoured public keys on the controller. */
   readonly key: string;
   readonly wrongKey: string;
+  /** Of the first key. The server also has it and the packages in the layout of RabbitMQ's own. */
+  readonly fingerprint: string;
   /** The sha256 of each served file, by name. */
   readonly sums: ReadonlyMap<string, string>;
 }
@@ -40,6 +42,19 @@ export async function serveSources(
   };
   const [release, key, wrongKey] = await Promise.all([on(host, BUILD), makeKey('right'), makeKey('wrong')]);
   const signed = await gpg(['-u', 'right@example.com', '--clearsign'], `${release}\n`);
+  for (const name of ['server', 'erlang']) {
+    const suite = `/srv/sources/rabbitmq-${name}/debian/bookworm/dists/bookworm`;
+    const text = await gpg(
+      ['-u', 'right@example.com', '--clearsign'],
+      `${await on(host, `cat ${suite}/Release`)}\n`,
+    );
+    await on(host, `cat >${suite}/InRelease <<'END'\n${text}END`);
+  }
+  await on(
+    host,
+    `cat >/srv/sources/rabbitmq-release-signing-key.asc <<'END'\n${readFileSync(key, 'utf8')}END`,
+  );
+  const listed = await gpg(['--with-colons', '--list-keys', 'right@example.com']);
   const sums = await on(
     host,
     `cat >/srv/sources/InRelease <<'END'\n${signed}END\ncd /srv/sources; sha256sum *.*`,
@@ -48,6 +63,7 @@ export async function serveSources(
     url: `http://${address}:8000`,
     key,
     wrongKey,
+    fingerprint: /^fpr:+(\w+)/m.exec(listed)?.[1] ?? '',
     sums: new Map(sums.split('\n').map((line) => [line.slice(66), line.slice(0, 64)])),
     close: () => rmSync(folder, { recursive: true }),
   };
@@ -68,10 +84,26 @@ for version in ${OLD} ${NEW}; do
   sed -i 's/^SYS_PREFIX=.*/SYS_PREFIX=$RABBITMQ_HOME/' rabbitmq_server-$version/sbin/rabbitmq-defaults
   tar -cf /srv/sources/rabbitmq-server-generic-unix-$version.tar rabbitmq_server-$version
 done
-cd /srv/sources
-for deb in *.deb; do
+mkdir -p small/DEBIAN erlang
+for each in erlang-small=1:25.2.9-1 erlang-small=1:28.0-1 erlang-base=1:28.0-1; do
+  printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: x\\nDescription: x\\n' "\${each%=*}" "\${each#*=}" >small/DEBIAN/control
+  dpkg-deb -b small erlang >/dev/null
+done
+index() { for deb in *.deb; do
   dpkg-deb -f "$deb"
   printf 'Filename: %s\\nSize: %s\\nSHA256: %s\\n\\n' "$deb" "$(stat -c %s "$deb")" "$(sha256sum <"$deb" | cut -d' ' -f1)"
-done >Packages
+done; }
+for name in server erlang; do
+  root=/srv/sources/rabbitmq-$name/debian/bookworm list=main/binary-$(dpkg --print-architecture)/Packages
+  mkdir -p "$root/dists/bookworm/\${list%/*}"
+  cd "$root"
+  if [ $name = server ]; then ln /srv/sources/*.deb .; else cp /srv/made/erlang/*.deb .; fi
+  index >"dists/bookworm/$list"
+  cd dists/bookworm
+  printf 'Origin: RabbitMQ\\nCodename: bookworm\\nComponents: main\\nDate: %s\\nSHA256:\\n %s %s %s\\n' \\
+    "$(LC_ALL=C date -Ru)" "$(sha256sum <"$list" | cut -d' ' -f1)" "$(stat -c %s "$list")" "$list" >Release
+done
+cd /srv/sources
+index >Packages
 systemd-run -q --unit=sources python3 -m http.server 8000 -d /srv/sources
 printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(LC_ALL=C date -Ru)" "$(sha256sum <Packages | cut -d' ' -f1)" "$(stat -c %s Packages)"`;

@@ -19,16 +19,22 @@ export const NEW = OLD.replace(/\d+$/, (patch) => String(Number(patch) + 1));
 export const ERLANG = erlang;
 
 export interface RpmRepository {
+  /** Has the layout of RabbitMQ's server, its keys in `keys`, and the repository of the distribution in `base`. */
   readonly url: string;
-  /** The sha256 of each package, by the name of its file. */
+  /** Of the three keys. */
+  readonly fingerprints: readonly string[];
+  /** The sha256 of each package, by its path. */
   readonly sums: ReadonlyMap<string, string>;
-  /** Paths of armoured public keys on the controller. */
+  /** Paths of armoured public keys on the controller. The first one signs the distribution's packages and the newer broker. */
   readonly key: string;
   readonly wrongKey: string;
   readonly close: () => void;
 }
 
-/** Creates hosts that have dnf and rpm, but neither apt nor a broker. The first one serves a signed repository. */
+/**
+ * Creates hosts like a minimal Rocky Linux 9: with dnf and rpm, and bash as sh; without apt and tar, and without a broker in their
+ * repository. The first one serves all repositories.
+ */
 export async function rpmLab(hosts: readonly [string, ...string[]]): Promise<RpmRepository> {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-keys-'));
   const profile = join(folder, 'profile.yml');
@@ -40,7 +46,7 @@ export async function rpmLab(hosts: readonly [string, ...string[]]): Promise<Rpm
   const [server] = hosts;
   await on(server, BUILD);
   await Promise.all(hosts.map((host) => on(host, onlyDnf(server))));
-  const sums = await on(server, 'cd /srv/rpm; sha256sum *.rpm');
+  const sums = await on(server, 'cd /srv/rpm; sha256sum */el/9/*/*.rpm');
   const fetchKey = async (name: string) => {
     const path = join(folder, `${name}.asc`);
     writeFileSync(path, `${await on(server, `cat /srv/build/${name}.asc`)}\n`);
@@ -48,6 +54,7 @@ export async function rpmLab(hosts: readonly [string, ...string[]]): Promise<Rpm
   };
   return {
     url: `http://${server}:8000`,
+    fingerprints: (await on(server, 'cat /srv/build/fingerprints')).split('\n'),
     sums: new Map(sums.split('\n').map((line) => [line.slice(66), line.slice(0, 64)])),
     key: await fetchKey('right'),
     wrongKey: await fetchKey('wrong'),
@@ -57,30 +64,40 @@ export async function rpmLab(hosts: readonly [string, ...string[]]): Promise<Rpm
 
 /** Adds a newer Erlang to the repository. It has no programs, so that a broker with it could not run. */
 export const offerNewerErlang = (server: string) =>
-  on(server, 'mv /srv/build/later/* /srv/rpm/ && createrepo_c -q /srv/rpm');
+  on(server, 'cd /srv/rpm/erlang/el/9/* && mv /srv/build/later/* . && createrepo_c -q .');
 
 /** Without the package `system`, rpm does not know that the host has a shell. */
 const onlyDnf = (server: string) => `mkdir -p /etc/rpm
 echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
 echo 9 >/etc/dnf/vars/releasever
 if [ ! -e /usr/bin/dnf ]; then ln -s dnf5 /usr/bin/dnf; fi
-rm -f /usr/bin/apt* /usr/bin/dpkg*
-curl -sSf --retry 9 --retry-connrefused -o /tmp/system.rpm "http://${server}:8000/system-1-1.$(uname -m).rpm"
+rm -f /usr/bin/apt* /usr/bin/dpkg* /bin/tar /usr/bin/tar /usr/bin/perl /etc/os-release /etc/debian_version
+ln -sf bash /bin/sh
+printf '%s\\n' ID=rocky 'ID_LIKE="rhel centos fedora"' VERSION_ID=9.6 'PLATFORM_ID="platform:el9"' >/etc/os-release
+mkdir -p /etc/yum.repos.d
+printf '%s\\n' [base] name=base baseurl=http://${server}:8000/base gpgcheck=1 \\
+  gpgkey=http://${server}:8000/keys/rabbitmq-release-signing-key.asc >/etc/yum.repos.d/base.repo
+curl -sSf --retry 9 --retry-connrefused -o /tmp/system.rpm "http://${server}:8000/base/system-1-1.$(uname -m).rpm"
 rpm -i --nosignature /tmp/system.rpm`;
 
 /**
- * The packages contain the files of Debian's. Their scripts are like those of RabbitMQ's own packages: they create the
- * account, don't start the broker, and stop it before an upgrade.
+ * The packages contain the files of Debian's. In all else they are like RabbitMQ's own: Erlang has neither erl_call nor units, and
+ * also comes in a series that is too new; the broker is for any architecture, creates its account, is not started, and is stopped
+ * before an upgrade.
  */
 const BUILD = `set -e
 export GNUPGHOME=/root/keys
 mkdir -p -m 700 "$GNUPGHOME"
-mkdir -p /srv/rpm /srv/build/later /srv/build/erlang /srv/build/rabbitmq-server
+mkdir -p /srv/rpm/keys /srv/build/later /srv/build/erlang /srv/build/rabbitmq-server
 cd /srv/build
-for key in right wrong; do
+for key in right wrong erlang server; do
   gpg --batch --quiet --passphrase '' --quick-generate-key "$key" rsa2048 sign never
   gpg --batch --armor --export "$key" >"$key.asc"
 done
+cp right.asc /srv/rpm/keys/rabbitmq-release-signing-key.asc
+cp erlang.asc /srv/rpm/keys/cloudsmith.rabbitmq-erlang.E495BB49CC4BBE5B.key
+cp server.asc /srv/rpm/keys/cloudsmith.rabbitmq-server.9F4587F226208342.key
+gpg --with-colons --list-keys right erlang server 2>/dev/null | grep ^fpr | cut -d: -f10 >fingerprints
 for deb in /srv/ts-play-repo/*.deb; do
   name=\${deb##*/} name=\${name%%_*}
   case $name in
@@ -92,12 +109,21 @@ for root in erlang rabbitmq-server; do
   if [ -d $root/lib ]; then mkdir -p $root/usr/lib; cp -a $root/lib/. $root/usr/lib; rm -r $root/lib; fi
 done
 mkdir -p rabbitmq-server/var/lib/rabbitmq/mnesia rabbitmq-server/var/log/rabbitmq rabbitmq-server/etc/rabbitmq
+find erlang -name erl_call -delete
+rm -rf erlang/usr/lib/systemd rabbitmq-server/etc/init.d rabbitmq-server/usr/lib/systemd/system/*
+printf '%s\\n' [Service] Type=notify NotifyAccess=all User=rabbitmq Group=rabbitmq UMask=0027 LimitNOFILE=32768 \\
+  TimeoutStartSec=600 Restart=on-failure RestartSec=10 WorkingDirectory=/var/lib/rabbitmq SuccessExitStatus=69 \\
+  ExecStart=/usr/lib/rabbitmq/bin/rabbitmq-server 'ExecStop=/usr/sbin/rabbitmqctl shutdown' \\
+  [Install] WantedBy=multi-user.target >rabbitmq-server/usr/lib/systemd/system/rabbitmq-server.service
+mkdir -p tar/usr/bin
+cp /bin/tar tar/usr/bin
 cat >common.inc <<'END'
 %define _binary_payload w0.ufdio
 %define _build_id_links none
 %define __os_install_post %{nil}
 %define _rpmfilename %{name}-%{version}-%{release}.%{arch}.rpm
 %define debug_package %{nil}
+%define _binaries_in_noarch_packages_terminate_build 0
 Release: 1
 Summary: Made for a test
 License: none
@@ -122,6 +148,10 @@ cat >large.spec <<'END'
 Name: %{n}
 Version: %{v}
 %include /srv/build/common.inc
+%if "%{n}" == "rabbitmq-server"
+BuildArch: noarch
+Requires: erlang >= 23, erlang < 99, logrotate
+%endif
 %description
 %{n}
 %install
@@ -130,7 +160,7 @@ sed -i 's/{vsn, *"[0-9.]*"}/{vsn, "%{v}"}/' %{buildroot}/usr/lib/rabbitmq/lib/*/
 (cd %{buildroot}; find . ! -type d -printf '"/%%P"\\n') >/srv/build/files
 %pre
 if [ "$1" -gt 1 ]; then systemctl stop %{n} || :; fi
-for user in %{users}; do
+for user in %{?users}; do
   getent passwd $user >/dev/null || useradd -r -d /var/lib/$user $user
 done
 %post
@@ -146,13 +176,56 @@ if [ "$1" -ge 1 ]; then systemctl try-restart %{n} || :; fi
 %attr(2755, -, rabbitmq) %dir /etc/rabbitmq
 %endif
 END
-build() { rpmbuild --quiet -bb -D "_rpmdir /srv/rpm" "$@"; }
-build -D 'n system' -D 'v 1' -D 'provides /bin/sh' small.spec
-for v in 1.0 1.1; do build -D 'n tree' -D "v $v" small.spec; done
-build -D 'n erlang' -D 'v ${ERLANG}.9' small.spec
-mv /srv/rpm/erlang-* later
-build -D 'n erlang' -D 'v ${ERLANG}' -D 'users epmd' large.spec
-for v in ${OLD} ${NEW}; do build -D 'n rabbitmq-server' -D "v $v" -D 'users rabbitmq' -D 'needs erlang' large.spec; done
-rpmsign -D '__gpg /usr/bin/gpg' -D '_gpg_name right' --addsign /srv/rpm/*.rpm later/*.rpm >/dev/null 2>&1
-createrepo_c -q /srv/rpm
+build() {
+  folder=$1 signer=$2
+  shift 2
+  rpmbuild --quiet -bb -D '_rpmdir /srv/build/new' "$@" >&2
+  rpmsign -D '__gpg /usr/bin/gpg' -D "_gpg_name $signer" --addsign new/*.rpm >/dev/null 2>&1
+  mkdir -p "$folder"
+  mv new/*.rpm "$folder"
+}
+base=/srv/rpm/base erlang=/srv/rpm/erlang/el/9/$(uname -m) broker=/srv/rpm/rabbitmq/el/9/noarch
+small() { build $base right -D "n $1" -D "v $2" \${3:+-D "provides $3"} small.spec; }
+small system 1 '/bin/sh gcc make gzip pkgconf-pkg-config openssl-devel openssl-libs libnl3-devel libnl3'
+small logrotate 1
+for v in 1.0 1.1; do small tree $v; small zzperl $v 'perl(Zz::Top)'; done
+small zztool 1
+for v in 18 20; do small zznode $v; done
+build $base right -D 'n tar' -D 'v 1' large.spec
+build later erlang -D 'n erlang' -D 'v ${ERLANG}.9' small.spec
+build $erlang erlang -D 'n erlang' -D 'v 98.0' small.spec
+build $erlang erlang -D 'n erlang' -D 'v ${ERLANG}' large.spec
+build $broker server -D 'n rabbitmq-server' -D 'v ${OLD}' -D 'users rabbitmq' large.spec
+build $broker right -D 'n rabbitmq-server' -D 'v ${NEW}' -D 'users rabbitmq' large.spec
+cat >comps.xml <<'END'
+<?xml version="1.0" encoding="UTF-8"?>
+<comps>
+<group><id>zz-tools</id><name>Small tools</name><description/><uservisible>false</uservisible>
+<packagelist><packagereq type="mandatory">zztool</packagereq></packagelist></group>
+<environment><id>zz-all</id><name>All of it</name><description/><grouplist><groupid>zz-tools</groupid></grouplist></environment>
+</comps>
+END
+for v in 18 20; do cat <<END
+---
+document: modulemd
+version: 2
+data:
+  name: zznode
+  stream: "$v"
+  version: 1
+  context: a
+  arch: $(uname -m)
+  summary: x
+  description: x
+  license: { module: [MIT] }
+  profiles: { common: { rpms: [zznode] } }
+  artifacts: { rpms: ["zznode-0:$v-1.$(uname -m)"] }
+...
+END
+done >modules.yaml
+printf '%s\\n' --- 'document: modulemd-defaults' 'version: 1' 'data: { module: zznode, profiles: { "18": [common], "20": [common] } }' ... >>modules.yaml
+createrepo_c -q -g /srv/build/comps.xml $base
+modifyrepo_c --mdtype=modules modules.yaml $base/repodata
+createrepo_c -q $erlang
+createrepo_c -q $broker
 systemd-run -q --unit=repository python3 -m http.server 8000 -d /srv/rpm`;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { secret } from '../../../lib/index.ts';
-import { brokerMissing, earlyCookie } from '../../../roles/erlang-cookie/early.ts';
+import { brokerMissing } from '../../../roles/domain/rabbitmq/install/installed.ts';
+import { earlyCookie } from '../../../roles/erlang-cookie/early.ts';
 import { converge, inEveryShell, whats } from '../../support/sandbox.ts';
 
 const NEW = 'NEWCOOKIE0123456789NEWCOOKIE';

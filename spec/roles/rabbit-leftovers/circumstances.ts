@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { madeUpKey } from '../domain/rabbitmq/install/keys.ts';
 import { PAIRS } from './certificates.ts';
 import type { Values } from './site.ts';
 
@@ -113,9 +114,12 @@ export function circumstances(folder: string): readonly Circumstance[] {
     { of: /^haproxy_front_addresses$/, values: [['192.0.2.200'], ['fd00::1'], ['192.0.2.200', 'fd00::1']] },
     {
       of: /^rabbit_source$/,
-      values: ['4.1.1', '4.1.2'].map((version) => ({
-        packages: [{ url: `https://192.0.2.1/rabbitmq-server_${version}-1_all.deb`, sha256: SUM }],
-      })),
+      values: [
+        ...['4.1.1', '4.1.2'].map((version) => ({
+          packages: [{ url: `https://192.0.2.1/rabbitmq-server_${version}-1_all.deb`, sha256: SUM }],
+        })),
+        { upstream: true, fingerprints: [madeUpKey('upstream').fingerprint] },
+      ],
     },
     { of: /^rabbit_admin_password$/, beside: { rabbit_admin_password_update: true } },
     { of: /^keepalived_state$/, beside: { keepalived_preempt: true } },

@@ -20,6 +20,7 @@ import { hostsOf, type PlannedPlay, plan } from '../../../lib/run/prepare/plan.t
 import { Handoffs, handoffContext } from '../../../lib/run/prepare/steps/handoffs.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { shipped } from '../../../roles/program.ts';
+import { madeUpKey } from '../domain/rabbitmq/install/keys.ts';
 import { Machine, said } from './machine.ts';
 import { Metadata } from './metadata.ts';
 
@@ -192,6 +193,8 @@ export class Site {
       'dependents of plugins': () => this.dependents,
       'what ts-play made on the host': () => fact.parse(machine.recordReply),
       'partition handling in configuration files': () => fact.parse(machine.configReply),
+      "platform, and keys of RabbitMQ's repositories": () =>
+        fact.parse(said(`platform|debian|12|x86_64|glibc 2.36||bookworm\n${madeUpKey('upstream').text}`)),
       'TLS between nodes': () => machine.hasInterNode,
       'whether a firewall or SELinux is on': () => fact.parse(said('firewall')),
       'existence of an account': () => true,

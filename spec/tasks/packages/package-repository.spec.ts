@@ -27,6 +27,8 @@ describe('package repository', () => {
     refuses({ url: 'https://me:secret@example.com' }, /can't contain a login/);
     refuses({ suite: 'a b' }, /suite or component/);
     refuses({ packages: ['x\nPin: y'] }, /not the name of a package/);
+    refuses({ series: '27.*' }, /not the name of a series/);
+    refuses({ series: '27', packages: undefined }, /series needs the names/);
     refuses({ key: '/nowhere.asc' }, /can't read the key on the controller/);
     refuses({ key: join(packageRoot, 'package.json') }, /not an armoured public key/);
   });

@@ -7,7 +7,7 @@ const PREFERRED = 995;
 const LAST = 100;
 const NO_RULE = '# This repository has the usual priority.\n';
 
-type Pinned = Pick<Repository, 'name' | 'url' | 'suite' | 'packages'>;
+type Pinned = Pick<Repository, 'name' | 'url' | 'suite' | 'packages' | 'series'>;
 
 /** What decides which preferences are right on a host. */
 export interface PinState {
@@ -40,7 +40,7 @@ for column in 2 3 4 5 6; do
   pin=\${pin:+$pin,}$field
   others=$(printf '%s\n' "$others" | grep -iF -e "|$field|") || :
 done
-if [ -n "$pin" ] && [ -z "$others" ]; then printf ${bothRules(want, 'release %s')} "$pin" "$pin"
+if [ -n "$pin" ] && [ -z "$others" ]; then printf ${bothRules(want, 'release %s')} ${want.series === undefined ? sh`"$pin" "$pin"` : sh`"$pin"`}
 elif ${isShared(want)}; then printf %s ${namedRule(want, serverOf(want))}
 else printf %s ${bothRules(want, serverOf(want))}; fi
 }`;
@@ -90,8 +90,10 @@ function bothRules(want: Pinned, pin: string): string {
   return `${namedRule(want, pin)}\n${rule('*', pin, LAST)}`;
 }
 
-function namedRule({ packages = [] }: Pinned, pin: string): string {
-  return rule(packages.join(' '), pin, PREFERRED);
+/** A rule has only one pin, so that of a series holds for all repositories. */
+function namedRule({ packages = [], series }: Pinned, pin: string): string {
+  const versions = series && `version /^([0-9]+:)?${series.replaceAll('.', '[.]')}[.+-]/`;
+  return rule(packages.join(' '), versions ?? pin, PREFERRED);
 }
 
 function rule(names: string, pin: string, priority: number): string {

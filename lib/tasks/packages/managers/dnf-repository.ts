@@ -40,7 +40,7 @@ printf %s ${sections(each, '@KEY@')} | sed "s|@KEY@|$stage/"${each.name}.asc'|' 
   );
 }
 
-function sections({ name, url, packages = ['*'] }: Repository, keyring: string): string {
+function sections({ name, url, packages = ['*'], series }: Repository, keyring: string): string {
   const section = (id: string, ...rest: readonly string[]) =>
     [
       `[${id}]`,
@@ -53,7 +53,9 @@ function sections({ name, url, packages = ['*'] }: Repository, keyring: string):
       '',
     ].join('\n');
   if (packages.includes('*')) return section(name);
-  const names = packages.join(' ');
+  const names = packages
+    .flatMap((each) => (series === undefined ? each : [`${each}-${series}`, `${each}-${series}.*`]))
+    .join(' ');
   return [
     section(name, `includepkgs=${names}`, `priority=${PREFERRED}`),
     section(`${name}-others`, `excludepkgs=${names}`, `priority=${LAST}`),

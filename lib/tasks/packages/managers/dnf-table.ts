@@ -21,8 +21,8 @@ export function dnfRemovals(table: string): ReadonlyMap<string, string> {
 /** Long names push the rest of their row to the next line. */
 function rowsOf(table: string, heading: RegExp): readonly Row[] {
   return table
-    .split(/^(?=[A-Z][\w ]*:$)/m)
-    .filter((section) => heading.test(section))
+    .split(/^(?=[A-Z][\w /]*:$)/m)
+    .filter((section) => heading.test(section) && !/^.*(groups|profiles):\n/i.test(section))
     .flatMap((section) => [...section.matchAll(/^ (\S+)\s+[a-z]\w+\s+(?:0:)?(\S+)\s/gm)])
     .map(([, name = '', version = '']) => ({ name, version }));
 }

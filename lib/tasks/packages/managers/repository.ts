@@ -9,6 +9,7 @@ export interface Repository {
   readonly suite?: string | undefined;
   readonly components?: readonly string[] | undefined;
   readonly packages?: readonly string[] | undefined;
+  readonly series?: string | undefined;
 }
 
 /** Content that `check` determines on the host. */

@@ -1,6 +1,15 @@
 import type { Change } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import { CONFIG, excludedOf, excludedProbe, ignoreHold, setHold } from './dnf-hold.ts';
+import {
+  collectionProbe,
+  installedCollections,
+  isCollection,
+  isDnfName,
+  isProvided,
+  removable,
+  resetStreams,
+} from './dnf-names.ts';
 import { dnfRemovals } from './dnf-table.ts';
 import {
   changedHolds,
@@ -37,9 +46,18 @@ function repositories({ disableRepositories = [], enableRepositories = [] }: Pac
 }
 
 function probe(manager: 'dnf' | 'yum', want: Packages): Script {
-  const { names, state, updateCache } = want;
+  const { state, updateCache } = want;
   const options = [...repositories(want), ...(updateCache ? ['--setopt=metadata_expire=3600'] : [])];
+  const plain = want.names.filter((name) => !isDnfName(name));
+  // rpm needs a name.
+  const names = plain.length > 0 ? plain : ['rpm'];
+  const provided = want.names.filter(isProvided);
   return lines(
+    manager === 'dnf' && collectionProbe(want.names.filter(isCollection), options),
+    provided.length > 0 &&
+      sh`for name in ${provided}; do
+  rpm -q --whatprovides --qf "provider|%{NAME}|%{ARCH}|"${VERSION}"|$name\n" "$name" 2>/dev/null || :
+done`,
     sh`if ! rows=$(rpm -q --qf ${`rpm|%{NAME}|%{ARCH}|${VERSION}\\n`} ${names} 2>/dev/null); then`,
     state === 'absent'
       ? sh`:`
@@ -66,19 +84,24 @@ if [ "$code" != 0 ] && [ "$code" != 100 ]; then echo ${`failed|${manager} check-
 function parse(
   manager: 'dnf' | 'yum',
   rows: readonly string[],
-  { names, version: goal = '' }: Packages,
+  { names, state, version: goal = '' }: Packages,
 ): PackageState {
-  const installed = new Map<string, string>();
+  const installed = new Map(installedCollections(rows, names, state === 'absent'));
   const broken = new Set<string>();
   const held = new Set<string>();
+  const providers = new Set<string>();
   const wanted = (name: string, arch: string) =>
-    names.filter((each) => each === name || each === `${name}.${arch}`);
+    names.filter((each) => each === name || each === `${name}.${arch}` || providers.has(`${each} ${name}`));
   const seen = new Map<string, string>();
   for (const row of rows) {
-    const [kind, name = '', arch = '', version = ''] = row.split('|');
+    const [kind, name = '', arch = '', version = '', provided = ''] = row.split('|');
     if (kind === 'failed') throw new Error(`${name} failed: the newest versions are unknown`);
     if (kind === 'excluded') for (const each of excludedOf(name, names)) held.add(each);
     if (kind === 'provided' && names.includes(name) && !installed.has(name)) installed.set(name, '');
+    if (kind === 'provider') {
+      installed.set(provided, version);
+      providers.add(`${provided} ${name}`);
+    }
     if (kind !== 'rpm') continue;
     for (const each of wanted(name, arch)) {
       if (goal === '' || !isVersion(installed.get(each) ?? '', goal)) installed.set(each, version);
@@ -125,12 +148,13 @@ function apply(
   const names = changedNames(want, changes);
   const holds = changedHolds(want, changes);
   const unfinished = names.filter((name) => broken.has(name));
+  const removed = want.state === 'absent' ? removable(names, changes) : [];
   return lines(
     unfinished.length > 0 && finishUpgrade(unfinished),
-    names.length > 0 &&
-      (want.state === 'absent'
-        ? sh`${manager} -y ${removal(manager, names)} </dev/null`
-        : install(manager, want, names, changes)),
+    removed.length > 0 && sh`${manager} -y ${removal(manager, want, removed)} </dev/null`,
+    want.state === 'absent'
+      ? resetStreams(names, repositories(want))
+      : names.length > 0 && install(manager, want, names, changes),
     holds.length > 0 && setHold(manager, holds, want.hold === true),
   );
 }
@@ -145,15 +169,18 @@ done`;
 }
 
 /** Keeps the packages that these needed, like apt. dnf does not find held packages. */
-function removal(manager: 'dnf' | 'yum', names: readonly string[]): readonly string[] {
-  return [ignoreHold(manager), '--setopt=clean_requirements_on_remove=False', 'remove', ...names];
+function removal(manager: 'dnf' | 'yum', want: Packages, names: readonly string[]): readonly string[] {
+  // The repositories define groups and streams.
+  const options = names.some(isCollection) ? repositories(want) : [];
+  return [...options, ignoreHold(manager), '--setopt=clean_requirements_on_remove=False', 'remove', ...names];
 }
 
 /** Without a table there is an error, or nothing to do. */
 function simulate(manager: 'dnf' | 'yum', want: Packages, changes: readonly Change[]): Script {
-  const names = changedNames(want, changes);
+  const names = removable(changedNames(want, changes), changes);
+  if (names.length === 0) return sh`:`;
   const calls =
-    want.state === 'absent' ? [removal(manager, names)] : installation(manager, want, names, changes);
+    want.state === 'absent' ? [removal(manager, want, names)] : installation(manager, want, names, changes);
   return lines(
     sh`plan() {
   table=$(${manager} --assumeno "$@" </dev/null)

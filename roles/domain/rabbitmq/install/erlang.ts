@@ -1,7 +1,7 @@
 import { type Fact, type GateContext, type HostView, packageOf, packagePlan } from '../../../../lib/index.ts';
 import { erlangProblem } from '../rules/erlang-versions.ts';
 import { askInstalled, ERLANG } from './installed.ts';
-import type { Wanted } from './source.ts';
+import type { Source, Wanted } from './source.ts';
 
 /** The versions that an installation would add or replace, or why it is impossible. */
 type Plan = ReadonlyMap<string, string> | { readonly problem: string };
@@ -28,12 +28,36 @@ export async function erlangAfter(
         ? packagePlan({ names: [ERLANG[manager]] })
         : undefined;
   const planned = plan && (await query([host], orProblem(plan))).get(host.name);
-  if (planned && 'problem' in planned) return planned.problem;
+  if (planned && 'problem' in planned) return `${planned.problem}\n${remedy(source)}`;
   const broker = version ?? planned?.get(name);
   const future = given ?? planned?.get(ERLANG[manager]) ?? erlang;
   if (broker === undefined || future === undefined) return undefined;
   const problem = erlangProblem(broker, future);
   return problem && `${problem}: set another rabbit_version, or add a matching Erlang to rabbit_source`;
+}
+
+/** Why a host that has a broker can't use these repositories; undefined if it can. */
+export async function unusable(
+  { query }: Pick<GateContext, 'query'>,
+  host: HostView,
+  source: Source,
+): Promise<string | undefined> {
+  if (source.kind !== 'repositories' || !source.areNew) return undefined;
+  // Every broker's package depends on it. The broker's own plan would be that of an upgrade.
+  const plan = packagePlan({ names: ['logrotate'], repositories: source.repositories });
+  const planned = (await query([host], orProblem(plan))).get(host.name);
+  return planned && 'problem' in planned ? `${planned.problem}\n${remedy(source)}` : undefined;
+}
+
+/** What to do if the repositories lack the broker or its Erlang. */
+export const USE_UPSTREAM =
+  "take RabbitMQ and Erlang from RabbitMQ's own repositories with rabbit_source: { upstream: true }";
+
+function remedy(source: Source): string {
+  if (source.kind !== 'repositories')
+    return 'install Erlang on the host, or add its file to rabbit_source.packages';
+  if (source.upstream === undefined) return `correct rabbit_version or rabbit_source, or ${USE_UPSTREAM}`;
+  return 'correct rabbit_version; or let the host reach these repositories, or a copy in rabbit_source.mirror; or remove them from the files that somebody added by hand';
 }
 
 function orProblem(plan: Fact<ReadonlyMap<string, string>>): Fact<Plan> {

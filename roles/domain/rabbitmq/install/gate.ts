@@ -1,9 +1,13 @@
-import type { Gate } from '../../../../lib/index.ts';
+import { type Gate, type GateContext, type HostView, messageOf, PlayError } from '../../../../lib/index.ts';
+import { unavailable } from '../../unavailable.ts';
+import { askBroker } from '../facts/snapshot.ts';
 import { compareVersions, plainVersion } from '../rules/versions.ts';
+import { BROKER_SERVICE } from '../scripts/commands.ts';
+import { cookieSettings } from '../settings/cookie.ts';
 import { joinSettings } from '../settings/join.ts';
-import { erlangAfter } from './erlang.ts';
-import { askInstalled, type Installed } from './installed.ts';
-import { type Wanted, wantedBroker } from './source.ts';
+import { erlangAfter, USE_UPSTREAM, unusable } from './erlang.ts';
+import { askInstalled, brokerMissing, type Installed } from './installed.ts';
+import { onHost, type Wanted, wantedBroker } from './source.ts';
 
 /**
  * Each host can get the version that its variables name, with an Erlang that supports it. Reads nothing from hosts that leave
@@ -18,18 +22,64 @@ export const canInstall: Gate = {
         const [name = ''] = host.setting(joinSettings, 'rabbit_packages');
         const wanted = wantedBroker(host, name);
         if (wanted === undefined || !host.setting(joinSettings, 'rabbit_install')) return [];
-        const now = (await query([host], askInstalled(name))).get(host.name);
-        // A host that does not answer fails later, with its own error.
-        if (now === undefined) return [];
-        const problem = now.broker
-          ? otherBroker(now.broker, wanted)
-          : await erlangAfter({ query }, host, name, wanted);
+        const problem = await problemOf({ query }, host, name, wanted).catch((error: unknown) => {
+          if (error instanceof PlayError) throw error;
+          return messageOf(error);
+        });
         return problem === undefined ? [] : [`${host.name}: ${problem}`];
       }),
     );
     return reasons.flat();
   },
 };
+
+async function problemOf(
+  context: Pick<GateContext, 'query'>,
+  host: HostView,
+  name: string,
+  given: Wanted,
+): Promise<string | undefined> {
+  const [wanted, answers] = await Promise.all([
+    onHost(context, host, given),
+    context.query([host], askInstalled(name)),
+  ]);
+  const now = answers.get(host.name);
+  // A host that does not answer fails later, with its own error.
+  if (now === undefined) return undefined;
+  if (now.broker === undefined) return erlangAfter(context, host, name, wanted);
+  return otherBroker(now.broker, wanted) ?? unusable(context, host, wanted.source);
+}
+
+/** A host that leaves the broker to the distribution has it, or can get it. The Red Hat family has none. */
+export const isOffered: Gate = {
+  name: 'the repositories have RabbitMQ',
+  at: ['preflight'],
+  async check(context) {
+    const { next, query, roles } = context;
+    const missing = await query(next, brokerMissing);
+    const reasons = next.map(async (host) => {
+      const names = packagesOf(host, roles);
+      if (names.length === 0 || (names.join() === BROKER_SERVICE && !missing.get(host.name))) return [];
+      if (wantedBroker(host, names[0] ?? '') || (await query([host], askBroker)).get(host.name)?.foreign)
+        return [];
+      const problem = await unavailable(context, host, names);
+      return problem === undefined ? [] : `${host.name}: ${problem}; ${USE_UPSTREAM}`;
+    });
+    return (await Promise.all(reasons)).flat();
+  },
+};
+
+/** The packages that these roles install. */
+function packagesOf({ setting }: HostView, roles: readonly string[]): readonly string[] {
+  const joins = roles.includes(joinSettings.name) && setting(joinSettings, 'rabbit_install');
+  const setsCookie = roles.includes(cookieSettings.name) && setting(cookieSettings, 'erlang_install');
+  return [
+    ...new Set([
+      ...(joins ? setting(joinSettings, 'rabbit_packages') : []),
+      ...(setsCookie ? setting(cookieSettings, 'erlang_packages') : []),
+    ]),
+  ];
+}
 
 /** Why the installed broker is not the wanted one, and what to do; undefined if it is. */
 export function otherBroker(

@@ -56,3 +56,10 @@ fi 2>/dev/null`,
     },
   });
 }
+
+/** Whether the broker is not installed yet. Its package starts it immediately. */
+export const brokerMissing = defineFact<boolean>({
+  name: 'whether the broker is missing',
+  script: sh`if [ ! -e /usr/lib/rabbitmq/bin ]; then echo missing; fi`,
+  parse: ({ stdout }) => stdout.trim() === 'missing',
+});

@@ -11,6 +11,8 @@ const file = {
   },
 } as const satisfies Schema;
 
+const address = { type: 'string', pattern: '^https?://[^\\s@]+$' } as const satisfies Schema;
+
 const names = { type: 'array', items: { type: 'string' }, minItems: 1 } as const satisfies Schema;
 
 /** Which broker is installed, and from where. Part of the variables of the role rabbit-join; other roles read them. */
@@ -25,6 +27,10 @@ export const installVars = {
     type: 'object',
     additionalProperties: false,
     properties: {
+      upstream: { type: 'boolean', enum: [true] },
+      mirror: address,
+      keys: address,
+      fingerprints: { type: 'array', minItems: 1, items: { type: 'string', pattern: '^[0-9a-fA-F]{40}$' } },
       repositories: {
         type: 'array',
         minItems: 1,
@@ -39,6 +45,7 @@ export const installVars = {
             suite: { type: 'string', minLength: 1 },
             components: names,
             packages: names,
+            series: { type: 'string', minLength: 1 },
           },
         },
       },
@@ -46,6 +53,15 @@ export const installVars = {
       tarball: file,
     },
     description:
-      'Where the broker comes from: `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
+      'Where the broker comes from: `upstream: true` for the repositories of Team RabbitMQ, `repositories`, `packages` (files) or `tarball`. Default: the repositories that the host has.',
   },
 } as const;
+
+/** RabbitMQ's own repositories, or a copy of them. */
+export interface Upstream {
+  /** The URL that replaces their server. */
+  readonly mirror?: string | undefined;
+  /** The URL of the folder with the keys. */
+  readonly keys?: string | undefined;
+  readonly fingerprints?: readonly string[] | undefined;
+}

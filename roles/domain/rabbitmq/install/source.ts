@@ -1,5 +1,6 @@
 import { posix, resolve } from 'node:path';
 import {
+  type GateContext,
   type HostView,
   type PackageFileWant,
   type PackageRepositoryWant,
@@ -7,11 +8,18 @@ import {
 } from '../../../../lib/index.ts';
 import { plainVersion } from '../rules/versions.ts';
 import { joinSettings } from '../settings/join.ts';
+import type { Upstream } from './settings.ts';
 
 /** Where a host gets the broker from. */
 export type Source =
-  /** Repositories of packages. Without any, those that the host has already. */
-  | { readonly kind: 'repositories'; readonly repositories: readonly PackageRepositoryWant[] }
+  /** Repositories of packages. Without any, those that the host has already. {@link onHost} finds those of `upstream`. */
+  | {
+      readonly kind: 'repositories';
+      readonly repositories: readonly PackageRepositoryWant[];
+      readonly upstream?: Upstream;
+      /** The host does not have those of `upstream` yet. */
+      readonly areNew?: boolean;
+    }
   | { readonly kind: 'packages'; readonly files: readonly PackageFileWant[] }
   /** The generic Unix build. */
   | { readonly kind: 'tarball'; readonly file: PackageFileWant };
@@ -35,9 +43,14 @@ export function wantedBroker(host: Pick<HostView, 'name' | 'setting'>, name: str
     return version === undefined
       ? undefined
       : { version, source: { kind: 'repositories', repositories: [] } };
-  const { repositories, packages, tarball } = given;
-  if ([repositories, packages, tarball].filter((each) => each !== undefined).length !== 1)
-    throw new Error(`rabbit_source of ${host.name} needs exactly one of repositories, packages and tarball`);
+  const { upstream, repositories, packages, tarball, ...copy } = given;
+  if ([upstream, repositories, packages, tarball].filter((each) => each !== undefined).length !== 1)
+    throw new Error(
+      `rabbit_source of ${host.name} needs exactly one of repositories, packages and tarball, or upstream: true`,
+    );
+  if (upstream) return { version, source: { kind: 'repositories', repositories: [], upstream: copy } };
+  const [stray] = Object.keys(copy);
+  if (stray !== undefined) throw new Error(`rabbit_source.${stray} of ${host.name} needs upstream: true`);
   if (repositories)
     return { version, source: { kind: 'repositories', repositories: repositories.map(local) } };
   const file = tarball ?? packages?.find((each) => packageOf(each).name === name);
@@ -57,6 +70,21 @@ export function wantedBroker(host: Pick<HostView, 'name' | 'setting'>, name: str
       ? { kind: 'tarball', file: localFile(tarball) }
       : { kind: 'packages', files: (packages ?? []).map(localFile) },
   };
+}
+
+/**
+ * The same with RabbitMQ's own repositories for the host's platform, if it wants them.
+ * @throws Error with the remedy, if it can't have them
+ */
+export async function onHost(
+  context: Pick<GateContext, 'query'>,
+  host: HostView,
+  { source, version }: Wanted,
+): Promise<Wanted> {
+  if (source.kind !== 'repositories' || source.upstream === undefined) return { source, version };
+  const { upstreamRepositories } = await import('./upstream.ts');
+  const found = await upstreamRepositories(context, host, source.upstream, version);
+  return { source: { ...source, ...found }, version };
 }
 
 /** Tasks resolve relative paths from their own file; those in variables are relative to the current folder. */

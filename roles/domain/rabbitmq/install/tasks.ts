@@ -9,7 +9,7 @@ import {
 } from '../../../../lib/index.ts';
 import { askInstalled, ERLANG, type Installed } from './installed.ts';
 import { CURRENT, versionFolder } from './paths.ts';
-import { type Wanted, wantedBroker } from './source.ts';
+import { onHost, type Wanted, wantedBroker } from './source.ts';
 import { systemTasks, unpackTasks } from './tarball.ts';
 
 /** What an unpacked broker needs. */
@@ -24,17 +24,22 @@ const NEEDED = {
 /**
  * Returns the tasks that install a host's broker if it is missing. An installed one keeps its version.
  * @param namesOf the broker's packages, its own first
+ * @param installs false for a host that is asked nothing, because its tasks are not used
  */
 export async function installation<V>(
   { hosts, query }: StepContext<V>,
   namesOf: (host: StepContext<V>['hosts'][number]) => readonly string[],
+  installs: (host: StepContext<V>['hosts'][number]) => boolean,
 ): Promise<(host: StepContext<V>['hosts'][number]) => readonly Task[]> {
   const found = await Promise.all(
     hosts.map(async (host) => {
       const names = namesOf(host);
       const [name = ''] = names;
-      const wanted = wantedBroker(host, name);
-      const now = wanted && (await query([host], askInstalled(name))).get(host.name);
+      const given = installs(host) ? wantedBroker(host, name) : undefined;
+      const [wanted, answers] = given
+        ? await Promise.all([onHost({ query }, host, given), query([host], askInstalled(name))])
+        : [];
+      const now = answers?.get(host.name);
       return [host.name, wanted && now ? installTasks(wanted, names, now) : [packages({ names })]] as const;
     }),
   );
@@ -86,6 +91,8 @@ export function installTasks(
     case 'tarball':
       return [
         ...(erlang === undefined ? [packages({ names: NEEDED[manager], markManual: false })] : []),
+        // A minimal host of the Red Hat family has neither.
+        ...(manager === 'dnf' && isMissing ? [packages({ names: ['tar', 'xz'] })] : []),
         ...heldErlang,
         ...systemTasks(),
         ...unpackTasks(source.file, version ?? ''),

@@ -33,6 +33,15 @@ const SUPPORTED: readonly (readonly [rabbit: string, oldest: string, newest: str
   ['3.8.0', '21.3', '22'],
 ];
 
+/** All maintained releases of RabbitMQ run with it. A rolling upgrade to Erlang 28 can fail on Khepri. */
+const USUAL = '27';
+
+/** The series of Erlang for a new broker, as in `27` or `26.2`. @param rabbit undefined: the newest */
+export function erlangSeries(rabbit: string | undefined): string {
+  const [, , newest = USUAL] = SUPPORTED.find(([from]) => rabbit && compareVersions(rabbit, from) >= 0) ?? [];
+  return compareVersions(newest, USUAL) < 0 ? newest : USUAL;
+}
+
 /** Why a RabbitMQ does not run with an Erlang; undefined if it does, or if that is unknown. */
 export function erlangProblem(rabbit: string, erlang: string): string | undefined {
   const found = SUPPORTED.find(([from]) => compareVersions(rabbit, from) >= 0);

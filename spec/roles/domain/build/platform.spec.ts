@@ -49,9 +49,27 @@ describe('the packages of a platform', () => {
     });
     assert.deepEqual(needs({ ...bookworm, version: '13' }, ['openssl']).runtime, ['libssl3t64']);
     assert.deepEqual(needs({ ...bookworm, id: 'rocky', version: '9' }, ['openssl']), {
-      build: ['gcc', 'make', 'pkgconf-pkg-config', 'openssl-devel'],
-      runtime: ['openssl-libs'],
+      build: ['gcc', 'make', 'pkgconf-pkg-config', 'openssl-devel', 'tar', 'gzip'],
+      runtime: ['openssl-libs', 'tar', 'gzip'],
     });
+  });
+
+  it('follow from the family, whatever the name', () => {
+    const runtime = (id: string, version: string, like: string, codename = '') =>
+      needs(parsePlatform(`platform|${id}|${version}|x86_64|glibc 2.39|${like}|${codename}`), [
+        'openssl',
+        'crypt',
+      ]).runtime.join(' ');
+    for (const [id, version] of [
+      ['centos', '9'],
+      ['ol', '9.4'],
+      ['rhel', '10.0'],
+      ['amzn', '2023'],
+    ] as const)
+      assert.equal(runtime(id, version, 'fedora'), 'openssl-libs libxcrypt tar gzip');
+    assert.equal(runtime('scientific', '7.9', 'rhel'), 'openssl-libs glibc tar gzip socat');
+    assert.equal(runtime('ubuntu', '26.04', 'debian'), 'libssl3t64 libcrypt1');
+    assert.equal(runtime('linuxmint', '21.3', 'ubuntu debian', 'jammy'), 'libssl3 libcrypt1');
   });
 
   it('are the build packages in both cases when the platform has no table', () => {

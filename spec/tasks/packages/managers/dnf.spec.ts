@@ -27,6 +27,11 @@ gpgkey=file:///etc/pki/rpm-gpg/rabbit.asc
     assert.match(others, /^\[rabbit-others\]\n.*\nexcludepkgs=rabbitmq-server erlang\*\npriority=199\n$/s);
   });
 
+  it('has priority only for a series of them', () => {
+    const { files } = dnfRepository('dnf', { ...want, packages: ['erlang'], series: '27' });
+    assert.match(String(files[1]?.content), /includepkgs=erlang-27 erlang-27\.\*\n.*excludepkgs=erlang-27 /s);
+  });
+
   it('has no suite', () => {
     assert.throws(() => dnfRepository('dnf', { ...want, suite: 'bookworm' }), /neither suite nor components/);
   });

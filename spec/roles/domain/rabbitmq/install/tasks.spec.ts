@@ -55,6 +55,7 @@ describe('the tasks that install a broker', () => {
     const link = 'link /opt/rabbitmq/current → /opt/rabbitmq/rabbitmq_server-4.1.2';
     assert.equal(titles(source).at(-1), link);
     assert.match(titles(source)[0] ?? '', /^package erlang-base, erlang-crypto/);
+    assert.ok(titles(source, { manager: 'dnf' }).includes('package tar, xz'));
     const now = { broker: { version: '4.1.2', from: 'tarball' }, erlang: '26.2' } as const;
     assert.ok(!titles(source, now).includes(link));
   });

@@ -1,0 +1,60 @@
+import type { Gate, GateContext, HostView, RoleSettings, VarsSchema } from '../../../lib/index.ts';
+import { unavailable } from '../unavailable.ts';
+import { lookUp } from './cache.ts';
+import type { ProgramOrigin } from './provide.ts';
+import { fingerprint, type Recipe } from './recipe.ts';
+import { artifactFact, surveyFact } from './survey.ts';
+
+/**
+ * The repositories of each proxy have the program's package, or the packages for its build. A host that has the build is asked
+ * nothing that its role would not ask.
+ * @param isManaged whether the role applies to a host
+ */
+export function packagesAvailable<V, S extends VarsSchema>(
+  settings: RoleSettings<S>,
+  originOf: (vars: V) => ProgramOrigin,
+  isManaged: (host: HostView) => boolean,
+): Gate {
+  const variable = `${settings.prefix}install`;
+  return {
+    name: `the repositories have the packages for ${settings.name}`,
+    at: ['preflight'],
+    async check(context) {
+      const reasons = context.next.filter(isManaged).map(async (host) => {
+        // Only the variables that are needed are read: others may be secrets.
+        const vars = new Proxy({}, { get: (_, name: string) => host.setting(settings, name) });
+        const origin = originOf(vars as V);
+        if (origin.kind === 'installed') return [];
+        const names = origin.kind === 'package' ? origin.names : await needed(context, host, origin.recipe);
+        const problem = await unavailable(context, host, names);
+        const other = origin.kind === 'package' ? 'source' : 'package';
+        return problem === undefined
+          ? []
+          : `${host.name}: ${problem}; enable a repository that has them (on RHEL: BaseOS and AppStream, which need a subscription), or set ${variable}: ${other}`;
+      });
+      return (await Promise.all(reasons)).flat();
+    },
+  };
+}
+
+/** A compiler is needed only if neither the controller nor a host has the build. Then any host of the platform may get it. */
+async function needed(
+  { query, next, cacheDir }: GateContext,
+  host: HostView,
+  recipe: Recipe,
+): Promise<readonly string[]> {
+  const own = (await query([host], surveyFact(recipe))).get(host.name);
+  if (own === undefined) return [];
+  const print = fingerprint(recipe, own.platform);
+  if (own.installed.has(print)) return [];
+  const { build, runtime } = recipe.needs(own.platform);
+  if (cacheDir === undefined || typeof (await lookUp(cacheDir, print)) === 'object') return runtime;
+  const [surveys, archives] = await Promise.all([
+    query(next, surveyFact(recipe)),
+    query(next, artifactFact(print)),
+  ]);
+  const isMade =
+    [...surveys.values()].some(({ installed }) => installed.has(print)) ||
+    [...archives.values()].some(Boolean);
+  return isMade ? runtime : [...new Set([...build, ...runtime])];
+}
