@@ -1,4 +1,4 @@
-import { atomicWrite, defineFact, defineTask, lines, sh } from '../../lib/index.ts';
+import { atomicWrite, defineFact, defineTask, lines, newPath, sh } from '../../lib/index.ts';
 import { BROKER_HOME } from '../domain/rabbitmq/scripts/commands.ts';
 import { written } from '../domain/written.ts';
 import { COOKIE_FILE, type CookieWant, hashOfFile, valueChange } from './cookie.ts';
@@ -20,6 +20,5 @@ export const earlyCookie = defineTask<CookieWant, string | undefined>({
   resources: ({ cookie }) => [written('file', COOKIE_FILE, cookie.fingerprint())],
   fact: () => hash,
   diff: valueChange,
-  apply: ({ cookie }) =>
-    lines(sh`mkdir -p ${BROKER_HOME}`, atomicWrite(COOKIE_FILE, cookie, { mode: '0400' })),
+  apply: ({ cookie }) => lines(newPath(BROKER_HOME), atomicWrite(COOKIE_FILE, cookie, { mode: '0400' })),
 });

@@ -2,6 +2,7 @@ import {
   type Apply,
   defineTask,
   downloadTo,
+  newPath,
   type Script,
   sh,
   type TaskType,
@@ -71,7 +72,7 @@ printf '%s\n' "\${sum%% *}" >${`${artifact}.sha256`}
 function workFolder(recipe: Recipe): Script {
   const home = homeOf(recipe);
   const advice = `programs can't run in ${home}: mount it without noexec, or set ${recipe.name}_root to another folder`;
-  return sh`mkdir -p -- ${home}
+  return sh`${newPath(home)}
 rm -rf -- ${home}/.ts-play-work-??????
 work=$(mktemp -d ${`${home}/.ts-play-work-XXXXXX`})
 export TMPDIR="$work"

@@ -2,6 +2,7 @@ import {
   type Apply,
   defineFact,
   defineTask,
+  newPath,
   PlayError,
   sh,
   type TaskType,
@@ -59,7 +60,7 @@ function apply(want: InstallWant): Apply {
   const old = `${home}/.${folderName(recipe, print)}.ts-play.old`;
   const script = sh`(
 umask 022
-mkdir -p -- ${home}
+${newPath(home)}
 rm -rf -- ${old} ${home}/.ts-play-new-??????
 new=
 trap 'code=$?; rm -rf -- \${new:+"$new"}; exit "$code"' EXIT
@@ -75,12 +76,9 @@ rm -f -- "$new"/.tried
 chmod 0755 "$new"
 sync -f "$new" 2>/dev/null || :
 if [ -e ${folder} ]; then mv -T -- ${folder} ${old}; fi
-mv -T -- "$new" ${folder}
+${newPath(folder, sh`mv -T -- "$new" ${folder}`)}
 new=
 rm -rf -- ${old}
-if command -v selinuxenabled >/dev/null && selinuxenabled && command -v restorecon >/dev/null; then
-  restorecon -R ${folder}
-fi
 )`;
   return { script, uploads: [{ from: artifact.path, sha256: artifact.sha256 }] };
 }

@@ -14,7 +14,7 @@ import { packageRoot } from '../../../lib/util/package.ts';
 export const HOST = 'hadoop001';
 export const ADDRESS = '192.0.2.11';
 
-/** Keeps the newest disk, and the builds of the proxies. */
+/** Keeps the newest disk, and the console of the last boot. */
 export const VM_CACHE = join(dirname(imagesFolder), 'vm');
 
 /** Turns a copy of the lab's image `$1` into the files `disk`, `kernel`, `key` and `known_hosts` in the folder `$2`. */
@@ -40,7 +40,10 @@ systemctl -q enable systemd-networkd
 systemctl -q disable rabbitmq-server epmd.socket epmd.service
 systemctl -q mask serial-getty@ttyS0.service
 sed -i s/^SELINUX=.*/SELINUX=enforcing/ /etc/selinux/config
-rm -f /.autorelabel
+# Debian's policy does not let Debian's broker start. What it would deny to these two is still logged.
+echo '(typepermissive rabbitmq_beam_t) (typepermissive rabbitmq_epmd_t)' >/tmp/permissive_broker.cil
+semodule -n -i /tmp/permissive_broker.cil
+rm -f /tmp/permissive_broker.cil /.autorelabel
 setfiles -F -e /proc /etc/selinux/default/contexts/files/file_contexts /
 END
 umount root/proc

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { connectSsh } from '../../../lib/connection/ssh.ts';
@@ -8,7 +9,7 @@ import type { Connection, Script } from '../../../lib/index.ts';
 import { capture } from '../../../lib/testing/index.ts';
 import { FRONT_PORT, VIP } from '../../e2e/support/cluster.ts';
 import { until } from '../../e2e/support/lab.ts';
-import { ADDRESS, ensureDisk, HOST } from './image.ts';
+import { ADDRESS, ensureDisk, HOST, VM_CACHE } from './image.ts';
 
 /** A running virtual machine. Its ports are on 127.0.0.1. */
 export interface Machine {
@@ -20,10 +21,15 @@ export interface Machine {
 }
 
 /** How long a login or a boot may take, in seconds. */
-export const PATIENCE = 900;
+export const PATIENCE = 1800;
+
+const CONSOLE = join(VM_CACHE, 'console.log');
+
+/** Without KVM the machine's clock counts instructions, so that none of its time limits expires because this machine is busy. */
+const ACCELERATOR = existsSync('/dev/kvm') ? ['-accel', 'kvm'] : ['-accel', 'tcg', '-icount', 'shift=1'];
 
 /** The kernel has a driver for NVMe, so it needs no initrd. On busy cores, its watchdogs would take a pause for a hang. */
-const KERNEL_OPTIONS = `root=/dev/nvme0n1 rw console=ttyS0 quiet net.ifnames=0 security=selinux enforcing=1
+const KERNEL_OPTIONS = `root=/dev/nvme0n1 rw console=ttyS0 quiet systemd.show_status=1 net.ifnames=0 security=selinux enforcing=1
 nowatchdog nosoftlockup no_timer_check tsc=reliable rcupdate.rcu_cpu_stall_suppress=1 nvme_core.io_timeout=600
 systemd.service_watchdogs=0 mitigations=off cryptomgr.notests init_on_alloc=0`.replaceAll('\n', ' ');
 
@@ -36,34 +42,29 @@ export async function boot(): Promise<Machine & { stop(): Promise<void> }> {
   const qemu = spawn(
     'setpriv',
     [
-      ['--pdeathsig', 'KILL', 'qemu-system-x86_64', '-accel', 'kvm', '-accel', 'tcg', '-m', '2048'],
-      ['-nodefaults', '-display', 'none', '-serial', 'stdio', '-device', 'virtio-rng-pci'],
+      ['--pdeathsig', 'KILL', 'qemu-system-x86_64', ...ACCELERATOR, '-m', '1536'],
+      ['-nodefaults', '-display', 'none', '-serial', `file:${CONSOLE}`, '-device', 'virtio-rng-pci'],
       ['-kernel', join(folder, 'kernel'), '-append', KERNEL_OPTIONS],
       ['-drive', `if=none,id=disk,format=raw,snapshot=on,file=${join(folder, 'disk')}`],
       ['-device', 'nvme,drive=disk,serial=disk', '-device', 'virtio-net-pci,netdev=net,romfile='],
       ['-netdev', `user,id=net,restrict=on,net=192.0.2.0/24${forwards.map(forward).join('')}`],
     ].flat(),
-    { stdio: ['ignore', 'pipe', 'pipe'] },
+    { stdio: ['ignore', 'inherit', 'inherit'] },
   );
   const ended = once(qemu, 'close');
-  let said = '';
-  for (const stream of [qemu.stdout, qemu.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      said = (said + text).slice(-8000);
-    });
   const stop = async () => {
     qemu.kill('SIGKILL');
     await ended;
   };
   const machine = { folder, sshPort, frontPort, stop };
   const trouble = await until(
-    () => logIn(machine, 30).then((connection) => connection.close(), String),
+    () => logIn(machine, 120).then((connection) => connection.close(), String),
     (error) => !error || qemu.exitCode !== null,
     PATIENCE,
   );
   if (!trouble) return machine;
   await stop();
-  throw new Error(`the virtual machine does not answer: ${trouble}\n${said}`);
+  throw new Error(`the virtual machine does not answer: ${trouble}\nits console is in ${CONSOLE}`);
 }
 
 /** Logs in as root. */

@@ -30,6 +30,17 @@ inEveryShell('the Erlang cookie before the broker is installed', (box) => {
     assert.deepEqual(readdirSync(folder()), ['.erlang.cookie']);
   });
 
+  it('gives that folder its SELinux label', async () => {
+    for (const name of ['selinuxenabled', 'restorecon']) box().standIn(name);
+    await converge(box(), task);
+    const [, ...args] =
+      box()
+        .calls()
+        .find(([name]) => name === 'restorecon') ?? [];
+    assert.equal(args[0], '-R');
+    assert.ok(`${folder()}/`.startsWith(`${args[1]}/`), args[1]);
+  });
+
   it('replaces the cookie of an earlier installation', async () => {
     mkdirSync(folder(), { recursive: true });
     writeFileSync(file(), 'OLDCOOKIE\n');
