@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { makeAwkward } from '../e2e/support/awkward.ts';
+import { makeAwkward, useBashAsSh } from '../e2e/support/awkward.ts';
 import {
   BROKERS,
   backends,
@@ -47,6 +47,7 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
       freshLab(hosts),
     ]);
     await Promise.all(hosts.map(makeAwkward));
+    await useBashAsSh('hadoop001');
     // Instead of upstream's servers. The sums are the built-in ones.
     const mirror = await project.serveSources();
     await project.reuseBuilds('haproxy');
