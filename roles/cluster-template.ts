@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { stringify } from 'yaml';
 import type { Answers, TemplateContent, TemplateMaker } from '../lib/cli/shipped.ts';
+import { CURRENT } from './domain/build/current.ts';
 import { FAST } from './domain/failover.ts';
 import { isVip } from './domain/keepalived/addresses.ts';
 
@@ -136,6 +137,9 @@ proxies:
     # source: download from upstream and compile. package: take the distribution's.
     haproxy_install: ${install}
     keepalived_install: ${install}
+    # The versions to compile. They change only when you change them.
+    haproxy_version: ${CURRENT.haproxy}
+    keepalived_version: ${CURRENT.keepalived}
   hosts:${members('proxies')}
 
 # Unused, until \`ts-play scale-out.ts --node HOST\` makes one a broker.

@@ -206,7 +206,8 @@ function noHosts() {
 }
 
 /** They run only if they are named, because they take long or need micromamba. */
-const isOnRequest = (file) => /\/(releases|proxy-sources|selinux-policy|vm|walk)\.spec\.js$/.test(file);
+const isOnRequest = (file) =>
+  /\/(releases|proxy-sources|rust-tools|selinux-policy|vm|walk)\.spec\.js$/.test(file);
 
 const wants = (part) => only.includes(part);
 const leftOut = wants('ci') ? RARE.filter((name) => !wants(name)) : [];

@@ -1,8 +1,10 @@
 import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
+import { endOfLife } from '../domain/end-of-life.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { isGuessable } from '../domain/passwords.ts';
 import { lineOf } from '../domain/rabbitmq/settings/partition-handling.ts';
 import { lintClients } from './lint-clients.ts';
+import { LIFETIMES } from './upstream.ts';
 
 type Use = LintUse<HaproxyVars>;
 type Host = RoleHost<HaproxyVars>;
@@ -20,6 +22,7 @@ export function lintHaproxy(uses: readonly Use[], context: LintContext): readonl
       ...timeouts(use, host, context),
       ...statsPage(use, host),
       ...openPorts(use, host),
+      ...endedSeries(use, host),
     ]),
   );
   return [...oneProxy(uses), ...each, ...lintClients(uses, context)];
@@ -40,6 +43,14 @@ function oneProxy(uses: readonly Use[]): readonly Finding[] {
       next: `add a second host to the play "${use.play}"`,
     },
   ];
+}
+
+/** A package gets its fixes from the distribution. */
+function endedSeries(use: Use, { name, vars }: Host): readonly Finding[] {
+  if (vars.haproxy_install !== 'source') return [];
+  const { haproxy_use_installed: installed, haproxy_version: version } = vars;
+  const variable = installed === undefined ? 'haproxy_version' : 'haproxy_use_installed';
+  return endOfLife(LIFETIMES, installed ?? version, use.at(name, variable));
 }
 
 function timeouts(use: Use, { name, vars }: Host, context: LintContext): readonly Finding[] {

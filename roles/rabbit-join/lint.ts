@@ -3,6 +3,7 @@ import { clientTargets } from '../domain/rabbitmq/settings/client-targets.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 import { partitionHandlingOf } from '../domain/rabbitmq/settings/partition-handling.ts';
 import { lintAccess } from './lint-access.ts';
+import { lintVersion } from './lint-version.ts';
 
 type Use = LintUse<Vars>;
 
@@ -17,7 +18,11 @@ export function lintCluster(uses: readonly Use[], context: LintContext): readonl
       ...ramNodes(use),
       ...guest(use, first),
       ...guestClients(use, first, context),
-      ...use.hosts.flatMap((host) => [...dataLossAllowed(use, host), ...lintAccess(use, host)]),
+      ...use.hosts.flatMap((host) => [
+        ...dataLossAllowed(use, host),
+        ...lintAccess(use, host),
+        ...lintVersion(use, host),
+      ]),
     ];
   });
 }

@@ -53,6 +53,8 @@ describe('a project of ts-play init on awkward hosts: site.ts, scale-out.ts and 
     await project.reuseBuilds('haproxy');
     await project.handOver({
       'group_vars/all/mirror.yml': `haproxy_source: ${mirror}/haproxy-2.6.12.tar.gz\nkeepalived_source: ${mirror}/keepalived-2.2.7.tar.gz\n`,
+      // The lab has these sources; the part `proxy-sources` builds the versions that init writes.
+      'group_vars/proxies.yml': 'haproxy_version: 2.6.12\nkeepalived_version: 2.2.7\n',
       'group_vars/brokers.yml': 'ha_policy_mode: all\n',
       'host_vars/hadoop002.yml': 'rabbit_node_type: ram\n',
     });

@@ -130,6 +130,7 @@ describe('the linter', () => {
       findings
         .slice(1)
         .map(({ rule }) => rule)
+        .filter((rule) => rule !== 'end-of-life')
         .sort(),
       ['mirrored-queues', ...Array(3).fill('port-open')],
     );

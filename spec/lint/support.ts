@@ -4,15 +4,20 @@ import { lintPlaybook } from '../../lib/lint/lint-playbook.ts';
 import type { Play } from '../../lib/model/play.ts';
 import type { Finding } from '../../lib/model/results/finding.ts';
 
-/** The findings for plays on an inventory, as on the command line. Every default has the hints `port-open` and `mirrored-queues`, so they need `ports`. */
+interface Options {
+  readonly limit?: string;
+  readonly extra?: readonly string[];
+  /** Keeps the hints `port-open` and `mirrored-queues`, which every default has. */
+  readonly ports?: boolean;
+  /** Keeps the hint `end-of-life`, which may depend on today's date. */
+  readonly dated?: boolean;
+}
+
+/** The findings for plays on an inventory, as on the command line. */
 export async function lintPlays(
   plays: readonly Play[],
   inventory: string,
-  {
-    limit,
-    extra = [],
-    ports = false,
-  }: { readonly ports?: boolean; readonly limit?: string; readonly extra?: readonly string[] } = {},
+  { limit, extra = [], ports = false, dated = false }: Options = {},
 ): Promise<readonly Finding[]> {
   const findings = await lintPlaybook(
     { plays },
@@ -23,7 +28,8 @@ export async function lintPlays(
       ...(limit === undefined ? {} : { limit }),
     },
   );
-  return findings.filter(({ rule }) => ports || !['port-open', 'mirrored-queues'].includes(rule));
+  const hidden = [...(ports ? [] : ['port-open', 'mirrored-queues']), ...(dated ? [] : ['end-of-life'])];
+  return findings.filter(({ rule }) => !hidden.includes(rule));
 }
 
 /** `severity rule line` of each finding, to compare. */

@@ -1,23 +1,38 @@
-// Runs only on request: SOURCES=FOLDER node spec/run.mjs proxy-sources
+// Runs only on request: node spec/run.mjs proxy-sources. It builds the versions that init writes, or the archives in SOURCES=FOLDER.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { CURRENT } from '../../../roles/domain/build/current.ts';
 import { installVars } from '../../../roles/domain/haproxy/settings/install.ts';
+import { HAPROXY } from '../../../roles/haproxy-build/upstream.ts';
+import { KEEPALIVED } from '../../../roles/keepalived-build/upstream.ts';
+import { makeAwkward, useBashAsSh } from '../../e2e/support/awkward.ts';
 import { vipHolders } from '../../e2e/support/cluster.ts';
-import { command, lab, on, play, SITE, until } from '../../e2e/support/lab.ts';
+import { command, lab, on, play, SITE, tasksWith, until } from '../../e2e/support/lab.ts';
 import { folder } from '../tasks/world.ts';
+import { currentSource, downloadCurrent } from './current-sources.ts';
 import { inventoryWithout, succeeded } from './inventory.ts';
 
 const HOST = 'hadoop001';
-const SOURCES = process.env.SOURCES ?? '/var/cache/ts-play/sources';
+const { SOURCES } = process.env;
 
-function archivesOf(name: string) {
+interface Archive {
+  readonly version: string;
+  readonly vars: Readonly<Record<string, string>>;
+}
+
+function archivesOf(name: keyof typeof CURRENT): readonly Archive[] {
+  if (SOURCES === undefined) {
+    const version = CURRENT[name];
+    return [{ version, vars: { [`${name}_version`]: version, [`${name}_source`]: currentSource(name) } }];
+  }
   const found = readdirSync(SOURCES).flatMap((file) => {
     const version = new RegExp(`^${name}[-_]([\\d.]+\\d)(\\.orig)?\\.tar\\.gz$`).exec(file)?.[1];
     if (version === undefined) return [];
     const path = resolve(SOURCES, file);
-    const sha256 = createHash('sha256').update(readFileSync(path)).digest('hex');
+    const { sums } = name === 'haproxy' ? HAPROXY : KEEPALIVED;
+    const sha256 = sums[version] ?? createHash('sha256').update(readFileSync(path)).digest('hex');
     return {
       version,
       vars: { [`${name}_version`]: version, [`${name}_source`]: path, [`${name}_sha256`]: sha256 },
@@ -27,12 +42,15 @@ function archivesOf(name: string) {
   return found;
 }
 
-describe('proxies from the sources of other versions', function () {
+describe('proxies from the sources of other versions, on an awkward host', function () {
   this.timeout('20m');
   const pem = join(folder, 'front.pem');
   before(async () => {
+    if (SOURCES === undefined) await downloadCurrent();
     await lab('down');
     await lab('up', '--hosts', '1');
+    await makeAwkward(HOST);
+    await useBashAsSh(HOST);
     await command(['openssl', 'req', '-x509', '-nodes', '-subj', '/CN=front', '-keyout', pem, '-out', pem]);
   });
   after(() => lab('down'));
@@ -56,10 +74,14 @@ describe('proxies from the sources of other versions', function () {
         haproxy_health_grace: 2,
         haproxy_check_timeout: '2s',
         rabbit_plugins: [],
+        ansible_user: 'ops',
       };
-      const played = succeeded(
-        await play(SITE, ['-e', JSON.stringify(vars)], { inventory: inventoryWithout('23') }),
-      );
+      const inventory = inventoryWithout('23');
+      // Without the sums of the lab's versions.
+      writeFileSync(inventory, readFileSync(inventory, 'utf8').replaceAll(/^.*_sha256:.*\n/gm, ''));
+      const site = async () => succeeded(await play(SITE, ['-e', JSON.stringify(vars)], { inventory }));
+      const played = await site();
+      assert.deepEqual(tasksWith('changed', await site()), []);
       assert.doesNotMatch(played.stdout, /no AMQP greeting/);
       assert.deepEqual(await vipHolders([HOST]), [HOST]);
       const running = await on(

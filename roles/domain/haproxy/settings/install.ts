@@ -25,7 +25,7 @@ export const installVars = {
     type: 'string',
     pattern: '^[0-9a-f]{64}$',
     description:
-      'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.6.12 and 3.0.11',
+      'The sha256 of the source archive: 64 hexadecimal digits in lower case. Built in for 2.6.12, 3.0.11, 3.2.26 and 3.4.7',
   },
   haproxy_flags: {
     type: 'array',
