@@ -23,16 +23,20 @@ export async function prepareHosts(lab, folder) {
   const profile = 'spec/life/tasks/tasks.profile.yml';
   await tsPlay(['lab', 'up', '--name', lab.name, '--hosts', '2', '--profile', profile]);
   const { stdout: status } = await lab.exec(OURS, 'cat /var/lib/dpkg/status');
-  if (!status.includes('Package: mariadb-server\n')) await install(lab, status, folder);
+  if (!status.includes('Package: mariadb-server\n'))
+    await sendPackages(lab, status, folder, PACKAGES, INSTALL);
   await Promise.all([OURS, THEIRS].map((host) => lab.exec(host, PREPARE, 600)));
 }
 
 /**
+ * Downloads packages with their dependencies, and sends them to both hosts.
  * @param {import('../../bench/lab.mjs').Lab} lab
  * @param {string} status what dpkg has installed on a host
  * @param {string} folder
+ * @param {readonly string[]} packages
+ * @param {string} script gets them as a tar archive on its stdin
  */
-async function install(lab, status, folder) {
+export async function sendPackages(lab, status, folder, packages, script) {
   const debs = join(folder, 'debs');
   await mkdir(join(debs, 'partial'), { recursive: true });
   await writeFile(join(folder, 'status'), status);
@@ -48,11 +52,11 @@ async function install(lab, status, folder) {
     '--download-only',
     '--no-install-recommends',
     'install',
-    ...PACKAGES,
+    ...packages,
   ]);
   const inside = [process.execPath, join(root, 'lib', 'bin.mjs'), 'lab', 'exec', '--name', lab.name];
   const send = (/** @type {string} */ host) =>
-    execute('sh', ['-c', 'tar c *.deb | "$@"', 'sh', ...inside, host, '--', 'sh', '-c', INSTALL], {
+    execute('sh', ['-c', 'tar c *.deb | "$@"', 'sh', ...inside, host, '--', 'sh', '-c', script], {
       cwd: debs,
     });
   await Promise.all([OURS, THEIRS].map(send));
