@@ -1,10 +1,6 @@
+import { defineTask as defineFactTask } from '../model/define-task.ts';
 import type { Fact, Joint, Reply } from '../model/fact.ts';
-import {
-  defineTask as defineFactTask,
-  type TaskType as FactTaskType,
-  type Task,
-  type TaskOptions,
-} from '../model/task.ts';
+import type { TaskType as FactTaskType, Task, TaskOptions } from '../model/task.ts';
 import type { Script } from '../util/sh.ts';
 
 /**

@@ -15,9 +15,10 @@ function task(place) {
   const fn = camel(name);
   const type = pascal(name);
   return {
-    [`lib/tasks/${place}.ts`]: `import { defineFact } from '../../model/fact.ts';
+    [`lib/tasks/${place}.ts`]: `import { defineTask } from '../../model/define-task.ts';
+import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
-import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import type { Change, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 
 /** The ${words(name)} file: one line of text. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { defineTask, uploadedPath } from '../../lib/model/task.ts';
+import { defineTask } from '../../lib/model/define-task.ts';
+import { uploadedPath } from '../../lib/model/task.ts';
 import { sh } from '../../lib/util/sh.ts';
 import { action, thing, thingType } from '../run/things.ts';
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { parseInventory } from '../../lib/inventory/load.ts';
-import { defineTask, type Task } from '../../lib/model/task.ts';
+import { defineTask } from '../../lib/model/define-task.ts';
+import type { Task } from '../../lib/model/task.ts';
 import type { RunResult } from '../../lib/run/run.ts';
 import { PlayError } from '../../lib/util/errors.ts';
 import { secret } from '../../lib/util/secrets/secret.ts';

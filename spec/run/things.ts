@@ -1,7 +1,8 @@
 import { HostSession } from '../../lib/host/session.ts';
+import { defineTask } from '../../lib/model/define-task.ts';
 import { defineFact, type Fact, type Joint } from '../../lib/model/fact.ts';
 import { withHandlers } from '../../lib/model/handler.ts';
-import { defineTask, type Task, type TaskType } from '../../lib/model/task.ts';
+import type { Task, TaskType } from '../../lib/model/task.ts';
 import { converge } from '../../lib/run/converge/converge.ts';
 import type { TaskOutcome } from '../../lib/run/converge/outcome.ts';
 import { Turns } from '../../lib/run/converge/turns.ts';

@@ -1,6 +1,7 @@
 import { definePutBack, reloadUnits } from '../../host/records/put-back.ts';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { defineTask, type Task } from '../../model/task.ts';
+import type { Task } from '../../model/task.ts';
 import { flushHandlers } from '../../tasks/commands/flush-handlers.ts';
 import { PlayError } from '../../util/errors.ts';
 import { lines, sh } from '../../util/sh.ts';

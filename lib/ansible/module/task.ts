@@ -1,6 +1,7 @@
+import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Retry } from '../../model/flow/retry.ts';
-import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import type { Task, TaskOptions } from '../../model/task.ts';
 import { validateContext } from '../../tasks/commands/script-context.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';

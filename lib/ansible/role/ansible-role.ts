@@ -1,10 +1,10 @@
 import { basename, dirname, resolve } from 'node:path';
 import { asWritten } from '../../inventory/vars/as-written.ts';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
 import { asRoleUse, type RoleUse } from '../../model/role.ts';
 import { checkKeys } from '../../model/slips/unknown-keys.ts';
-import { defineTask } from '../../model/task.ts';
 import { ansibleProgram } from '../../util/ansible-program.ts';
 import { callerPlace } from '../../util/caller.ts';
 import { inputError, type Place } from '../../util/errors.ts';

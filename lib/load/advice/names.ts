@@ -1,7 +1,7 @@
 // Advice for names and keys that don't exist or are missing.
 import * as library from '../../index.ts';
+import { OPTIONS } from '../../model/define-task.ts';
 import { forKey, forModule } from '../../model/slips/ansible-names.ts';
-import { OPTIONS } from '../../model/task.ts';
 import { PLAY } from '../../run/prepare/slips/playbook-keys.ts';
 import { KEYS } from '../../tasks/support/argument-keys.ts';
 import { didYouMean } from '../../util/text/nearest.ts';

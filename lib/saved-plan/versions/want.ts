@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { localSources } from '../../model/define-task.ts';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
-import { localSources } from '../../model/task.ts';
 import { applyOf, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';

@@ -1,5 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { linesOf, mapLines, withOnly } from '../edits/edit.ts';
 import { accountsOf } from '../files/support/attributes.ts';

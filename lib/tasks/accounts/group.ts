@@ -1,7 +1,8 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';

@@ -1,5 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

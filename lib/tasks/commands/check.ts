@@ -1,5 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { defineTask, type TaskType } from '../../model/task.ts';
+import type { TaskType } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

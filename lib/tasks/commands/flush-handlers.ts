@@ -1,4 +1,5 @@
-import { checkTaskOptions, type Task, type TaskOptions } from '../../model/task.ts';
+import { checkTaskOptions } from '../../model/define-task.ts';
+import type { Task, TaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 
 // Skipped by its tags, it runs no handlers. Like Ansible's `meta: flush_handlers`.

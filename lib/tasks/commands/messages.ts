@@ -1,4 +1,5 @@
-import { checkTaskOptions, type Task, type TaskOptions } from '../../model/task.ts';
+import { checkTaskOptions } from '../../model/define-task.ts';
+import type { Task, TaskOptions } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 

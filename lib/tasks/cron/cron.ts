@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import type { Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { editType, type FileEdit } from '../edits/edited-file.ts';

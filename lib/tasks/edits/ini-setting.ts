@@ -1,4 +1,4 @@
-import { defineTask } from '../../model/task.ts';
+import { defineTask } from '../../model/define-task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';

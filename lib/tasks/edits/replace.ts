@@ -1,4 +1,4 @@
-import { defineTask } from '../../model/task.ts';
+import { defineTask } from '../../model/define-task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { withPythonForms } from '../../util/text/python-regex.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath, relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';

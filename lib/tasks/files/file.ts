@@ -1,4 +1,5 @@
-import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import { defineTask } from '../../model/define-task.ts';
+import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';

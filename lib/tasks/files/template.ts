@@ -1,4 +1,5 @@
-import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { defineTask } from '../../model/define-task.ts';
+import type { Task, TaskOptions } from '../../model/task.ts';
 import type { TemplatedTask } from '../../model/vars/templated-task.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';

@@ -1,12 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import { newPath } from '../../model/new-path.ts';
-import {
-  type Change,
-  defineTask,
-  type Pending,
-  type Task,
-  type TaskOptions,
-  type TaskType,
-} from '../../model/task.ts';
+import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { expectedEntry } from '../support/expected.ts';

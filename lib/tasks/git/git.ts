@@ -1,5 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import { newPath, withSelinux } from '../../model/new-path.ts';
-import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { losses } from '../support/losses.ts';

@@ -1,7 +1,8 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
-import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

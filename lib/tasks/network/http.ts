@@ -1,5 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import type { Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { judgeOf } from '../commands/judged.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

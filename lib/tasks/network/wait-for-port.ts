@@ -1,6 +1,7 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { lacking } from '../../model/programs.ts';
-import { defineTask, type TaskType } from '../../model/task.ts';
+import type { TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { validateChoice } from '../support/choice.ts';

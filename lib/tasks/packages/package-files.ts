@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { keysOf } from '../../model/keys.ts';
-import { type Apply, type Change, defineTask, type TaskType, uploadedPath } from '../../model/task.ts';
+import { type Apply, type Change, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import { defineTask, type Task, type TaskOptions, type TaskType } from '../../model/task.ts';
+import type { Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { definePatient } from './managers/apt-get.ts';

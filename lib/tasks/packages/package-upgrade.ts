@@ -1,4 +1,5 @@
-import { defineTask, type Task, type TaskOptions } from '../../model/task.ts';
+import { defineTask } from '../../model/define-task.ts';
+import type { Task, TaskOptions } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import type { ManagerName } from './managers/manager.ts';

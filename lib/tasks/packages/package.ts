@@ -1,6 +1,7 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/fact.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { losses } from '../support/losses.ts';

@@ -1,7 +1,8 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import { predicted } from '../../model/resources/predicted.ts';
-import { type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

@@ -1,12 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
-import {
-  type Change,
-  defineTask,
-  type Pending,
-  type Task,
-  type TaskOptions,
-  type TaskType,
-} from '../../model/task.ts';
+import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { UNIT, validateName } from '../support/names.ts';

@@ -1,5 +1,6 @@
+import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
-import { type Change, defineTask, type TaskType } from '../../model/task.ts';
+import type { Change, TaskType } from '../../model/task.ts';
 import { lines } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { type Plan, planOf } from './firewall/plan.ts';

@@ -1,6 +1,7 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { predicted } from '../../model/resources/predicted.ts';
-import { defineTask, type TaskType } from '../../model/task.ts';
+import type { TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';

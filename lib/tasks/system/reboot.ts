@@ -1,7 +1,7 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import type { Change, Handler, Pending, Task, TaskOptions } from '../../model/task.ts';
-import { type Apply, defineTask, type TaskType } from '../../model/task.ts';
+import type { Apply, Change, Handler, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { argumentKeys } from '../support/argument-keys.ts';
 import { newerKernel } from './kernels.ts';

@@ -1,6 +1,7 @@
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { relabel } from '../../model/new-path.ts';
-import { defineTask, type TaskType } from '../../model/task.ts';
+import type { TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { someOf } from '../../util/text/some-of.ts';
 import {

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
-import { type Apply, type Change, defineTask, type Pending, type TaskType } from '../../model/task.ts';
+import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import {
   type Attributes,

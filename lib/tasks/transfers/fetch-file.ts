@@ -1,13 +1,7 @@
 import { statSync } from 'node:fs';
+import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import {
-  type Change,
-  defineTask,
-  type Pending,
-  type Task,
-  type TaskOptions,
-  type TaskType,
-} from '../../model/task.ts';
+import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile } from '../files/support/checksum.ts';
 import { entryProbe, exists, parseEntry } from '../files/support/entry.ts';

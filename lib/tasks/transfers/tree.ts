@@ -1,4 +1,5 @@
-import { defineTask, type TaskType } from '../../model/task.ts';
+import { defineTask } from '../../model/define-task.ts';
+import type { TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
 import { argumentKeys } from '../support/argument-keys.ts';

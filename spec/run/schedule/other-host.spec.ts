@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { defineTask, type Pending } from '../../../lib/model/task.ts';
+import { defineTask } from '../../../lib/model/define-task.ts';
+import type { Pending } from '../../../lib/model/task.ts';
 import { sh } from '../../../lib/util/sh.ts';
 import { Site } from '../site.ts';
 import { thing } from '../things.ts';
