@@ -25,6 +25,7 @@ export interface ModuleOptions<Result = ModuleResult> extends Omit<TaskOptions, 
   readonly python?: string | undefined;
   /** If the task fails, try again. `until` gets the module's result as `data`. */
   readonly retry?: Omit<Retry, 'until'> & {
+    /** Returns `true`, or why the task has not succeeded yet. */
     readonly until?: (reply: Reply & { readonly data: Result }) => true | string;
   };
 }
