@@ -26,7 +26,7 @@ const ALLOWED = {
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
-  ansible: 'vault inventory connection model host tasks run',
+  ansible: 'template vault inventory connection model host tasks run',
   testing: 'inventory connection model host run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',

@@ -28,7 +28,16 @@ export interface CallMode {
   readonly seconds: number;
   /** The files that the host has asked for. */
   readonly needs: readonly string[];
-  /** A variable of the host that runs the script. */
+  /** Undefined in the script that identifies a call in plans and journals. */
+  readonly host?: CallHost | undefined;
+}
+
+/** @internal The host that runs a script of calls. */
+export interface CallHost {
+  /** Whether it is the `localhost` that no inventory has. */
+  readonly isController: boolean;
+  /** The user that logs in. */
+  readonly login: string | undefined;
   variable(name: string): unknown;
 }
 

@@ -1,5 +1,6 @@
 import type { Called } from '../../model/call.ts';
 import type { Change } from '../../model/task.ts';
+import { splitLines } from '../../template/filters/text-filters.ts';
 import { isMap } from '../../util/kinds.ts';
 import { changesOf } from './diffs.ts';
 import { failureOf, messageOf } from './failure.ts';
@@ -71,9 +72,7 @@ function resultOf(answer: Answer): ModuleResult {
   const result = answer.result ?? { msg: failureOf(answer).what };
   const lines = ['stdout', 'stderr'].flatMap((name) => {
     const text = result[name];
-    return typeof text === 'string'
-      ? [[`${name}_lines`, text === '' ? [] : text.replace(/\r?\n$/, '').split(/\r?\n/)]]
-      : [];
+    return typeof text === 'string' ? [[`${name}_lines`, splitLines(text)]] : [];
   });
   return {
     ...Object.fromEntries(lines),

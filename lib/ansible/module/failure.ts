@@ -17,7 +17,7 @@ export function failureOf({ problem, result, code, stdout, stderr, python }: Ans
       next:
         python === undefined
           ? "install it in an earlier task: packages({ names: ['python3'] }), or set ansible_python_interpreter"
-          : "install it in an earlier task, or correct ansible_python_interpreter or the task's option python",
+          : "install it in an earlier task, or correct the task's option python, ansible_python_interpreter, or interpreter_python in ansible.cfg",
     };
   }
   if (problem === 'cache') {

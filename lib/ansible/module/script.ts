@@ -5,6 +5,7 @@ import { packageRoot, refuseBundled } from '../../util/package.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import type { Module } from '../catalog/module.ts';
+import { interpreterOf } from './interpreter.ts';
 import { corePackage, modulePackage } from './packages.ts';
 import type { Separated } from './values.ts';
 
@@ -24,6 +25,8 @@ const START =
 export interface Item extends Separated {
   readonly module: Module;
   readonly python: string | undefined;
+  /** The folder of the file that makes the task. Relative paths start there if the host is the controller. */
+  readonly folder: string;
 }
 
 /** The program for hosts. @throws Error in a program's bundle */
@@ -37,15 +40,18 @@ export const hostProgram: () => readonly string[] = perRun(() => {
 /** The script that runs modules with one Python. */
 export function modulesScript(items: readonly Item[], mode: CallMode): Script {
   const packages = [corePackage(), ...items.map(({ module }) => modulePackage(module))];
+  const isLocal = mode.host?.variable('ansible_connection') === 'local';
   const request = {
     core: corePackage().key,
     check: mode.isCheck,
     diff: mode.hasDiffs,
     seconds: mode.seconds,
-    calls: items.map(({ module, data, secrets }) => ({
+    login: mode.host?.login,
+    calls: items.map(({ module, data, secrets, folder }) => ({
       name: module.name,
       module: module.pythonName,
       package: modulePackage(module).key,
+      folder: isLocal ? folder : undefined,
       ...data,
       secrets: secrets.map(({ path }) => path),
     })),
@@ -54,7 +60,7 @@ export function modulesScript(items: readonly Item[], mode: CallMode): Script {
     ),
   };
   const secrets = items.flatMap((item) => item.secrets.map(({ secret }) => secret));
-  const [python, ...words] = commandOf(items[0]?.python ?? mode.variable('ansible_python_interpreter'));
+  const [python, ...words] = interpreterOf(items[0]?.python, mode.host);
   return sh`unset LC_ALL
 for python in ${python === undefined ? PYTHONS : [python]}; do
   [ -x "$(command -v "$python")" ] || continue
@@ -62,12 +68,4 @@ for python in ${python === undefined ? PYTHONS : [python]}; do
   exit
 done
 printf '%s\n' ${`call= ${JSON.stringify({ problem: 'python', python })}`}`;
-}
-
-/** The words of an interpreter, such as `/usr/bin/env python3`. None for Ansible's ways to search for one. */
-function commandOf(given: unknown): readonly string[] {
-  if (given === undefined || given === null) return [];
-  if (typeof given !== 'string')
-    throw new Error('ansible_python_interpreter must be a path, such as /usr/bin/python3');
-  return /^auto(?:_legacy)?(?:_silent)?$/.test(given) ? [] : given.split(/\s+/).filter(Boolean);
 }

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Retry } from '../../model/flow/retry.ts';
@@ -21,7 +22,7 @@ const SUBJECTS = ['path', 'dest', 'name', 'db', 'user', 'lv', 'vg', 'dev', 'sect
 export interface ModuleOptions<Result = ModuleResult> extends Omit<TaskOptions, 'retry'>, Verdicts<Result> {
   /** More environment variables, as Ansible's `environment`. */
   readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
-  /** The Python on the host, such as that of a virtual environment. Default: `ansible_python_interpreter`, or the system's. */
+  /** The Python on the host, such as that of a virtual environment. Default: `ansible_python_interpreter`, that of `ansible.cfg`, or the system's. */
   readonly python?: string | undefined;
   /** If the task fails, try again. `until` gets the module's result as `data`. */
   readonly retry?: Omit<Retry, 'until'> & {
@@ -63,14 +64,7 @@ const make = defineTask<Want, undefined>({
   sideEffects: ({ changedWhen }) => (changedWhen === false ? undefined : 'anything'),
   fact: ({ name }) => ({ name, script: sh`:`, parse: () => undefined }),
   diff: () => [{ what: 'run' }],
-  apply: (want) =>
-    modulesScript([itemOf(want)], {
-      isCheck: false,
-      hasDiffs: false,
-      seconds: 0,
-      needs: [],
-      variable: () => undefined,
-    }),
+  apply: (want) => modulesScript([itemOf(want)], { isCheck: false, hasDiffs: false, seconds: 0, needs: [] }),
   call(want) {
     const { name, args, python = '', changedWhen, failedWhen } = want;
     const item = itemOf(want);
@@ -107,7 +101,8 @@ export function moduleTask(name: string, args: Want['args'], options: ModuleOpti
 }
 
 function itemOf({ name, caller, args, env = {}, python }: Want): Item {
-  return { module: resolveModule(name, caller), python, ...separate({ args, env }) };
+  const folder = caller === undefined ? process.cwd() : dirname(caller);
+  return { module: resolveModule(name, caller), python, folder, ...separate({ args, env }) };
 }
 
 function dataOf(reply: Reply | undefined): ModuleResult {

@@ -1,3 +1,4 @@
+import type { CallHost } from '../../model/call.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
@@ -29,8 +30,8 @@ export interface ConvergeOptions extends TaskHosts {
   readonly isPlanned?: boolean;
   /** Whether the run shows the texts of changes. */
   readonly hasDiffs?: boolean;
-  /** A variable of the host on which a task runs. */
-  readonly variable?: (task: Task, name: string) => unknown;
+  /** The host on which a task runs. */
+  readonly hostOf?: (task: Task) => CallHost;
   /** Called when a change is sent to its host. */
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */

@@ -384,8 +384,14 @@ export class PlayRun {
       },
       isPlanned: confirm?.isCertain !== undefined,
       hasDiffs: options.diff ?? false,
-      variable: (task, name) =>
-        this.#play.views.scope(shells.targetOf(host.name, task).host, this.#play.play.roles).vars[name],
+      hostOf: (task) => {
+        const target = shells.targetOf(host.name, task).host;
+        return {
+          isController: !options.inventory.hosts.has(target.name),
+          login: this.#running.connections.route(target).user,
+          variable: (name) => this.#play.views.scope(target, this.#play.play.roles).vars[name],
+        };
+      },
       around: around?.task,
       endsWaits: around?.endsWaits,
       isOver: around?.isOver,

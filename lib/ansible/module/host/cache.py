@@ -18,9 +18,9 @@ MAX_DAYS = 30
 UID = os.geteuid()
 
 
-def home():
+def home(user=None):
     try:
-        return pwd.getpwuid(UID).pw_dir
+        return (pwd.getpwnam(user) if user else pwd.getpwuid(UID)).pw_dir
     except KeyError:
         return '/nonexistent'
 

@@ -32,9 +32,10 @@ def main(cache_source, request, *secrets):
             return answer({'problem': 'cache', 'stderr': str(error)})
         if lacking:
             return say('call? ' + ' '.join(lacking))
-        preload(cache.path(request['core']), files.home())
+        preload(cache.path(request['core']))
         for call in request['calls']:
             own = [put(call, path, next(secrets).decode('utf-8')) for path in call['secrets']]
+            enter(files.home(), files.home(request.get('login')), call.get('folder'))
             outcome = outcome_of(*run(call, request, cache))
             answer(masked(outcome, own))
             if (outcome['failed'] and not request['check']) or time.monotonic() - begun > request['seconds']:
@@ -54,12 +55,17 @@ def fill(cache, request):
     return [key for key in lacking if key not in request['packed']]
 
 
-def preload(core, home):
+def enter(*folders):
+    """Goes to the last one that this user can enter. In Ansible, become does not change the folder."""
+    for folder in filter(None, folders):
+        try:
+            os.chdir(folder)
+        except OSError:
+            pass
+
+
+def preload(core):
     sys.path.insert(0, core)
-    try:
-        os.chdir(home)
-    except OSError:
-        pass
     try:
         import ansible.module_utils.basic
     except BaseException:

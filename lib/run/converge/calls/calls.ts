@@ -184,9 +184,8 @@ export class Calls {
   }
 
   #mode({ task }: Member, isCheck: boolean): CallMode {
-    const { hasDiffs = false, variable } = this.#step.options;
-    const own = (name: string) => variable?.(task, name);
-    return { isCheck, hasDiffs, seconds: SERIES_SECONDS, needs: [], variable: own };
+    const { hasDiffs = false, hostOf } = this.#step.options;
+    return { isCheck, hasDiffs, seconds: SERIES_SECONDS, needs: [], host: hostOf?.(task) };
   }
 }
 
