@@ -6,10 +6,15 @@
  * @property {string} module
  * @property {Record<string, unknown>} args
  * @property {string} [as] the user that runs it
+ * @property {string} [on] the host that runs it
  * @property {readonly string[]} [varies] fields of the result that differ between equal hosts
  * @property {boolean} [fails] it is meant to fail
  */
 
+/** Logs in, and becomes other users with sudo. */
+export const LOGIN = 'ops';
+/** Both twins delegate to this host. */
+export const THIRD = 'hadoop003';
 const DIR = '/srv/twin';
 const SSH_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g';
 
@@ -18,7 +23,7 @@ export const PREPARE = `cd /
 systemctl start postgresql mariadb; systemctl disable --now twin
 crontab -r -u twin; userdel -rf twin; groupdel twin; update-alternatives --remove-all twin; dpkg --purge --force-hold hello
 echo purge | debconf-communicate twin; sysctl net.ipv4.tcp_fin_timeout=60; git config --system --unset core.editor
-rm -rf ${DIR} /srv/origin /etc/sudoers.d/twin /etc/sysctl.d/twin.conf /etc/security/limits.d/twin.conf
+rm -rf ${DIR} /home/${LOGIN}/relative /srv/origin /etc/sudoers.d/twin /etc/sysctl.d/twin.conf /etc/security/limits.d/twin.conf
 set -e
 hba=/etc/postgresql/15/main/pg_hba.conf; cp -n $hba /root/pg_hba.conf; cat /root/pg_hba.conf >$hba
 runuser -u postgres -- psql -v ON_ERROR_STOP=1 -c 'drop database if exists shop' -c 'drop role if exists shop' \\
@@ -28,14 +33,15 @@ mkdir -p ${DIR} && cd ${DIR}
 printf 'a = 1\\nb = 2\\n' >old.conf
 echo '<site><port>80</port></site>' >site.xml
 cp /bin/true tool
+mkdir logs && echo one >logs/a && echo two >logs/b && touch -d @1700000000 logs/*
 export GIT_AUTHOR_DATE='1700000000 +0000' GIT_COMMITTER_DATE='1700000000 +0000'
 git init -q -b main /srv/origin && cd /srv/origin && echo hello >README && git add . &&
   git -c user.name=twin -c user.email=twin@example.org commit -qm first
 printf '[Service]\\nExecStart=/bin/sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/twin.service`;
 
-/** Prints all that the tasks may change, without what is random, such as keys and salts. */
-export const STATE = `cd /
-find ${DIR} /home/twin /etc/sudoers.d -name .git -prune -o -printf '%p %y %m %u:%g %l\\n' | sort
+/** Prints all that the tasks may change, without what is random, such as keys and salts, and without each program's own folder. */
+export const STATE = `cd /; export LC_ALL=C.UTF-8
+find ${DIR} /home /etc/sudoers.d -regex '.*/\\.git\\|/home/[a-z]*/\\.\\(ansible\\|cache\\)' -prune -o -printf '%p %y %m %u:%g %l\\n' | sort
 grep -rI '' ${DIR} --exclude-dir=.git --exclude-dir=keys --exclude=htpasswd | sort
 grep -r '' /home/twin/.ssh /etc/sudoers.d/twin /etc/sysctl.d/twin.conf /etc/security/limits.d /var/spool/cron/crontabs/twin | grep -v ':#'
 cut -d '$' -f 1-2 ${DIR}/htpasswd; getent passwd twin; getent group twin; id twin
@@ -63,6 +69,7 @@ const general = collection('community.general.');
 const crypto = collection('community.crypto.');
 const postgres = collection('community.postgresql.postgresql_', { as: 'postgres' });
 const mysql = collection('community.mysql.mysql_');
+const SURROUNDINGS = 'pwd; id; umask; echo $HOME $USER $LOGNAME; locale charmap; printf "a\\rb"';
 const socket = { login_unix_socket: '/run/mysqld/mysqld.sock' };
 const inShop = { login_db: 'shop' };
 
@@ -96,11 +103,21 @@ export const CASES = [
     { url: `file://${DIR}/block.conf`, dest: `${DIR}/fetched`, mode: '0640' },
     { varies: ['src'] },
   ),
-  builtin('apt', { name: 'hello' }, { varies: ['stdout', 'stderr', 'cache_update_time'] }),
+  builtin('apt', { name: 'hello' }, { varies: ['stdout', 'stdout_lines', 'cache_update_time'] }),
   builtin('dpkg_selections', { name: 'hello', selection: 'hold' }),
   builtin('debconf', { name: 'twin', question: 'twin/question', vtype: 'string', value: 'yes' }),
   builtin('systemd', { name: 'twin', state: 'started', enabled: true }, { varies: ['status'] }),
   builtin('expect', { command: "sh -c 'printf name:; read a; echo got $a'", responses: { 'name:': 'twin' } }),
+  // What a module inherits.
+  ...[{}, { as: LOGIN }, { as: 'postgres' }].map((user) =>
+    builtin('expect', { command: `sh -c '${SURROUNDINGS}'`, responses: {} }, user),
+  ),
+  builtin('file', { path: 'relative', state: 'directory' }),
+  builtin('slurp', { src: '/etc/hostname' }, { on: THIRD }),
+  builtin('stat', { path: '/etc/shadow' }, { on: THIRD, as: 'plain' }),
+  builtin('ping', { data: 'Zoë' }),
+  builtin('wait_for', { port: 5432 }),
+  builtin('package_facts', {}),
   posix('acl', {
     path: `${DIR}/old.conf`,
     entity: 'twin',
@@ -125,7 +142,7 @@ export const CASES = [
   },
   general('xml', { path: `${DIR}/site.xml`, xpath: '/site/port', value: '8080' }),
   general('htpasswd', { path: `${DIR}/htpasswd`, name: 'twin', password: 'twin-password' }),
-  general('archive', { path: [`${DIR}/old.conf`, `${DIR}/site.xml`], dest: `${DIR}/keys/all.tgz` }),
+  general('archive', { path: [`${DIR}/logs/a`, `${DIR}/logs/b`], dest: `${DIR}/keys/all.tgz` }),
   general('xattr', { path: `${DIR}/old.conf`, key: 'twin', value: 'yes' }),
   general('capabilities', { path: `${DIR}/tool`, capability: 'cap_net_raw+ep' }),
   general('alternatives', { name: 'twin', link: '/usr/local/bin/twin', path: `${DIR}/tool` }),

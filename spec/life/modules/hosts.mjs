@@ -21,7 +21,7 @@ DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends -o Dpkg::Opti
  */
 export async function prepareHosts(lab, folder) {
   const profile = 'spec/life/tasks/tasks.profile.yml';
-  await tsPlay(['lab', 'up', '--name', lab.name, '--hosts', '2', '--profile', profile]);
+  await tsPlay(['lab', 'up', '--name', lab.name, '--hosts', '3', '--profile', profile]);
   const { stdout: status } = await lab.exec(OURS, 'cat /var/lib/dpkg/status');
   if (!status.includes('Package: mariadb-server\n'))
     await sendPackages(lab, status, folder, PACKAGES, INSTALL);
