@@ -27,14 +27,15 @@ export function isDnfName(name: string): boolean {
 export function collectionProbe(names: readonly string[], options: readonly string[]): Script | false {
   if (names.length === 0) return false;
   const groups = names.filter((name) => GROUP.test(name));
+  // dnf 4 refuses the option --hidden beside --installed, but takes the word.
   return lines(
-    sh`lists=group hidden=--hidden
+    sh`lists=group hidden=hidden
 case $(readlink -f "$(command -v dnf)") in *dnf5) lists='group environment' hidden=; echo 'dnf5|' ;; esac
 grep -sHE '^(stream|profiles|state) *=' /etc/dnf/modules.d/*.module | sed 's,^.*/modules.d/,module|,; s,\.module:,|,'`,
     groups.length > 0 &&
       sh`for name in ${groups}; do
   for list in $lists; do
-    found=$(dnf ${['-q', ...options]} "$list" list --installed "\${name#@}" \${hidden:+"$hidden"} </dev/null 2>&1) ||
+    found=$(dnf ${['-q', ...options]} "$list" list \${hidden:+"$hidden"} "\${name#@}" --installed </dev/null 2>&1) ||
       case $found in *'No group data'*) ;; *) printf 'unlisted|%s\n' "$(printf '%s\n' "$found" | tail -n 1)" ;; esac
     if printf '%s\n' "$found" | grep -qE '^Installed .*Groups:$| yes$'; then printf 'group|%s\n' "$name"; fi
   done

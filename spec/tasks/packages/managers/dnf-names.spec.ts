@@ -62,7 +62,13 @@ inEveryShell('groups and streams', (box) => {
   });
 
   it('are read from the list of dnf', async () => {
-    box().standIn('dnf', `[ "$5" != 'Small tools' ] || printf 'Installed Groups:\\n   Small tools\\n'`);
+    box().standIn(
+      'dnf',
+      `case $* in
+  *--hidden*) echo 'argument --hidden: not allowed with argument --installed' >&2; exit 1 ;;
+  *'list hidden Small tools --installed') printf 'Installed Groups:\\n   Small tools\\n' ;;
+esac`,
+    );
     const { changes } = await look(box(), packages({ names: ['@Small tools', '@other'], manager: 'dnf' }));
     assert.deepEqual(whats(changes), ['package @other']);
   });
