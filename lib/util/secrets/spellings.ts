@@ -17,9 +17,13 @@ export function spellings(value: string): ReadonlySet<string> {
   return found;
 }
 
-/** As in the trace of a shell, in JSON, and in a URL or a form. */
+/** As in the trace of a shell, in JSON, in Python's messages, and in a URL or a form. */
 function escaped(line: string): readonly string[] {
   const json = JSON.stringify(line).slice(1, -1);
+  const python = line.replaceAll('\\', '\\\\');
+  const bytes = Buffer.from(python)
+    .toString('latin1')
+    .replaceAll(/[\u0080-\u00ff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`);
   const url = encodeURIComponent(Buffer.from(line).toString());
   // Programs differ in what they encode in a URL, and in the case of the digits.
   const urls = [
@@ -33,6 +37,7 @@ function escaped(line: string): readonly string[] {
     line.replaceAll(/[ !"#$&'()*;<>?[\\\]^`{|}~]/g, '\\$&'),
     json,
     json.replaceAll(/[\u007f-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    ...[python, bytes].flatMap((each) => [each, each.replaceAll("'", "\\'")]),
     ...urls,
     ...urls.map((each) => each.replaceAll(/%[0-9A-F]{2}/g, (code) => code.toLowerCase())),
   ];

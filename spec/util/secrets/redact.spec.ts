@@ -33,6 +33,11 @@ describe('Redactor', () => {
     assert.equal(cleaned(JSON.stringify({ value }), value), '{"value":"***"}');
   });
 
+  it("finds a secret in Python's texts and bytes", () => {
+    assert.equal(cleaned(String.raw`'it\'s "é"\\' b'it\'s "\xc3\xa9"\\'`, 'it\'s "é"\\'), "'***' b'***'");
+    assert.equal(cleaned(String.raw`'a"b\\c'`, 'a"b\\c'), "'***'");
+  });
+
   it('learns secrets from the scripts that contain them, quoted or not', () => {
     const redactor = new Redactor();
     redactor.add(...sh`eval ${sh`login ${secret("it's me")}`.quoted()}`.secrets);
