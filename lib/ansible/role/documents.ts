@@ -35,7 +35,9 @@ export function playbookOf(job: ForeignJob, roles: readonly RoleEntry[]): Writte
 }
 
 /** Each host has its variables merged, as their precedence among each other is settled. */
-export function inventoryOf({ inventory: { hosts, groups } }: ForeignJob): Written {
+export function inventoryOf(job: ForeignJob): Written {
+  const { hosts, groups } = job.inventory;
+  const implicit = implicitHosts(job);
   const names = new Set([...(groups.get('all') ?? []), ...hosts.keys()]);
   const host = (name: string): Written => {
     const { vars = new Map(), file = null } = hosts.get(name) ?? {};
@@ -44,6 +46,8 @@ export function inventoryOf({ inventory: { hosts, groups } }: ForeignJob): Writt
       ['inventory_dir', file && dirname(file)],
       ...theirs(vars),
     ]);
+    if (implicit.includes(name))
+      own.set('ansible_python_interpreter', { template: '{{ ansible_playbook_python }}' });
     // Without the variable, a task may choose the connection `local`.
     if (vars.has('ansible_connection')) own.set('ansible_connection', CONNECTION);
     return { pairs: [...own.set('ts_play_host', name)] };
@@ -57,6 +61,12 @@ export function inventoryOf({ inventory: { hosts, groups } }: ForeignJob): Writt
       children: { pairs: children.map(([name, members]) => [name, group(members)]) },
     }),
   });
+}
+
+/** The hosts of the play that the inventory lacks: `localhost`. As in Ansible, they belong to no group. */
+export function implicitHosts({ inventory: { groups }, playHosts }: ForeignJob): readonly string[] {
+  const listed = new Set(groups.get('all'));
+  return playHosts.filter((name) => !listed.has(name));
 }
 
 export function extraVarsOf({ extraVars }: ForeignJob): Written {

@@ -28,6 +28,8 @@ export interface ResultMessage extends TaskMessage {
 export interface ExecMessage {
   readonly type: 'exec';
   readonly host: string;
+  /** The `ansible_host` of the task. */
+  readonly address: string | null;
   readonly command: string;
   /** In base64. */
   readonly stdin: string;
@@ -41,6 +43,7 @@ export interface ExecMessage {
 export interface CopyMessage {
   readonly type: 'put' | 'get';
   readonly host: string;
+  readonly address: string | null;
   readonly local: string;
   readonly remote: string;
 }

@@ -54,7 +54,10 @@ function isBare(result: Result): boolean {
 
 function failureOf(result: Result): PlayError {
   if ('censored' in result) return new PlayError({ kind: 'failed', what: 'no_log hides the reason' });
-  const failed = partsOf(result).filter((part) => part['failed'] === true || part['unreachable'] === true);
+  // `gather_facts` has the results of its modules there.
+  const inner = isMap(result['failed_modules']) ? Object.values(result['failed_modules']).filter(isMap) : [];
+  const parts = inner.length > 0 ? inner : partsOf(result);
+  const failed = parts.filter((part) => part['failed'] === true || part['unreachable'] === true);
   const texts = (failed.length > 0 ? failed : [result]).flatMap((part) => {
     const item = part['_ansible_item_label'] ?? part[textOf(part['ansible_loop_var'])];
     const code = typeof part['rc'] === 'number' && part['rc'] !== 0 ? ` (exit code ${part['rc']})` : '';

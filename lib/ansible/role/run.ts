@@ -4,7 +4,14 @@ import type { ForeignJob } from '../../model/foreign.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { withSecrets } from '../../util/secrets/slow-secrets.ts';
-import { type AnsibleRole, extraVarsOf, inventoryOf, playbookOf, type RoleEntry } from './documents.ts';
+import {
+  type AnsibleRole,
+  extraVarsOf,
+  implicitHosts,
+  inventoryOf,
+  playbookOf,
+  type RoleEntry,
+} from './documents.ts';
 import type { Message } from './messages.ts';
 import { runPlaybook } from './process.ts';
 import { Progress } from './progress.ts';
@@ -35,6 +42,7 @@ class RoleRun {
   readonly #job: ForeignJob;
   readonly #roles: readonly RoleEntry[];
   readonly #workspace: Workspace;
+  readonly #playbookFolder: string;
   readonly #yaml = new YamlWriter();
   readonly #progress: Progress;
   readonly #transport: Transport;
@@ -49,7 +57,8 @@ class RoleRun {
     this.#roles = job.roles.map(({ foreign, tags }) => ({ ...(foreign as AnsibleRole), tags }));
     this.#workspace = workspace;
     this.#progress = new Progress(job);
-    this.#transport = new Transport(job, (host) => this.#progress.titleOn(host));
+    this.#playbookFolder = resolve(job.inventory.playbookFolder ?? this.#roles[0]?.folders[0] ?? '.');
+    this.#transport = new Transport(job, this.#playbookFolder, (host) => this.#progress.titleOn(host));
   }
 
   async run(): Promise<void> {
@@ -77,7 +86,7 @@ class RoleRun {
     else
       progress.stop(
         this.#failed ?? [],
-        'a task with run_once or any_errors_fatal has failed on another host',
+        rest.trim() || 'a task with run_once or any_errors_fatal has failed on another host',
       );
   }
 
@@ -86,7 +95,8 @@ class RoleRun {
     switch (message.type) {
       case 'start':
         return {
-          folder: resolve(job.inventory.playbookFolder ?? this.#roles[0]?.folders[0] ?? '.'),
+          folder: this.#playbookFolder,
+          implicit: implicitHosts(job),
           roles: this.#roles.length,
           hosts: job.hosts,
           failed: job.failedHosts,

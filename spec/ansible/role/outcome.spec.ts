@@ -48,6 +48,15 @@ describe('a result of Ansible', () => {
     assert.equal(error?.why, 'no such file\nitem c: failed_when is true');
   });
 
+  it('says why facts could not be gathered', () => {
+    const setup = { failed: true, msg: 'set the interpreter', rc: 127, module_stderr: 'python3: not found' };
+    const { error } = outcomeOf(message('failed', { msg: 'failed', failed_modules: { setup } }), RUN);
+    assert.deepEqual(
+      [error?.what, error?.why],
+      ['set the interpreter (exit code 127)', 'python3: not found'],
+    );
+  });
+
   it('is unknown if check mode has skipped it, but an action has no drift', () => {
     const blind = { msg: 'remote module (thing) does not support check mode', skipped: true };
     const statusOf = (given: ResultMessage, drift = false) => outcomeOf(given, { check: true, drift }).status;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AnsibleRoleOptions, ansibleRole } from '../../../lib/ansible/index.ts';
@@ -14,6 +14,7 @@ import {
   run,
   secret,
 } from '../../../lib/index.ts';
+import { inPlaybook } from '../../../lib/inventory/vars/templates.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { prepareRun } from '../../../lib/run/prepare/prepare.ts';
 import { outlineOf } from '../../../lib/temporal/worker/outline.ts';
@@ -47,6 +48,10 @@ const ROLES = {
 - { name: once, fail: { msg: for all }, run_once: true }
 `,
   slow: `- { name: wait, raw: "echo {{ lookup('env', 'TS_PLAY_ROLE_FOLDER') }} {{ lookup('pipe', 'echo $PPID') }} >{{ out }}/own; sleep 600 & echo $! >{{ out }}/pid; wait" }\n`,
+  near: `- { name: tell, raw: "echo $PWD $PATH {{ groups.all | join('+') }} {{ group_names | length }} {{ ansible_python_interpreter == ansible_playbook_python }} >log" }
+- { name: elsewhere, raw: "echo wrong >>log", vars: { ansible_host: 192.0.2.9 }, ignore_unreachable: true }
+- include_role: { name: lacking }
+`,
   broken: '- { name: odd, shop.other.thing: {} }\n',
 };
 
@@ -205,6 +210,25 @@ describe('a role of Ansible', function () {
     const pids = [worker, read('pid').trim()];
     for (let tries = 0; tries < 300 && pids.some(isAlive); tries += 1) await sleep(100);
     assert.deepEqual(pids.filter(isAlive), []);
+  });
+
+  it('runs on the controller as Ansible does, refuses another address, and shows why an include has failed', async () => {
+    const { errors } = await play(() => [{ hosts: 'localhost', roles: [role('near')] }], {
+      inventory: inPlaybook(await inventory(), project.folder),
+    });
+    assert.equal(read('log'), `${project.folder} ${process.env['PATH']} one+two+three 0 True\n`);
+    assert.match(JSON.stringify(events), /a role has set ansible_host to 192.0.2.9/);
+    assert.match(JSON.stringify(errors.map(({ what, why }) => [what, why])), /'lacking' was not found/);
+  });
+
+  it('fails its hosts if Ansible ends early, also with exit code 0', async () => {
+    project.write({ 'bin/ansible-playbook': '#!/bin/sh\necho "ERROR! no handler" >&2\n' });
+    chmodSync(project.path('bin/ansible-playbook'), 0o755);
+    const { exitCode, errors } = await project.within(
+      () => run(playbookOf([{ roles: [role('steps')] }]), { inventory: inventory() }),
+      { PATH: `${project.path('bin')}:${process.env['PATH']}` },
+    );
+    assert.deepEqual([exitCode, errors[0]?.why], [2, 'ERROR! no handler']);
   });
 
   it('lists its tasks', async () => {

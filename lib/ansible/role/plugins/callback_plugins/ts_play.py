@@ -64,6 +64,10 @@ class CallbackModule(CallbackBase):
         self._variables = play.get_variable_manager()
         # The play has the hosts of all batches, as with `serial`.
         inventory = self._variables._inventory
+        for name in start['implicit']:
+            for group in ('ungrouped', 'all'):
+                inventory.groups[group].remove_host(inventory.get_host(name))
+            inventory._inventory._groups_dict_cache = {}
         inventory.restrict_to_hosts([inventory.get_host(name) for name in start['hosts']])
         play._removed_hosts.extend(start['failed'])
         for host, text in start['memories']:

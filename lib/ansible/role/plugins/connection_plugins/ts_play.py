@@ -7,6 +7,10 @@ options:
     description: The name of the host in the inventory.
     vars:
       - name: ts_play_host
+  ts_play_address:
+    description: The address that the task asks for.
+    vars:
+      - name: ansible_host
   remote_user:
     description: The login that the task asks for.
     vars:
@@ -89,7 +93,8 @@ class Connection(ConnectionBase):
         host = self.get_option('ts_play_host')
         if host is None:
             raise AnsibleError('ts-play reaches only the hosts of its inventory: add %s' % self._play_context.remote_addr)
-        answer = ask(host=host, **question)
+        address = self.get_option('ts_play_address')
+        answer = ask(host=host, address=address and str(address), **question)
         if 'error' in answer:
             raise AnsibleConnectionFailure(answer['error'])
         return answer
