@@ -110,6 +110,17 @@ describe("the catalog of Ansible's modules", function () {
     });
   });
 
+  it('knows that a redirect is deprecated', () => assert.equal(database.deprecation, 'Say database.'));
+
+  it('refuses a mode that was meant as octal', () => {
+    const module = { ...database, options: { mode: { type: 'raw', description: '' } } };
+    for (const mode of [400, 440, 444, 500, 600, 640, 644, 660, 700, 711, 750, 755, 777, 1777, 2775]) {
+      assert.throws(() => checkArguments(module, { mode }), /is a decimal number/);
+      for (const right of [`0${mode}`, Number.parseInt(`${mode}`, 8)])
+        checkArguments(module, { mode: right });
+    }
+  });
+
   it('reports all wrong arguments together, without their values', () => {
     const mistakes = (args: unknown) =>
       errorsIn(errorOf(() => checkArguments(database, args))).map(({ what }) =>

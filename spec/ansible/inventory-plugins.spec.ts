@@ -27,7 +27,8 @@ class InventoryModule(BaseInventoryPlugin):
 describe('inventory plugins', function () {
   this.timeout('5m');
   let project: AnsibleProject;
-  const load = (...sources: readonly InventorySource[]) => project.within(() => loadInventory(sources));
+  const load = (...sources: readonly InventorySource[]) =>
+    project.within(() => loadInventory(sources), { TS_PLAY_LOAD_SECONDS: '280' });
 
   before(function () {
     if (missingAnsible()) this.skip();

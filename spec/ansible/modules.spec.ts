@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { ansibleModule, type ModuleResult } from '../../lib/ansible/index.ts';
 import { block, confirmed, file, parseInventory, secret, sh, withResult } from '../../lib/index.ts';
+import { membersFrom } from '../../lib/run/converge/calls/members.ts';
 import { missingAnsible } from '../oracle/ansible.ts';
 import { ModuleWorld, statuses } from './module-world.ts';
 import { COLLECTION } from './project.ts';
@@ -137,6 +138,50 @@ describe('ansibleModule', function () {
       assert.ok(played.events.some((event) => event.type === 'output' && event.line === 'aside'));
       assert.match(JSON.stringify(played.events), /install the library for/);
     });
+
+    it('starts a new Python for variables of its start, and after a module has installed a package', async () => {
+      const env = { PYTHONUSERBASE: world.host.at('base') };
+      const code = `import site; os.makedirs(site.USER_SITE); open(site.USER_SITE + '/fresh.py', 'w').close()`;
+      const played = await world.play(() => [
+        act('a'),
+        act('b', {}, { env }),
+        act('c', { code }, { env }),
+        act('d', { code: 'import fresh' }, { env }),
+      ]);
+      assert.deepEqual([world.log, statuses(played)], ['a | b c | d', 'ok, ok, ok, ok'], played.said);
+    });
+
+    it('takes a failure for the result, whatever the module prints after it', async () => {
+      const played = await world.play(() => [
+        act('a', { code: `try: module.fail_json(msg='', rc=3)\nexcept: pass` }),
+      ]);
+      assert.match(played.said, /the module failed: its command ended with exit code 3/);
+    });
+
+    it('does not run a module again whose Python was killed', async () => {
+      const played = await world.play(() => [
+        act('a'),
+        act('b', { code: 'os.kill(os.getppid(), 9)' }),
+        act('c'),
+      ]);
+      assert.deepEqual([world.log, statuses(played)], ['a b', 'ok, failed, skipped']);
+    });
+
+    it('shares no Python with a module of another user or host', () =>
+      world.within(() => {
+        const sizes = [{}, { as: 'nobody' }, { on: 'other' }].map((options) => {
+          const task = act('a');
+          const all = () => true;
+          return (
+            task.call &&
+            membersFrom({ index: 0, task, call: task.call }, [task, act('b', {}, options)], all, all).length
+          );
+        });
+        assert.deepEqual(sizes, [2, 1, 1]);
+      }));
+
+    it('has no URL in its title, which may have a password', () =>
+      world.within(() => assert.equal(act('git+https://ann:sesame@example.org/app').title, 'act')));
 
     it('does not wait for a daemon that a module has started', async () => {
       const stop = world.host.at('stop');

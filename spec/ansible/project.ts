@@ -59,7 +59,7 @@ export class AnsibleProject extends Workplace {
       [`${COLLECTION}/plugins/doc_fragments/login.py`]: LOGIN,
       [`${COLLECTION}/meta/runtime.yml`]: `plugin_routing:
   modules:
-    old: { redirect: shop.tools.database }
+    old: { redirect: shop.tools.database, deprecation: { removal_version: 9.0.0, warning_text: Say database. } }
     moved: { redirect: shop.other.thing }
     gone: { tombstone: { removal_version: 1.0.0, warning_text: Use database. } }
 `,

@@ -71,12 +71,24 @@ function* inValue(module: string, option: Option, value: unknown, path: string):
   const mustBe = (what: string) => inputError(`the option ${path} of ${module} must be ${what}`);
   const [test, kind] = KINDS[type] ?? [];
   if (test?.(value) === false) yield mustBe(kind ?? type);
+  else if (type === 'raw' && /(?:^|[._])mode$/.test(path) && isDecimalMode(value))
+    yield inputError(`the option ${path} of ${module} is a decimal number, which gives other permissions`, {
+      next: "write it in quotes, as in '0644', also in an inventory",
+    });
   else if (type === 'list') {
     const items: readonly unknown[] = Array.isArray(value) ? value : String(value).split(',');
     const item: Option = { ...option, type: elements === 'list' ? 'raw' : elements };
     for (const [index, each] of items.entries()) yield* inValue(module, item, each, `${path}[${index}]`);
   } else if (options !== undefined && isMap(value)) yield* inObject(module, options, value, `${path}.`);
   else if (choices !== undefined && !isAmong(value, choices)) yield mustBe(`one of: ${choices.join(', ')}`);
+}
+
+/** Whether its decimal digits are usual permissions, as with 644. Those of 0o644, which is 420, are not. */
+function isDecimalMode(value: unknown): boolean {
+  if (typeof value !== 'number' || value === 0o777 || !/^[0-7]?[4-7][014-7]{2}$/.test(String(value)))
+    return false;
+  const [owner = 0, group = 0, others = 0] = [...String(value).slice(-3)].map(Number);
+  return (group & ~owner) === 0 && (others & ~group) === 0;
 }
 
 /** YAML makes booleans of `yes` and `no` in the documentation, and Ansible maps booleans back to such words. */

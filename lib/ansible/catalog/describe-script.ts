@@ -128,6 +128,8 @@ def describe(asked):
     utils = [os.path.join(folder, 'module_utils') for folder in request['folders']] + constants.DEFAULT_MODULE_UTILS_PATH
     module = dict(documentation(asked, collection == 'ansible.legacy'), name=name, file=path, pythonName=python_name)
     module.update(collectionPaths=ROOTS, moduleUtilsPaths=[folder for folder in utils if os.path.isdir(folder)])
+    if context.deprecation_warnings:
+        module.setdefault('deprecation', re.sub(r'^\S+ has been deprecated\. ', '', context.deprecation_warnings[0]))
     absent = [folder for folder in utils if not os.path.isdir(folder)]
     return {'value': module, 'watched': watched(path, chain + [name]) + absent}
 

@@ -38,8 +38,9 @@ export function failureOf({ problem, result, code, stdout, stderr, python }: Ans
   const why = texts
     .flatMap((text) => (typeof text === 'string' && text.trim() ? text.trim().split('\n').slice(-LINES) : []))
     .join('\n');
+  const reason = first || (result?.['rc'] ? `its command ended with exit code ${result['rc']}` : '');
   const what = result
-    ? `the module failed${first && `: ${first}`}`
+    ? `the module failed${reason && `: ${reason}`}`
     : `the module ended with exit code ${code} and no result`;
   return { what, why: why || `it ran with ${python}`, next: adviceFor(`${first}\n${why}`, python) };
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CallMode } from '../../model/call.ts';
+import { inContext, type ScriptContext } from '../../tasks/commands/script-context.ts';
 import { packageRoot, refuseBundled } from '../../util/package.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { type Script, sh } from '../../util/sh.ts';
@@ -25,6 +26,8 @@ const START =
 export interface Item extends Separated {
   readonly module: Module;
   readonly python: string | undefined;
+  /** The part of `env` that counts only when Python starts. */
+  readonly startEnv: ScriptContext['env'];
   /** The folder of the file that makes the task. Relative paths start there if the host is the controller. */
   readonly folder: string;
 }
@@ -61,10 +64,13 @@ export function modulesScript(items: readonly Item[], mode: CallMode): Script {
   };
   const secrets = items.flatMap((item) => item.secrets.map(({ secret }) => secret));
   const [python, ...words] = interpreterOf(items[0]?.python, mode.host);
+  const start = inContext(sh`exec "$python" ${words} -c ${START}`, { env: items[0]?.startEnv });
   return sh`unset LC_ALL
 for python in ${python === undefined ? PYTHONS : [python]}; do
   [ -x "$(command -v "$python")" ] || continue
-  printf '%s\0' ${[...hostProgram(), JSON.stringify(request), ...secrets]} | "$python" ${words} -c ${START}
+  printf '%s\0' ${[...hostProgram(), JSON.stringify(request), ...secrets]} | (
+${start}
+  )
   exit
 done
 printf '%s\n' ${`call= ${JSON.stringify({ problem: 'python', python })}`}`;

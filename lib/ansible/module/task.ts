@@ -18,6 +18,9 @@ import { separate } from './values.ts';
 /** The arguments that name what a module manages, for its title. */
 const SUBJECTS = ['path', 'dest', 'name', 'db', 'user', 'lv', 'vg', 'dev', 'section'];
 
+/** The variables that the loader of libraries or Python reads only at its start. */
+const AT_START = /^(?:LD_|PYTHON|LC_|LANG$|TZ$)/;
+
 /** The options of every task, and those that only modules have. */
 export interface ModuleOptions<Result = ModuleResult> extends Omit<TaskOptions, 'retry'>, Verdicts<Result> {
   /** More environment variables, as Ansible's `environment`. */
@@ -70,7 +73,7 @@ const make = defineTask<Want, undefined>({
     const item = itemOf(want);
     const reading = { ...item, subject: subjectOf(args) || name, changedWhen, failedWhen };
     return {
-      group: `ansibleModule ${python}`,
+      group: `ansibleModule ${JSON.stringify([python, item.startEnv])}`,
       item,
       // The host can't know whether these fail.
       isLast: typeof changedWhen === 'function' || failedWhen !== undefined,
@@ -93,16 +96,20 @@ export function moduleTask(name: string, args: Want['args'], options: ModuleOpti
     { name, args, caller, env, python, changedWhen, failedWhen },
     { ...common, ...(retry && { retry: { ...(retry as Retry), ...withData } }) },
   );
-  const { name: real, deprecation } = resolveModule(name, caller);
+  const { deprecation } = resolveModule(name, caller);
   if (deprecation === undefined) return task;
   return Object.assign(task, {
-    warnings: [...(task.warnings ?? []), `${real} is deprecated: ${deprecation}`],
+    warnings: [...(task.warnings ?? []), `${name} is deprecated: ${deprecation}`],
   });
 }
 
 function itemOf({ name, caller, args, env = {}, python }: Want): Item {
   const folder = caller === undefined ? process.cwd() : dirname(caller);
-  return { module: resolveModule(name, caller), python, folder, ...separate({ args, env }) };
+  const atStart = Object.entries(env).filter(
+    ([key, value]) => AT_START.test(key) && typeof value !== 'object',
+  );
+  const startEnv = Object.fromEntries(atStart);
+  return { module: resolveModule(name, caller), python, startEnv, folder, ...separate({ args, env }) };
 }
 
 function dataOf(reply: Reply | undefined): ModuleResult {

@@ -6,6 +6,7 @@ import re
 import runpy
 import select
 import signal
+import site
 import sys
 import time
 import types
@@ -32,6 +33,8 @@ def main(cache_source, request, *secrets):
             return answer({'problem': 'cache', 'stderr': str(error)})
         if lacking:
             return say('call? ' + ' '.join(lacking))
+        paths = python_paths()
+        installed = stamps(paths)
         preload(cache.path(request['core']))
         for call in request['calls']:
             own = [put(call, path, next(secrets).decode('utf-8')) for path in call['secrets']]
@@ -39,6 +42,9 @@ def main(cache_source, request, *secrets):
             outcome = outcome_of(*run(call, request, cache))
             answer(masked(outcome, own))
             if (outcome['failed'] and not request['check']) or time.monotonic() - begun > request['seconds']:
+                break
+            # Only a new Python finds new folders of packages, and fits an upgraded library.
+            if stamps(paths) != installed:
                 break
     finally:
         if cache and os.getpid() == parent:
@@ -53,6 +59,15 @@ def fill(cache, request):
         cache.add(key, request['packed'][key])
     cache.tidy(bool(request['packed']))
     return [key for key in lacking if key not in request['packed']]
+
+
+def python_paths():
+    """The interpreter, and the folders in which it has looked for packages. Old virtual environments have another `site`."""
+    return [sys.executable, site.USER_SITE or '', *sys.path, *getattr(site, 'getsitepackages', list)()]
+
+
+def stamps(paths):
+    return [os.path.exists(path) and os.stat(path).st_ctime_ns for path in paths]
 
 
 def enter(*folders):
@@ -122,9 +137,8 @@ def execute(call, request, cache):
     from ansible.module_utils import basic
     from ansible.module_utils.common.parameters import PASS_VARS
     folder = cache.path(call['package'])
-    env = {name: str(value) for name, value in call['env'].items()}
-    os.environ.update(env)
-    sys.path[:0] = [folder] + [path for path in env.get('PYTHONPATH', '').split(':') if path]
+    os.environ.update((name, str(value)) for name, value in call['env'].items())
+    sys.path.insert(0, folder)
     ansible.__path__.insert(0, os.path.join(folder, 'ansible'))
     ansible.module_utils.__path__.insert(0, os.path.join(folder, 'ansible', 'module_utils'))
     settings = {
@@ -152,7 +166,8 @@ def outcome_of(code, stdout, stderr):
     decoder = json.JSONDecoder(parse_constant=str)
     for start in (found.end() - 1 for found in re.finditer(r'(?m)^[ \t]*\{', stdout)):
         try:
-            if start >= end:
+            # A module that has caught its own exit prints a second result.
+            if start >= end and not (result and result.get('failed')):
                 result, end = decoder.raw_decode(stdout, start)
                 noise = stdout[:start] + stdout[end:]
         except ValueError:
