@@ -8,6 +8,7 @@ import { eachWorld, rewriting } from '../undo/world.ts';
 const RESTORECON = `#!/bin/sh
 depth='-maxdepth 0'
 for each; do case $each in
+  -nv) cat "\${0%/*}/would-relabel" 2>/dev/null; exit 0 ;;
   -R) depth= ;;
   -*) ;;
   *) find "$(realpath -- "$(dirname -- "$each")")/\${each##*/}" $depth >>"\${0%/*}/labelled" ;;
@@ -65,7 +66,8 @@ ln -s old/target dangling`);
     await labelsExactlyWhatIsNew([git({ repo, path: at('a/b'), ref: 'main' })]);
     world().sh('touch a/b/local');
     await world().change([git({ repo, path: at('a/b'), ref: 'next' })], { connect });
-    assert.deepEqual(labelled(), ['a/b/d', 'a/b/d/ü "x"', 'a/b/f'].map(at));
+    const own = all().filter((path) => path.includes('/.git'));
+    assert.deepEqual(labelled(), [...own, ...['a/b/d', 'a/b/d/ü "x"', 'a/b/f'].map(at)]);
   });
 
   it('undo labels a directory that it brings back', async () => {
@@ -73,5 +75,17 @@ ln -s old/target dangling`);
     await world().change([directory({ path: at('d'), state: 'absent' })]);
     await world().undo({}, { connect });
     assert.deepEqual(labelled(), [at('d')]);
+  });
+
+  it('undo labels a file only if its copy has got the label of the store', async () => {
+    for (const [wouldRelabel, expected] of [
+      ['', [at('f')]],
+      ['Would relabel the copy', []],
+    ] as const) {
+      world().sh(`echo old >f; printf '${wouldRelabel}' >../bin/would-relabel`);
+      await world().change([file({ path: at('f'), content: 'new' })]);
+      await world().undo({}, { connect });
+      assert.deepEqual([labelled(), linesOf('cat f')], [expected, ['old']]);
+    }
   });
 });

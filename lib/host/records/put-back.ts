@@ -1,5 +1,5 @@
 // Puts single paths back. It works inside of their directory, and only if no link leads there: its owner may have swapped it.
-import { newPath } from '../../model/new-path.ts';
+import { newPath, withSelinux } from '../../model/new-path.ts';
 import { sh } from '../../util/sh.ts';
 
 /**
@@ -25,6 +25,10 @@ copy_back() {
   first=\${PWD%/}\${name#.} inode=$(stat -c %i "$new/old")
   eval "$twin=\$first inode_$twin=\$inode"
 }
+# A copy has the label of its original, unless the host was relabelled since: then it has that of the store.
+label_back() {
+  ${withSelinux(sh`[ -n "$(restorecon -nv "$1" 2>&1)" ] || restorecon "$name" || :`)}
+}
 replace() {
   ! is_directory || rmdir "$name" || return
   if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
@@ -35,7 +39,8 @@ replace() {
     fi
   fi
   new=$(mktemp -d ./.ts-play.XXXXXX) || return
-  copy_back "$1" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$new/old" 2>/dev/null || :; } && mv -fT "$new/old" "$name"
+  copy_back "$1" && { [ ! -f "$1" ] || [ -L "$1" ] || sync "$new/old" 2>/dev/null || :; } && mv -fT "$new/old" "$name" &&
+    label_back "$1"
   set -- $?; rm -rf "$new"; sync . 2>/dev/null || :; return "$1"
 }
 put() {

@@ -1,4 +1,5 @@
 import { defineTask } from '../../model/define-task.ts';
+import { newPath } from '../../model/new-path.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -133,9 +134,10 @@ function apply(want: UserWant, changes: readonly Change[], { account }: UserStat
 
 function create(want: UserWant): Script {
   const { name, uid, group, groups, home, shell, comment, system } = want;
+  const makesHome = want.createHome ?? !system;
   const args = [
     system ? ['-r'] : [],
-    (want.createHome ?? !system) ? ['-m'] : ['-M'],
+    makesHome ? ['-m'] : ['-M'],
     uid === undefined ? [] : ['-u', uid],
     group === undefined ? [] : ['-g', group],
     groups?.length ? ['-G', groups.join(',')] : [],
@@ -143,8 +145,12 @@ function create(want: UserWant): Script {
     shell === undefined ? [] : ['-s', shell],
     comment === undefined ? [] : ['-c', comment],
   ].flat();
-  if (group !== undefined) return sh`useradd ${args} ${name}`;
   // useradd refuses to create the user's own group if a group of that name exists.
-  return sh`if getent group ${name} >/dev/null; then set -- -g ${name}; else set --; fi
+  const add =
+    group !== undefined
+      ? sh`useradd ${args} ${name}`
+      : sh`if getent group ${name} >/dev/null; then set -- -g ${name}; else set --; fi
 useradd "$@" ${args} ${name}`;
+  // It gives new parents the label of the home.
+  return makesHome && home !== undefined ? newPath(home, add) : add;
 }

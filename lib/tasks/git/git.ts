@@ -169,7 +169,8 @@ fi`,
 }
 
 /** Git makes a new file for each one that it changes. Local files keep their labels. */
-const LABEL_WRITTEN = sh`[ -n "$old" ] || { old=$(git hash-object -t tree /dev/null); restorecon -R .git; }
+const LABEL_WRITTEN = sh`restorecon -R .git
+  [ -n "$old" ] || old=$(git hash-object -t tree /dev/null)
   changed() { git diff-tree -r -z --name-only "$@" "$old" "$commit"; }
   { changed -t --diff-filter=A; changed --diff-filter=MT; } | xargs -0 -r restorecon -R -i --`;
 
