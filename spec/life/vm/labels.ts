@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { undoPlaybook } from '../../../lib/adhoc/index.ts';
+import { STORE } from '../../../lib/host/records/store.ts';
 import { type Connection, parseInventory, run, sh } from '../../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../../lib/testing/index.ts';
 import { RESET, ROOT } from '../tasks/world.ts';
@@ -13,8 +14,9 @@ const RULES = TYPES.map((type, depth) => `${ROOT}${'/[^/]+'.repeat(depth + 1)} s
 export const LABEL_BY_DEPTH = sh`printf '%s\n' ${RULES} >/etc/selinux/default/contexts/files/file_contexts.local`;
 
 const STAMP = '/run/zzstamp';
-/** The system's own tools and services write these. */
+/** The system's own tools and services write these. The copies for undo keep the labels of their originals. */
 const FOREIGN = [
+  `${STORE}/.*\\.old`,
   '/var/lib/dpkg',
   '/var/lib/selinux',
   '/var/lib/apt',
@@ -27,12 +29,15 @@ const changed = sh`find /etc /home /opt /root /srv /usr/app /usr/local /var -reg
 /** Starts the time in which {@link wrongLabels} looks for changes. */
 export const stamp = sh`: >${STAMP}`;
 /** Prints a line for each path that has changed, and whose label is not that of the policy. */
-export const wrongLabels = sh`${changed} | xargs -0r restorecon -niv`;
+export const wrongLabels = sh`${changed} | xargs -0r restorecon -niv | sed '/not reset as customized/d; /no default label/d'`;
 
 const reset = sh`${RESET}; rm -rf /var/lib/ts-play; ${stamp}`;
 
-/** Requires the contract of the case, and the policy's labels after its run and after the undo of that. */
-export async function assertLabels(connection: Connection, wanted: TaskCase): Promise<void> {
+/**
+ * Requires the contract of the case, and the policy's labels after its run and after the undo of that.
+ * @param between runs before the undo
+ */
+export async function assertLabels(connection: Connection, wanted: TaskCase, between = sh`:`): Promise<void> {
   const open = async (): Promise<Connection> => ({
     run: (command, options) => connection.run(command, options),
     close: async () => {},
@@ -43,7 +48,7 @@ ${changed} | xargs -0r restorecon -i; ${stamp}`;
   for (const { check } of taskContract([{ ...wanted, given }], { open, watch: [ROOT], reset })) await check();
   assert.equal(await output(connection, wrongLabels), '');
 
-  if ((await output(connection, sh`ls /var/lib/ts-play/undo 2>/dev/null || :`)) === '') return;
+  if ((await output(connection, sh`${between}; ls ${STORE} 2>/dev/null || :`)) === '') return;
   const inventory = parseInventory('all: {hosts: {host: {ansible_become: false}}}', 'hosts.yml');
   const { exitCode, tasks } = await run(undoPlaybook('all'), { inventory, connect: open });
   assert.equal(exitCode, 0, `undo: ${JSON.stringify(tasks.flatMap(({ error }) => error ?? []))}`);

@@ -28,10 +28,17 @@ const CONSOLE = join(VM_CACHE, 'console.log');
 /** Without KVM the machine's clock counts instructions, so that none of its time limits expires because this machine is busy. */
 const ACCELERATOR = existsSync('/dev/kvm') ? ['-accel', 'kvm'] : ['-accel', 'tcg', '-icount', 'shift=1'];
 
-/** The kernel has a driver for NVMe, so it needs no initrd. On busy cores, its watchdogs would take a pause for a hang. */
-const KERNEL_OPTIONS = `root=/dev/nvme0n1 rw console=ttyS0 quiet systemd.show_status=1 net.ifnames=0 security=selinux enforcing=1
+/**
+ * The kernel has a driver for NVMe, so it needs no initrd. On busy cores, its watchdogs would take a pause for a hang.
+ * With random addresses, QEMU would translate a program again at each start.
+ */
+const KERNEL_OPTIONS =
+  `root=/dev/nvme0n1 rw console=ttyS0 quiet systemd.show_status=1 net.ifnames=0 security=selinux enforcing=1
 nowatchdog nosoftlockup no_timer_check tsc=reliable rcupdate.rcu_cpu_stall_suppress=1 nvme_core.io_timeout=600
-systemd.service_watchdogs=0 mitigations=off cryptomgr.notests init_on_alloc=0`.replaceAll('\n', ' ');
+systemd.service_watchdogs=0 mitigations=off cryptomgr.notests init_on_alloc=0 norandmaps`.replaceAll(
+    '\n',
+    ' ',
+  );
 
 /** Boots a machine that can reach nothing outside, and whose changes to the disk end with it. */
 export async function boot(): Promise<Machine & { stop(): Promise<void> }> {

@@ -34,8 +34,9 @@ import { publicKey } from '../../support/local-contract.ts';
 import { settings } from '../tasks/everyday/settings.ts';
 import { makeWheels, OFFLINE } from '../tasks/everyday/wheels.ts';
 import { files } from '../tasks/files.ts';
+import { TOOLS } from '../tasks/packages.ts';
 import { fileReports } from '../tasks/reports/files.ts';
-import { folder, ROOT } from '../tasks/world.ts';
+import { folder, PREPARE, ROOT, SERVER } from '../tasks/world.ts';
 
 const [path, deep] = [`${ROOT}/f`, `${ROOT}/a/b/c`];
 /** files.ts makes them. */
@@ -180,10 +181,12 @@ export const PATH_CASES: Readonly<Record<string, readonly TaskCase[]>> = {
       'packageRepository labels its source, key and pin',
       packageRepository({
         name: 'zz',
-        url: 'http://127.0.0.1:8099/zz',
+        url: `${SERVER}/vendor`,
         key: '-----BEGIN PGP PUBLIC KEY BLOCK-----',
         packages: ['zza'],
       }),
+      sh`${PREPARE}; ${TOOLS}; deb zza 1; publish vendor
+echo 'Acquire::AllowInsecureRepositories "true";' >/etc/apt/apt.conf.d/zz`,
     ),
   ],
 };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { action, type Connection, file, sh } from '../../../lib/index.ts';
+import { action, type Connection, file, link, sh } from '../../../lib/index.ts';
 import { resetSettings } from '../tasks/everyday/settings.ts';
 import { ROOT } from '../tasks/world.ts';
 import { HOST } from './image.ts';
@@ -34,6 +34,18 @@ export function describeTaskTypes(machine: () => Machine): void {
       ));
 
     for (const each of Object.values(PATH_CASES).flat()) it(each.title, () => assertLabels(connection, each));
+
+    it('undo gives the label of the policy if its records were relabelled', () =>
+      assertLabels(
+        connection,
+        {
+          title: '',
+          given: sh`echo old >${ROOT}/f; ln -s f ${ROOT}/l`,
+          tasks: [file({ path: `${ROOT}/f`, content: 'new' }), link({ path: `${ROOT}/l`, to: '/opt' })],
+          changes: [`content ${ROOT}/*`],
+        },
+        sh`restorecon -R /var/lib/ts-play`,
+      ));
 
     it('file and undo keep a label that is not that of the policy', async () => {
       const path = `${ROOT}/f`;
