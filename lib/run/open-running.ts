@@ -18,7 +18,7 @@ import type { Running } from './schedule/running.ts';
 
 /** What an executor adds that runs only a part of a run in this process. */
 export type RunHooks = Pick<PoolOptions, 'onSession' | 'beforeChange'> &
-  Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'forks'>>;
+  Partial<Pick<Running, 'author' | 'around' | 'aroundBatch' | 'aroundGate' | 'forks'>>;
 
 /** The name of a run in its output and on its hosts. */
 export function runName({ options, playbook }: PreparedRun): string {

@@ -7,6 +7,7 @@ import {
   command,
   defineConnection,
   file,
+  type GateContext,
   type Play,
   type Playbook,
   PlayError,
@@ -169,6 +170,53 @@ describe('the next attempt of a run on Temporal', function () {
       };
       await assertLikeLocal(make, 'two-b one-b undo-a undo-b end-b');
     });
+
+  it('runs a task with once and a state on no second host, if the first is gone', async () => {
+    const make = () => {
+      const migrate = (name: string) => {
+        const creates = place.path(`migrated-${name}`);
+        return command(
+          { run: sh`echo migrate-${name} >> ${place.path('log')}; : > ${creates}`, creates },
+          { title: 'migrate', once: true },
+        );
+      };
+      return { plays: [logging('p', { tasks: ({ name }) => [migrate(name), log(`end-${name}`)] })] };
+    };
+    const gone = await handedOver(make, 1, [undefined, 'a']);
+    assert.deepEqual([gone.ending, gone.log], [4, 'migrate-a end-b']);
+    rmSync(place.path('migrated-a'));
+    const there = await handedOver(make, 1);
+    assert.deepEqual([there.ending, there.log], [0, 'migrate-a end-a end-b']);
+  });
+
+  it('does not stop at a gate that had held before the changes of the run', async () => {
+    const check = () => (existsSync(place.path('log')) ? ['it is changed'] : []);
+    const gates = [{ name: 'untouched', at: ['preflight', 'before'], within: 3600, check }] as const;
+    const plays = [logging('one', { gates, serial: 1 }), logging('two')];
+    await assertLikeLocal(() => ({ plays }), 'one-a one-b two-a two-b');
+  });
+
+  it('does not begin a batch that a gate had refused', async () => {
+    const make = (isFirst: boolean) => {
+      const check = ({ next }: GateContext) => (isFirst && next[0]?.name === 'b' ? ['not yet'] : []);
+      return {
+        plays: [
+          logging('one', { gates: [{ name: 'ready', check }], serial: 1 }),
+          logging('end', { always: true }),
+        ],
+      };
+    };
+    await assertLikeLocal(make, 'one-a end-a end-b');
+  });
+
+  it('checks a gate again that no change has followed', async () => {
+    const make = (isFirst: boolean) => {
+      const gates = [{ name: 'ready', check: () => (isFirst ? [] : ['no longer']) }];
+      return { plays: [logging('one'), logging('two', { gates })] };
+    };
+    const { ending, log: lines } = await handedOver(make, 2);
+    assert.deepEqual([ending, lines], [2, 'one-a one-b']);
+  });
 
   it('does not undo a play that had succeeded, if a host is gone since', async () => {
     const undo = (name: string) => ({ undo: [log(`undo-${name}`)] });

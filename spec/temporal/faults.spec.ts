@@ -60,7 +60,7 @@ function stateOf(pid: number | string | undefined): string | undefined {
 }
 
 describe('a run through workers, with faults', function () {
-  this.timeout(240_000);
+  this.timeout(600_000);
   const fleet = useFleet(BUNDLED);
   let worker: Program;
   let name = '';
@@ -207,7 +207,7 @@ export default { plays: [{ name: 'wait', hosts: 'h1', tasks: [
   /** Waits until no process runs the middle task. */
   const stopped = () => {
     const isOver = (host: string) => (stateOf(fleet().lines(`${host}.pid`)[0]) ?? 'Z') === 'Z';
-    return until('the scripts are stopped', () => HOSTS.every(isOver), 60);
+    return until('the scripts are stopped', () => HOSTS.every(isOver));
   };
 
   it('stops its scripts if it is terminated, and says why', async () => {

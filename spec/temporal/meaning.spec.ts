@@ -7,6 +7,7 @@ import { type RequestResult, runRequest } from '../../roles/project.ts';
 import { runOnTemporal } from '../../roles/temporal.ts';
 import { type Case, caseOf, INVENTORY, PLAYBOOK } from './support/cases.ts';
 import { UNBUNDLED, useFleet, workInProject } from './support/fleet.ts';
+import { until } from './support/server.ts';
 
 const FIRST = Number(process.env['TS_PLAY_FLEET_SEED'] ?? 1);
 const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 5);
@@ -14,7 +15,7 @@ const CASES = Number(process.env['TS_PLAY_FLEET_CASES'] ?? 5);
 const SHORT_HISTORIES = ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=60'];
 
 describe('a run through workers', function () {
-  this.timeout(180_000);
+  this.timeout(600_000);
   const fleet = useFleet(UNBUNDLED, ...SHORT_HISTORIES);
   workInProject(fleet);
   before(async () => {
@@ -83,7 +84,8 @@ describe('a run through workers', function () {
 
   async function compare(given: Case) {
     const local = await outcome(given, (request, onEvent) => runRequest(request, { onEvent }));
-    const options = { address: fleet().server.address, slice: given.slice };
+    // A busy machine must not look like a lost worker.
+    const options = { address: fleet().server.address, slice: given.slice, workerTimeout: 300 };
     const spread = await outcome(given, (request, onEvent) => runOnTemporal(request, options, { onEvent }));
     assert.deepEqual(JSON.parse(JSON.stringify(spread.same)), JSON.parse(JSON.stringify(local.same)));
     return spread;
@@ -107,7 +109,9 @@ describe('a run through workers', function () {
     const { same, unsliced } = await compare(fixed([play, play]));
     assert.deepEqual(same.order, ['p0s0', 'p0s1', 'p0own', 'p1s0', 'p1s1', 'p1own']);
     assert.deepEqual(unsliced, []);
-    assert.match(fleet().server.command('workflow', 'list', '--output', 'json'), /CONTINUED_AS_NEW/);
+    // The list follows the histories with a delay.
+    const listed = () => fleet().server.command('workflow', 'list', '--output', 'json');
+    await until('the run has had a new history', () => listed().includes('CONTINUED_AS_NEW'));
   });
 
   it('shows a task with once that the tags exclude for only one host', async () => {

@@ -79,6 +79,31 @@ describe('the events of a part on Temporal', () => {
     );
   });
 
+  it('have the verdict of a gate once, also if the next attempt lacks its reasons', () => {
+    const gate = (...reasons: readonly string[]): RunEvent => ({
+      type: 'gate',
+      play: 'p',
+      gate: 'g',
+      moment: 'before',
+      reasons,
+      durationMs: 1,
+    });
+    assert.deepEqual(
+      shown([
+        [1, 1, gate('down')],
+        [2, 1, gate('as before')],
+      ]),
+      ['gate'],
+    );
+    assert.deepEqual(
+      shown([
+        [1, 1, gate()],
+        [2, 1, gate('down')],
+      ]),
+      ['gate', 'gate'],
+    );
+  });
+
   it('have results but no texts for another user, who is told once', () => {
     assert.deepEqual(
       shown(

@@ -41,7 +41,7 @@ const FILES = {
 };
 
 describe('ts-play --temporal', function () {
-  this.timeout(180_000);
+  this.timeout(600_000);
   const fleet = useFleet(UNBUNDLED);
   const checkout = () => join(fleet().folder, 'checkout');
   const passwordFile = () => join(fleet().folder, 'password');

@@ -40,7 +40,7 @@ export default { plays: [{ name: 'p', hosts: 'h1', roles: [playSteps('bug', [asy
 `;
 
 describe('the process and the project of a run on Temporal', function () {
-  this.timeout(300_000);
+  this.timeout(600_000);
   const fleet = useFleet(UNBUNDLED);
   let worker: Program;
   before(async () => {

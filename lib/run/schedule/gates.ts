@@ -16,14 +16,18 @@ export async function checkGates(
   play: string,
   gates: readonly Gate[],
   context: GateContext,
-  { emit, options }: Pick<Running, 'emit' | 'options'>,
+  running: Pick<Running, 'emit' | 'options' | 'aroundGate'> & Partial<Pick<Running, 'branch'>>,
 ): Promise<boolean> {
+  const { emit, options, aroundGate, branch } = running;
   const { moment } = context;
   const current = gates.filter(({ at }) => at?.includes(moment) ?? moment !== 'preflight');
   const results = await Promise.all(
     current.map(async (gate) => {
       const started = performance.now();
-      const reasons = await reasonsOf(gate, context, options.signal);
+      const check = (waits: boolean) =>
+        reasonsOf(waits ? gate : { ...gate, within: 0 }, context, options.signal);
+      const reasons = await (aroundGate?.([branch, play, moment, gate.name].join('\n'), check) ??
+        check(true));
       const durationMs = Math.round(performance.now() - started);
       emit({ type: 'gate', play, gate: gate.name, moment: context.moment, reasons, durationMs });
       return reasons.length === 0;

@@ -40,6 +40,16 @@ export interface AroundBatch {
   ended(result: BatchResult): BatchResult;
 }
 
+/**
+ * What an executor does around a gate.
+ * @param name tells the gate, its play and its moment from others
+ * @returns the reasons that count
+ */
+export type AroundGate = (
+  name: string,
+  check: (waits: boolean) => Promise<readonly string[]>,
+) => Promise<readonly string[]>;
+
 /** The state that all plays of a run share. */
 export interface Running {
   readonly playbook: Playbook;
@@ -75,6 +85,8 @@ export interface Running {
   readonly branch: string;
   /** For executors: what surrounds a batch of a play. */
   readonly aroundBatch?: ((play: string, branch: string) => AroundBatch) | undefined;
+  /** For executors: what surrounds a gate. */
+  readonly aroundGate?: AroundGate | undefined;
   /** For executors: what surrounds a step on a host. */
   readonly around?: ((of: StepPlace, tasks: readonly Task[]) => AroundStep) | undefined;
 }

@@ -104,9 +104,10 @@ export class Merge {
     } else if (event.type === 'script') this.emit(event);
     else if ('id' in event) this.#showOfTask(event, part, open);
     else {
-      // A later attempt knows that a host has failed, but not why.
+      // A later attempt knows that a host has failed or a gate has not held, but not why.
       const isDrop = event.type === 'unreachable' || event.type === 'host-failed';
-      const name = JSON.stringify({ ...event, durationMs: 0, ...(isDrop && { error: 0 }) });
+      const verdict = event.type === 'gate' && { reasons: event.reasons.length > 0 };
+      const name = JSON.stringify({ ...event, durationMs: 0, ...(isDrop && { error: 0 }), ...verdict });
       const key = `${name} ${counted(open.counts, name)}`;
       const isElsewhere = event.type === 'warning' && !event.host && (this.#once.get(name) ?? part) !== part;
       if (!open.shown.has(key) && !isElsewhere) this.emit(event);

@@ -105,6 +105,7 @@ function hooksOf(
     author: authorOf(prepared, identity),
     around,
     aroundBatch: finished && ((play, branch) => finished.batches.around(play, branch)),
+    aroundGate: finished?.verdicts.around,
     beforeChange: () => finished?.beforeChange() ?? attempt.fence(),
     onSession: identity.attempt > 1 && !isCheck ? (session) => takeOver(session, identity) : undefined,
   };

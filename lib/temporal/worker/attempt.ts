@@ -22,6 +22,8 @@ export interface Checkpoint {
   finished?: Outcomes;
   /** How hosts have left the batches of plays, and how these have ended. */
   batches?: Record<string, StoredBatch>;
+  /** For each gate, a letter for each of its verdicts. */
+  gates?: Record<string, string>;
   /** The replies for `withResult`, encrypted. */
   replies?: Record<string, string>;
   /** How many signals and bytes the attempts have added to the history. */

@@ -12,6 +12,7 @@ import type { Attempt } from './attempt.ts';
 import { Batches, failedBefore } from './batches.ts';
 import type { Once } from './once.ts';
 import { Replies } from './replies.ts';
+import { Verdicts } from './verdicts.ts';
 
 /** A step or a task has finished without a change; a task has changed something, or is about to. */
 const [OK, CHANGED, BEGUN] = ['o', 'c', 'b'];
@@ -28,6 +29,7 @@ const NEW_TASK: Outcome = {
 /** Keeps the attempts of an activity from repeating what has finished on a host. */
 export class Finished {
   readonly batches: Batches;
+  readonly verdicts: Verdicts;
   readonly #attempt: Attempt;
   readonly #replies: Replies;
   /** The hosts that have failed because a reply is lost. Their `undo`, and plays with `always`, may follow. */
@@ -44,9 +46,11 @@ export class Finished {
   constructor(attempt: Attempt) {
     this.#attempt = attempt;
     this.#replies = new Replies(attempt.checkpoint);
-    this.batches = new Batches(attempt.checkpoint, this.#replies, () => {
+    const onNote = () => {
       this.#noted += 1;
-    });
+    };
+    this.batches = new Batches(attempt.checkpoint, this.#replies, onNote);
+    this.verdicts = new Verdicts(attempt.checkpoint, onNote);
     const { finished, outcomes } = attempt.checkpoint;
     this.#unknown = new Set(Object.keys(outcomes).filter((host) => !Object.hasOwn(finished ?? {}, host)));
     // A host may have any name.
@@ -60,6 +64,7 @@ export class Finished {
   /** Waits until the server knows all that has finished, and this attempt may begin a change. */
   async beforeChange(): Promise<void> {
     await this.#attempt.fence();
+    this.verdicts.settle();
     const noted = this.#noted;
     if (this.#stored >= noted) return;
     if (await this.#attempt.save()) this.#stored = Math.max(this.#stored, noted);

@@ -10,6 +10,8 @@ import { type Attempt, handedOver } from './attempt.ts';
 const BEGUN = 'begun';
 /** An action that was about to begin, and that the fence has kept from its host. */
 const UNSENT = 'unsent';
+/** A task with `once` and a state has gone to this host. */
+const TAKEN = 'taken';
 /** How often, a second apart, the workflow is asked for the outcome of an action of an attempt that was only cut off. */
 const LATE_TRIES = 4;
 
@@ -57,7 +59,9 @@ export function atMostOnce(
         if (!earlier.startsWith(BEGUN)) void note(earlier);
       }
       ahead.get(holder)?.delete(key());
-      if (earlier !== undefined && earlier !== UNSENT)
+      if (earlier === TAKEN && holder !== host)
+        return { status: 'skipped', changes: [], reason: `it has gone to ${holder}` };
+      if (earlier !== undefined && earlier !== UNSENT && earlier !== TAKEN)
         return repeated(earlier, task.title, holder === host ? 'run' : `has run on ${holder}`);
       if (isFinished) return work();
       const isAction = task.always && !isCheck;
@@ -67,7 +71,7 @@ export function atMostOnce(
           void note(UNSENT);
           throw handedOver();
         }
-      }
+      } else if (task.options.once && !isCheck && earlier === undefined) await note(TAKEN);
       const outcome = await work().catch((thrown: unknown) => {
         // These can have a second change, after the one that has reached the host.
         const isSingle = !task.options.retry && !(task.judge && task.options.notify);
