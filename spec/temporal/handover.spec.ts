@@ -19,9 +19,11 @@ const PATTERNS = [
   ['write', 'beside', 'migrate'],
   ['start', 'append', 'stop'],
 ] as const;
+/** These want different states of one file, which a play refuses. */
+const EXCLUSIVE: readonly string[] = ['remove', 'write', 'line'];
 
 /** When the task `at` has made its change, it stops the worker: `retry.until` is called at that moment. */
-const PLAYBOOK = `import { existsSync, writeFileSync } from 'node:fs';
+const playbookOf = (plays: number) => `import { existsSync, writeFileSync } from 'node:fs';
 import { action, command, file, line, sh } from 'ts-play';
 const tasksOf = (play) => ({ vars: { out, plays, at, signal } }) => plays[play].map((kind, index) => {
   const [title, path, stopped] = [play + '.' + index + ' ' + kind, out + '/data', out + '/stopped'];
@@ -46,7 +48,7 @@ const tasksOf = (play) => ({ vars: { out, plays, at, signal } }) => plays[play].
     default: return action({ title, run: log }, options);
   }
 });
-export const plays = [0, 1].map((at) => ({ name: 'p' + at, hosts: 'all', tasks: tasksOf(at) }));
+export const plays = [...Array(${plays}).keys()].map((at) => ({ name: 'p' + at, hosts: 'all', tasks: tasksOf(at) }));
 export default { plays };
 `;
 
@@ -55,7 +57,14 @@ function caseOf(seed: number) {
   const below = (count: number) => Math.floor(random() * count);
   const kinds = Array.from({ length: CASES ? 2 : 1 }, () => PATTERNS[below(PATTERNS.length)] ?? []).flat();
   const cut = CASES ? 1 + below(kinds.length) : kinds.length;
-  return { playbook: below(2) ? 'locked.mjs' : 'sliced.mjs', plays: [kinds.slice(0, cut), kinds.slice(cut)] };
+  const plays: string[][] = [];
+  for (const [at, kind] of kinds.entries()) {
+    const last = plays.at(-1);
+    const isRefused = EXCLUSIVE.includes(kind) && last?.some((each) => EXCLUSIVE.includes(each));
+    if (last === undefined || at === cut || isRefused) plays.push([kind]);
+    else last.push(kind);
+  }
+  return { playbook: below(2) ? 'locked.mjs' : 'sliced.mjs', plays };
 }
 
 describe('a run whose worker is stopped at each boundary of its tasks', function () {
@@ -65,7 +74,6 @@ describe('a run whose worker is stopped at each boundary of its tasks', function
   let worker: Program;
   before(async () => {
     fleet().write({
-      'sliced.mjs': PLAYBOOK,
       'locked.mjs':
         "import { plays } from './sliced.mjs';\nexport default { plays, lock: { name: 'handover', hosts: 'all' } };",
       'inventory.yml': localHosts(1),
@@ -92,6 +100,7 @@ describe('a run whose worker is stopped at each boundary of its tasks', function
   for (let seed = FIRST; seed < FIRST + Number(CASES ?? 1); seed += 1)
     it(`ends like a local run or with an unknown action, for the random playbook ${seed}`, async () => {
       const { playbook, plays } = caseOf(seed);
+      fleet().write({ 'sliced.mjs': playbookOf(plays.length) });
       const request = (more = {}): RunRequest => {
         const vars = { out: fleet().out, plays, at: '', signal: '', ...more };
         return { playbook, inventory: 'inventory.yml', journal: false, vars };
