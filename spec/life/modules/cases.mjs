@@ -7,7 +7,7 @@
  * @property {Record<string, unknown>} args
  * @property {string} [as] the user that runs it
  * @property {string} [on] the host that runs it
- * @property {readonly string[]} [varies] fields of the result that differ between equal hosts
+ * @property {readonly string[]} [varies] fields of the result, at any depth, that differ between equal hosts
  * @property {boolean} [fails] it is meant to fail
  */
 
@@ -69,6 +69,7 @@ const general = collection('community.general.');
 const crypto = collection('community.crypto.');
 const postgres = collection('community.postgresql.postgresql_', { as: 'postgres' });
 const mysql = collection('community.mysql.mysql_');
+const NEW_KEY = { varies: ['fingerprint', 'public_key', 'public_key_fingerprints'] };
 const SURROUNDINGS = 'pwd; id; umask; echo $HOME $USER $LOGNAME; locale charmap; printf "a\\rb"';
 const socket = { login_unix_socket: '/run/mysqld/mysqld.sock' };
 const inShop = { login_db: 'shop' };
@@ -156,21 +157,13 @@ export const CASES = [
   general('sudoers', { name: 'twin', user: 'twin', commands: ['/bin/true'] }),
   general('cronvar', { name: 'MAILTO', value: 'root', user: 'twin' }),
   general('git_config', { name: 'core.editor', value: 'vi', scope: 'system' }),
+  crypto('openssl_privatekey', { path: `${DIR}/keys/site.key`, type: 'Ed25519' }, NEW_KEY),
   crypto(
-    'openssl_privatekey',
-    { path: `${DIR}/keys/site.key`, type: 'Ed25519' },
-    { varies: ['fingerprint'] },
+    'openssl_csr',
+    { path: `${DIR}/keys/site.csr`, privatekey_path: `${DIR}/keys/site.key`, common_name: 'a.example.org' },
+    NEW_KEY,
   ),
-  crypto('openssl_csr', {
-    path: `${DIR}/keys/site.csr`,
-    privatekey_path: `${DIR}/keys/site.key`,
-    common_name: 'a.example.org',
-  }),
-  crypto(
-    'openssh_keypair',
-    { path: `${DIR}/keys/id`, type: 'ed25519', comment: 'twin' },
-    { varies: ['fingerprint', 'public_key'] },
-  ),
+  crypto('openssh_keypair', { path: `${DIR}/keys/id`, type: 'ed25519', comment: 'twin' }, NEW_KEY),
   postgres('user', { name: 'shop', password: 'twin-password' }),
   postgres('db', { name: 'shop', owner: 'shop' }),
   postgres('schema', { ...inShop, name: 'sales', owner: 'shop' }),

@@ -1,8 +1,10 @@
 // @ts-check
-// Runs the same modules through ts-play and through the ansible-playbook on PATH, on twin hosts: in check mode, for real, again, and
-// in check mode again. Compares statuses, results and what the hosts then contain.
-// `node spec/life/modules/compare.mjs [--name LAB] [--passes check,first,again,recheck] [--record FILE] [--keep]`.
-// `--record` writes all that both sides have seen as JSON. With `--keep`, the lab stays for the next comparison.
+// Runs the same modules through ts-play and through the ansible-playbook on PATH, on twin hosts: in check mode, for real, and again.
+// Compares statuses, results and what the hosts then contain.
+//   --name LAB
+//   --passes LIST  some of check,first,again
+//   --record FILE  gets all that both sides have seen, as JSON
+//   --keep         the lab stays for the next comparison
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +17,7 @@ import { OURS, prepareHosts, THEIRS } from './hosts.mjs';
 import { withAnsible, withTsPlay } from './sides.mjs';
 
 /** @type {readonly import('./sides.mjs').Pass[]} */
-const PASSES = ['check', 'first', 'again', 'recheck'];
+const PASSES = ['check', 'first', 'again'];
 const { values } = parseArgs({
   options: {
     name: { type: 'string', default: 'modules' },

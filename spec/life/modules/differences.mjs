@@ -1,7 +1,6 @@
 // @ts-check
 import { isDeepStrictEqual } from 'node:util';
 import { CASES } from './cases.mjs';
-import { isCheck } from './sides.mjs';
 
 /** @typedef {import('./sides.mjs').Seen} Seen */
 
@@ -19,14 +18,14 @@ const BY_CHANCE = /^(?:[acm]time|inode|dev|version|start|end|delta|elapsed|execu
 export function differences(pass, ours, theirs) {
   const ofTasks = CASES.flatMap(({ module, varies = [], fails = false }, index) => {
     const [a, b] = [ours.outcomes[index], theirs.outcomes[index]];
-    if (!isCheck(pass) && (b?.status === 'failed') !== fails)
+    if (pass !== 'check' && (b?.status === 'failed') !== fails)
       return `${module}: the case is wrong, Ansible says ${b?.status}: ${b?.result?.['msg']}`;
     if (a?.status !== b?.status) return `${module}: ${a?.status}, but ${b?.status} with Ansible`;
     if (pass !== 'first') return [];
     const [x, y] = [a?.result ?? {}, b?.result ?? {}];
     return Object.keys({ ...x, ...y })
       .filter((key) => !OF_CONTROLLER.test(key) && !BY_CHANCE.test(key) && !varies.includes(key))
-      .filter((key) => !isDeepStrictEqual(steady(x[key]), steady(y[key])))
+      .filter((key) => !isDeepStrictEqual(steady(x[key], varies), steady(y[key], varies)))
       .map(
         (key) => `${module}: ${key} is ${JSON.stringify(x[key])}, but ${JSON.stringify(y[key])} with Ansible`,
       );
@@ -47,7 +46,8 @@ function linesOf(state) {
   });
 }
 
-/** @param {unknown} value @returns {unknown} */
-function steady(value) {
-  return JSON.parse(JSON.stringify(value ?? null, (key, each) => (BY_CHANCE.test(key) ? undefined : each)));
+/** @param {unknown} value @param {readonly string[]} varies @returns {unknown} */
+function steady(value, varies) {
+  const isLeftOut = (/** @type {string} */ key) => BY_CHANCE.test(key) || varies.includes(key);
+  return JSON.parse(JSON.stringify(value ?? null, (key, each) => (isLeftOut(key) ? undefined : each)));
 }

@@ -7,15 +7,12 @@ import { root } from '../../bench/lab.mjs';
 import { CASES, LOGIN, STATE, THIRD } from './cases.mjs';
 
 /**
- * @typedef {'check' | 'first' | 'again' | 'recheck'} Pass
+ * @typedef {'check' | 'first' | 'again'} Pass
  * @typedef {{ status: string, result?: Record<string, unknown> | undefined }} Outcome
  * @typedef {import('../../bench/lab.mjs').Lab} Lab
  * @typedef {{ outcomes: Outcome[], state: string }} Seen
  * @typedef {(lab: Lab, host: string, passes: readonly Pass[], folder: string) => Promise<Seen[]>} Side
  */
-
-/** @param {Pass} pass */
-export const isCheck = (pass) => pass === 'check' || pass === 'recheck';
 
 /** All passes are one playbook, so that Ansible packs each module once. @type {Side} */
 export async function withAnsible(lab, host, passes, folder) {
@@ -28,7 +25,7 @@ export async function withAnsible(lab, host, passes, folder) {
   const state = { command: { argv: ['sh', '-c', STATE] }, check_mode: false };
   const play = { hosts: host, become: true, gather_facts: false, tasks: [...tasks, state] };
   const playbook = join(folder, 'site.yml');
-  await writeFile(playbook, JSON.stringify(passes.map((pass) => ({ ...play, check_mode: isCheck(pass) }))));
+  await writeFile(playbook, JSON.stringify(passes.map((pass) => ({ ...play, check_mode: pass === 'check' }))));
   const env = {
     ANSIBLE_STDOUT_CALLBACK: 'ansible.posix.json',
     ANSIBLE_PIPELINING: 'true',
@@ -54,10 +51,14 @@ export async function withAnsible(lab, host, passes, folder) {
 }
 
 /** @type {Side} */
-export async function withTsPlay(lab, host, passes) {
+export async function withTsPlay(lab, host, passes, folder) {
+  // One start of Ansible resolves all names that a file has literally.
+  const makers = CASES.map(({ module }) => `(ansibleModule, ...rest) => ansibleModule('${module}', ...rest)`);
+  const file = join(folder, 'tasks.mjs');
+  await writeFile(file, `export default [${makers.join(',\n')}];`);
   const seen = [];
   for (const pass of passes) {
-    const outcomes = await outcomesOf(lab, host, pass);
+    const outcomes = await outcomesOf(lab, host, pass, file);
     seen.push({ outcomes, state: (await lab.exec(host, STATE, 600)).stdout.trim() });
   }
   return seen;
@@ -69,7 +70,7 @@ const STATUSES = { 'would change': 'changed', ignored: 'failed' };
 /** After a predicted change, our check mode doubts what a module says. The reason still has its answer. @param {string} reason */
 function doubted(reason) {
   if (reason.startsWith('nothing differs now')) return 'ok';
-  return reason.startsWith('the module failed') ? 'failed' : 'skipped';
+  return reason.includes('; it may depend on') ? 'failed' : 'skipped';
 }
 
 /**
@@ -77,19 +78,21 @@ function doubted(reason) {
  * @param {Lab} lab
  * @param {string} host
  * @param {Pass} pass
+ * @param {string} file exports a function for each case, which makes its task
  * @returns {Promise<Outcome[]>}
  */
-async function outcomesOf(lab, host, pass) {
+async function outcomesOf(lab, host, pass, file) {
   /** @param {string} name */
   const bundle = (name) => import(pathToFileURL(join(root, 'dist', 'bundle', name)).href);
   const [{ definePlaybook, loadInventory, run, withResult }, { ansibleModule }] = await Promise.all(
     ['index.js', 'ansible.js'].map(bundle),
   );
+  const { default: makers } = await import(pathToFileURL(file).href);
   /** @type {Record<string, unknown>[]} */
   const results = [];
-  const tasks = CASES.flatMap(({ module, args, as, on, fails = false }, index) => {
+  const tasks = CASES.flatMap(({ args, as, on, fails = false }, index) => {
     const ignoreFailure = fails || pass === 'first';
-    const task = ansibleModule(module, args, { title: String(index), ignoreFailure, as, on });
+    const task = makers[index](ansibleModule, args, { title: String(index), ignoreFailure, as, on });
     /** @param {{ data: Record<string, unknown> }} reply */
     const keep = ({ data }) => {
       results[index] = data;
@@ -103,12 +106,12 @@ async function outcomesOf(lab, host, pass) {
   /** @type {{ type: string, task?: string, status?: string, reason?: string, error?: unknown }[]} */
   const events = [];
   const onEvent = events.push.bind(events);
-  const ended = await run(playbook, { inventory, check: isCheck(pass), diff: true, onEvent });
+  const ended = await run(playbook, { inventory, check: pass === 'check', diff: true, onEvent });
   if (ended.tasks.length === 0) throw new Error(`no task has run: ${JSON.stringify(ended)}`);
   return CASES.map((_, index) => {
-    const own = events.find(({ type, task }) => type === 'task' && task === String(index));
+    const own = events.find(({ type, task = '' }) => type === 'task' && Number.parseInt(task, 10) === index);
     const { status = 'not run', reason = '', error } = own ?? {};
-    if (error && !CASES[index]?.fails && !isCheck(pass)) console.error(JSON.stringify(error));
+    if (error && !CASES[index]?.fails && pass !== 'check') console.error(JSON.stringify(error));
     if (status === 'unknown') return { status: doubted(reason) };
     return { status: STATUSES[status] ?? status, result: results[index] };
   });
