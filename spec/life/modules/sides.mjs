@@ -25,7 +25,10 @@ export async function withAnsible(lab, host, passes, folder) {
   const state = { command: { argv: ['sh', '-c', STATE] }, check_mode: false };
   const play = { hosts: host, become: true, gather_facts: false, tasks: [...tasks, state] };
   const playbook = join(folder, 'site.yml');
-  await writeFile(playbook, JSON.stringify(passes.map((pass) => ({ ...play, check_mode: pass === 'check' }))));
+  await writeFile(
+    playbook,
+    JSON.stringify(passes.map((pass) => ({ ...play, check_mode: pass === 'check' }))),
+  );
   const env = {
     ANSIBLE_STDOUT_CALLBACK: 'ansible.posix.json',
     ANSIBLE_PIPELINING: 'true',
