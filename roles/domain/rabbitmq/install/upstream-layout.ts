@@ -6,7 +6,11 @@ import type { Upstream } from './settings.ts';
 
 const KEY_FOLDER = 'https://github.com/rabbitmq/signing-keys/releases/download/3.0';
 
-/** The files of the keys, with their fingerprints. The first one signs releases, and the lists for apt. */
+/**
+ * The files of the keys, with their fingerprints. The first one signs releases, and the lists for apt. RabbitMQ's guides give its
+ * fingerprint, and the last 16 digits of the others. All three are those of the keys in `files/gpg` of OpenStack-Ansible's role
+ * rabbitmq_server, the last one in its history.
+ */
 const KEYS = [
   ['rabbitmq-release-signing-key.asc', '0A9AF2115F4687BD29803A206B73A36E6026DFCA'],
   ['cloudsmith.rabbitmq-erlang.E495BB49CC4BBE5B.key', 'A16A42516F6A691BC1FF5621E495BB49CC4BBE5B'],
