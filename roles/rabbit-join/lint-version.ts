@@ -16,6 +16,6 @@ const LIFETIMES: Lifetimes = {
 /** Checks the version that the variables choose. That of the distribution's package is known only to the host. */
 export function lintVersion(use: LintUse<Vars>, host: RoleHost<Vars>): readonly Finding[] {
   const variable = host.vars.rabbit_version === undefined ? 'rabbit_source' : 'rabbit_version';
-  const version = wantedBroker(host, 'rabbitmq-server')?.version;
+  const version = wantedBroker(host, host.vars.rabbit_packages[0] ?? '')?.version;
   return version === undefined ? [] : endOfLife(LIFETIMES, version, use.at(host.name, variable));
 }

@@ -34,6 +34,10 @@ describe('the end of life of a series', () => {
       `rabbit_source: { tarball: { url: 'https://192.0.2.1/rabbitmq-server-generic-unix-4.0.9.tar.xz', sha256: ${SUM} } }`,
       ['rabbit_source: RabbitMQ 4.0'],
     ],
+    [
+      `rabbit_packages: [mq], rabbit_source: { packages: [{ url: 'https://192.0.2.1/mq_3.12.1-1_all.deb', sha256: ${SUM} }] }`,
+      ['rabbit_source: RabbitMQ 3.12'],
+    ],
     ['', []],
   ] as const) {
     it(`is ${expected.length === 0 ? 'not ' : ''}noted by the linter for ${vars.replace(SUM, '…')}`, async () => {
