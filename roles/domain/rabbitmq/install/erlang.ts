@@ -1,5 +1,6 @@
 import { type Fact, type GateContext, type HostView, packageOf, packagePlan } from '../../../../lib/index.ts';
 import { erlangProblem } from '../rules/erlang-versions.ts';
+import { plainVersion } from '../rules/versions.ts';
 import { askInstalled, ERLANG } from './installed.ts';
 import type { Source, Wanted } from './source.ts';
 
@@ -10,12 +11,14 @@ type Plan = ReadonlyMap<string, string> | { readonly problem: string };
  * Why a host can't get a broker: it can't be installed, or not with the Erlang that the host has or would get. Undefined if
  * it can.
  * @param name the broker's package
+ * @param peers versions of other brokers, if it must have the series of one of them
  */
 export async function erlangAfter(
   { query }: Pick<GateContext, 'query'>,
   host: HostView,
   name: string,
   { source, version }: Wanted,
+  peers: readonly string[] = [],
 ): Promise<string | undefined> {
   const { manager = 'apt', erlang } = (await query([host], askInstalled(name))).get(host.name) ?? {};
   const files = source.kind === 'packages' ? source.files.map(packageOf) : [];
@@ -30,10 +33,16 @@ export async function erlangAfter(
   const planned = plan && (await query([host], orProblem(plan))).get(host.name);
   if (planned && 'problem' in planned) return `${planned.problem}\n${remedy(source)}`;
   const broker = version ?? planned?.get(name);
+  if (broker !== undefined && peers.length > 0 && !peers.map(seriesOf).includes(seriesOf(broker)))
+    return `it would get RabbitMQ ${plainVersion(broker)}, but the other brokers have ${[...new Set(peers)].join(' and ')}: set rabbit_version: ${peers[0]}; or first upgrade them with upgrade-rolling.ts`;
   const future = given ?? planned?.get(ERLANG[manager]) ?? erlang;
   if (broker === undefined || future === undefined) return undefined;
   const problem = erlangProblem(broker, future);
   return problem && `${problem}: set another rabbit_version, or add a matching Erlang to rabbit_source`;
+}
+
+function seriesOf(version: string): string {
+  return plainVersion(version).split('.', 2).join('.');
 }
 
 /** Why a host that has a broker can't use these repositories; undefined if it can. */

@@ -16,13 +16,13 @@ import { onHost, type Wanted, wantedBroker } from './source.ts';
 export const canInstall: Gate = {
   name: 'the wanted version of RabbitMQ can be installed',
   at: ['preflight'],
-  async check({ next, query }) {
+  async check({ next, query, playHosts }) {
     const reasons = await Promise.all(
       next.map(async (host) => {
         const [name = ''] = host.setting(joinSettings, 'rabbit_packages');
         const wanted = wantedBroker(host, name);
         if (wanted === undefined || !host.setting(joinSettings, 'rabbit_install')) return [];
-        const problem = await problemOf({ query }, host, name, wanted).catch((error: unknown) => {
+        const problem = await problemOf({ query, playHosts }, host, name, wanted).catch((error: unknown) => {
           if (error instanceof PlayError) throw error;
           return messageOf(error);
         });
@@ -34,7 +34,7 @@ export const canInstall: Gate = {
 };
 
 async function problemOf(
-  context: Pick<GateContext, 'query'>,
+  context: Pick<GateContext, 'query' | 'playHosts'>,
   host: HostView,
   name: string,
   given: Wanted,
@@ -46,8 +46,20 @@ async function problemOf(
   const now = answers.get(host.name);
   // A host that does not answer fails later, with its own error.
   if (now === undefined) return undefined;
-  if (now.broker === undefined) return erlangAfter(context, host, name, wanted);
+  if (now.broker === undefined)
+    return erlangAfter(context, host, name, wanted, await versionsToMatch(context, name, wanted));
   return otherBroker(now.broker, wanted) ?? unusable(context, host, wanted.source);
+}
+
+/** The versions of the play's brokers, if a new one would get the newest that RabbitMQ has released by now. */
+async function versionsToMatch(
+  { query, playHosts }: Pick<GateContext, 'query' | 'playHosts'>,
+  name: string,
+  { source, version }: Wanted,
+): Promise<readonly string[]> {
+  if (version !== undefined || source.kind !== 'repositories' || source.upstream === undefined) return [];
+  const answers = await query(playHosts, askInstalled(name));
+  return [...answers.values()].flatMap(({ broker }) => (broker ? plainVersion(broker.version) : []));
 }
 
 /** A host that leaves the broker to the distribution has it, or can get it. The Red Hat family has none. */

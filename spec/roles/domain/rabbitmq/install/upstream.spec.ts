@@ -133,8 +133,11 @@ describe("the gate before a host gets RabbitMQ's own repositories", () => {
   const key = madeUpKey('right');
   const BROKER = 'manager=apt\npackage=4.1.2-1';
 
-  /** @param answers by the start of a fact's name; one that begins with `E:` is an error */
-  async function check(answers: Readonly<Record<string, string>>) {
+  /**
+   * @param answers by the start of a fact's name; one that begins with `E:` is an error
+   * @param peer what the play's other host has installed
+   */
+  async function check(answers: Readonly<Record<string, string>>, peer = '', vars: object = {}) {
     const rabbit_source = { upstream: true, fingerprints: [key.fingerprint.toLowerCase()] };
     const all = Object.entries({ platform: BOOKWORM, key: key.text, ...answers });
     const asked: string[] = [];
@@ -144,12 +147,11 @@ describe("the gate before a host gets RabbitMQ's own repositories", () => {
       const reply = text.startsWith('E:')
         ? { code: 1, stdout: '', stderr: text }
         : { code: 0, stdout: text, stderr: '' };
-      return new Map(hosts.map(({ name }) => [name, fact.parse(reply)]));
+      const replyOf = (name: string) => (name === 'b1' ? reply : { code: 0, stdout: peer, stderr: '' });
+      return new Map(hosts.map(({ name }) => [name, fact.parse(replyOf(name))]));
     };
-    const context = {
-      next: [knownHost('b1', { vars: { rabbit_source } })],
-      query,
-    } satisfies Partial<GateContext>;
+    const next = [knownHost('b1', { vars: { rabbit_source, ...vars } })];
+    const context = { next, playHosts: [...next, knownHost('b2')], query } satisfies Partial<GateContext>;
     return {
       reasons: (await canInstall.check(context as unknown as GateContext)).join(),
       asked: asked.join(),
@@ -168,6 +170,11 @@ describe("the gate before a host gets RabbitMQ's own repositories", () => {
       );
   });
 
+  it('downloads the keys for dnf again if the host has only some of them', async () => {
+    const platform = `${line('rocky', '9.6')}\n${key.text}`;
+    assert.match((await check({ platform, installed: BROKER })).asked, /key https:.*rabbitmq-erlang/);
+  });
+
   it('refuses another key, also beside the right one', async () => {
     const wrong = madeUpKey('wrong');
     for (const text of [wrong.text, key.text + wrong.text])
@@ -176,6 +183,15 @@ describe("the gate before a host gets RabbitMQ's own repositories", () => {
         new RegExp(`^b1: .* has the key ${wrong.fingerprint}, not`),
       );
     assert.match((await check({ key: '<html>' })).reasons, /is not an armoured public key/);
+  });
+
+  it('refuses the newest broker beside those of another series, unless rabbit_version names it', async () => {
+    const beside = async (version: string, vars?: object) =>
+      (await check({ installation: 'Inst rabbitmq-server (4.2.5-1 x)' }, `package=${version}`, vars)).reasons;
+    assert.match(await beside('4.1.2-1'), /^b1: .* 4\.2\.5, .* have 4\.1\.2: set rabbit_version: 4\.1\.2;/);
+    assert.equal(await beside('4.2.1-1'), '');
+    assert.equal(await beside(''), '');
+    assert.equal(await beside('4.1.2-1', { rabbit_version: '4.2.5' }), '');
   });
 
   it('names the remedy if a server does not answer, also for a host that has a broker', async () => {
