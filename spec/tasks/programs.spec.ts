@@ -15,12 +15,20 @@ import {
   user,
   waitForPort,
 } from '../../lib/index.ts';
+import { checkPrograms } from '../../lib/model/programs.ts';
 import { eachWorld, rewriting } from '../undo/world.ts';
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const BASE =
   `sh cat stat sha256sum base64 readlink mktemp cut date head id tail tee tr wc grep timeout sed sort od ls rm mv cp ln mkdir
   chmod chown sync sleep getent mkfifo setsid`.split(/\s+/);
+
+describe('the reply of a probe that lacks its own program', () => {
+  it('is refused before it is read', () => {
+    const reply = { code: 0, stdout: '', stderr: 'ts-play lacks program 0' };
+    assert.throws(() => checkPrograms([{ name: 'find' }], reply), /the host has no find/);
+  });
+});
 
 describe('on a host that lacks a program', function () {
   this.timeout('2m');
@@ -78,6 +86,12 @@ describe('on a host that lacks a program', function () {
       xz: archive({ source: { url: 'http://127.0.0.1:1/a.tar.xz' }, to: at('c') }, each),
       'tar with --exclude': archive({ source: { path: at('plain') }, to: at('d'), exclude: 'x' }, each),
     });
+  });
+
+  it('no task runs without sed, whose silence a probe would take for an answer', async () => {
+    world().sh('rm ../bin/sed');
+    const { events } = await world().play([group({ name: 'root' })], { connect, undo: false });
+    assert.match(JSON.stringify(events), /it lacks sed.*install sed/);
   });
 
   it('archive gives tar no option for zstd', async () => {

@@ -2,12 +2,13 @@ import { type Script, sh } from '../../util/sh.ts';
 
 /** The programs that the engine and the tasks for files use on every host. */
 const PROGRAMS =
-  'timeout stat sha256sum base64 readlink mktemp cat cut date head id tail tee tr wc grep'.split(' ');
+  'timeout stat sha256sum base64 readlink mktemp cat cut date head id tail tee tr wc grep sed'.split(' ');
 
 /** What to do about a missing thing; all others are in coreutils. */
 const REMEDIES: Readonly<Record<string, string>> = {
   '/proc': 'mount /proc',
   grep: 'install grep',
+  sed: 'install sed',
   getent: 'install getent (libc-bin, glibc-common or musl-utils)',
 };
 
