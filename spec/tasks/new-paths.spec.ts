@@ -26,7 +26,7 @@ describe('with SELinux', function () {
 
   beforeEach(() => {
     mkdirSync(`${world().top}/bin`);
-    for (const [name, text] of Object.entries({ restorecon: RESTORECON, selinuxenabled: '#!/bin/sh' }))
+    for (const [name, text] of Object.entries({ restorecon: RESTORECON, selinuxenabled: '#!/bin/sh\n' }))
       writeFileSync(`${world().top}/bin/${name}`, text, { mode: 0o755 });
   });
 
@@ -68,6 +68,12 @@ ln -s old/target dangling`);
     await world().change([git({ repo, path: at('a/b'), ref: 'next' })], { connect });
     const own = all().filter((path) => path.includes('/.git'));
     assert.deepEqual(labelled(), [...own, ...['a/b/d', 'a/b/d/ü "x"', 'a/b/f'].map(at)]);
+  });
+
+  it('nothing gets a label on a host that has the tools, but has switched it off', async () => {
+    world().sh('echo exit 1 >>../bin/selinuxenabled; : >../bin/labelled');
+    await world().change([directory({ path: at('a/b') })], { connect });
+    assert.deepEqual(labelled(), []);
   });
 
   it('undo labels a directory that it brings back', async () => {
