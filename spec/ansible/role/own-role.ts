@@ -46,6 +46,8 @@ mode: 0640
   register: printed
   changed_when: false
   when: inventory_hostname == 'one'
+- meta: end_host
+  when: colour == 'green'
 - name: tolerated
   fail: { msg: never mind }
   ignore_errors: true

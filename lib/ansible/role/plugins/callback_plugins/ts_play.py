@@ -92,7 +92,9 @@ class CallbackModule(CallbackBase):
         self._result('ok', result)
 
     def v2_runner_on_skipped(self, result):
-        self._result('skipped', result)
+        # Ansible counts no task of `meta`, and tells of one only if it is skipped.
+        if part(result, 'task').action.split('.')[-1] != 'meta':
+            self._result('skipped', result)
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
         host = part(result, 'host').name
