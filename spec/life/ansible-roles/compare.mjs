@@ -1,8 +1,9 @@
 // @ts-check
 // Runs public roles on twin hosts, through ts-play and through the ansible-playbook on PATH. It compares exit codes, recaps, the
-// tasks that have changed something, and what has changed on the hosts.
+// tasks that change something, what has changed on the hosts, and what a client then sees.
 //   --roles FOLDER  has the roles by name; missing ones are cloned into it. Default: a temporary folder
 //   --only NAME     one role (repeatable)
+//   --check         runs check mode instead; for a lab in which the roles have run
 //   --lab NAME      uses and keeps this lab
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,19 +12,18 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { execute, interrupt } from '../../bench/execute.mjs';
 import { Lab, tsPlay } from '../../bench/lab.mjs';
+import { OURS, THEIRS } from '../modules/hosts.mjs';
+import { bootHosts, stateOf } from './hosts.mjs';
 import { ROLES } from './roles.mjs';
 import { throughAnsible, throughTsPlay } from './sides.mjs';
 
-const HOSTS = /** @type {const} */ (['hadoop001', 'hadoop002']);
-const LOGIN = `id ops || { useradd -m -u 1500 -p '*' ops && cp -r /root/.ssh /home/ops && chown -R ops: /home/ops/.ssh &&
-echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops; }`;
-/** Backups have the time in their names. */
-const STATE = `places='/etc /home /opt /usr/local /var/www'
-{ find $places -printf '%p %y %m %u:%g %l\\n'; find $places -type f -exec md5sum {} +; } 2>/dev/null | grep -v '/\\.ansible\\|@..:..:..~'
-dpkg-query -W; systemctl list-units --type=service --state=running,failed --plain --no-legend | cut -d' ' -f1 | grep -v '^user@'`;
-
 const { values } = parseArgs({
-  options: { roles: { type: 'string' }, only: { type: 'string', multiple: true }, lab: { type: 'string' } },
+  options: {
+    roles: { type: 'string' },
+    only: { type: 'string', multiple: true },
+    check: { type: 'boolean', default: false },
+    lab: { type: 'string' },
+  },
 });
 const unknown = values.only?.find((name) => !ROLES.some((role) => role.name === name));
 if (unknown) throw new Error(`--only takes ${ROLES.map(({ name }) => name).join(', ')}, not ${unknown}`);
@@ -33,44 +33,60 @@ const roles = resolve(values.roles ?? join(folder, 'roles'));
 const lab = new Lab(values.lab ?? 'ansible-roles', folder);
 process.once('SIGINT', () => interrupt(new Error('interrupted')));
 
-/** A run, with the lines of the host's state that it has added. @param {string} host @param {() => ReturnType<typeof throughTsPlay>} run */
-async function observed(host, run) {
-  const state = async () => (await lab.exec(host, STATE, 600)).stdout.split('\n');
-  const before = await state();
-  const { code, counts, changed, output } = await run();
-  const after = await state();
-  const [was, is] = [new Set(before), new Set(after)];
-  const added = after.filter((line) => !was.has(line)).sort();
-  return {
-    output,
-    compared: { code, counts, changed, added, removed: before.filter((line) => !is.has(line)).sort() },
-  };
+/**
+ * A run, with the lines of the host's state that it has added and removed.
+ * @param {typeof throughTsPlay} side
+ * @param {import('./sides.mjs').Trial} trial
+ * @param {string} use
+ */
+async function observed(side, trial, use) {
+  const before = await stateOf(lab, trial.host);
+  const { code, counts, changed, output } = await side(trial);
+  const after = await stateOf(lab, trial.host);
+  const added = [...after].filter((line) => !before.has(line)).sort();
+  const removed = [...before].filter((line) => !after.has(line)).sort();
+  const client = [
+    'lab',
+    'exec',
+    '--name',
+    lab.name,
+    trial.host,
+    '--',
+    'sh',
+    '-c',
+    `{ ${use}; } 2>&1 || exit 1`,
+  ];
+  const { code: useCode, stdout: seen } = await tsPlay(client, { codes: [0, 1] });
+  return { output, compared: { code, counts, changed, added, removed, works: useCode === 0, seen } };
 }
 
-/** @param {(typeof ROLES)[number]} role @returns {Promise<boolean>} whether both have succeeded in the same way */
-async function compare({ name, repository, commit, vars }) {
-  if (!existsSync(join(roles, name))) {
-    await execute('git', ['clone', '--quiet', `https://github.com/${repository}`, join(roles, name)]);
-    await execute('git', ['-C', join(roles, name), 'checkout', '--quiet', commit]);
-  }
-  const trial = { lab, folder, roles, name, vars, user: 'ops' };
+/** @param {import('./roles.mjs').PublicRole} role @returns {Promise<boolean>} whether both have succeeded in the same way */
+async function compare({ name, vars, use }) {
+  const trial = { lab, folder, roles, name, vars, user: 'ops', check: values.check };
   const [ours, theirs] = await Promise.all([
-    observed(HOSTS[0], () => throughTsPlay({ ...trial, host: HOSTS[0] })),
-    observed(HOSTS[1], () => throughAnsible({ ...trial, host: HOSTS[1] })),
+    observed(throughTsPlay, { ...trial, host: OURS }, use),
+    observed(throughAnsible, { ...trial, host: THEIRS }, use),
   ]);
-  const { code, counts, added } = ours.compared;
+  const { code, counts, added, removed, works } = ours.compared;
   const isSame = isDeepStrictEqual(ours.compared, theirs.compared);
-  console.log(
-    `${isSame ? 'same' : 'DIFFERENT'}: ${name}: exit code ${code}, ${counts}, ${added.length} new lines of state`,
-  );
-  if (!isSame || code !== 0) console.dir({ ours, theirs }, { depth: null, maxArrayLength: null });
-  return isSame && code === 0;
+  const hasSucceeded = code === 0 && works;
+  const verdict = isSame ? (hasSucceeded ? 'same' : 'BOTH FAILED') : 'DIFFERENT';
+  console.log(`${verdict}: ${name}: ${counts}; lines of state: +${added.length} -${removed.length}`);
+  if (verdict !== 'same') console.dir({ ours, theirs }, { depth: null, maxArrayLength: null });
+  return verdict === 'same';
+}
+
+/** @param {import('./roles.mjs').PublicRole} role */
+async function clone({ name, repository, commit }) {
+  if (existsSync(join(roles, name))) return;
+  await execute('git', ['clone', '--quiet', `https://github.com/${repository}`, join(roles, name)]);
+  await execute('git', ['-C', join(roles, name), 'checkout', '--quiet', commit]);
 }
 
 try {
-  const profile = 'spec/life/tasks/tasks.profile.yml';
-  await tsPlay(['lab', 'up', '--name', lab.name, '--hosts', '2', '--profile', profile]);
-  await Promise.all(HOSTS.map((host) => lab.exec(host, LOGIN, 600)));
+  console.log((await execute('ansible-playbook', ['--version'])).stdout.split('\n')[0]);
+  for (const role of chosen) await clone(role);
+  await bootHosts(lab, folder);
   let same = 0;
   for (const role of chosen) if (await compare(role)) same += 1;
   console.log(`${same} of ${chosen.length} roles have succeeded in the same way`);

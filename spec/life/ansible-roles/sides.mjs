@@ -13,6 +13,7 @@ import { tsPlay } from '../../bench/lab.mjs';
  * @property {Record<string, unknown>} vars
  * @property {string} host
  * @property {string} user who logs in, and then becomes root
+ * @property {boolean} [check]
  */
 /** @typedef {{ ms: number, code: number, counts: string, changed: string[], output: string }} Side */
 
@@ -23,7 +24,7 @@ import { tsPlay } from '../../bench/lab.mjs';
  * @param {string} file
  * @param {string} playbook
  */
-async function prepare({ folder, roles, name, host, user }, side, connection, file, playbook) {
+async function prepare({ folder, roles, name, host, user, check }, side, connection, file, playbook) {
   const own = join(folder, `${name}-${side}`);
   const vars = { ansible_user: user, ansible_python_interpreter: '/usr/bin/python3', ...connection };
   await mkdir(own, { recursive: true });
@@ -32,7 +33,7 @@ async function prepare({ folder, roles, name, host, user }, side, connection, fi
   const env = { ANSIBLE_ROLES_PATH: roles, ANSIBLE_PIPELINING: 'true', ANSIBLE_NOCOLOR: 'true' };
   return {
     own,
-    args: [join(own, file), '-i', join(own, 'hosts.yml')],
+    args: [join(own, file), '-i', join(own, 'hosts.yml'), ...(check ? ['--check', '--diff'] : [])],
     options: { env, codes: [0, 1, 2, 4] },
   };
 }
@@ -49,14 +50,15 @@ export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: tr
   const { args, options } = await prepare(trial, 'ours', connection, 'site.ts', playbook);
   const { ms, code, stdout, stderr } = await tsPlay([...args, '--output', 'json'], options);
   const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
-  const { ok, changed, ignored, unreachable, failed, skipped, rescued } = events.at(-1)?.hosts[host] ?? {};
+  const { ok, changed, ignored, unreachable, failed, skipped, unknown, rescued } =
+    events.at(-1)?.hosts[host] ?? {};
   return {
     ms,
     code,
-    // Ansible's `ok` includes two of the others.
-    counts: `ok=${ok + changed + ignored} changed=${changed} unreachable=${unreachable} failed=${failed} skipped=${skipped} rescued=${rescued} ignored=${ignored}`,
+    // Ansible's `ok` includes two of the others, and it calls a task without check mode skipped.
+    counts: `ok=${ok + changed + ignored} changed=${changed} unreachable=${unreachable} failed=${failed} skipped=${skipped + unknown} rescued=${rescued} ignored=${ignored}`,
     changed: events.flatMap(({ status, task }) =>
-      status === 'changed' ? task.replace(/^handler: /, '') : [],
+      status === 'changed' || status === 'would change' ? task.replace(/^handler: /, '') : [],
     ),
     output: [...events.flatMap(({ error }) => (error ? JSON.stringify(error) : [])), stderr].join('\n'),
   };
