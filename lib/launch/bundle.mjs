@@ -9,8 +9,14 @@ import { notices } from './notices.mjs';
 /**
  * In a program's bundle of the format `esm`, esbuild's `require` throws as soon as a dependency loads. Each file of the library
  * begins with this, because only that runs before the dependencies. Outside of a bundle, an ES module has no `require`.
+ * It only advises: a bundle without these dependencies works.
  */
-const REFUSE_ESM_BUNDLE = `if (typeof require === "function") try { require("node:os"); } catch { throw new Error("ts-play can't be part of a bundle in the format esm: keep it external, as with esbuild's --external:ts-play, and install it beside the bundle"); }`;
+const ADVISE_ESM_BUNDLE = `if (typeof require === "function") try { require("node:os"); } catch {
+  process[Symbol.for("ts-play.esm-bundle")] ??= process.on("uncaughtExceptionMonitor", (error) => {
+    if (/^Dynamic require of /.test(error?.message))
+      console.error("the dependencies of ts-play can't be part of a bundle in the format esm: keep it external, as with esbuild's --external:ts-play");
+  });
+}`;
 
 /**
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
@@ -130,7 +136,7 @@ function library(root, programs, common) {
     splitting: true,
     format: 'esm',
     packages: 'external',
-    banner: { js: REFUSE_ESM_BUNDLE },
+    banner: { js: ADVISE_ESM_BUNDLE },
   });
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -15,7 +15,10 @@ describe('a program that has bundled ts-play', function () {
     try {
       mkdirSync(place.path('node_modules'));
       symlinkSync(packageRoot, place.path('node_modules/ts-play'));
-      symlinkSync(join(packageRoot, 'node_modules/ssh2'), place.path('node_modules/ssh2'));
+      const manifest = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
+      const dependencies = Object.keys(manifest.dependencies).filter((name) => !name.startsWith('@'));
+      for (const name of dependencies)
+        symlinkSync(join(packageRoot, 'node_modules', name), place.path(`node_modules/${name}`));
       place.write({
         'site.ts': 'export default { plays: [] };',
         'main.mjs': `import { action, sh } from 'ts-play';
@@ -29,11 +32,11 @@ runRequest({ playbook: 'p' }, { playbook, inventory })
       });
       const { cwd, env } = place.commandLine().options;
       const options = { cwd, env: { ...env, NODE_PATH: join(packageRoot, 'node_modules') } };
-      const bundled = async (format: 'cjs' | 'esm') => {
+      const bundled = async (format: 'cjs' | 'esm', external = ['ssh2']) => {
         const outfile = place.path(`service.${format === 'cjs' ? 'cjs' : 'mjs'}`);
         const entryPoints = [place.path('main.mjs')];
         await build({
-          external: ['ssh2'],
+          external,
           entryPoints,
           outfile,
           format,
@@ -44,10 +47,10 @@ runRequest({ playbook: 'p' }, { playbook, inventory })
         return promisify(execFile)(process.execPath, [outfile], options);
       };
       await assert.rejects(bundled('esm'), {
-        stderr: /^Error: ts-play can't be part of a bundle.*--external:ts-play/m,
+        stderr: /^the dependencies of ts-play can't be part of a bundle.*--external:ts-play/m,
       });
-      const { stdout } = await bundled('cjs');
-      assert.match(stdout, /^ran\nts-play is part of a bundle.*--external:ts-play/);
+      for (const { stdout } of [await bundled('cjs'), await bundled('esm', dependencies)])
+        assert.match(stdout, /^ran\nts-play is part of a bundle.*--external:ts-play/);
     } finally {
       place.dispose();
     }
