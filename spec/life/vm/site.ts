@@ -6,6 +6,7 @@ import { sh } from '../../../lib/index.ts';
 import { lab, play, SITE, tasksWith } from '../../e2e/support/lab.ts';
 import { inventoryWithout, succeeded } from '../platform/inventory.ts';
 import { folder } from '../tasks/world.ts';
+import { unknownDenials } from './denials.ts';
 import { ADDRESS } from './image.ts';
 import { stamp, wrongLabels } from './labels.ts';
 import { ask, loginVars, type Machine } from './machine.ts';
@@ -30,14 +31,20 @@ export default definePlaybook({ plays: [{ name: 'p', hosts: 'proxies', roles: [h
 export function describeSite(machine: () => Machine): void {
   describe('site.ts', () => {
     const site = async () => {
-      const vars = { ...loginVars(machine()), haproxy_backend_address: ADDRESS, rabbit_clients_within: 300 };
+      const vars = {
+        ...loginVars(machine()),
+        haproxy_backend_address: ADDRESS,
+        keepalived_interface: 'eth0',
+        rabbit_clients_within: 300,
+      };
       const options = { inventory: inventoryWithout('2345'), limit: 3_000_000 };
       return succeeded(await play(SITE, ['-e', JSON.stringify(vars)], options));
     };
     before(compileProxies);
 
     it('builds a broker and a proxy, with the labels of the policy', async () => {
-      await ask(machine(), sh`${stamp}; : >${AUDIT}`);
+      // semanage needs this table, and the image has no netbase.
+      await ask(machine(), sh`echo tcp 6 TCP >/etc/protocols; ${stamp}; : >${AUDIT}`);
       await site();
       assert.equal(await ask(machine(), wrongLabels), '');
     });
@@ -60,8 +67,9 @@ export function describeSite(machine: () => Machine): void {
       assert.deepEqual(tasksWith('changed', await site()), []);
     });
 
-    it('causes no denial', async () => {
-      assert.equal(await ask(machine(), sh`grep -q . ${AUDIT}; grep 'avc: *denied' ${AUDIT} || :`), '');
+    it("causes no denial, except for the known gaps of Debian's policy", async () => {
+      const log = await ask(machine(), sh`grep 'avc: *denied' ${AUDIT}`);
+      assert.deepEqual(unknownDenials(log), []);
     });
   });
 }
