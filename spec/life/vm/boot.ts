@@ -18,7 +18,7 @@ import { assertNoChanges } from '../../../lib/testing/index.ts';
 import { HOST } from './image.ts';
 import { ask, loginVars, type Machine, PATIENCE } from './machine.ts';
 
-const [DISK, POINT] = ['/var/zzdisk', '/srv/zz/data'];
+const [SOURCE, POINT] = ['/var/zzdata', '/srv/zz/data'];
 const BOOT_ID = sh`cat /proc/sys/kernel/random/boot_id`;
 
 function errorsOf({ tasks }: RunResult): string {
@@ -44,9 +44,9 @@ export function describeBoot(machine: () => Machine): void {
   });
 
   it('has its mounts and kernel settings again after a reboot', async () => {
-    const first = await ask(machine(), sh`mke2fs -qFt ext4 ${DISK} 8M >/dev/null; ${BOOT_ID}`);
+    const first = await ask(machine(), sh`mkdir ${SOURCE}; ${BOOT_ID}`);
     const tasks = [
-      mount({ path: POINT, source: DISK, type: 'ext4', options: 'loop,nodev' }),
+      mount({ path: POINT, source: SOURCE, type: 'none', options: 'bind,nodev' }),
       mount({ path: `${POINT}/memory`, source: 'tmpfs', type: 'tmpfs', options: 'noexec,size=1m' }),
       file({ path: `${POINT}/kept`, content: 'on the disk' }),
       sysctl({ name: 'net.ipv4.tcp_keepalive_time', value: 321 }),
