@@ -18,7 +18,7 @@ const UNCHANGED: Readonly<Record<number, string>> = {
   2: `${ONLY_FRAMED}
     alternative authorizedKey directory download file group hostname iniSetting line link mount package package-autoremove
     package-files package-lists package-repository package-upgrade permissions pip reboot replace service sysctl textBlock
-    timezone touch tree user`,
+    timezone touch tree`,
 };
 
 /** The hashes that a plan of this version may have of today's script. @param key to hash the values of secrets, too */

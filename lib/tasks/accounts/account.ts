@@ -49,7 +49,7 @@ export function makeHome(name: string, home: string): Script {
 ${newPath(posix.dirname(home))}
 mkdir -m 0700 -- ${beside}
 if [ -d /etc/skel ]; then cp -RPp /etc/skel/. ${beside}; fi
-chown -Rh ${`${name}:`} ${beside}
+chown -Rh ${name}:"$(id -g ${name})" ${beside}
 mask=022 mode=
 if [ -r /etc/login.defs ]; then
   while read -r key value _; do case $key in UMASK) mask=$value ;; HOME_MODE) mode=$value ;; esac; done </etc/login.defs
