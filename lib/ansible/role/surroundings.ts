@@ -22,7 +22,7 @@ export function entering(user: string | null, login: string | undefined, folder:
     sh`unset LC_ALL; cd 2>/dev/null || :`,
     home !== false && sh`eval ${home} 2>/dev/null || :`,
     folder !== undefined && sh`cd ${folder} 2>/dev/null || :`,
-    folder !== undefined && typeof path === 'string' && sh`PATH=${path}`,
+    folder !== undefined && typeof path === 'string' && sh`export PATH=${path}`,
   );
 }
 
