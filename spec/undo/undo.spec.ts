@@ -14,6 +14,7 @@ import {
   secret,
   sh,
 } from '../../lib/index.ts';
+import { packageRoot } from '../../lib/util/package.ts';
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -136,8 +137,8 @@ describe('undo', () => {
 
   it('does without gates or a lock with force, unless the playbook has a role of ts-play', async () => {
     const gates: readonly Gate[] = [{ name: 'well', check: () => [] }];
-    // Specs are compiled into the package, so their roles count as shipped.
-    const roles = [defineRole({ name: 'r', tasks: [] })()];
+    const definedAt = { stack: `    at ${packageRoot}/dist/roles/r/index.js:1:1` };
+    const roles = [Object.assign(defineRole({ name: 'r', tasks: [] })(), { definedAt })];
     for (const [name, more, code] of [
       ['own', {}, 0],
       ['shipped', { roles }, 2],
