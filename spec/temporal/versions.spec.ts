@@ -106,7 +106,7 @@ export default { plays: [
       'slow.mjs': `import { action, file, sh } from 'ts-play';
 export default { plays: [
   { name: 'wait', hosts: 'localhost', tasks: [action({ title: 'wait', run: sh\`: > ${out}/begun; until [ -e ${out}/go ]; do [ -d ${out} ]; sleep 0.1; done\` })] },
-  { name: 'send', hosts: 'h1', tasks: [file({ path: '${out}/h1.source', source: 'files/text' })] },
+  { name: 'send', hosts: 'h1', tasks: () => [file({ path: '${out}/h1.source', source: 'files/text' })] },
 ] };`,
     });
     const client = submit('slow.mjs');
