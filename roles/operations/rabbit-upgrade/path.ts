@@ -1,4 +1,4 @@
-import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
+import { compareVersions, plainVersion, seriesOf } from '../../domain/rabbitmq/rules/versions.ts';
 
 /** For each release series, the versions from which a cluster can be upgraded one node at a time. */
 const PATHS: Readonly<Record<string, readonly string[]>> = {
@@ -46,8 +46,4 @@ function stops(from: string, target: string): readonly string[] {
     }
   }
   return [];
-}
-
-function seriesOf(version: string): string {
-  return version.split('.').slice(0, 2).join('.');
 }

@@ -1,6 +1,6 @@
 import { type Fact, type GateContext, type HostView, packageOf, packagePlan } from '../../../../lib/index.ts';
 import { erlangProblem } from '../rules/erlang-versions.ts';
-import { plainVersion } from '../rules/versions.ts';
+import { plainVersion, seriesOf } from '../rules/versions.ts';
 import { askInstalled, ERLANG } from './installed.ts';
 import type { Source, Wanted } from './source.ts';
 
@@ -39,10 +39,6 @@ export async function erlangAfter(
   if (broker === undefined || future === undefined) return undefined;
   const problem = erlangProblem(broker, future);
   return problem && `${problem}: set another rabbit_version, or add a matching Erlang to rabbit_source`;
-}
-
-function seriesOf(version: string): string {
-  return plainVersion(version).split('.', 2).join('.');
 }
 
 /** Why a host that has a broker can't use these repositories; undefined if it can. */

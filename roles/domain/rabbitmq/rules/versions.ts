@@ -3,6 +3,11 @@ export function plainVersion(packaged: string): string {
   return /^(?:\d+:)?(\d+(?:\.\d+)*)/.exec(packaged)?.[1] ?? packaged;
 }
 
+/** The release series: `3.10.8-1` is of `3.10`. */
+export function seriesOf(version: string): string {
+  return plainVersion(version).split('.', 2).join('.');
+}
+
 /** Below 0 if `a` is older than `b`. Compares only numbers. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [a, b].map((version) => plainVersion(version).split('.').map(Number));
