@@ -1,34 +1,24 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { orAborted } from '../../connection/abort.ts';
-import type { Answer } from '../../host/look.ts';
-import type { ApplyOptions } from '../../host/session-options.ts';
-import type { Reply } from '../../model/fact.ts';
 import { continuationTitle } from '../../model/flow/with-result.ts';
-import type { Assessment, Change, Task, Wait } from '../../model/task.ts';
+import type { Assessment, Task, Wait } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
-import { resourcesBeside } from '../predict/claims.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { Prediction } from '../predict/prediction.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
 import type { StepRecords } from '../undo/step-records.ts';
 import { Answers } from './answers.ts';
+import { Applier } from './applier.ts';
+import { Assessor, type StepParts } from './assessor.ts';
 import { BeforeWait } from './before-wait.ts';
 import { Blocks } from './blocks.ts';
 import type { Calls } from './calls/calls.ts';
-import {
-  exitFailure,
-  failed,
-  interruptedApply,
-  lastLines,
-  refuseWithoutUser,
-  unanswered,
-  withPending,
-} from './failures.ts';
+import { withPending } from './failures.ts';
 import type { ConvergeOptions } from './options.ts';
-import { describeChange, type TaskOutcome } from './outcome.ts';
+import type { TaskOutcome } from './outcome.ts';
 import { Results } from './results.ts';
-import { isCondition, resultOf } from './script-result.ts';
+import { resultOf } from './script-result.ts';
 import { StepMarkers } from './step-markers.ts';
 import { waitUntilNothingDiffers } from './wait.ts';
 
@@ -63,12 +53,13 @@ class Convergence {
   readonly #results: Results;
   readonly #beforeWait: BeforeWait;
   readonly #markers: StepMarkers;
+  readonly #assessor: Assessor;
+  readonly #applier: Applier;
   #records: StepRecords | undefined;
   #calls: Calls | undefined;
   /** All parts share this list, and see what is inserted. */
   readonly #tasks: Task[];
-  /** For each task that has run here, the last answer of its script; null if it needed none. */
-  readonly #replies = new Map<Task, Reply | null>();
+  readonly #replies: StepParts['replies'] = new Map();
 
   constructor(tasks: Task[], options: ConvergeOptions) {
     const { selected, progress } = options;
@@ -96,6 +87,24 @@ class Convergence {
       progress,
       run,
     });
+    this.#assessor = new Assessor(this.#parts);
+    this.#applier = new Applier({
+      ...this.#parts,
+      assessor: this.#assessor,
+      records: () => this.#records,
+      notifiedBy: (task) => this.#beforeWait.notifiedBy(task),
+    });
+  }
+
+  get #parts(): StepParts {
+    return {
+      tasks: this.#tasks,
+      options: this.#options,
+      answers: this.#answers,
+      markers: this.#markers,
+      prediction: this.#prediction,
+      replies: this.#replies,
+    };
   }
 
   async run(): Promise<boolean> {
@@ -223,7 +232,7 @@ class Convergence {
         this.#calls ??= await this.#loadCalls();
         return await this.#calls.run({ index, task, call: task.call });
       }
-      const assessment = await this.#assess(index, task);
+      const assessment = await this.#assessor.assess(index, task);
       const { changes, warnings = [] } = assessment;
       for (const text of warnings) this.#options.progress.warn(text);
       if (this.#options.check) {
@@ -237,7 +246,7 @@ class Convergence {
         return { status: 'ok', changes: [] };
       }
       this.#records ??= await this.#options.records?.();
-      const made = await this.#applyInTurn(index, task);
+      const made = await this.#applier.inTurn(index, task);
       if (made === undefined) return { status: 'skipped', changes: [], reason: 'not confirmed' };
       return { status: made.length === 0 ? 'ok' : 'changed', changes: made };
     } catch (thrown) {
@@ -257,12 +266,7 @@ class Convergence {
   async #loadCalls(): Promise<Calls> {
     const { Calls } = await import('./calls/calls.ts');
     return new Calls({
-      tasks: this.#tasks,
-      options: this.#options,
-      answers: this.#answers,
-      markers: this.#markers,
-      prediction: this.#prediction,
-      replies: this.#replies,
+      ...this.#parts,
       isNext: (task) => this.#blocks.isNext(task),
       notifiedBy: (task) => this.#beforeWait.notifiedBy(task),
       records: async () => (this.#records ??= await this.#options.records?.()),
@@ -291,7 +295,7 @@ class Convergence {
     await this.#beforeWait.runRest(index);
     const { progress, signal, endsWaits } = this.#options;
     progress.applying(index);
-    const look = async () => this.#read(await this.#answers.alone(index), task).changes;
+    const look = async () => this.#assessor.read(await this.#answers.alone(index), task).changes;
     await waitUntilNothingDiffers(wait, {
       look,
       shell: this.#options.shell(undefined),
@@ -300,114 +304,6 @@ class Convergence {
     // While it waited, others may have changed anything.
     this.#shellOf(task).outdate();
     this.#answers.drop();
-  }
-
-  /** @returns the changes that were made; undefined if they were not confirmed */
-  async #applyInTurn(index: number, task: Task): Promise<readonly Change[] | undefined> {
-    const key = task.options.oneAtATime;
-    if (key === undefined) return this.#applyIfNeeded(index, task);
-    const { turns, host } = this.#options;
-    const work = async () => {
-      // While this host waited for its turn, another one may have changed what it reads.
-      this.#answers.dropAfterChange();
-      return this.#applyIfNeeded(index, task);
-    };
-    return task.type === 'handler'
-      ? turns.takeForHandler(key, { host, title: task.title }, work)
-      : turns.take(key, work);
-  }
-
-  async #applyIfNeeded(index: number, task: Task): Promise<readonly Change[] | undefined> {
-    let assessment = await this.#assess(index, task);
-    while (this.#answers.isStale(index)) assessment = await this.#assess(index, task);
-    assessment = await withConsequences(task, assessment, this.#shellOf(task), false);
-    const { changes } = assessment;
-    if (changes.length === 0) return [];
-    const isReadOnly = task.judge?.hasChanged === false;
-    if (!isReadOnly && (await this.#options.confirm?.(task, changes)) === false) return undefined;
-    return this.#apply(index, task, assessment);
-  }
-
-  async #apply(index: number, task: Task, assessment: Assessment): Promise<readonly Change[] | undefined> {
-    const { progress } = this.#options;
-    progress.applying(index, this.#records?.placeOf(task));
-    this.#beforeWait.notifiedBy(task);
-    const apply = assessment.apply();
-    this.#options.onApply?.(task, apply);
-    const options: ApplyOptions = {
-      title: task.title,
-      apply,
-      as: task.options.as,
-      timeLimit: task.options.timeLimit,
-      before: this.#markers.before(task),
-      onTransfer: (transfer) => progress.transfer?.(index, transfer),
-      onLine: (stream, line) => progress.line(index, stream, line),
-    };
-    const applied = this.#answers.change(
-      index,
-      task.always ? index + 1 : index,
-      options,
-      (later) => this.#records?.around([{ task, assessment, apply }, ...later], options) ?? options,
-    );
-    const reply = await applied.catch((thrown: unknown) => {
-      throw interruptedApply(thrown, task);
-    });
-    if (reply === 'outdated') return this.#applyIfNeeded(index, task);
-    if (reply === 'timeout') {
-      throw failed(`the change timed out after ${task.options.timeLimit ?? 600} s`, {
-        next: 'check what hangs on the host, or give the task a higher timeLimit',
-      });
-    }
-    if (reply === 'died') throw failed('the shell that made the change was killed', {});
-    this.#replies.set(task, reply);
-    const { failure = exitFailure, hasChanged = () => true } = task.judge ?? {};
-    const what = failure(reply);
-    if (what !== undefined) throw failed(what, { why: lastLines(reply) });
-    // A download checks itself, and its source may have grown since.
-    if (task.download) await this.#shellOf(task).download(task.download.path, task.download.to);
-    else if (!task.always) await this.#verify(index, task);
-    const verdict = task.options.retry?.until?.(reply) ?? true;
-    if (verdict !== true) throw failed('the condition of retry.until is false', { why: verdict });
-    if (hasChanged !== false && hasChanged(reply)) return assessment.changes;
-    const script = this.#markers.withdraw(task);
-    if (script)
-      await this.#answers.change(index, index + 1, { title: task.title, apply: { script }, onLine() {} });
-    return [];
-  }
-
-  async #verify(index: number, task: Task): Promise<void> {
-    const { changes } = await this.#assess(index, task);
-    if (changes.length === 0) return;
-    throw failed('the change ran without error, but the host still differs', {
-      why: changes.map(describeChange).join('\n'),
-    });
-  }
-
-  /**
-   * Determines the changes that the task needs. If that fails, the task is probed once more, alone: the other probes may have
-   * used up the time limit, or the answer may be outdated.
-   */
-  async #assess(index: number, task: Task): Promise<Assessment> {
-    const answer = await this.#answers.of(index);
-    try {
-      return this.#read(answer, task);
-    } catch (thrown) {
-      // In check mode the task may depend on an earlier change that was not made. Then a second probe gives the same answer,
-      // so it is needed only if there was no answer at all.
-      const answered = answer !== undefined && typeof answer !== 'string';
-      if (answered && this.#prediction.awaited(task) !== undefined) throw thrown;
-      return this.#read(await this.#answers.alone(index), task);
-    }
-  }
-
-  #read(answer: Answer, task: Task): Assessment {
-    if (answer === undefined || typeof answer === 'string')
-      throw unanswered(answer, task, this.#shellOf(task).lookSeconds);
-    refuseWithoutUser(answer, task, this.#prediction.awaited(task) !== undefined);
-    const reply = this.#markers.visible(task, answer);
-    if (task.continuation && isCondition(task)) this.#replies.set(task, reply);
-    const step = () => resourcesBeside(task, this.#tasks.filter(this.#options.selected));
-    return task.assess(reply, this.#prediction.pending(task), undefined, step);
   }
 
   #shellOf({ options }: Task): Shell {

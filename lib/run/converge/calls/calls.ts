@@ -1,19 +1,15 @@
 import { SERIES_SECONDS } from '../../../host/batch.ts';
 import type { ApplyOptions } from '../../../host/session-options.ts';
 import type { Called, CallMode } from '../../../model/call.ts';
-import type { Reply } from '../../../model/fact.ts';
 import { notified } from '../../../model/handler.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { Change, Task } from '../../../model/task.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
-import type { Prediction } from '../../predict/prediction.ts';
 import type { StepRecords } from '../../undo/step-records.ts';
-import type { Answers } from '../answers.ts';
+import type { StepParts } from '../assessor.ts';
 import { failed } from '../failures.ts';
-import type { ConvergeOptions } from '../options.ts';
 import type { Sent, TaskOutcome } from '../outcome.ts';
-import type { StepMarkers } from '../step-markers.ts';
 import { checkCalls } from './checked-calls.ts';
 import { type Member, type Members, membersFrom } from './members.ts';
 import { SentCalls } from './sent-calls.ts';
@@ -23,13 +19,7 @@ type Outcome = Omit<TaskOutcome, 'durationMs'>;
 const RUN: readonly Change[] = [{ what: 'run' }];
 
 /** What calls share with the other tasks of their step. */
-export interface CallsStep {
-  readonly tasks: readonly Task[];
-  readonly options: ConvergeOptions;
-  readonly answers: Answers;
-  readonly markers: StepMarkers;
-  readonly prediction: Prediction;
-  readonly replies: Map<Task, Reply | null>;
+export interface CallsStep extends StepParts {
   isNext(task: Task): boolean;
   notifiedBy(task: Task): void;
   records(): Promise<StepRecords | undefined>;
