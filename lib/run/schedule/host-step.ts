@@ -1,0 +1,122 @@
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isRescue } from '../../model/flow/block.ts';
+import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
+import type { Change, Task } from '../../model/task.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { type ConvergeOptions, converge } from '../converge/converge.ts';
+import { convergeInProcess } from '../converge/in-process.ts';
+import { type BasisOf, basisOfChange } from '../predict/basis.ts';
+import type { ClaimBook } from '../predict/claims.ts';
+import type { PlannedPlay } from '../prepare/plan.ts';
+import { FINISHED } from '../prepare/steps/omissions.ts';
+import { Continuations } from './continuations.ts';
+import { type LaidOutStage, type Layouts, placeOf } from './layouts.ts';
+import type { MadeChanges } from './made-changes.ts';
+import type { Running } from './running.ts';
+import { shownTitle, taskEvents } from './task-events.ts';
+
+/** What the steps of one batch share. */
+interface Batch {
+  readonly play: PlannedPlay;
+  readonly running: Running;
+  readonly layouts: Layouts;
+  readonly made: MadeChanges;
+  readonly claimsOf: (host: string) => ClaimBook;
+}
+
+/** Runs the tasks of one step on one host. @returns false if the host failed */
+export async function runHostStep(
+  host: InventoryHost,
+  { stage, shells, tasks: all, whyOmitted, layout, first }: LaidOutStage,
+  { play, running, layouts, made, claimsOf }: Batch,
+): Promise<boolean> {
+  const tasks = all.get(host.name) ?? [];
+  const { options, emit } = running;
+  const { confirm, basisOf } = options;
+  const of = { play: play.name, role: stage.role, host: host.name };
+  const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
+  const selected: Task[] = [];
+  const select = (more: readonly Task[]) => {
+    const added = more.filter(isSelected);
+    selected.push(...added);
+    const wishing = added.filter((task) => !isRescue(task));
+    for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
+      claimsOf(name).add(own);
+  };
+  select(tasks);
+  const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
+  let shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
+  const shown = { ...of, ...placeOf(stage) };
+  const progress = taskEvents(tasks, shown, running, () => shells.canBecome(host));
+  emit({ type: 'role', ...shown, tasks: tasks.map(({ title }) => title) });
+  const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
+  if (finished.length > 0) await made.compare(of, finished);
+  const basis: BasisOf = (assessment, task) => {
+    const target = shells.targetOf(host.name, task);
+    const own = basisOfChange(assessment, target, options.hashKey);
+    return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
+  };
+  const step = { stage, layout, host, first, reading: layouts.reading(host, shells), warn: progress.warn };
+  const continuations = new Continuations(step, tasks);
+  const proposal = (task: Task, changes: readonly Change[]) => ({
+    ...of,
+    task: shownTitle(task),
+    changes,
+    isRescue: isRescue(task),
+    follows: continuations.follows(task),
+  });
+  const branch = [running.branch, ...(stage.branches ?? []).map((part) => part.branch)].join();
+  const around = running.around?.({ ...of, branch }, selected);
+  const how: Omit<ConvergeOptions, 'shell'> = {
+    host: host.name,
+    changes: (on) => running.pool.changes(on ?? host.name),
+    check: options.check ?? false,
+    turns: running.turns,
+    pendingChanges: (on) => layouts.pendingChangesOf(on ?? host.name),
+    isShipped: stage.isShipped ?? false,
+    selected: isSelected,
+    whyOmitted: (task) => whyOmitted(host.name, task),
+    basis: options.basis ? basis : undefined,
+    onApply: (task, apply) => {
+      made.add(of, task, apply);
+      around?.applying?.(task, apply);
+    },
+    confirm: async (...given) => confirm?.(proposal(...given)) ?? true,
+    isConfirmed: (...given) => {
+      around?.joining?.(given[0]);
+      return confirm === undefined || confirm.isCertain?.(proposal(...given)) === true;
+    },
+    isPlanned: confirm?.isCertain !== undefined,
+    hasDiffs: options.diff ?? false,
+    hostOf: (task) => {
+      const target = shells.targetOf(host.name, task).host;
+      return {
+        isController: !options.inventory.hosts.has(target.name),
+        login: running.connections.route(target).user,
+        variable: (name) => play.views.scope(target, play.play.roles).vars[name],
+      };
+    },
+    around: around?.task,
+    endsWaits: around?.endsWaits,
+    isOver: around?.isOver,
+    async after(task, result) {
+      const more = await continuations.after(task, result);
+      select(more);
+      shell = await shells.forTasks(host.name, selected);
+      return more;
+    },
+    progress,
+    signal: options.signal,
+  };
+  const opened = shell;
+  const ok = await (opened
+    ? converge(tasks, {
+        ...how,
+        shell: (on) => (shell ?? opened)(on),
+        records: () => shells.records(host.name, tasks, opened),
+      })
+    : convergeInProcess(tasks.filter(isInProcessTask), how));
+  around?.ended?.(ok);
+  if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
+  return ok;
+}

@@ -1,0 +1,161 @@
+import { orAborted } from '../../connection/abort.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { CheckedVars } from '../../model/host-view.ts';
+import type { Layout, StepContext } from '../../model/step.ts';
+import type { Task } from '../../model/task.ts';
+import { asPlayError } from '../../util/errors.ts';
+import { defaultCacheDir } from '../options.ts';
+import { PendingChanges } from '../predict/pending-changes.ts';
+import type { PlannedPlay } from '../prepare/plan.ts';
+import { taskSlips } from '../prepare/slips/task-slips.ts';
+import type { WhyOmitted } from '../prepare/steps/omissions.ts';
+import type { Reading, Stage } from '../prepare/steps/stage.ts';
+import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
+import { PlayFacts } from './hosts/play-facts.ts';
+import type { Shells } from './hosts/shells.ts';
+import type { PlayHosts } from './play-hosts.ts';
+import { readFact, realMode } from './real-mode.ts';
+import type { Running } from './running.ts';
+
+/** A step, and the tasks that it returned for each host. */
+export interface LaidOutStage extends LaidOut {
+  readonly stage: Stage;
+  readonly shells: Shells;
+  readonly whyOmitted: WhyOmitted;
+}
+
+interface LaidOut {
+  readonly tasks: ReadonlyMap<string, readonly Task[]>;
+  readonly layout: Layout<CheckedVars>;
+  readonly first: string | undefined;
+  /** Whether tasks are missing, because their function is async and the hosts were not to be read. */
+  readonly awaits: boolean;
+}
+
+export function placeOf({ role, name }: Stage): { readonly role: string; readonly step?: string } {
+  return name === undefined ? { role } : { role, step: name };
+}
+
+interface Batch {
+  /** Tasks with `once` have already run. */
+  readonly later: boolean;
+  /** The first host of the play runs elsewhere. */
+  readonly isRest: boolean;
+}
+
+/** Calls the steps of one batch, and gives them what they may see and read. */
+export class Layouts {
+  readonly facts: PlayFacts;
+  readonly #play: PlannedPlay;
+  readonly #running: Running;
+  readonly #hosts: PlayHosts;
+  readonly #batch: Batch;
+
+  constructor(play: PlannedPlay, hosts: PlayHosts, running: Running, shells: Shells, batch: Batch) {
+    this.#play = play;
+    this.#running = running;
+    this.#hosts = hosts;
+    this.#batch = batch;
+    this.facts = new PlayFacts(this.mode({ role: 'facts' }, shells, (name) => hosts.has(name)));
+  }
+
+  /** The tasks of each host. Without any if the step failed. */
+  async layOut(stage: Stage, shells: Shells, mayRead = true): Promise<LaidOut> {
+    const { options } = this.#running;
+    const tasks = new Map<string, readonly Task[]>();
+    let awaits = false;
+    try {
+      const layout = await orAborted(this.facts.step(stage, this.#context(stage, shells)), options.signal);
+      // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
+      const first = this.first(stage);
+      const isOwn = (task: Task) => !task.options.once || stage.selected(task);
+      const reading = (host: InventoryHost) => this.reading(host, shells);
+      await this.#hosts.onAll(async (host) => {
+        const all = await (mayRead
+          ? stage.layOutReading(host, layout, first, reading(host))
+          : this.facts.settle(() => stage.layOut(host, layout, first)));
+        awaits ||= all === undefined;
+        tasks.set(host.name, (this.#batch.isRest ? all?.filter(isOwn) : all) ?? []);
+      });
+      const call = {
+        stage,
+        layout,
+        first,
+        tasks,
+        reading,
+        hosts: this.#hosts.left,
+        context: this.#context(stage, shells),
+      };
+      for (const [host, error] of await taskSlips(call, call.context.warn))
+        this.#hosts.drop(host, error.at(placeOf(stage)));
+      return { tasks, layout, first, awaits };
+    } catch (thrown) {
+      const error = asPlayError(thrown, 'failed', placeOf(stage));
+      if (error.kind === 'aborted' || options.signal?.aborted) throw error;
+      this.#hosts.dropAll(error);
+      return { tasks, layout: () => [], first: undefined, awaits: false };
+    }
+  }
+
+  reading({ name }: InventoryHost, shells: Shells): Reading {
+    const { signal } = this.#running.options;
+    return {
+      settle: (code) => orAborted(this.facts.settle(code), signal),
+      query: async (fact) => {
+        try {
+          return await readFact(await shells.of(name), fact);
+        } catch (thrown) {
+          throw asPlayError(thrown, 'failed', { host: name, task: fact?.name });
+        } finally {
+          // Meanwhile a play in another branch may have set its own facts.
+          await this.facts.gather([]);
+        }
+      },
+    };
+  }
+
+  /** The host that runs the tasks with `once`. */
+  first(stage: Stage): string | undefined {
+    return this.#batch.later ? undefined : this.#hosts.left.find((host) => stage.includes(host))?.name;
+  }
+
+  #context(stage: Stage, shells: Shells): StepContext<CheckedVars> {
+    const mode = this.mode(placeOf(stage), shells, (name) => this.#hosts.has(name));
+    return stepContext(this.view(stage), mode);
+  }
+
+  view(stage: Stage): StepView {
+    const { options } = this.#running;
+    return {
+      check: options.check ?? false,
+      earlierPlan: options.earlierPlan,
+      cacheDir: options.cacheDir ?? defaultCacheDir(),
+      hosts: () =>
+        this.#hosts.left
+          .filter((host) => stage.includes(host))
+          .map((host) => this.#play.views.withVars(host, stage.vars(host))),
+      playHosts: this.#play.allHosts,
+      pending: (name) => this.pendingChangesOf(name).pending,
+      group: (name) => this.#play.views.group(name),
+    };
+  }
+
+  mode(place: ReturnType<typeof placeOf>, shells: Shells, isInPlay: (host: string) => boolean): StepMode {
+    const { emit, handoffs } = this.#running;
+    return realMode({
+      isInPlay,
+      handoffs,
+      shell: (name) => shells.of(name),
+      drop: (name, error) => this.#hosts.drop(name, error.at(place)),
+      warn: (text) => emit({ type: 'warning', text }),
+      report: (report) => emit({ type: 'report', play: this.#play.name, role: place.role, ...report }),
+    });
+  }
+
+  pendingChangesOf(name: string): PendingChanges {
+    const { pendingChanges } = this.#running;
+    const known = pendingChanges.get(name) ?? new PendingChanges();
+    pendingChanges.set(name, known);
+    return known;
+  }
+}
