@@ -29,7 +29,10 @@ describe('a host with uutils and sudo-rs', function () {
   before(async () => {
     const profile = join(folder, 'rust.profile.yml');
     const usual = readFileSync(join(packageRoot, 'spec/life/tasks/tasks.profile.yml'), 'utf8');
-    writeFileSync(profile, usual.replace('packages:\n', 'packages:\n  - rust-coreutils\n  - sudo-rs\n'));
+    writeFileSync(
+      profile,
+      usual.replace('packages:\n', 'packages:\n  - openssh-client\n  - rust-coreutils\n  - sudo-rs\n'),
+    );
     await lab('down');
     await lab('up', '--hosts', '1', '--image', 'forky', '--profile', profile);
     await on(HOST, PREPARE.reveal());
@@ -71,7 +74,8 @@ describe('a host with uutils and sudo-rs', function () {
     ['transfers', transfers, sh`:`],
     ['the system', system, resetSystem],
     ['packages', packageCases, resetPackages],
-    ['services', services, resetServices],
+    // The systemd of Debian testing knows no init scripts.
+    ['services', services.filter(({ title }) => !title.includes('init script')), resetServices],
     ['settings', settings, sh`${resetSystem}; ${resetSettings}`],
     ['applications', applications, sh`${resetSystem}; ${resetApplications}`],
   ] as const) {

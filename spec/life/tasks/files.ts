@@ -222,7 +222,7 @@ ${withAcl(`${app}/f`)}; mount --bind real app/old/data`,
   },
   {
     title: 'archive replaces read-only directories without root',
-    given: sh`${oldRelease}; touch -d 2020-01-01 ${app}/data/f; chmod 555 ${app}/data; chown -R games: ${ROOT}`,
+    given: sh`${oldRelease}; touch -d 2020-01-01 ${app}/data/f; chmod 555 ${app}/data; chown -R games:games ${ROOT}`,
     tasks: archive(unpack, { as: 'games' }),
     shows: [sh`ls ${app}`, 'new'],
     changes: [`content ${app}/*`],

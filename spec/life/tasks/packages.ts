@@ -202,9 +202,10 @@ touch -d '-1 day' /etc/apt/sources.list* /etc/apt/sources.list.d/*; touch -d '-1
       shows: [sh`apt-cache show zza | grep ^Version`, `Version: ${maxAge < 3600 ? 2 : 1}`],
     }),
   ),
+  // apt 3 removes only a package that was installed as a dependency.
   ...[false, true].map((full) => ({
     title: `packageUpgrade keeps a held package, and ${full ? 'names' : 'makes no'} removals`,
-    given: sh`${TOOLS}; for n in a b c d; do deb zz$n 1; done; dpkg -i r/*; apt-mark hold zzd; deb zza 2 'Depends: zze'; deb zzb 2 'Conflicts: zzc\nReplaces: zzc\nPriority: required'; deb zzd 2; deb zze 1; offer`,
+    given: sh`${TOOLS}; for n in a b c d; do deb zz$n 1; done; dpkg -i r/*; apt-mark hold zzd; apt-mark auto zzc; deb zza 2 'Depends: zze'; deb zzb 2 'Conflicts: zzc\nReplaces: zzc\nPriority: required'; deb zzd 2; deb zze 1; offer`,
     tasks: packageUpgrade({ full }),
     reports: full ? /zzc: 1 → absent/ : /zza: 1 → 2/,
     shows: installed(`zza 2\n${full ? 'zzb 2' : 'zzb 1\nzzc 1'}\nzzd 1\nzze 1`),

@@ -14,6 +14,8 @@ export const resetSystem = sh`${resetAccounts}; ${resetSysctl}; ${resetAlternati
 const home = `${ROOT}/home`;
 const groups = sh`for g in zzold zznew zzmore; do groupadd $g; done`;
 const account = sh`${groups}; useradd -M -d ${home} -g zzold zzu`;
+/** New versions of shadow check its length. */
+const HASH = `$6$salt$${'h/a.sh'.padEnd(86, '0')}`;
 const FILES = ['passwd', 'shadow', 'group', 'gshadow', 'subuid', 'subgid'].map(
   (each) => `content /etc/${each}*`,
 );
@@ -87,8 +89,9 @@ update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man z
         comment: "Z's",
       }),
       shows: [
-        sh`getent passwd zzu | cut -d: -f3,5-; id -Gn zzu; stat -c %a:%U ${home}2 ${home}2/.profile`,
-        `4711:Z's:${home}2:/bin/false\nzznew zzmore\n755:zzu\n644:zzu`,
+        sh`getent passwd zzu | cut -d: -f3,5-; id -Gn zzu; mode=$(sed -n 's/^HOME_MODE\s*0//p' /etc/login.defs)
+stat -c %a:%U ${home}2 ${home}2/.profile | sed "s/^\${mode:-755}:/usual:/"`,
+        `4711:Z's:${home}2:/bin/false\nzznew zzmore\nusual:zzu\n644:zzu`,
       ],
       changes: [...FILES, 'user zzu', 'group zzmore', `content ${home}2*`],
     }),
@@ -118,7 +121,7 @@ update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man z
   },
   {
     title: 'user and group accept the names of a directory',
-    given: sh`echo 'zz users:x:4711:' >>/etc/group; useradd -M -g 4711 zz@example.test; groupadd zzmore`,
+    given: sh`echo 'zz users:x:4711:' >>/etc/group; useradd --badname -M -g 4711 zz@example.test; groupadd zzmore`,
     tasks: [
       group({ name: 'zz users' }),
       user({ name: 'zz@example.test', group: 'zz users', groups: ['zzmore'] }),
@@ -159,9 +162,9 @@ update-alternatives --install ${ROOT}/link zz ${ROOT}/a 10 --slave ${ROOT}/man z
     ([kind, given]): TaskCase => ({
       title: `user sets the password hash of ${kind} account`,
       given,
-      tasks: user({ name: 'zzu', group: 'zzold', createHome: false, passwordHash: '$6$salt$h/a.sh' }),
+      tasks: user({ name: 'zzu', group: 'zzold', createHome: false, passwordHash: HASH }),
       reports: /^[^$]+$/,
-      shows: [sh`grep ^zzu: /etc/shadow | cut -d: -f2`, '$6$salt$h/a.sh'],
+      shows: [sh`grep ^zzu: /etc/shadow | cut -d: -f2`, HASH],
       changes: [...FILES, 'user zzu'],
     }),
   ),

@@ -40,7 +40,7 @@ export const settings: readonly TaskCase[] = [
   },
   {
     title: 'timezone replaces a copied zone',
-    given: sh`cp --remove-destination /usr/share/zoneinfo/CET /etc/localtime`,
+    given: sh`cp --remove-destination /usr/share/zoneinfo/Europe/Paris /etc/localtime`,
     tasks: timezone({ name: 'Asia/Tokyo' }),
     shows: [
       sh`date +%z; timedatectl show -p Timezone --value; cat /etc/timezone`,
