@@ -40,7 +40,9 @@ export async function serveSources(
     writeFileSync(path, await gpg(['--armor', '--export', `${name}@example.com`]));
     return path;
   };
-  const [release, key, wrongKey] = await Promise.all([on(host, BUILD), makeKey('right'), makeKey('wrong')]);
+  // Two calls of gpg at once can't both create its files.
+  const key = await makeKey('right');
+  const [release, wrongKey] = await Promise.all([on(host, BUILD), makeKey('wrong')]);
   const signed = await gpg(['-u', 'right@example.com', '--clearsign'], `${release}\n`);
   for (const name of ['server', 'erlang']) {
     const suite = `/srv/sources/rabbitmq-${name}/debian/bookworm/dists/bookworm`;
