@@ -16,13 +16,14 @@ import {
   sh,
   type Task,
 } from '../../lib/index.ts';
-import { taskContract } from '../../lib/testing/index.ts';
+import { type TaskCase, taskContract } from '../../lib/testing/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { keepalivedSource } from '../../roles/keepalived-build/index.ts';
 import { BROKERS, rabbit } from '../e2e/support/cluster.ts';
 import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from '../e2e/support/lab.ts';
 import {
   ERLANG,
+  HAS_5,
   NEW,
   OLD,
   offerNewerErlang,
@@ -141,6 +142,44 @@ build() {
   rpmbuild --quiet -bb -D '_rpmdir /tmp' zz.spec
 }
 add() { build "$@"; rpm -i "noarch/$1-$2-1.noarch.rpm"; }`;
+  const streams: readonly TaskCase[] = [
+    {
+      title: 'install a stream of a module',
+      tasks: packages({ names: '@zznode:18' }),
+      shows: [sh`rpm -q --qf %{VERSION} zznode`, '18'],
+      changes: ['package zznode', '* /etc/dnf/modules.d*'],
+    },
+    {
+      title: 'refuse another stream in check mode, too',
+      tasks: packages({ names: '@zznode:20' }),
+      refused: /switch/,
+    },
+    {
+      title: 'switch to another stream after the removal of the first',
+      tasks: [packages({ names: '@zznode:18', state: 'absent' }), packages({ names: '@zznode:20/common' })],
+      shows: [sh`rpm -q --qf %{VERSION} zznode`, '20'],
+      changes: ['package zznode', '* /etc/dnf/modules.d*'],
+    },
+    {
+      title: 'reset a stream that is only enabled',
+      given: sh`dnf -y module remove zznode:20`,
+      tasks: packages({ names: '@zznode:20', state: 'absent' }),
+      reports: /^package @zznode:20: enabled → absent$/,
+      changes: ['* /etc/dnf/modules.d*'],
+    },
+  ];
+  const withoutStreams: readonly TaskCase[] = [
+    {
+      title: 'refuse a stream with dnf 5',
+      tasks: packages({ names: '@zznode:18' }),
+      refused: /name their packages/,
+    },
+    {
+      title: 'refuse the name of a group with dnf 5',
+      tasks: packages({ names: '@Small tools' }),
+      refused: /only by its id/,
+    },
+  ];
   const contract = taskContract(
     [
       { title: 'refresh their package lists', tasks: packageLists(), reports: /old → fresh/ },
@@ -205,7 +244,7 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
         reports: /package zztool: 1-1 → absent/,
         changes: ['package zztool'],
       },
-      ...['@zz-tools', '@Small tools', '@zz-all'].flatMap((names) => [
+      ...['@zz-tools', ...(HAS_5 ? [] : ['@Small tools']), '@zz-all'].flatMap((names) => [
         { title: `install the group ${names}`, tasks: packages({ names }), changes: ['package zztool'] },
         {
           title: `remove the group ${names}`,
@@ -214,30 +253,7 @@ printf '[zz]\nbaseurl=file:///tmp/noarch\nenabled=0\ngpgcheck=1\n' >/etc/yum.rep
           changes: ['package zztool'],
         },
       ]),
-      {
-        title: 'install a stream of a module',
-        tasks: packages({ names: '@zznode:18' }),
-        shows: [sh`rpm -q --qf %{VERSION} zznode`, '18'],
-        changes: ['package zznode', '* /etc/dnf/modules.d*'],
-      },
-      {
-        title: 'refuse another stream in check mode, too',
-        tasks: packages({ names: '@zznode:20' }),
-        refused: /switch/,
-      },
-      {
-        title: 'switch to another stream after the removal of the first',
-        tasks: [packages({ names: '@zznode:18', state: 'absent' }), packages({ names: '@zznode:20/common' })],
-        shows: [sh`rpm -q --qf %{VERSION} zznode`, '20'],
-        changes: ['package zznode', '* /etc/dnf/modules.d*'],
-      },
-      {
-        title: 'reset a stream that is only enabled',
-        given: sh`dnf -y module remove zznode:20`,
-        tasks: packages({ names: '@zznode:20', state: 'absent' }),
-        reports: /^package @zznode:20: enabled → absent$/,
-        changes: ['* /etc/dnf/modules.d*'],
-      },
+      ...(HAS_5 ? withoutStreams : streams),
       {
         title: 'refuse an unknown group in check mode, too',
         tasks: packages({ names: '@zznone' }),

@@ -6,13 +6,13 @@ import { lab, on } from './lab.ts';
 
 /**
  * dnf 4 is in Debian 12. With TS_PLAY_TEST_DNF=5, the hosts have Debian's next release and dnf 5. The repository has
- * Debian's files of RabbitMQ under two versions, which support Debian's Erlang.
+ * Debian's files of RabbitMQ under two versions, and those of Erlang under a version of the series that ts-play chooses.
  */
 const DNF = {
   4: { program: 'dnf', release: 'bookworm', old: '3.10.8', erlang: '25.2.3' },
-  5: { program: 'dnf5', release: 'forky', old: '4.3.7', erlang: '29.1.1' },
+  5: { program: 'dnf5', release: 'forky', old: '4.3.7', erlang: '27.3.4' },
 } as const;
-const HAS_5 = process.env['TS_PLAY_TEST_DNF'] === '5';
+export const HAS_5 = process.env['TS_PLAY_TEST_DNF'] === '5';
 const { program, release, old, erlang } = DNF[HAS_5 ? 5 : 4];
 export const OLD = old;
 export const NEW = OLD.replace(/\d+$/, (patch) => String(Number(patch) + 1));
@@ -110,6 +110,7 @@ for root in erlang rabbitmq-server; do
 done
 mkdir -p rabbitmq-server/var/lib/rabbitmq/mnesia rabbitmq-server/var/log/rabbitmq rabbitmq-server/etc/rabbitmq
 find erlang -name erl_call -delete
+grep -rlZ 'RB_VERSION=.*dpkg-query' rabbitmq-server | xargs -0r sed -i '/RB_VERSION/s/.*/:/'
 rm -rf erlang/usr/lib/systemd rabbitmq-server/etc/init.d rabbitmq-server/usr/lib/systemd/system/*
 printf '%s\\n' [Service] Type=notify NotifyAccess=all User=rabbitmq Group=rabbitmq UMask=0027 LimitNOFILE=32768 \\
   TimeoutStartSec=600 Restart=on-failure RestartSec=10 WorkingDirectory=/var/lib/rabbitmq SuccessExitStatus=69 \\

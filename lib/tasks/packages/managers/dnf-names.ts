@@ -61,6 +61,8 @@ export function installedCollections(
     const [, module = name.slice(1), stream, profile] = STREAM.exec(name) ?? [];
     if (stream !== undefined && rows.includes('dnf5|'))
       throw new Error(`dnf 5 can't install modules, such as ${name}: name their packages`);
+    if (name.includes(' ') && rows.includes('dnf5|'))
+      throw new Error(`dnf 5 knows a group only by its id, not as ${name}: see dnf group list --hidden`);
     const field = (key: string) => after(`module|${module}|${key}`)?.replace(/^ *= */, '') ?? '';
     const isEnabled =
       /^(enabled|1|true)$/i.test(field('state')) && (stream ?? field('stream')) === field('stream');
