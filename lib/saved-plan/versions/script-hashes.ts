@@ -16,7 +16,7 @@ const ONLY_FRAMED = 'action command handler';
 const UNCHANGED: Readonly<Record<number, string>> = {
   1: ONLY_FRAMED,
   2: `${ONLY_FRAMED}
-    alternative authorizedKey directory download file group hostname iniSetting line link mount package package-autoremove
+    alternative authorizedKey directory download file group hostname iniSetting line link package package-autoremove
     package-files package-lists package-repository package-upgrade permissions pip reboot replace service sysctl textBlock
     timezone touch tree`,
 };

@@ -11,10 +11,11 @@ import { editedResource, leftText, textAfter } from '../support/path-resource.ts
 import { hostPath } from '../support/paths.ts';
 import { abort, forChanges, printedLines, requireProgram } from '../support/programs.ts';
 import { entriesOf, type FstabEntry, type FstabKey, formatEntry, withEntry } from './fstab.ts';
+import { mountCommand } from './mount-command.ts';
 
 /**
- * The line is written only after the mount has worked, so a mistake can't stop the next boot. New options cause a remount. Another
- * file system at the path is an error.
+ * The line is written only after the mount has worked, so a mistake can't stop the next boot. With SELinux enforcing, systemd
+ * makes the mount, confined as at a boot. New options cause a remount. Another file system at the path is an error.
  */
 export interface MountWant {
   /** The mount point, which is created. `'none'` for swap, of which only the line is managed. */
@@ -220,14 +221,14 @@ function lineChanges({ text }: MountState, want: MountWant): readonly Change[] {
 
 function apply(want: MountWant, changes: readonly Change[], state: MountState): Script {
   const has = (what: string) => changes.some((change) => change.what === what);
-  const { path, source, type, options } = entryOf(want);
+  const { path, source, options } = entryOf(want);
   const { fstab = FSTAB } = want;
   return lines(
     // With nofail, mount succeeds without the device.
     has('mount') &&
       sh`made=
 [ -e ${path} ] || { ${newPath(path, sh`(umask 022; mkdir -p -- ${path})`)}; made=1; }
-if ! { mount -t ${type} -o ${options} -- ${source} ${path} && findmnt -M ${path} >/dev/null; }; then
+if ! { ${mountCommand(entryOf(want), fstab === FSTAB)} && findmnt -M ${path} >/dev/null; }; then
   [ -z "$made" ] || rmdir -- ${path}
   ${abort(`${source} was not mounted, and ${fstab} was not changed`)}
 fi`,

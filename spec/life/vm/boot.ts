@@ -1,38 +1,24 @@
 import assert from 'node:assert/strict';
 import {
   confirmed,
-  definePlaybook,
   file,
   mount,
-  parseInventory,
-  type RunResult,
   reboot,
   reload,
   requireReboot,
-  run,
   sh,
   sysctl,
   type Task,
 } from '../../../lib/index.ts';
 import { assertNoChanges } from '../../../lib/testing/index.ts';
-import { HOST } from './image.ts';
-import { ask, loginVars, type Machine, PATIENCE } from './machine.ts';
+import { ask, type Machine, PATIENCE } from './machine.ts';
+import { errorsOf, playOn } from './play.ts';
 
 const [SOURCE, POINT] = ['/var/zzdata', '/srv/zz/data'];
 const BOOT_ID = sh`cat /proc/sys/kernel/random/boot_id`;
 
-function errorsOf({ tasks }: RunResult): string {
-  return JSON.stringify(tasks.flatMap(({ error }) => error ?? []));
-}
-
 export function describeBoot(machine: () => Machine): void {
-  const play = (tasks: readonly Task[]) =>
-    run(definePlaybook({ plays: [{ name: 'boot', hosts: 'all', become: true, tasks }] }), {
-      inventory: parseInventory(
-        JSON.stringify({ all: { hosts: { [HOST]: loginVars(machine()) } } }),
-        'hosts.yml',
-      ),
-    });
+  const play = (tasks: readonly Task[]) => playOn(machine(), tasks);
 
   it('reverts a change that locks the run out', async () => {
     const path = '/etc/ssh/sshd_config.d/00-zz.conf';
@@ -41,6 +27,17 @@ export function describeBoot(machine: () => Machine): void {
     const again = await play([file({ path, state: 'absent' })]);
     assert.equal(again.exitCode, 0, errorsOf(again));
     assertNoChanges(again);
+  });
+
+  it('gets no line for a mount that the policy would deny at the next boot', async () => {
+    const [source, path] = ['/var/zz$image', '/srv/zz/image'];
+    await ask(machine(), sh`truncate -s 8M ${source}; mke2fs -q ${source}`);
+    const tasks = [mount({ path, source, type: 'ext2', options: 'loop,ro' })];
+    assert.match(errorsOf(await play(tasks)), /failed to setup loop device.*SELinux may deny/);
+    assert.equal(await ask(machine(), sh`findmnt ${path} || grep zz /etc/fstab || :`), '');
+    await ask(machine(), sh`chcon -t mount_loopback_t ${source}`);
+    const played = await play(tasks);
+    assert.equal(played.exitCode, 0, errorsOf(played));
   });
 
   it('has its mounts and kernel settings again after a reboot', async () => {
@@ -60,7 +57,7 @@ export function describeBoot(machine: () => Machine): void {
       await ask(
         machine(),
         sh`${BOOT_ID}; getenforce; sysctl -n vm.swappiness net.ipv4.tcp_keepalive_time
-findmnt -Rnro FSTYPE,VFS-OPTIONS ${POINT}; cat ${POINT}/kept`,
+findmnt -Rnro FSTYPE,VFS-OPTIONS ${POINT}; cat ${POINT}/kept; echo; findmnt -nro FSTYPE /srv/zz/image`,
       )
     ).split('\n');
     assert.notEqual(id, first);
@@ -71,6 +68,7 @@ findmnt -Rnro FSTYPE,VFS-OPTIONS ${POINT}; cat ${POINT}/kept`,
       'ext4 rw,nodev,relatime',
       'tmpfs rw,noexec,relatime',
       'on the disk',
+      'ext2',
     ]);
     assertNoChanges(await play(tasks));
   });
