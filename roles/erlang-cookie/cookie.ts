@@ -139,7 +139,9 @@ function apply({ cookie: wanted, foreign }: CookieWant, changes: readonly Change
     ${tellNode(wanted)} ;;
   *) ${foreign ? tellNode(wanted) : sh`:`} ;;
 esac`,
-    atomicWrite(path, wanted, { owner, group, mode: '0400' }),
+    // SELinux would log that restorecon may not inherit the lock.
+    sh`{ ${atomicWrite(path, wanted, { owner, group, mode: '0400' })}
+} 9>&-`,
     startAgain,
   );
 }

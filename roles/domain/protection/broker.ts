@@ -1,4 +1,5 @@
 import type { HostView } from '../../../lib/index.ts';
+import { frontsOf } from '../haproxy/fronts.ts';
 import { haproxySettings } from '../haproxy/settings.ts';
 import { hostOfNode } from '../rabbitmq/facts/node-names.ts';
 import { askBroker, knownMembers, type Snapshot } from '../rabbitmq/facts/snapshot.ts';
@@ -13,6 +14,7 @@ import {
   pluginListeners,
   portOf,
 } from '../rabbitmq/settings/listeners.ts';
+import { BROKER_MODULE } from './broker-module.ts';
 import { forAdmins, forClients, type NeedsOf, othersOf, type Sender } from './needs.ts';
 import { servedPorts } from './services.ts';
 
@@ -65,7 +67,12 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
     ],
     selinux: {
       ports: [...used, STREAMS],
+      // After a change, the broker logs in there as a client.
+      remotePorts: unique(proxies.flatMap(frontsOf).map(({ port }) => port)).filter(
+        (port) => !used.includes(port),
+      ),
       types: ['amqp_port_t', 'rabbitmq_port_t', 'epmd_port_t'],
+      module: BROKER_MODULE,
     },
   };
 };

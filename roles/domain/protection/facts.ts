@@ -8,11 +8,15 @@ export const askProtection = defineFact({
 if command -v ufw >/dev/null; then
   while read -r line || [ -n "$line" ]; do case $line in ENABLED=*yes*) echo firewall ;; esac; done </etc/ufw/ufw.conf
 fi
-if command -v getenforce >/dev/null; then getenforce; command -v semanage || :; fi`,
+if command -v getenforce >/dev/null; then getenforce; command -v semanage; [ -e /etc/protocols ] || echo no protocols; fi`,
   parse: ({ stdout }) => ({
     hasFirewall: /^firewall$/m.test(stdout),
     isEnforcing: /^Enforcing$/m.test(stdout),
-    hasSemanage: /semanage$/m.test(stdout),
+    /** The packages that labels of ports need. Debian's semanage fails without a table that it does not depend on. */
+    lacks: [
+      ...(/semanage$/m.test(stdout) ? [] : ['policycoreutils-python-utils']),
+      ...(/^no protocols$/m.test(stdout) ? ['netbase'] : []),
+    ],
   }),
 });
 

@@ -21,14 +21,29 @@ export interface Opening extends Pick<FirewallWant, 'port' | 'protocol' | 'exclu
   readonly neededBy?: string;
 }
 
+/** Additions to a policy that confines a program too tightly. */
+export interface PolicyModule {
+  /** The installed name ends with a hash of the content, so a host shows whether its module is current. */
+  readonly name: string;
+  /** A type of files that only the policies have for which it was written. */
+  readonly onlyWith: string;
+  /** In the language CIL. */
+  readonly rules: readonly string[];
+  /** Gets this type, with all that is in it. */
+  readonly folder: { readonly path: string; readonly type: string };
+}
+
 /** Settings of SELinux. Those that the host's policy doesn't know are left out: it doesn't confine the program. */
 export interface SelinuxWant {
   /** To be on. */
   readonly booleans?: readonly string[];
   /** TCP ports, or ranges as in `6000-6500`. */
   readonly ports?: readonly (number | string)[];
+  /** Ports to which it only connects. They keep the label of another service, which may listen there on this host. */
+  readonly remotePorts?: readonly number[];
   /** The labels that the program may use. A port without one of them gets the first. */
   readonly types?: readonly string[];
+  readonly module?: PolicyModule;
 }
 
 /** What a role needs from a host's firewall and from SELinux. */

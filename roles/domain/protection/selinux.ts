@@ -1,17 +1,22 @@
-import { type Change, defineFact, defineTask, sh } from '../../../lib/index.ts';
+import { defineFact, defineTask, lines, type Script, sh } from '../../../lib/index.ts';
 import type { SelinuxWant } from './needs.ts';
+import { askModule, type Edit, type ModuleState, moduleEdits, moduleStateIn } from './policy-module.ts';
+
+/** The labels of ports that belong to no service. */
+const FREE = ['unreserved_port_t', 'ephemeral_port_t'];
 
 interface Policy {
   /** Whether each is on, now and after a reboot. */
   readonly booleans: ReadonlyMap<string, boolean>;
   /** Local changes come first, because they override the policy. */
   readonly labels: readonly { readonly type: string; readonly ports: string }[];
+  readonly module?: ModuleState;
 }
 
-function askPolicy({ booleans, ports }: SelinuxWant) {
+function askPolicy({ booleans, ports, module }: SelinuxWant) {
   return defineFact<Policy>({
     name: 'SELinux policy',
-    script: sh`${booleans ? sh`semanage boolean -l` : sh`:`} && ${ports ? sh`semanage port -l -C && semanage port -l` : sh`:`}`,
+    script: sh`${booleans ? sh`semanage boolean -l` : sh`:`} && ${ports ? sh`semanage port -l -C && semanage port -l` : sh`:`} && ${module ? askModule(module) : sh`:`}`,
     parse({ code, stdout, stderr }) {
       if (code !== 0) throw new Error(`semanage can't read the policy: ${stderr}`);
       const rows = [...stdout.matchAll(/^(\w+) +\((\w+) *, *(\w+)\)/gm)];
@@ -23,6 +28,7 @@ function askPolicy({ booleans, ports }: SelinuxWant) {
             .split(', ')
             .map((each) => ({ type, ports: each })),
         ),
+        ...(module && { module: moduleStateIn(stdout, module) }),
       };
     },
   });
@@ -38,25 +44,34 @@ function labelOf({ labels }: Policy, ports: string) {
     .sort((a, b) => size(a.ports) - size(b.ports))[0];
 }
 
-function editsOf(
-  policy: Policy,
-  { booleans = [], ports = [], types = [] }: SelinuxWant,
-): readonly { readonly change: Change; readonly command: string }[] {
+function editsOf(policy: Policy, want: SelinuxWant): readonly Edit[] {
+  const { booleans = [], ports = [], remotePorts = [], types = [], module } = want;
   const to = policy.labels.find(({ type }) => type === types[0])?.type;
+  const free = remotePorts.filter((port) => FREE.includes(labelOf(policy, String(port))?.type ?? ''));
   return [
     ...booleans
       .filter((name) => policy.booleans.get(name) === false)
-      .map((name) => ({ change: { what: name, from: 'off', to: 'on' }, command: `boolean -m --on ${name}` })),
-    ...ports.map(String).flatMap((port) => {
+      .map((name) => ({
+        change: { what: name, from: 'off', to: 'on' },
+        commands: [`boolean -m --on ${name}`],
+      })),
+    ...[...ports, ...free].map(String).flatMap((port) => {
       const label = labelOf(policy, port);
       if (to === undefined || types.includes(label?.type ?? '')) return [];
       const command = `port ${label?.ports === port ? '-m' : '-a'} -t ${to} -p tcp ${port}`;
-      return [{ change: { what: `port ${port}`, from: label?.type, to }, command }];
+      return [{ change: { what: `port ${port}`, from: label?.type, to }, commands: [command] }];
     }),
+    ...(module && policy.module ? moduleEdits(policy.module, module) : []),
   ];
 }
 
-/** Booleans and port labels, in one transaction: each one compiles the whole policy. */
+/** The policy denies a child of `semanage` the pipes of the run, and logs that. So only the repeat of a failure shows its output. */
+function transaction(commands: readonly string[]): Script {
+  return sh`printf '%s\n' ${commands} >edits
+semanage import -f edits </dev/null >/dev/null 2>&1 || semanage import -f edits`;
+}
+
+/** Booleans, port labels and a module, in one transaction: each one compiles the whole policy. */
 export const selinux = defineTask<SelinuxWant, Policy>({
   name: 'selinux',
   title: ({ booleans = [], ports = [] }) => `SELinux allows ${[...booleans, ...ports].join(', ')}`,
@@ -64,6 +79,14 @@ export const selinux = defineTask<SelinuxWant, Policy>({
     Object.fromEntries([...booleans, ...ports].map((each) => [`selinux ${each}`, 'allowed'])),
   fact: askPolicy,
   diff: (policy, want) => editsOf(policy, want).map(({ change }) => change),
-  apply: (want, _changes, policy) =>
-    sh`printf '%s\n' ${editsOf(policy, want).map(({ command }) => command)} | semanage import`,
+  apply(want, _changes, policy) {
+    const edits = editsOf(policy, want);
+    const commands = edits.flatMap((each) => each.commands);
+    return lines(
+      sh`work=$(mktemp -d); trap 'rm -rf "$work"' EXIT; cd "$work"`,
+      ...edits.flatMap(({ before }) => before ?? []),
+      ...(commands.length > 0 ? [transaction(commands)] : []),
+      ...edits.flatMap(({ after }) => after ?? []),
+    );
+  },
 });

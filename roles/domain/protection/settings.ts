@@ -29,6 +29,6 @@ export const protectionVars = {
     enum: ['manage', 'ignore'],
     default: 'manage',
     description:
-      'For brokers and proxies on which SELinux is enforcing. `manage`: set the port labels and booleans that the roles need.',
+      'For brokers and proxies on which SELinux is enforcing. `manage`: set the port labels, booleans and rules that the roles need.',
   },
 } as const satisfies VarsSchema['properties'];

@@ -24,7 +24,7 @@ export async function protectionTasks<V>(
 ): Promise<(host: HostView) => readonly Task[]> {
   const found = await context.query(hosts, askProtection);
   async function tasksOf(host: HostView): Promise<readonly Task[]> {
-    const { hasFirewall, isEnforcing, hasSemanage } = found.get(host.name) ?? {};
+    const { hasFirewall, isEnforcing, lacks = [] } = found.get(host.name) ?? {};
     if (hasFirewall === false && managesFirewall(host))
       context.warn(
         `${host.name}: rabbit_firewall is manage, but neither firewalld nor ufw is on, so no port is protected`,
@@ -36,7 +36,7 @@ export async function protectionTasks<V>(
     const wants = opens ? await firewallWants(host, needs.openings, context) : undefined;
     return [
       ...(wants ?? []).map((want) => recordedFirewall(host, want)),
-      ...(labels && !hasSemanage ? [packages({ names: 'policycoreutils-python-utils' })] : []),
+      ...(labels && lacks.length > 0 ? [packages({ names: lacks })] : []),
       ...(labels ? [selinux(needs.selinux)] : []),
     ];
   }

@@ -40,10 +40,7 @@ systemctl -q enable systemd-networkd
 systemctl -q disable rabbitmq-server epmd.socket epmd.service
 systemctl -q mask serial-getty@ttyS0.service
 sed -i s/^SELINUX=.*/SELINUX=enforcing/ /etc/selinux/config
-# Debian's policy does not let Debian's broker start. What it would deny to these two is still logged.
-echo '(typepermissive rabbitmq_beam_t) (typepermissive rabbitmq_epmd_t)' >/tmp/permissive_broker.cil
-semodule -n -i /tmp/permissive_broker.cil
-rm -f /tmp/permissive_broker.cil /.autorelabel
+rm -f /.autorelabel
 setfiles -F -e /proc /etc/selinux/default/contexts/files/file_contexts /
 END
 umount root/proc

@@ -1,41 +1,59 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'amqplib';
-import { sh } from '../../../lib/index.ts';
-import { lab, play, SITE, tasksWith } from '../../e2e/support/lab.ts';
+import { action, reboot, requireReboot, sh, waitForPort } from '../../../lib/index.ts';
+import { FRONT_PORT, VIP } from '../../e2e/support/cluster.ts';
+import { command, lab, play, SITE, tasksWith, until } from '../../e2e/support/lab.ts';
 import { inventoryWithout, succeeded } from '../platform/inventory.ts';
 import { folder } from '../tasks/world.ts';
-import { unknownDenials } from './denials.ts';
-import { ADDRESS } from './image.ts';
+import { ADDRESS, HOST } from './image.ts';
 import { stamp, wrongLabels } from './labels.ts';
-import { ask, loginVars, type Machine } from './machine.ts';
+import { ask, loginVars, type Machine, PATIENCE } from './machine.ts';
+import { errorsOf, playOn } from './play.ts';
 
 const AUDIT = '/var/log/audit/audit.log';
 
 /** A lab's host compiles the proxies into the cache, which would take the machine an hour. */
 async function compileProxies(): Promise<void> {
-  const playbook = join(folder, 'sources.ts');
-  writeFileSync(
-    playbook,
-    `import { definePlaybook } from 'ts-play';
-import { haproxySource } from 'ts-play/roles/haproxy-build';
-import { keepalivedSource } from 'ts-play/roles/keepalived-build';
-export default definePlaybook({ plays: [{ name: 'p', hosts: 'proxies', roles: [haproxySource(), keepalivedSource()] }] });`,
-  );
   await lab('down');
   await lab('up', '--hosts', '1');
-  succeeded(await play(playbook, [], { inventory: inventoryWithout('2345') }).finally(() => lab('down')));
+  succeeded(await play(SITE, [], { inventory: inventoryWithout('2345') }).finally(() => lab('down')));
+}
+
+async function assertServed({ frontPort }: Machine, type: string): Promise<void> {
+  const client = await connect(`amqp://admin:lab-admin-password@127.0.0.1:${frontPort}`);
+  try {
+    const channel = await client.createConfirmChannel();
+    await channel.assertQueue(type, { arguments: { 'x-queue-type': type } });
+    await channel.prefetch(1);
+    let received = '';
+    await channel.consume(type, (message) => {
+      received = String(message?.content);
+    });
+    channel.sendToQueue(type, Buffer.from('enforced'), { persistent: true });
+    await channel.waitForConfirms();
+    assert.equal(
+      await until(
+        async () => received,
+        (text) => text !== '',
+        60,
+      ),
+      'enforced',
+    );
+  } finally {
+    await client.close();
+  }
 }
 
 export function describeSite(machine: () => Machine): void {
   describe('site.ts', () => {
-    const site = async () => {
+    const site = async (more: object = {}) => {
       const vars = {
         ...loginVars(machine()),
         haproxy_backend_address: ADDRESS,
         keepalived_interface: 'eth0',
         rabbit_clients_within: 300,
+        ...more,
       };
       const options = { inventory: inventoryWithout('2345'), limit: 3_000_000 };
       return succeeded(await play(SITE, ['-e', JSON.stringify(vars)], options));
@@ -49,27 +67,60 @@ export function describeSite(machine: () => Machine): void {
       assert.equal(await ask(machine(), wrongLabels), '');
     });
 
-    it('serves a client on the virtual IP', async () => {
-      const client = await connect(`amqp://admin:lab-admin-password@127.0.0.1:${machine().frontPort}`);
-      try {
-        const channel = await client.createConfirmChannel();
-        await channel.assertQueue('zz');
-        channel.sendToQueue('zz', Buffer.from('enforced'), { persistent: true });
-        await channel.waitForConfirms();
-        const message = await channel.get('zz', { noAck: true });
-        assert.equal(message ? String(message.content) : 'no message', 'enforced');
-      } finally {
-        await client.close();
-      }
-    });
+    it('serves a client on the virtual IP', () => assertServed(machine(), 'classic'));
 
     it('changes nothing in a second run', async () => {
       assert.deepEqual(tasksWith('changed', await site()), []);
     });
 
-    it("causes no denial, except for the known gaps of Debian's policy", async () => {
-      const log = await ask(machine(), sh`grep 'avc: *denied' ${AUDIT}`);
-      assert.deepEqual(unknownDenials(log), []);
+    it('restarts the broker with TLS and further protocols', async () => {
+      const pem = join(folder, 'broker.pem');
+      await command([
+        'openssl',
+        'req',
+        '-x509',
+        '-nodes',
+        '-subj',
+        `/CN=${HOST}`,
+        '-keyout',
+        pem,
+        '-out',
+        pem,
+      ]);
+      await site({
+        rabbit_config_tls_certificate: pem,
+        rabbit_config_tls_key: pem,
+        rabbit_plugins: ['rabbitmq_management', 'rabbitmq_prometheus'],
+        haproxy_mqtt_port: 11883,
+        haproxy_stream_port: 15552,
+      });
+      for (const type of ['quorum', 'stream']) await assertServed(machine(), type);
+    });
+
+    it('serves a client after a reboot', async () => {
+      const isUp = waitForPort({ host: VIP, port: FRONT_PORT, within: PATIENCE });
+      const played = await playOn(machine(), [
+        action({ title: 'need a reboot', run: sh`:` }, { notify: requireReboot }),
+        reboot({ within: PATIENCE }),
+        action({ title: 'await the boot', run: sh`systemctl is-system-running --wait` }),
+        isUp,
+      ]);
+      assert.equal(played.exitCode, 0, errorsOf(played));
+      // HAProxy needs some checks to notice the broker.
+      const tried = () => assertServed(machine(), 'quorum').then(() => '', String);
+      assert.equal(await until(tried, (trouble) => trouble === '', 300), '');
+    });
+
+    it('causes no denial, with the broker confined', async () => {
+      assert.match(
+        await ask(machine(), sh`cat /proc/$(pgrep -ox beam.smp)/attr/current`),
+        /:rabbitmq_beam_t:/,
+      );
+      // The policy denies udev two things at each boot.
+      assert.equal(
+        await ask(machine(), sh`test -s ${AUDIT}; sed -n '/:udev_t:/d; /avc: *denied/p' ${AUDIT}`),
+        '',
+      );
     });
   });
 }
