@@ -52,3 +52,8 @@ export function withEntry(text: string, key: FstabKey, entry: FstabEntry | undef
   const comment = /\s#.*/.exec(linesOf(text).find(isOwn) ?? '')?.[0] ?? '';
   return withOnly(text, isOwn, line && line + comment);
 }
+
+/** Options or lines without their passwords. In a password for CIFS, two commas stand for one. */
+export function masked(text: string): string {
+  return text.replace(/\b(pass(?:word)?2?|secret)=(?:[^\s,]|,,)+/g, '$1=***');
+}

@@ -10,12 +10,13 @@ import { validateChoice } from '../support/choice.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { abort, forChanges, printedLines, requireProgram } from '../support/programs.ts';
-import { entriesOf, type FstabEntry, type FstabKey, formatEntry, withEntry } from './fstab.ts';
-import { mountCommand } from './mount-command.ts';
+import { entriesOf, type FstabEntry, type FstabKey, formatEntry, masked, withEntry } from './fstab.ts';
+import { isAutomatic, isConfined, mountCommand } from './mount-command.ts';
 
 /**
  * The line is written only after the mount has worked, so a mistake can't stop the next boot. With SELinux enforcing, systemd
- * makes the mount, confined as at a boot. New options cause a remount. Another file system at the path is an error.
+ * makes the mount, confined as at a boot; check mode does not foresee a denial, and what is mounted already only gets a warning.
+ * New options cause a remount. Another file system at the path is an error.
  */
 export interface MountWant {
   /** The mount point, which is created. `'none'` for swap, of which only the line is managed. */
@@ -45,6 +46,8 @@ interface Mounted {
   readonly source: string;
   /** Whether the host takes it for the wanted source, which may have another name. */
   readonly isSource: boolean;
+  /** Present if a boot confines `mount`. */
+  readonly isConfined?: true;
 }
 
 interface MountState extends HostText {
@@ -97,6 +100,7 @@ const mountType: TaskType<MountWant, MountState> = {
       parse: (reply) => parse(reply, want),
     }),
   diff: (state, want) => [...mountChanges(state, want), ...lineChanges(state, want)],
+  warnings,
   apply,
 };
 
@@ -147,10 +151,6 @@ function entryOf(want: MountWant): FstabEntry {
   };
 }
 
-function masked(text: string): string {
-  return text.replace(/\b(pass(?:word)?|secret)=[^\s,]+/g, '$1=***');
-}
-
 /** Prints the uppermost mount, and whether it is the source: by name or tag, as a bound directory, or as an image. */
 function mountProbe(want: MountWant): Script {
   const { path, source } = entryOf(want);
@@ -159,15 +159,25 @@ p=${path} from=${source}
 now=$(findmnt -nrf -d backward -t noautofs -o FSTYPE,VFS-OPTIONS,SOURCE -M "$p")
 printf '%s\n' "$now"
 if [ -n "$now" ] && { [ "$from" -ef "$p" ] || findmnt -M "$p" -S "$from" ||
-  [ "$from" -ef "$(losetup -nO BACK-FILE "\${now##* }")" ]; } >/dev/null 2>&1; then echo same; else echo other; fi`;
+  [ "$from" -ef "$(losetup -nO BACK-FILE "\${now##* }")" ]; } >/dev/null 2>&1; then
+  if ${isConfined}; then echo same confined; else echo same; fi
+else echo other; fi`;
 }
 
 function parse(reply: Reply, { fstab = FSTAB }: MountWant): MountState {
-  const [now = '', same, ...file] = printedLines(reply);
+  const [now = '', same = '', ...file] = printedLines(reply);
   const [type, options = '', source = ''] = now.split(' ');
   return {
     ...parseText(file, fstab),
-    mounted: type ? { type, options: options.split(','), source, isSource: same === 'same' } : undefined,
+    mounted: type
+      ? {
+          type,
+          options: options.split(','),
+          source,
+          isSource: same.startsWith('same'),
+          ...(same.endsWith('confined') && { isConfined: true }),
+        }
+      : undefined,
   };
 }
 
@@ -202,7 +212,22 @@ function mountChanges({ mounted, text }: MountState, want: MountWant): readonly 
     const opposite = FLAGS.get(flag);
     return opposite && !all.includes(opposite, at) && !mounted.options.includes(flag);
   });
-  return lacksFlag || old?.options !== options ? [{ what: 'remount', to: masked(options) }] : [];
+  return lacksFlag || old?.options !== options
+    ? [{ what: 'remount', to: masked(options.replaceAll(' ', '\\040')) }]
+    : [];
+}
+
+/** What is mounted already can't be tried as a boot would mount it. */
+function warnings({ mounted, text }: MountState, want: MountWant): readonly string[] {
+  const { state = 'mounted', fstab = FSTAB } = want;
+  const entry = entryOf(want);
+  const isNeededByBoot = (each: FstabEntry) =>
+    isAutomatic(each) && !each.options.split(',').includes('nofail');
+  const isNew = isNeededByBoot(entry) && !entriesOf(text, keyOf(want)).some(isNeededByBoot);
+  if (!mounted?.isConfined || state !== 'mounted' || fstab !== FSTAB || !isNew) return [];
+  return [
+    `${entry.path} is mounted already, so it is not known whether SELinux lets a boot mount it; if not, that boot stops. Add the option nofail, or unmount it and run again`,
+  ];
 }
 
 function edited(text: string, want: MountWant): string {

@@ -33,11 +33,23 @@ export function describeBoot(machine: () => Machine): void {
     const [source, path] = ['/var/zz$image', '/srv/zz/image'];
     await ask(machine(), sh`truncate -s 8M ${source}; mke2fs -q ${source}`);
     const tasks = [mount({ path, source, type: 'ext2', options: 'loop,ro' })];
-    assert.match(errorsOf(await play(tasks)), /failed to setup loop device.*SELinux may deny/);
+    assert.match(errorsOf(await play(tasks)), /failed to setup loop device.*SELinux.*mount_loopback_t/);
     assert.equal(await ask(machine(), sh`findmnt ${path} || grep zz /etc/fstab || :`), '');
     await ask(machine(), sh`chcon -t mount_loopback_t ${source}`);
     const played = await play(tasks);
     assert.equal(played.exitCode, 0, errorsOf(played));
+  });
+
+  it('keeps the password of a failed mount out of the journal', async () => {
+    const options = 'size=1m,password=Zz4711';
+    assert.match(
+      errorsOf(await play([mount({ path: '/srv/zz/no', source: 'tmpfs', type: 'tmpfs', options })])),
+      /not mounted/,
+    );
+    assert.equal(
+      await ask(machine(), sh`journalctl --sync; journalctl -o export | grep -ac Zz4711 || :`),
+      '0',
+    );
   });
 
   it('has its mounts and kernel settings again after a reboot', async () => {
