@@ -24,9 +24,10 @@ const ALLOWED: Readonly<Record<string, string>> = {
   'amqp_port_t tcp_socket': 'name_connect',
 };
 
-/** The reference policy, which Debian and Ubuntu ship, confines the broker so tightly that it can't start. Red Hat's needs no module. */
+/** The reference policy, which Debian and Ubuntu ship, confines the broker so tightly that it can't start. Red Hat's needs only the ports. */
 export const BROKER_MODULE: PolicyModule = {
   name: 'ts_play_rabbitmq',
+  domains: [DOMAIN, 'rabbitmq_t'],
   onlyWith: 'rabbitmq_beam_exec_t',
   // The broker writes its list of plugins there.
   folder: { path: '/etc/rabbitmq', type: 'rabbitmq_var_lib_t' },

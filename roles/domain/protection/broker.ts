@@ -68,9 +68,7 @@ export const brokerNeeds: NeedsOf = async (host, { playHosts, group, query }) =>
     selinux: {
       ports: [...used, STREAMS],
       // After a change, the broker logs in there as a client.
-      remotePorts: unique(proxies.flatMap(frontsOf).map(({ port }) => port)).filter(
-        (port) => !used.includes(port),
-      ),
+      remotePorts: unique(proxies.flatMap(frontsOf).map(({ port }) => port)),
       types: ['amqp_port_t', 'rabbitmq_port_t', 'epmd_port_t'],
       module: BROKER_MODULE,
     },

@@ -25,7 +25,9 @@ export interface Opening extends Pick<FirewallWant, 'port' | 'protocol' | 'exclu
 export interface PolicyModule {
   /** The installed name ends with a hash of the content, so a host shows whether its module is current. */
   readonly name: string;
-  /** A type of files that only the policies have for which it was written. */
+  /** The names of the program's domain in different policies. It may use the wanted ports that have another service's label. */
+  readonly domains: readonly string[];
+  /** A type of files. `rules` and `folder` are only for policies that have it. */
   readonly onlyWith: string;
   /** In the language CIL. */
   readonly rules: readonly string[];
@@ -39,9 +41,9 @@ export interface SelinuxWant {
   readonly booleans?: readonly string[];
   /** TCP ports, or ranges as in `6000-6500`. */
   readonly ports?: readonly (number | string)[];
-  /** Ports to which it only connects. They keep the label of another service, which may listen there on this host. */
+  /** Ports to which it only connects. */
   readonly remotePorts?: readonly number[];
-  /** The labels that the program may use. A port without one of them gets the first. */
+  /** The labels that the program may use. A port that belongs to no service gets the first. */
   readonly types?: readonly string[];
   readonly module?: PolicyModule;
 }

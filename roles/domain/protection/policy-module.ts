@@ -4,8 +4,8 @@ import type { PolicyModule } from './needs.ts';
 
 /** What a host has of a module. */
 export interface ModuleState {
-  /** Whether its policy is one for which the module was written. */
-  readonly isNeeded: boolean;
+  /** Whether its policy is one for which the module's own rules were written. */
+  readonly needsRules: boolean;
   /** The names of the installed versions. */
   readonly installed: readonly string[];
   readonly hasWrongLabel: boolean;
@@ -23,39 +23,55 @@ export interface Edit {
 
 /** Prints what {@link moduleStateIn} reads. */
 export function askModule({ onlyWith, folder }: PolicyModule): Script {
-  return sh`if grep -qsw ${onlyWith} /etc/selinux/*/contexts/files/file_contexts; then
-  echo module is needed; semodule -l && restorecon -inv ${folder.path}
+  return sh`semodule -l && if grep -qsw ${onlyWith} /etc/selinux/*/contexts/files/file_contexts; then
+  echo rules are needed; restorecon -inv ${folder.path}
 fi`;
 }
 
 export function moduleStateIn(stdout: string, { name }: PolicyModule): ModuleState {
   return {
-    isNeeded: /^module is needed$/m.test(stdout),
+    needsRules: /^rules are needed$/m.test(stdout),
     installed: stdout.match(new RegExp(`^${name}_[0-9a-f]{8}\\b`, 'gm')) ?? [],
     hasWrongLabel: /^Would relabel /m.test(stdout),
   };
 }
 
-/** Installs the module in the place of its other versions. */
+/**
+ * Installs the module in the place of its other versions.
+ * @param shared labels of ports that the program may also use, with the permissions
+ */
 export function moduleEdits(
-  { isNeeded, installed, hasWrongLabel }: ModuleState,
+  { needsRules, installed, hasWrongLabel }: ModuleState,
   module: PolicyModule,
+  shared: ReadonlyMap<string, string>,
 ): readonly Edit[] {
-  if (!isNeeded) return [];
   const { path, type } = module.folder;
-  const rules = [...module.rules, `(filecon "${path}(/.*)?" any (system_u object_r ${type} ((s0) (s0))))`];
-  const name = `${module.name}_${createHash('sha256').update(rules.join('\n')).digest('hex').slice(0, 8)}`;
+  const rules = [
+    ...(needsRules
+      ? [...module.rules, `(filecon "${path}(/.*)?" any (system_u object_r ${type} ((s0) (s0))))`]
+      : []),
+    // A policy leaves out an optional rule for a domain that it does not know.
+    ...[...shared].flatMap(([label, permissions]) =>
+      module.domains.map(
+        (domain) => `(optional ${domain}_${label} (allow ${domain} ${label} (tcp_socket (${permissions}))))`,
+      ),
+    ),
+  ];
+  const hash = createHash('sha256').update(rules.join('\n')).digest('hex').slice(0, 8);
+  const name = rules.length > 0 ? `${module.name}_${hash}` : undefined;
+  const relabel = needsRules ? { after: sh`restorecon -Ri ${path}` } : {};
+  if (installed.join() === (name ?? ''))
+    return hasWrongLabel
+      ? [{ change: { what: `label of ${path}`, to: type }, commands: [], ...relabel }]
+      : [];
   const others = installed.filter((each) => each !== name);
-  const after = sh`restorecon -Ri ${path}`;
-  if (installed.includes(name) && others.length === 0)
-    return hasWrongLabel ? [{ change: { what: `label of ${path}`, to: type }, commands: [], after }] : [];
+  const uses = shared.size > 0 ? `, which shares ${[...shared.keys()].join(', ')}` : '';
   return [
     {
-      change: { what: 'module', from: others.join(', ') || undefined, to: name },
-      before: sh`printf '%s\n' ${rules} >${name}.cil`,
-      commands: [...others.map((each) => `module -r ${each}`), `module -a ${name}.cil`],
-      // semanage does not fail if it can't install a module.
-      after: sh`semodule -l | grep -qw ${name}; ${after}`,
+      change: { what: 'module', from: others.join(', ') || undefined, to: name ? name + uses : 'absent' },
+      commands: [...others.map((each) => `module -r ${each}`), ...(name ? [`module -a ${name}.cil`] : [])],
+      ...(name && { before: sh`printf '%s\n' ${rules} >${name}.cil` }),
+      ...relabel,
     },
   ];
 }

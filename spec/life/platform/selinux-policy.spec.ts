@@ -13,13 +13,13 @@ const compiled: TaskCase = {
   title: 'compiles booleans and labels into the policy',
   tasks: selinux({
     booleans: ['haproxy_connect_any', 'aide_mmap_files'],
-    ports: [4369, 5672, 8080, 25672, '6000-6500'],
+    ports: [4369, 5672, 8080, 25672, '6010-6030'],
     types: ['amqp_port_t', 'epmd_port_t'],
   }),
   changes: ['content /etc/selinux/*'],
   shows: [
     sh`{ seinfo -b aide_mmap_files -x | grep -o true; seinfo --portcon | grep 'tcp .*:amqp_port_t' | grep -oE ' [0-9-]+ ' | sort -n; } | xargs`,
-    'true 5671-5672 6000-6500 8080 25672',
+    'true 5671-5672 6021-6030 25672',
   ],
 };
 

@@ -67,6 +67,17 @@ export function describeSite(machine: () => Machine): void {
       assert.equal(await ask(machine(), wrongLabels), '');
     });
 
+    it('leaves Redis its port, which lies in the range for streams', async () => {
+      const labels = `import setools
+for port in 6000, 6379, 6380:
+  print(next(each.context.type_ for each in setools.SELinuxPolicy().portcons()
+    if str(each.protocol) == 'tcp' and each.ports.low <= port <= each.ports.high))`;
+      assert.equal(
+        await ask(machine(), sh`python3 -c ${labels}`),
+        'xserver_port_t\nredis_port_t\namqp_port_t',
+      );
+    });
+
     it('serves a client on the virtual IP', () => assertServed(machine(), 'classic'));
 
     it('changes nothing in a second run', async () => {
@@ -94,6 +105,8 @@ export function describeSite(machine: () => Machine): void {
         haproxy_mqtt_port: 11883,
         haproxy_stream_port: 15552,
       });
+      const listens = sh`rabbitmqctl -q eval '[element(1, gen_tcp:listen(Port, [])) || Port <- [6000, 6380, 7001]].'`;
+      assert.equal(await ask(machine(), listens), '[ok,ok,error]');
       for (const type of ['quorum', 'stream']) await assertServed(machine(), type);
     });
 

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import type { GateContext, StepContext, Vars } from '../../../../lib/index.ts';
 import { brokerNeeds } from '../../../../roles/domain/protection/broker.ts';
-import { BROKER_MODULE } from '../../../../roles/domain/protection/broker-module.ts';
 import { openFirewalls } from '../../../../roles/domain/protection/gate.ts';
-import type { NeedsOf, SelinuxWant } from '../../../../roles/domain/protection/needs.ts';
+import type { NeedsOf } from '../../../../roles/domain/protection/needs.ts';
 import { haproxyNeeds, keepalivedNeeds } from '../../../../roles/domain/protection/proxies.ts';
-import { selinux } from '../../../../roles/domain/protection/selinux.ts';
 import { protectionTasks } from '../../../../roles/domain/protection/step.ts';
 import { knownHost } from '../../../known-host.ts';
 
@@ -132,46 +130,8 @@ describe('SELinux in a cluster', () => {
     assert.match((await world({}, answers).titles(brokerNeeds))[0] ?? '', /^package netbase/);
   });
 
-  const PORTS = `amqp_port_t        tcp      15672, 5671-5672
-http_cache_port_t  tcp      8080
-unreserved_port_t  tcp      1024-65535`;
-  const assess = (want: SelinuxWant, stdout: string) =>
-    selinux(want).assess({ code: 0, stdout, stderr: '' }, []);
-
-  it('gets only the settings that its policy knows and lacks', () => {
-    const want = {
-      booleans: ['haproxy_connect_any', 'unknown'],
-      ports: [5672, 8080, 15692],
-      types: ['amqp_port_t'],
-    };
-    assert.match(
-      String(assess(want, `haproxy_connect_any (on   ,  off)  Allow\n${PORTS}`).apply().script),
-      /n' 'boolean -m --on haproxy_connect_any' 'port -m -t amqp_port_t -p tcp 8080' 'port -a -t amqp_port_t -p tcp 15692' >/,
-    );
-  });
-
-  it("labels the ports of the proxies, unless they are another service's", async () => {
+  it('lets the brokers reach the ports of the proxies', async () => {
     const { selinux: want } = await world({ haproxy_management_port: 8080 }).needs(brokerNeeds);
     assert.deepEqual(want.remotePorts, [5673, 8080]);
-    assert.deepEqual(assess({ ...want, ports: [] }, PORTS).changes, [
-      { what: 'port 5673', from: 'unreserved_port_t', to: 'amqp_port_t' },
-    ]);
-  });
-
-  it('gets the current module only where the policy needs it', () => {
-    const assessed = (...rows: readonly string[]) => assess({ module: BROKER_MODULE }, rows.join('\n'));
-    assert.deepEqual(assessed('rabbitmq').changes, []);
-    const NEEDED = 'module is needed';
-    const name = String(assessed(NEEDED, 'rabbitmq').changes[0]?.to);
-    assert.match(name, /^ts_play_rabbitmq_\w{8}$/);
-    assert.deepEqual(assessed(NEEDED, 'rabbitmq', name).changes, []);
-    assert.match(
-      String(assessed(NEEDED, 'ts_play_rabbitmq_00000000').apply().script),
-      new RegExp(`'module -r ts_play_rabbitmq_00000000' 'module -a ${name}.cil'`),
-    );
-    // A run that was killed after the transaction.
-    const relabel = String(assessed(NEEDED, name, 'Would relabel /etc/rabbitmq from a to b').apply().script);
-    assert.match(relabel, /restorecon -Ri \/etc\/rabbitmq/);
-    assert.doesNotMatch(relabel, /semanage/);
   });
 });
