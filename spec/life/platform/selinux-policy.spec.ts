@@ -33,6 +33,8 @@ describe('SELinux settings, in a policy that no kernel loads', function () {
       HOST,
       '! grep selinuxfs /proc/mounts && apt-get install -qy policycoreutils-python-utils selinux-policy-default setools',
     );
+    // semanage needs this table, and the image has no netbase.
+    await on(HOST, 'echo tcp 6 TCP >/etc/protocols');
   });
   after(() => lab('down'));
 
