@@ -129,11 +129,9 @@ for port in 6000, 6379, 6380:
         await ask(machine(), sh`cat /proc/$(pgrep -ox beam.smp)/attr/current`),
         /:rabbitmq_beam_t:/,
       );
-      // The policy denies udev two things at each boot.
-      assert.equal(
-        await ask(machine(), sh`test -s ${AUDIT}; sed -n '/:udev_t:/d; /avc: *denied/p' ${AUDIT}`),
-        '',
-      );
+      // The policy denies udev two things at each boot. The port that this spec has tried shows that the log is written.
+      const denials = await ask(machine(), sh`sed -n '/:udev_t:/d; /avc: *denied/p' ${AUDIT}`);
+      assert.match(denials, /^[^\n]*\{ name_bind \}[^\n]* src=7001 [^\n]*$/);
     });
   });
 }
