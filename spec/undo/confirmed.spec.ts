@@ -63,6 +63,16 @@ describe('confirmed', () => {
     assert.equal(world().sh('cat door'), 'open');
   });
 
+  it('restores a value again that a handler of the revert has changed, and no other', async () => {
+    world().sh('echo 1 >loaded; echo 1 >count');
+    const [loaded, count] = [world().at('loaded'), world().at('count')];
+    const loads = sh`echo 2 >${loaded}; touch -d 2020-01-01 ${count}`;
+    const tasks = [counter(loaded, '2'), counter(count, '2'), counter(count, '3'), door('shut', loads)];
+    const { exitCode, said } = await play(confirmed({ tasks }));
+    assert.equal(exitCode, 2, said);
+    assert.equal(world().sh('cat door loaded count; date -r count +%Y'), 'open\n1\n1\n2020');
+  });
+
   it('reverts all, with the handlers, if the new login fails, also with tags', async () => {
     world().sh('echo 1 >count');
     const first = world().state();

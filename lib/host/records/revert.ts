@@ -71,6 +71,10 @@ if [ "$(readlink "$run/verdict")" = reverted ]; then
     timeout ${SCRIPT_SECONDS} sh "$run/$e.values" || failed=1
   done
   for e in $(cat "$run/handlers"); do timeout ${SCRIPT_SECONDS} sh -eu "$run/$e.handler" || failed=1; done
+  # A program that had not read its restored files yet may have ignored a value, and has loaded the new one from them now.
+  [ ! -s "$run/handlers" ] || for e in $(sed '1!G;h;$!d' "$run/index"); do
+    timeout ${SCRIPT_SECONDS} sh "$run/$e.values" again || failed=1
+  done
   [ -z "$failed" ] || true >"$run/failed"
   logger -t ts-play "reverted changes that were not confirmed\${failed:+, with errors: see $run/log}" 2>/dev/null
 fi
@@ -114,6 +118,14 @@ export function askOthers(trial: Trial): Script {
   return lines(enter(trial), refuseOthers);
 }
 
+/** Defines `is_back KEY` for a script of values. When it runs `again`, a value that is as before the first change needs no steps back. */
+const defineIsBack = sh`again=\${1-} run=\${0%/*}; set --
+is_back() {
+  [ -n "$again" ] || return
+  while read -r e; do [ ! -e "$run/$e.$1" ] || break; done <"$run/index"
+  [ "$now" = "$(cat "$run/$e.$1")" ]
+}`;
+
 /**
  * Runs before each change: starts the timer if this is the first one, and records what it takes to revert. If that fails, or
  * the time is over, so does this script.
@@ -121,8 +133,8 @@ export function askOthers(trial: Trial): Script {
  */
 export function beforeChange(trial: Trial, entry: Entry, handlers: ReadonlyMap<string, Script>): Script {
   const values = entry.values.map(
-    ({ key, read, restore }) => sh`old=\${0%.*}.${key}
-[ "$( ${lines(sh`(`, read, sh`) 2>/dev/null`)})" = "$(cat "$old")" ] || sh -euc ${restore.quoted()} <"$old" || code=1`,
+    ({ key, read, restore }) => sh`old=\${0%.*}.${key} now=$( ${lines(sh`(`, read, sh`) 2>/dev/null`)})
+[ "$now" = "$(cat "$old")" ] || is_back ${key} || sh -euc ${restore.quoted()} <"$old" || code=1`,
   );
   return sh`( set +eu
 ${openStore(trial.store)}
@@ -132,7 +144,7 @@ echo $$ >"$run/busy"
 [ -d "$run" ] && [ ! -L "$run/verdict" ] || { echo 'the time is over: the host reverts the changes' >&2; exit 1; }
 ( ${keepAll(entry)}
 ) || { echo "can't record the old state, so it could not be restored: it is too large, or the disk is full" >&2; exit 1; }
-printf '%s\n' ${lines(sh`code=0`, ...values, sh`exit $code`).quoted()} >"$run"/${entry.name}.values || exit
+printf '%s\n' ${lines(sh`code=0`, defineIsBack, ...values, sh`exit $code`).quoted()} >"$run"/${entry.name}.values || exit
 ${lines(
   ...[...handlers].map(
     ([key, script]) =>
