@@ -1,49 +1,39 @@
 // @ts-check
 // Which parts of the tests the words after `npm test --` select.
+import { readFileSync } from 'node:fs';
+import { specName } from './runner/files.mjs';
+
+/**
+ * @typedef {object} HostSpec
+ * @property {'ci' | 'rare' | 'long'} part `long` specs take very long, or need packages that change, such as Debian testing
+ * @property {readonly string[]} [playbooks] shipped playbooks that the spec runs to a successful end; the runner verifies this
+ */
+
+/**
+ * The specs on real hosts by name, in the order in which they start. Long specs come first, so that both labs end at about the same time.
+ * @type {Readonly<Record<string, HostSpec>>}
+ */
+export const HOST_SPECS = JSON.parse(readFileSync(new URL('./host-specs.json', import.meta.url), 'utf8'));
 
 /** What plain `npm test` runs. It must fit into ten minutes on a new machine with two cores. */
 const DEFAULT = ['lint', 'types', 'core', 'site'];
-/** The tests of these parts that it leaves to `npm test -- all`. */
+/** The tests of these parts that it leaves to `npm test -- ci`. */
 export const NOT_DEFAULT = /^site\.ts on real hosts in operation /;
-const ALL = ['lint', 'types', 'package', 'api', 'coverage', 'e2e', 'life'];
-/** Specs on real hosts for other platforms, options and rare faults. Each boots a lab of its own, and they don't fit into the hour of CI. */
-export const RARE = [
-  'lifecycle',
-  'chores',
-  'first-boot',
-  'broker-sources',
-  'rpm',
-  'inter-node-tls',
-  'proxy-health',
-  'khepri',
-  'prove',
-  'tarball',
-  'proxy-options',
-  'fronts',
-  'existing-cluster',
-  'broker-life',
-  'trixie',
-  'new-hosts',
-  'firewalls',
-  'lock-outs',
-  'install',
-  'lab',
-  'containers',
-];
+const CI = ['lint', 'types', 'package', 'api', 'coverage', 'ci'];
 /** The words that stand for several parts. @type {Readonly<Record<string, readonly string[]>>} */
-const GROUPS = { all: ALL, ci: ['ci', ...ALL], rare: RARE };
-const OTHERS = [...Object.keys(GROUPS), 'specs', 'core', 'quick', 'node'];
+const GROUPS = { ci: CI, all: [...CI, 'rare'], rest: ['rest', 'rare', 'long', 'node'] };
+const OTHERS = ['all', 'specs', 'core', 'quick', 'e2e', 'life'];
 
 /**
  * @param {readonly string[]} words
- * @param {readonly string[]} onHosts the names of the specs on real hosts, each of which is a part
  * @returns {readonly string[]}
  * @throws Error for a word that is no part
  */
-export function partsOf(words, onHosts) {
-  const known = new Set([...ALL, ...OTHERS, ...onHosts]);
-  const isVersion = (/** @type {string} */ word) => words.includes('node') && /^\d+$/.test(word);
-  const unknown = words.filter((word) => !known.has(word) && !isVersion(word));
+export function partsOf(words) {
+  const known = new Set([...Object.values(GROUPS).flat(), ...OTHERS, ...Object.keys(HOST_SPECS)]);
+  const isOption = (/** @type {string} */ word) =>
+    (words.includes('node') && /^\d+$/.test(word)) || (words.includes('rest') && word === 'afresh');
+  const unknown = words.filter((word) => !known.has(word) && !isOption(word));
   if (unknown.length > 0)
     throw new Error(
       `there is no part ${unknown.join(', ')}\ngive the path of a .spec.ts file, or: ${[...known].join(', ')}`,
@@ -52,11 +42,38 @@ export function partsOf(words, onHosts) {
 }
 
 /**
- * The specs of the engine, the task types and the roles, without those that compile.
+ * The specs on real hosts that the parts select by name, by part or by directory, in the order in which they start.
+ * @param {readonly string[]} parts
+ * @param {readonly string[]} files all specs on real hosts
+ */
+export function chosenHostSpecs(parts, files) {
+  return Object.entries(HOST_SPECS).flatMap(([name, { part }]) =>
+    files.filter(
+      (file) =>
+        specName(file) === name &&
+        parts.some(
+          (word) => word === name || word === part || (part !== 'long' && file.startsWith(`spec/${word}/`)),
+        ),
+    ),
+  );
+}
+
+/**
+ * The specs of the engine, the task types and the roles, without the specs that compile.
  * @param {string} file
  */
 export function isCore(file) {
-  return /\/dist\/spec\/(util|template|inventory|model|journal|lint|run|tasks|roles(?!\/domain\/build))\//.test(
+  return /^spec\/(util|template|inventory|model|journal|lint|run|runner|tasks|roles(?!\/domain\/build))\//.test(
+    file,
+  );
+}
+
+/**
+ * Excludes specs that start the whole program many times, or compile.
+ * @param {string} file
+ */
+export function isQuick(file) {
+  return !/^spec\/(cli\/main|report\/html\/browser|launch|dev|docs|lab|temporal|roles\/domain\/build)\b/.test(
     file,
   );
 }

@@ -1,7 +1,7 @@
 // Errors name lines of the sources. Loaded by each process that runs specs.
 process.setSourceMapsEnabled(true);
-// Parallel workers change this machine side by side, so each has its own leases.
-if (process.env.MOCHA_WORKER_ID) process.env.TS_PLAY_APPLY_NAME = `tsp${process.pid}`;
+// Workers and separate test runs change this machine side by side, so each process has its own leases.
+process.env.TS_PLAY_APPLY_NAME = `tsp${process.pid}`;
 if (process.env.NODE_V8_COVERAGE) {
   // Coverage is written when a process exits, which takes seconds. Mocha ends its workers with SIGTERM after one second.
   process.on('SIGTERM', () => {});
