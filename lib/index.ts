@@ -142,6 +142,7 @@ export {
   type Upload,
   uploadedPath,
   type Wait,
+  type WrittenTaskOptions,
 } from './model/task.ts';
 export type {
   DiskFacts,

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseSync } from 'oxc-parser';
 
-/** @typedef {{ name: string, types: string[], isOptional: boolean, doc: string }} Property With the members of its union. */
+/** @typedef {{ name: string, types: string[], isOptional: boolean, doc: string, node: Node, file: Declarations }} Property With the members of its union. */
 /** @typedef {readonly Property[]} Form The properties of one member of a union. */
 /** @typedef {import('oxc-parser').Node} Node */
 
@@ -19,6 +19,10 @@ export class Declarations {
     this.#path = path;
     this.#text = readFileSync(path, 'utf8');
     this.#parsed = parseSync(path, this.#text);
+  }
+
+  get path() {
+    return this.#path;
   }
 
   /** The declarations of the top level. */
@@ -105,14 +109,14 @@ export class Declarations {
    */
   forms(name) {
     const { file, node } = this.find(name);
-    return file.#forms(node);
+    return file.formsOf(node);
   }
 
   /**
    * @param {Node} node
    * @returns {Form[]}
    */
-  #forms(node) {
+  formsOf(node) {
     switch (node.type) {
       case 'TSInterfaceDeclaration':
         return intersection([
@@ -121,13 +125,13 @@ export class Declarations {
         ]);
       case 'TSTypeAliasDeclaration':
       case 'TSParenthesizedType':
-        return this.#forms(node.typeAnnotation);
+        return this.formsOf(node.typeAnnotation);
       case 'TSTypeLiteral':
         return [this.#properties(node.members)];
       case 'TSUnionType':
-        return node.types.flatMap((each) => this.#forms(each));
+        return node.types.flatMap((each) => this.formsOf(each));
       case 'TSIntersectionType':
-        return intersection(node.types.map((each) => this.#forms(each)));
+        return intersection(node.types.map((each) => this.formsOf(each)));
       default:
         return this.#referenced(this.#code(node));
     }
@@ -146,14 +150,24 @@ export class Declarations {
   /** @param {readonly Node[]} members */
   #properties(members) {
     return members.flatMap((member) => {
-      if (member.type !== 'TSPropertySignature' || !member.typeAnnotation) return [];
-      const whole = member.typeAnnotation.typeAnnotation;
+      if (member.type !== 'TSPropertySignature' && member.type !== 'TSMethodSignature') return [];
+      const whole = member.type === 'TSMethodSignature' ? member : member.typeAnnotation?.typeAnnotation;
+      if (!whole) return [];
       const types = (whole.type === 'TSUnionType' ? whole.types : [whole])
         .map((each) => this.#code(each).replace(/\s+/g, ' ').replaceAll('readonly ', ''))
         .filter((type) => type !== 'undefined');
       return types.length === 0
         ? []
-        : [{ name: this.#code(member.key), types, isOptional: member.optional, doc: this.#doc(member) }];
+        : [
+            {
+              name: this.#code(member.key),
+              types,
+              isOptional: member.optional,
+              doc: this.#doc(member),
+              node: whole,
+              file: this,
+            },
+          ];
     });
   }
 

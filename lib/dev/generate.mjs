@@ -7,15 +7,18 @@ import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { allVariables, roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
-import { argumentKeys, taskReference } from './task-reference.mjs';
+import { argumentShapes, optionShapes } from './shapes.mjs';
+import { taskReference } from './task-reference.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const checkOnly = process.argv.includes('--check');
 const stale = [];
-const KEYS = 'lib/tasks/support/argument-keys.ts';
+const SHAPES = 'lib/tasks/support/argument-shapes.ts';
+const OPTION_SHAPES = 'lib/model/arguments/option-shapes.ts';
 
 put('roles/index.ts', tidy('roles/index.ts', roleIndex(root)));
-put(KEYS, tidy(KEYS, argumentKeys(root)));
+put(SHAPES, tidy(SHAPES, argumentShapes(root)));
+put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
 putTable('docs/tasks.md', 'tasks', taskReference(root));
 putTable('docs/api.md', 'api', apiReference(root));
 // Schemas and descriptions are read from compiled code.

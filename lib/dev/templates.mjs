@@ -17,9 +17,9 @@ function task(place) {
   return {
     [`lib/tasks/${place}.ts`]: `import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 
 /** The ${words(name)} file: one line of text. */
 export interface ${type}Want {
@@ -39,7 +39,7 @@ const textOf = (path: string) =>
 
 const ${fn}Type: TaskType<${type}Want, string> = {
   name: '${name}',
-  keys: keysOf<${type}Want>({ path: true, text: true }),
+  argumentShape: SHAPES.${type}Want,
   title: ({ path }) => \`${words(name)} \${path}\`,
   resources: ({ path, text }) => [{ kind: 'file', id: path, state: { exists: true, content: text } }],
   validate,

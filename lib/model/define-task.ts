@@ -2,10 +2,12 @@ import { isAbsolute } from 'node:path';
 import { PlayError } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import { runSources } from '../util/run-sources.ts';
+import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
 import { callerFolder } from '../util/stack.ts';
+import { redacted } from './arguments/argument-error.ts';
+import type { Checked } from './arguments/check.ts';
+import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
-import { type Retry, refuseInvalidLimits } from './flow/retry.ts';
-import { keysOf } from './keys.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
 import { refuseReplaced } from './replaced-secret.ts';
@@ -13,33 +15,15 @@ import { claimsOf, withClaims } from './resources/claims.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
 import { oddTexts } from './slips/odd-texts.ts';
-import { checkArguments, checkKeys } from './slips/unknown-keys.ts';
-import type { Assessment, Change, Handler, Predicted, Task, TaskOptions, TaskType } from './task.ts';
-
-export const OPTIONS = keysOf<TaskOptions>({
-  title: true,
-  notify: keysOf<Handler>({
-    name: true,
-    script: true,
-    afterUndo: true,
-    claims: true,
-    timeLimit: true,
-    oneAtATime: true,
-  }),
-  tags: true,
-  as: true,
-  oneAtATime: true,
-  timeLimit: true,
-  retry: keysOf<Retry>({ attempts: true, delay: true, until: true }),
-  ignoreFailure: true,
-  on: true,
-  once: true,
-});
-
-/** @returns warnings about unknown keys @throws PlayError `input` for a misspelt one */
-export function checkTaskOptions(options: TaskOptions, type: string): readonly string[] {
-  return checkKeys(options, { keys: OPTIONS, subject: `the options of task ${type}` });
-}
+import type {
+  Assessment,
+  Change,
+  Predicted,
+  Task,
+  TaskOptions,
+  TaskType,
+  WrittenTaskOptions,
+} from './task.ts';
 
 /**
  * Defines the function that playbooks call: `const file = defineTask(fileType)`, then `file({ path: … })`.
@@ -47,11 +31,15 @@ export function checkTaskOptions(options: TaskOptions, type: string): readonly s
  */
 export function defineTask<Want, State>(
   type: TaskType<Want, State>,
-): (want: Want, options?: TaskOptions) => Task {
-  return function make(given, options = {}): Task {
-    const warnings = [...checkArguments(given, type, OPTIONS), ...checkTaskOptions(options, type.name)];
-    if (wouldWait(make, [given, options])) return draftOf(type, make, given, options, warnings);
-    const want = checked(type, given, options, make, warnings);
+): (want: Want, options?: WrittenTaskOptions) => Task {
+  return function make(given, givenOptions = {}): Task {
+    const checkedOptions = checkTaskOptions(givenOptions, type.name);
+    const options = checkedOptions.value;
+    if (wouldWait(make, [given, options])) return draftOf(type, make, given, checkedOptions);
+    const args = checkTaskArguments(given, type);
+    const warnings = [...args.warnings, ...checkedOptions.warnings];
+    const want = checked(type, args, options, make, warnings);
+    const written = asWritten(given, args.value, want);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
     const own = type.resources?.(want) ?? [];
@@ -60,7 +48,7 @@ export function defineTask<Want, State>(
     const programs = type.programs?.(want) ?? [];
     const probe = { script: askingFor(programs, fact.script), as: options.as ?? fact.as, joint: fact.joint };
     const stateId = () => wholeStateId(type.name, probe);
-    return renewable(make, [want, options], {
+    return renewable(make, [written, givenOptions], {
       type: type.name,
       title: options.title ?? type.title(want),
       always: type.always ?? false,
@@ -89,7 +77,8 @@ export function defineTask<Want, State>(
         const found = type.predict && pending.length > 0 ? type.predict(read, want, pending) : read;
         const state = type.beside && step ? type.beside(found, want, step) : found;
         const assessment = (changes: readonly Change[]): Assessment => ({
-          want,
+          // Stored plans have a hash of the arguments as they were written.
+          want: args.revealed.length === 0 ? written : want,
           state,
           changes,
           ...(type.warnings && { warnings: type.warnings(state, want) }),
@@ -116,6 +105,18 @@ export function defineTask<Want, State>(
   };
 }
 
+/**
+ * The arguments before their conversion, but with absolute local paths. Another run starts from them, so that it reveals and
+ * hides their secrets itself.
+ */
+function asWritten<Want>(given: Want, converted: Want, located: Want): Want {
+  if (given === converted) return located;
+  const paths = Object.entries(Object(located)).filter(
+    ([key, value]) => value !== Reflect.get(Object(converted), key),
+  );
+  return { ...converted, ...given, ...Object.fromEntries(paths) };
+}
+
 /** The fields that a draft lacks. Reading one makes the task. */
 const UNKNOWN = [
   'wait',
@@ -137,14 +138,17 @@ function draftOf<Want, State>(
   type: TaskType<Want, State>,
   make: (want: Want, options?: TaskOptions) => Task,
   given: Want,
-  options: TaskOptions,
-  warnings: readonly string[],
+  { value: options, warnings: optionWarnings }: Checked<TaskOptions>,
 ): Task {
-  const want = type.localPaths?.(given, (path) => localPath(callerFolder(), path)) ?? given;
+  // The conversion itself may need the secret.
+  const args = withoutWaiting(() => checkTaskArguments(given, type)).value;
+  const converted = args ? args.value : given;
+  const warnings = [...(args?.warnings ?? []), ...optionWarnings];
+  const want = type.localPaths?.(converted, (path) => localPath(callerFolder(), path)) ?? converted;
   const made = () => renewed(draft) as Task;
   const assess: Task['assess'] = (...args) => made().assess(...args);
   const title = options.title ?? type.title(want);
-  const draft: object = unmade(make, [want, options], {
+  const draft: object = unmade(make, [asWritten(given, converted, want), options], {
     type: type.name,
     title,
     always: type.always ?? false,
@@ -160,10 +164,10 @@ function draftOf<Want, State>(
 /** The files and folders of the controller that the tasks of the current run read. */
 export const localSources = perRun(() => new Set<string>());
 
-/** Checks the arguments and makes local paths absolute. Errors get the stack of the caller. */
+/** Applies the type's own rules to the arguments, and makes local paths absolute. Errors get the stack of the caller. */
 function checked<Want, State>(
   type: TaskType<Want, State>,
-  given: Want,
+  { value: given, revealed }: Checked<Want>,
   options: TaskOptions,
   call: (want: Want) => Task,
   warnings: readonly string[],
@@ -183,13 +187,15 @@ function checked<Want, State>(
     if (options.on !== undefined && options.notify !== undefined) {
       throw new Error(`a task with on: '${options.on}' can't notify handlers`);
     }
-    refuseInvalidLimits(options);
+    if (options.timeLimit === Number.POSITIVE_INFINITY)
+      throw new Error('timeLimit must be a finite number of seconds');
     return want ?? given;
   } catch (thrown) {
     if (!(thrown instanceof Error)) throw thrown;
     // An unknown key is the likely cause, as with `dest` for `path`.
-    const message = [thrown.message, ...warnings].join('; ');
-    const error = thrown instanceof PlayError ? thrown : new Error(message, { cause: thrown });
+    const message = redacted([thrown.message, ...warnings].join('; '), revealed);
+    const cause = revealed.length === 0 ? thrown : undefined;
+    const error = thrown instanceof PlayError ? thrown : new Error(message, { cause });
     Error.captureStackTrace(error, call);
     throw error;
   }

@@ -67,7 +67,8 @@ export function defineOperation<const S extends VarsSchema>(
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
   const definedAt = traceCaller(defineOperation);
   const use = (...given: Given<S>): RoleUse => {
-    const [values = {}, { tags = [] } = {}] = given as readonly [NoVars?, Options?];
+    const [values = {}, givenOptions] = given as readonly [NoVars?, Options?];
+    const options = checkUseOptions(givenOptions, name);
     const unknown = Object.keys(values).find((key) => !(key in schema.properties));
     if (unknown !== undefined) {
       throw inputError(`unknown parameter ${unknown} for operation ${name}`, {
@@ -95,8 +96,8 @@ export function defineOperation<const S extends VarsSchema>(
     return partOf(name, definition.steps(params), {
       params: schema,
       definedAt,
-      tags,
-      warnings: [...warnings, ...checkUseOptions(given[1], name)],
+      tags: options.tags,
+      warnings: [...warnings, ...options.warnings],
       gates: definition.gates?.(params) ?? [],
       validate: (hosts, context) => definition.validate?.(params, hosts, context),
     });

@@ -1,5 +1,6 @@
 import type { ConnectionType } from '../connection/definition.ts';
 import type { Inventory } from '../inventory/inventory.ts';
+import type { PositiveInteger } from './arguments/scalars.ts';
 import type { BranchPart } from './flow/branch.ts';
 import type { Gate } from './flow/gate.ts';
 import type { TaskFunction, TaskList } from './flow/task-list.ts';
@@ -52,7 +53,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   /** The order of the hosts, and so of the batches. The first host runs the tasks with `once`. Default `inventory`. */
   readonly order?: HostOrder;
   /** The maximum number of hosts that work at the same time. `--forks` can make it lower, not higher. */
-  readonly throttle?: number;
+  readonly throttle?: PositiveInteger;
   /**
    * How many hosts may fail or be unreachable: a number, or a percentage of the play's hosts such as `'30%'`. If there are
    * more, no further step or batch of this play starts, and the run ends. Only plays with `always` still start.

@@ -2,6 +2,9 @@ import { brand, isBranded } from '../util/brand.ts';
 import { callerPlace, type Traced, traceCaller } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { isMap } from '../util/kinds.ts';
+import { checkShape } from './arguments/check.ts';
+import { OPTION_SHAPES } from './arguments/option-shapes.ts';
+import { pickFields } from './arguments/shape.ts';
 import type { BranchPart } from './flow/branch.ts';
 import { GATE_KEYS, type Gate } from './flow/gate.ts';
 import type { TaskFunction, TaskList } from './flow/task-list.ts';
@@ -174,12 +177,16 @@ const KEYS = keysOf<AnyRole>({
   source: true,
 });
 
-/** Checks the second argument of a role or an operation. @returns warnings @throws PlayError `input` for a misspelt key */
-export function checkUseOptions(options: unknown, name: string): readonly string[] {
-  return checkKeys(options, {
-    keys: keysOf<Pick<RoleUse, 'tags'>>({ tags: true }),
-    subject: `the options of ${name}`,
-  });
+/** Checks the second argument of a role or an operation. @throws PlayError `input` for a wrong value or a misspelt key */
+export function checkUseOptions(
+  options: unknown,
+  name: string,
+): Readonly<Record<'tags' | 'warnings', readonly string[]>> {
+  // In JavaScript, `items.map(role)` passes an index.
+  const given: Partial<Pick<RoleUse, 'tags'>> = typeof options === 'number' ? {} : options || {};
+  const shape = { fields: pickFields(OPTION_SHAPES.TaskOptions, 'tags') };
+  const { value, warnings } = checkShape(given, shape, { subject: `the options of ${name}` });
+  return { tags: value.tags ?? [], warnings };
 }
 
 /**
@@ -205,6 +212,7 @@ export function defineRole<
   const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
   const definedAt = traceCaller(defineRole);
   const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
+    const checked = checkUseOptions(options, name);
     return asRoleUse({
       name,
       definedAt,
@@ -213,8 +221,8 @@ export function defineRole<
       schema,
       source,
       given: withCurrentNames(given, schema),
-      tags: options.tags ?? [],
-      warnings: [...warnings, ...checkUseOptions(options, name)],
+      tags: checked.tags,
+      warnings: [...warnings, ...checked.warnings],
       ...(definition.defaults ? { defaults: definition.defaults } : {}),
       ...(definition.appliesTo ? { appliesTo: definition.appliesTo } : {}),
       validate(hosts, context) {

@@ -1,4 +1,6 @@
 import type { Script } from '../util/sh.ts';
+import type { PositiveNumber } from './arguments/scalars.ts';
+import type { ObjectShape } from './arguments/shape.ts';
 import type { Call } from './call.ts';
 import type { Fact, Probe, Reply } from './fact.ts';
 import type { ConfirmedPart } from './flow/confirmation.ts';
@@ -10,6 +12,8 @@ import type { Pending } from './resources/pending.ts';
 import type { Resource, SideEffects } from './resources/resource.ts';
 import type { Undo } from './resources/undo.ts';
 import type { OddTexts } from './slips/odd-texts.ts';
+import type { VarsSchema } from './vars/schema.ts';
+import type { StandardSchema } from './vars/standard-schema.ts';
 
 export type { Claims, Pending };
 
@@ -90,6 +94,13 @@ export interface TaskType<Want, State> {
   readonly name: string;
   /** The keys of its arguments, from `keysOf`. With them, a misspelt key is refused, and another unknown one gets a warning. */
   readonly keys?: Keys;
+  /**
+   * The schema of its arguments, written like the `vars` of a role: JSON Schema, or a library such as Zod. The arguments are then
+   * converted and validated as for a built-in type, and get the schema's defaults. It replaces `keys`.
+   */
+  readonly argumentSchema?: VarsSchema | StandardSchema;
+  /** @internal The generated equivalent of `argumentSchema` for a built-in type. */
+  readonly argumentShape?: ObjectShape;
   /** True for an action: it has no state of its own, runs every time, and counts as changed. */
   readonly always?: true;
   /** For a type that changes nothing but waits for the wanted state: how long and how often to check. */
@@ -211,7 +222,7 @@ export interface TaskOptions {
   readonly title?: string;
   /**
    * Handlers that run if this task changes something: at the end of the step, or before the next task of the step that
-   * waits.
+   * waits. `false` stands for no handler, also in a list: `notify: isLive && restart('app')`.
    */
   readonly notify?: Handler | readonly Handler[];
   /** For `--tags` and `--skip-tags`. */
@@ -224,7 +235,7 @@ export interface TaskOptions {
    */
   readonly oneAtATime?: string;
   /** The time limit of an apply, in seconds. Default 600. */
-  readonly timeLimit?: number;
+  readonly timeLimit?: PositiveNumber;
   /** If the task fails, try again. Check mode tries once. */
   readonly retry?: Retry;
   /**
@@ -239,6 +250,14 @@ export interface TaskOptions {
   readonly on?: string;
   /** Run the task only on the first host of the play that has not failed when the step begins. */
   readonly once?: boolean;
+}
+
+/** The result of `condition && handler`. */
+type OptionalHandler = Handler | false | 0 | '' | null | undefined;
+
+/** The options as a task's function takes them: a handler may have a condition. */
+export interface WrittenTaskOptions extends Omit<TaskOptions, 'notify'> {
+  readonly notify?: OptionalHandler | readonly OptionalHandler[];
 }
 
 /** The part of a block that contains a task. */

@@ -1,9 +1,11 @@
 import { dirname } from 'node:path';
+import { pickFields } from '../../model/arguments/shape.ts';
 import { defineTask } from '../../model/define-task.ts';
 import type { Reply } from '../../model/fact.ts';
 import type { Retry } from '../../model/flow/retry.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
+import type { Task, WrittenTaskOptions } from '../../model/task.ts';
 import { validateContext } from '../../tasks/commands/script-context.ts';
+import { SHAPES } from '../../tasks/support/argument-shapes.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
@@ -22,7 +24,9 @@ const SUBJECTS = ['path', 'dest', 'name', 'db', 'user', 'lv', 'vg', 'dev', 'sect
 const AT_START = /^(?:LD_|PYTHON|LC_|LANG$|TZ$)/;
 
 /** The options of every task, and those that only modules have. */
-export interface ModuleOptions<Result = ModuleResult> extends Omit<TaskOptions, 'retry'>, Verdicts<Result> {
+export interface ModuleOptions<Result = ModuleResult>
+  extends Omit<WrittenTaskOptions, 'retry'>,
+    Verdicts<Result> {
   /** More environment variables, as Ansible's `environment`. */
   readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
   /** The Python on the host, such as that of a virtual environment. Default: `ansible_python_interpreter`, that of `ansible.cfg`, or the system's. */
@@ -43,22 +47,21 @@ interface Want extends Pick<ModuleOptions, 'env' | 'python' | 'changedWhen' | 'f
 
 const make = defineTask<Want, undefined>({
   name: 'ansibleModule',
+  argumentShape: {
+    fields: { ...pickFields(SHAPES.CommandWant, 'env', 'changedWhen', 'failedWhen'), python: ['string'] },
+    rest: ['unknown'],
+  },
   always: true,
   title: ({ name, args }) => [name, subjectOf(args)].filter(Boolean).join(' '),
   validate(want) {
-    const { name, caller, args, python, changedWhen = false, failedWhen = false } = want;
+    const { name, caller, args, python } = want;
     hostProgram();
     const module = resolveModule(name, caller);
     checkArguments(module, args);
     const own = Object.keys(args).find((key) => key.startsWith('_ansible_'));
     if (own !== undefined) throw new Error(`${own} is set by the run: remove it`);
     validateContext({ env: want.env });
-    if (python !== undefined && (typeof python !== 'string' || python.trim() === ''))
-      throw new Error('python must be a path, such as /usr/bin/python3');
-    if (!['boolean', 'function'].includes(typeof changedWhen))
-      throw new Error('changedWhen must be true, false or a function of the result');
-    if (failedWhen !== false && typeof failedWhen !== 'function')
-      throw new Error('failedWhen must be false or a function of the result');
+    if (python?.trim() === '') throw new Error('python must be a path, such as /usr/bin/python3');
     modulePackage(module);
     // The run must hide them also in the output of earlier tasks.
     for (const { secret } of itemOf(want).secrets) secret.reveal();

@@ -1,18 +1,17 @@
 // Advice for names and keys that don't exist or are missing.
 import * as library from '../../index.ts';
-import { OPTIONS } from '../../model/define-task.ts';
+import { OPTION_SHAPES } from '../../model/arguments/option-shapes.ts';
+import { OPTIONS } from '../../model/arguments/task-arguments.ts';
 import { forKey, forModule } from '../../model/slips/ansible-names.ts';
-import { PLAY } from '../../run/prepare/slips/playbook-keys.ts';
-import { KEYS } from '../../tasks/support/argument-keys.ts';
+import { SHAPES } from '../../tasks/support/argument-shapes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Complaint, Rule } from './advice.ts';
 
 /** The keys of a task's arguments, by the name of its function. */
 export function keysOfTask(call: string): readonly string[] | undefined {
   const names = [call, call.replace(/s$/, '')].map((name) => `${name}want`.toLowerCase());
-  return Object.entries(KEYS)
-    .find(([type]) => names.includes(type.toLowerCase()))?.[1]
-    .split(' ');
+  const shape = Object.entries(SHAPES).find(([type]) => names.includes(type.toLowerCase()))?.[1];
+  return shape && Object.keys(shape.fields);
 }
 
 const suggestion = (said: string) => {
@@ -85,9 +84,9 @@ const unknownKey: Rule = (complaint) => {
 };
 
 function ownerOf({ call, isLater }: Complaint, type: string): readonly [string, (readonly string[])?] {
-  if (type === 'TaskOptions') return [`the options of task ${call}`, [...OPTIONS.keys()]];
+  if (/^(?:Written)?TaskOptions$/.test(type)) return [`the options of task ${call}`, [...OPTIONS.keys()]];
   if (/^(?:Omit<|Written)?Play\b/.test(type))
-    return ['a play', [...PLAY.keys()].filter((key) => !/branches|work|inProcess/.test(key))];
+    return ['a play', Object.keys(OPTION_SHAPES.Play.fields).filter((key) => key !== 'branches')];
   if (/^(?:GivenVars|ObjectOf)</.test(type)) return [`the variables of ${call}`];
   const keys = isLater ? undefined : keysOfTask(call);
   return keys ? [`task ${call}`, keys] : [call ? `an argument of ${call}` : 'an object'];

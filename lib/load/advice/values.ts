@@ -104,12 +104,7 @@ const wrongWord: Rule = ({ given, wanted, key, call }) => {
 const byKey: Rule = ({ key, given, wanted, said, text }) => {
   const rows: readonly (readonly [boolean, string, string])[] = [
     [
-      /^Handler\b/.test(wanted) && /^(?:false|boolean)\b/.test(given),
-      'notify takes no false',
-      "write notify: condition ? restart('nginx') : []",
-    ],
-    [
-      /^Handler\b/.test(wanted),
+      /^(?:readonly )?(?:Optional)?Handler\b/.test(wanted),
       'notify takes a handler',
       "write notify: restart('nginx'), reload('nginx') or { name, script: sh`…` }",
     ],

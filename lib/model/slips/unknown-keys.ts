@@ -53,16 +53,14 @@ export function checkKeys(value: unknown, expected: Expected): readonly string[]
 /** The same for the arguments of a task, if its type declares keys. @throws UnsetValue for `undefined` in a list */
 export function checkArguments(
   given: unknown,
-  { name, keys }: { readonly name: string; readonly keys?: Keys },
-  options: Keys,
+  keys: Keys | undefined,
+  expected: Omit<Expected, 'keys'>,
 ): readonly string[] {
   if (!(keys instanceof Map) || !isPlainObject(given)) return [];
   for (const [key, value] of Object.entries(given))
     if (keys.has(key) && Array.isArray(value) && value.includes(undefined))
       throw new UnsetValue(`an item of ${key}`);
-  const advice = (key: string) =>
-    options.has(key) ? 'move it to the second argument, the options' : undefined;
-  return checkKeys(given, { keys, subject: `task ${name}`, advice });
+  return checkKeys(given, { ...expected, keys });
 }
 
 /** False for an instance of a class, which may have fields of its own. */

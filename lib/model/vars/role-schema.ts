@@ -17,7 +17,9 @@ export function roleSchema(
   defaults: CheckedVars | undefined,
   where: Place,
 ): VarsSchema {
-  const given = isStandardSchema(vars) ? jsonSchemaOf(vars, role, where) : (vars ?? { ...EMPTY });
+  const given = isStandardSchema(vars)
+    ? jsonSchemaOf(vars, `vars of role ${role}`, where)
+    : (vars ?? { ...EMPTY });
   if (!isMap(given) || !isMap(given['properties']))
     throw inputError(`vars of role ${role} is not the schema of an object`, {
       where,

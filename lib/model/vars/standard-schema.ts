@@ -29,9 +29,13 @@ export function isStandardSchema(value: unknown): value is StandardSchema {
 }
 
 /** @throws PlayError `input` for a schema that JSON Schema can't express, such as one that converts values */
-export function jsonSchemaOf({ '~standard': standard }: StandardSchema, role: string, where: Place): unknown {
+export function jsonSchemaOf(
+  { '~standard': standard }: StandardSchema,
+  subject: string,
+  where: Place,
+): unknown {
   if (standard.jsonSchema === undefined)
-    throw inputError(`vars of role ${role} can't be converted to JSON Schema`, {
+    throw inputError(`${subject} can't be converted to JSON Schema`, {
       where,
       next: 'use a library with Standard JSON Schema, such as Zod from 4.2 on, or write JSON Schema',
     });
@@ -41,7 +45,7 @@ export function jsonSchemaOf({ '~standard': standard }: StandardSchema, role: st
     const root = standard.jsonSchema.input({ target: 'draft-07' });
     return inlined(root, root, ['#']);
   } catch (cause) {
-    throw inputError(`vars of role ${role} can't be converted to JSON Schema`, {
+    throw inputError(`${subject} can't be converted to JSON Schema`, {
       where,
       why: messageOf(cause),
       next: 'describe the values as an inventory has them, and convert them in the tasks',
@@ -69,7 +73,7 @@ function inlined(part: unknown, root: object, open: readonly string[]): unknown 
 
 /** Applies the rules that JSON Schema has lost, such as Zod's `refine`. @throws PlayError `input` */
 export function refuseIssues(
-  { '~standard': { validate } }: StandardSchema,
+  schema: StandardSchema,
   { properties }: VarsSchema,
   role: string,
   hosts: readonly RoleHost<CheckedVars>[],
@@ -77,13 +81,9 @@ export function refuseIssues(
   const mistakes = new Mistakes();
   for (const { name, vars } of hosts) {
     const set = Object.keys(properties).filter((key) => vars[key] !== undefined);
-    const result = validate?.(Object.fromEntries(set.map((key) => [key, revealed(vars[key])])));
-    if (result instanceof Promise)
-      throw inputError(`vars of role ${role} has an asynchronous rule`, { next: 'make it synchronous' });
-    const { issues = [] }: { readonly issues?: readonly Issue[] } = Object(result);
-    for (const { message, path = [] } of issues) {
-      const keys = path.map((each) => String(typeof each === 'object' ? each.key : each));
-      const subject = keys.length === 0 ? 'the variables' : `variable ${keys.join('.')}`;
+    const values = Object.fromEntries(set.map((key) => [key, vars[key]]));
+    for (const { message, path } of issuesOf(schema, values, `vars of role ${role}`)) {
+      const subject = path === '' ? 'the variables' : `variable ${path}`;
       mistakes.add(
         inputError(`${subject} of role ${role}: ${message}`, {
           where: { host: name },
@@ -93,6 +93,22 @@ export function refuseIssues(
     }
   }
   mistakes.refuse();
+}
+
+/** The rules that the values break, each with a path such as `limits.max`. @throws PlayError `input` for an asynchronous rule */
+export function issuesOf(
+  { '~standard': { validate } }: StandardSchema,
+  values: unknown,
+  subject: string,
+): readonly { readonly path: string; readonly message: string }[] {
+  const result = validate?.(revealed(values));
+  if (result instanceof Promise)
+    throw inputError(`${subject} has an asynchronous rule`, { next: 'make it synchronous' });
+  const { issues = [] }: { readonly issues?: readonly Issue[] } = Object(result);
+  return issues.map(({ message, path = [] }) => ({
+    message,
+    path: path.map((each) => String(typeof each === 'object' ? each.key : each)).join('.'),
+  }));
 }
 
 function revealed(value: unknown): unknown {

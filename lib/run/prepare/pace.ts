@@ -10,12 +10,10 @@ export interface Pace {
   readonly maxFailed: number | undefined;
 }
 
-const STRATEGIES: readonly unknown[] = ['linear', 'free'] satisfies readonly Play['strategy'][];
-
-/** Sorts the hosts of a play, which are in the order of the inventory. @throws PlayError `input` */
+/** Sorts the hosts of a play, which are in the order of the inventory. */
 export function inOrder(
   hosts: readonly InventoryHost[],
-  { order = 'inventory', name }: Play,
+  { order = 'inventory' }: Play,
   random = Math.random,
 ): readonly InventoryHost[] {
   const sorted = () => hosts.toSorted((one, other) => (one.name < other.name ? -1 : 1));
@@ -29,17 +27,12 @@ export function inOrder(
       return hosts.toSorted((one, other) => (ranks.get(one) ?? 0) - (ranks.get(other) ?? 0));
     },
   };
-  if (!Object.hasOwn(orders, order))
-    throw invalid('order', `one of ${Object.keys(orders).join(', ')}`, order, name);
   return orders[order]();
 }
 
 /** Checks the numbers of a play and applies them to its hosts. @throws PlayError `input` */
 export function paceOf(hosts: readonly InventoryHost[], play: Play): Pace {
-  const { maxFailed, throttle, strategy = 'linear', name } = play;
-  if (throttle !== undefined && !(Number.isInteger(throttle) && throttle > 0))
-    throw invalid('throttle', 'a positive number', throttle, name);
-  if (!STRATEGIES.includes(strategy)) throw invalid('strategy', "'linear' or 'free'", strategy, name);
+  const { maxFailed, name } = play;
   return {
     batches: batches(hosts, play),
     maxFailed: maxFailed === undefined ? undefined : mostFailed(maxFailed, hosts.length, name),

@@ -14,7 +14,7 @@ import type { Selection } from '../options.ts';
 import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
-import { checkPlaybookKeys } from './slips/playbook-keys.ts';
+import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
 import { refuseUnknownVars, renamedVars, roleVars } from './vars/vars.ts';
@@ -57,7 +57,13 @@ export function plan(
   warn: Warn = () => {},
 ): readonly PlannedPlay[] {
   const mistakes = new Mistakes();
-  const { plays } = draftPlan(playbook, { inventory, extra, selection, warn, mistakes });
+  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn), {
+    inventory,
+    extra,
+    selection,
+    warn,
+    mistakes,
+  });
   mistakes.refuse();
   return plays;
 }
@@ -72,7 +78,6 @@ export interface PlanDraft {
 /** Like {@link plan}, but collects the mistakes, so that more checks can follow. @throws PlayError `input` for a malformed playbook */
 export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { inventory, extra, selection, warn, mistakes } = planning;
-  for (const text of checkPlaybookKeys(playbook)) warn(text);
   refuseMalformed(playbook);
   for (const text of inventory.warnings ?? []) warn(text);
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);

@@ -17,6 +17,7 @@ import { checkOptions } from '../check-options.ts';
 import type { RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
 import { makePlaybook } from './make.ts';
+import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
 import { declaredVars } from './vars/file-vars.ts';
 import { loadUsedSecrets } from './vars/load-secrets.ts';
@@ -75,15 +76,16 @@ export async function prepareRun(
   if (asked.vault) await useRunPasswords(asked.vault);
   inheritPasswords(asked.inventory.groups);
   await loadSecrets([asked.password, asked.becomePassword]);
-  const { playbook, options: given } = await makePlaybook(
+  const { playbook: written, options: given } = await makePlaybook(
     requested,
     asked.drift ? { ...asked, check: true } : asked,
   );
+  const warnings = new Warnings();
+  const playbook = checkPlaybookOptions(written, (text) => warnings.add(text));
   const extra = given.extraVars ?? noExtraVars;
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
   const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
-  const warnings = new Warnings();
   for (const text of sourceWarnings.get(requested) ?? []) warnings.add(text);
   await loadUsedSecrets(playbook, options.inventory, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);

@@ -4,8 +4,7 @@ import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { linesOf, mapLines, withOnly } from '../edits/edit.ts';
 import { accountsOf } from '../files/support/attributes.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { editedResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -37,7 +36,7 @@ export interface AuthorizedKeyWant {
 
 const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
   name: 'authorizedKey',
-  keys: argumentKeys('AuthorizedKeyWant'),
+  argumentShape: SHAPES.AuthorizedKeyWant,
   title(want) {
     const names = wantedKeys(want).map((key) => key.comment || describeKey(key));
     return `key ${want.state === 'absent' ? 'absent for' : 'of'} ${want.user}: ${names.join(', ')}`;
@@ -45,7 +44,6 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
   validate(want) {
     const { user = '', state, exclusive } = want;
     validateName('user', user, ACCOUNT);
-    validateChoice('state', state, ['present', 'absent']);
     if (want.path !== undefined) hostPath(want.path);
     if (exclusive && state === 'absent')
       throw new Error(`key of ${user} takes either exclusive or state: 'absent'`);

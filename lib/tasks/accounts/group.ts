@@ -1,10 +1,11 @@
+import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { primaryUsers, willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { forChanges } from '../support/programs.ts';
 import { accountProgram } from './account.ts';
@@ -14,7 +15,7 @@ export interface GroupWant {
   /** Also one of a directory, as in `domain users`. */
   readonly name: string;
   /** Its number. Default: unchanged, or the next free one. */
-  readonly gid?: number | undefined;
+  readonly gid?: NonNegativeInteger | undefined;
   /** For a new group: take a gid from the system's range. */
   readonly system?: boolean | undefined;
   /** Whether it must exist. Default `'present'`. */
@@ -30,7 +31,7 @@ export interface GroupState {
 
 export const groupType: TaskType<GroupWant, GroupState> = {
   name: 'group',
-  keys: argumentKeys('GroupWant'),
+  argumentShape: SHAPES.GroupWant,
   title: ({ name, state }) => `group ${name}${state === 'absent' ? ' absent' : ''}`,
   resources: ({ name, state = 'present', gid }) => [
     {

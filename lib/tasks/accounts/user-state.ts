@@ -1,3 +1,4 @@
+import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 
 /** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
@@ -5,7 +6,7 @@ export interface UserWant {
   /** Also one of a directory, as in `ann@example.org`. */
   readonly name: string;
   /** Its number. Default: unchanged. */
-  readonly uid?: number | undefined;
+  readonly uid?: NonNegativeInteger | undefined;
   /** Name or number of the primary group, which must exist. Default: unchanged. */
   readonly group?: string | undefined;
   /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */

@@ -4,7 +4,7 @@ import { willHaveAccount } from '../../model/resources/accounts.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { refuseMounts } from '../files/support/mounts.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
@@ -18,7 +18,7 @@ export type { UserWant } from './user-state.ts';
 
 export const userType: TaskType<UserWant, UserState> = {
   name: 'user',
-  keys: argumentKeys('UserWant'),
+  argumentShape: SHAPES.UserWant,
   title: ({ name, state }) => `user ${name}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [{ ...userResource(want), claim: claimOf(want) }],
   leaves: ({ account }, want) =>

@@ -2,9 +2,9 @@ import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { type Judged, judgeOf } from './judged.ts';
-import { inContext, type ScriptContext, validateContext, validateScripts } from './script-context.ts';
+import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 /** A task without a state of its own: it runs in every run. */
 export interface ActionWant extends ScriptContext, Judged {
@@ -19,13 +19,12 @@ const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null }
 
 export const actionType: TaskType<ActionWant, null> = {
   name: 'action',
-  keys: argumentKeys('ActionWant'),
+  argumentShape: SHAPES.ActionWant,
   judge: judgeOf,
   sideEffects: () => 'anything',
   always: true,
   title: ({ title }) => title,
   validate({ title, ...context }) {
-    validateScripts({ run: context.run });
     validateContext(context);
     if (!title?.trim()) throw new Error('action needs a title');
   },

@@ -3,8 +3,7 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateScripts } from './script-context.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 
 /** A condition that must hold before the next task; never changes anything. */
 export interface CheckWant {
@@ -20,9 +19,8 @@ export interface CheckWant {
 
 export const requirementType: TaskType<CheckWant, Reply> = {
   name: 'requirement',
-  keys: argumentKeys('CheckWant'),
+  argumentShape: SHAPES.CheckWant,
   title: ({ that }) => `check that ${that}`,
-  validate: ({ probe }) => validateScripts({ probe }),
   fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { that, holds, next }) {
     const verdict = holds(reply);

@@ -1,12 +1,13 @@
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { type Judged, judgeOf } from './judged.ts';
-import { inContext, type ScriptContext, validateContext, validateScripts } from './script-context.ts';
+import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 interface CommandBase extends ScriptContext, Judged {
   /** Runs with `set -eu`. */
@@ -49,12 +50,11 @@ export interface CommandState {
 
 export const commandType: TaskType<CommandWant, CommandState> = {
   name: 'command',
-  keys: argumentKeys('CommandWant'),
+  argumentShape: SHAPES.CommandWant,
   judge: judgeOf,
   sideEffects: () => 'anything',
   title: ({ run }) => `command ${firstLine(run)}`,
   validate(want) {
-    validateScripts({ run: want.run, ...(want.unless && { unless: want.unless }) });
     validateContext(want);
     if (!hasGuard(want) && (want.changedWhen ?? want.failedWhen) === undefined) {
       throw new Error(
@@ -102,8 +102,9 @@ const unguarded = defineTask({ ...commandType, always: true, diff: () => [{ what
  * @example
  * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
  */
-export function command(want: CommandWant, options?: TaskOptions): Task {
-  return (hasGuard(want) ? guarded : unguarded)(want, options);
+export function command(want: CommandWant, options?: WrittenTaskOptions): Task {
+  const { value } = checkTaskArguments(want, commandType);
+  return (hasGuard(value) ? guarded : unguarded)(want, options);
 }
 
 function hasGuard({ unless, creates, removes }: Partial<Guards>): boolean {

@@ -1,15 +1,15 @@
+import { checkShape } from '../../model/arguments/check.ts';
 import { block } from '../../model/flow/block.ts';
 import type { ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import { notified } from '../../model/handler.ts';
-import { keysOf } from '../../model/keys.ts';
 import { isReadOnly, isReversible } from '../../model/resources/reversible.ts';
-import { checkKeys } from '../../model/slips/unknown-keys.ts';
 import type { Task } from '../../model/task.ts';
 import { isTemplatedTask } from '../../model/vars/templated-task.ts';
 import { callerPlace } from '../../util/caller.ts';
 import { inputError } from '../../util/errors.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { flushHandlers } from './flush-handlers.ts';
 
 /** Tasks that may lock the operator out. */
@@ -21,26 +21,13 @@ export interface Confirmed {
   readonly login?: Login | undefined;
 }
 
-const KEYS = keysOf<Confirmed>({
-  tasks: true,
-  within: true,
-  login: keysOf<Login>({
-    user: true,
-    address: true,
-    port: true,
-    privateKeyFile: true,
-    password: true,
-    becomePassword: true,
-  }),
-});
-
 /**
  * The host reverts these tasks by itself, and runs their handlers again, unless a new login with become succeeds in time. The
  * result is a list of tasks, which is inserted with `...`: `[...confirmed({ within: 60, tasks: [ … ] }), file({ … })]`.
  * @throws PlayError `input` for a task that can't be reverted
  */
-export function confirmed(given: Confirmed): readonly Task[] {
-  const warnings = checkKeys(given, { keys: KEYS, subject: 'confirmed' });
+export function confirmed(written: Confirmed): readonly Task[] {
+  const { value: given, warnings } = checkShape(written, SHAPES.Confirmed, { subject: 'confirmed' });
   const fault = faultOf(given);
   if (fault) throw inputError(fault[0], { where: callerPlace(confirmed), next: fault[1] });
   const of = { within: given.within ?? 60, login: given.login };
@@ -59,17 +46,11 @@ export function confirmed(given: Confirmed): readonly Task[] {
   });
 }
 
-function faultOf({
-  tasks,
-  within = 60,
-  login,
-}: Confirmed): readonly [what: string, next: string] | undefined {
+function faultOf({ tasks, within = 60 }: Confirmed): readonly [what: string, next: string] | undefined {
   if (!Array.isArray(tasks) || flatTasks(tasks).some((task) => typeof task?.assess !== 'function'))
     return ['confirmed needs a list of tasks', 'write ...confirmed({ within: 60, tasks: [ … ] })'];
   if (!Number.isInteger(within) || within < 5 || within > 3600)
     return [`within must be from 5 to 3600 seconds, not ${JSON.stringify(within)}`, 'write within: 60'];
-  if (login !== undefined && (typeof login !== 'object' || login === null))
-    return ['login must be an object', "write login: { user: 'deploy' }"];
   return flatTasks(tasks).map(faultOfTask).find(Boolean);
 }
 

@@ -1,4 +1,4 @@
-import { checkTaskOptions } from '../../model/define-task.ts';
+import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 
@@ -8,14 +8,15 @@ import { sh } from '../../util/sh.ts';
  * @example
  * flushHandlers()
  */
-export function flushHandlers(options: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
+export function flushHandlers(given: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
+  const { value: options, warnings } = checkTaskOptions(given, 'flushHandlers');
   return {
     type: 'flush handlers',
     flushesHandlers: true,
     title: options.title ?? 'flush handlers',
     always: false,
     options,
-    warnings: checkTaskOptions(options, 'flushHandlers'),
+    warnings,
     claims: {},
     probe: { script: sh`:` },
     assess: () => ({ state: undefined, changes: [], apply: () => ({ script: sh`:` }) }),

@@ -12,7 +12,6 @@ export interface Judged {
   readonly failedWhen?: false | ((reply: Reply) => boolean) | undefined;
 }
 
-/** Throws for a condition that is neither a function nor a boolean. */
 export function judgeOf({ changedWhen = true, failedWhen }: Judged): Judge | undefined {
   if (changedWhen === true && failedWhen === undefined) return undefined;
   const hasFailed = failedWhen === undefined ? undefined : condition('failedWhen', failedWhen);
@@ -27,8 +26,6 @@ export function judgeOf({ changedWhen = true, failedWhen }: Judged): Judge | und
 
 function condition(name: string, given: false | ((reply: Reply) => boolean)): (reply: Reply) => boolean {
   if (given === false) return () => false;
-  if (typeof given !== 'function')
-    throw new Error(`${name} must be false or a function, as in ({ code }) => code === 2`);
   return (reply) => {
     const answer = given(reply);
     if (typeof answer !== 'boolean')

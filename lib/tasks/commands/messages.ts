@@ -1,4 +1,4 @@
-import { checkTaskOptions } from '../../model/define-task.ts';
+import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
@@ -33,14 +33,15 @@ function plain(_key: string, value: unknown): unknown {
   return typeof value === 'bigint' || value instanceof Error ? String(value) : value;
 }
 
-function saying(type: string, options: TaskOptions, given: unknown, say: () => string): Task {
+function saying(type: string, written: TaskOptions, given: unknown, say: () => string): Task {
+  const { value: options, warnings } = checkTaskOptions(written, type);
   return {
     type,
     say,
     title: options.title ?? type,
     always: false,
     options,
-    warnings: checkTaskOptions(options, type),
+    warnings,
     given: () => [given],
     claims: {},
     probe: { script: sh`:` },

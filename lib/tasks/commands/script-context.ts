@@ -1,4 +1,4 @@
-import { Secret } from '../../util/secrets/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { Script, sh } from '../../util/sh.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
@@ -16,17 +16,7 @@ export interface ScriptContext {
 /** Throws for a relative directory or an invalid variable. */
 export function validateContext({ cwd, env = {} }: ScriptContext): void {
   if (cwd !== undefined) hostPath(cwd);
-  for (const [name, value] of Object.entries(env)) {
-    validateName('variable', name, /^[A-Za-z_]\w*$/);
-    if (typeof value !== 'string' && typeof value !== 'number' && !(value instanceof Secret))
-      throw new Error(`env.${name} must be a text, a number or a secret`);
-  }
-}
-
-/** Throws for a text in place of a script. JavaScript has no compiler that finds it. */
-export function validateScripts(scripts: Readonly<Record<string, unknown>>): void {
-  for (const [key, script] of Object.entries(scripts))
-    if (!(script instanceof Script)) throw new Error(`${key} must be a script: write ${key}: sh\`…\``);
+  for (const name of Object.keys(env)) validateName('variable', name, /^[A-Za-z_]\w*$/);
 }
 
 /** The script in its context. Only shell builtins see the values, so they are in no command line. */

@@ -1,9 +1,9 @@
+import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateScripts } from './script-context.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 
 /** A condition that becomes true without our help. */
 export interface UntilWant {
@@ -14,22 +14,17 @@ export interface UntilWant {
   /** Checks the output: returns true, or what is still missing. */
   readonly holds: (reply: Reply) => true | string;
   /** Time limit in seconds. */
-  readonly within: number;
+  readonly within: PositiveNumber;
   /** Seconds between two checks. Default 1. */
-  readonly every?: number | undefined;
+  readonly every?: PositiveNumber | undefined;
   /** What the user can do after a timeout. */
   readonly next?: string | undefined;
 }
 
 export const untilType: TaskType<UntilWant, Reply> = {
   name: 'until',
-  keys: argumentKeys('UntilWant'),
+  argumentShape: SHAPES.UntilWant,
   title: ({ that }) => `wait until ${that}`,
-  validate({ that, probe, within, every = 1 }) {
-    validateScripts({ probe });
-    if (!(within > 0 && every > 0))
-      throw new Error(`"wait until ${that}" needs more than 0 seconds for within and every`);
-  },
   wait: ({ within, every = 1, next }) => ({ within, every, next }),
   fact: ({ that, probe }) => defineFact({ name: that, script: probe, parse: (reply) => reply }),
   diff(reply, { holds }) {

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import type { Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../util/sh.ts';
 import { editType, type FileEdit } from '../edits/edited-file.ts';
@@ -11,8 +12,7 @@ import { accountsOf } from '../files/support/attributes.ts';
 import { bytesOf, textOf } from '../files/support/bytes.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { textContent, writeContent } from '../files/support/content.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
 import { abort, printedLines, requireProgram } from '../support/programs.ts';
@@ -52,7 +52,7 @@ export type CronWant = CronEntry &
 
 const common = {
   name: 'cron',
-  keys: argumentKeys('CronWant'),
+  argumentShape: SHAPES.CronWant,
   title: ({ name, user, state }: CronWant) =>
     `cron ${name}${user ? ` of ${user}` : ''}${state === 'absent' ? ' absent' : ''}`,
   validate,
@@ -139,13 +139,13 @@ const [inCrontab, inFile] = [defineTask(crontabType), defineTask(cronFileType)];
  * @example
  * cron({ name: 'backup', schedule: '30 2 * * *', run: '/usr/local/bin/backup', user: 'app' })
  */
-export function cron(want: CronWant, options?: TaskOptions): Task {
-  return (want.file === undefined ? inCrontab : inFile)(want, options);
+export function cron(want: CronWant, options?: WrittenTaskOptions): Task {
+  const { value } = checkTaskArguments(want, crontabType);
+  return (value.file === undefined ? inCrontab : inFile)(want, options);
 }
 
 function validate(want: CronWant): void {
   const { name = '', user, file, schedule, run, value, state } = want;
-  validateChoice('state', state, ['present', 'absent']);
   if (value === undefined) validateName('cron job', name, /^[^\n\r\0]+$/);
   else validateName('variable', name, /^[A-Za-z_]\w*$/);
   if (user !== undefined) validateName('user', user, ACCOUNT);

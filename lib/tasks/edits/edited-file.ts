@@ -67,7 +67,7 @@ export interface EditType<Want> extends TaskType<Want, HostText> {
 
 /** The task type for a kind of edit. */
 export function editType<Want>(
-  own: Pick<TaskType<Want, HostText>, 'name' | 'keys' | 'title' | 'validate'>,
+  own: Pick<TaskType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate'>,
   editOf: (want: Want) => FileEdit,
 ): EditType<Want> {
   return {

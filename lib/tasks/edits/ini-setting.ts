@@ -1,7 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { Secret } from '../../util/secrets/secret.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 import { withSetting } from './ini-text.ts';
@@ -38,7 +37,7 @@ export interface IniSettingWant extends EditedFile {
 const iniSettingType = editType<IniSettingWant>(
   {
     name: 'iniSetting',
-    keys: argumentKeys('IniSettingWant'),
+    argumentShape: SHAPES.IniSettingWant,
     title: (want) =>
       `setting ${want.state === 'absent' ? 'absent from' : 'in'} ${want.path}: ${nameOf(want)}`,
     validate,
@@ -55,8 +54,6 @@ export const iniSetting = defineTask(iniSettingType);
 
 function validate(want: IniSettingWant): void {
   const { path, section = '', key, value, state } = want;
-  validateChoice('state', state, ['present', 'absent']);
-  validateChoice('separator', want.separator, [' = ', '=']);
   // A key that is unset, or has Ansible's name, must not remove the whole section.
   if (
     key === undefined &&

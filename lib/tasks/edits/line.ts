@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { type Edit, expanded, pattern, placeOf, withLine, withoutLine } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
@@ -33,7 +33,7 @@ export interface LineWant extends EditedFile {
 export const lineType = editType<LineWant>(
   {
     name: 'line',
-    keys: argumentKeys('LineWant'),
+    argumentShape: SHAPES.LineWant,
     title: ({ path, line, match, state, secret }) =>
       `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret ? '***' : (line ?? String(match))}`,
     validate,

@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { withPythonForms } from '../../util/text/python-regex.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { withGroups } from './edit.ts';
 import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
@@ -24,10 +24,10 @@ export interface ReplaceWant extends EditedFile {
 const replaceType = editType<ReplaceWant>(
   {
     name: 'replace',
-    keys: argumentKeys('ReplaceWant'),
+    argumentShape: SHAPES.ReplaceWant,
     title: ({ path, match, secret }) => `replace in ${path}: ${secret ? '***' : match}`,
     validate({ path, match, with: text }) {
-      if (!match || text === undefined) throw new Error(`replace in ${path} needs match and with`);
+      if (!match) throw new Error(`replace in ${path} needs match and with`);
       const { source, flags } = inLines(match);
       const groups = (new RegExp(`|${source}`, flags).exec('')?.length ?? 1) - 1;
       const number = typeof text === 'string' && !/\\[\dg]/.test(text) && /(?<!\\)\$([1-9])/.exec(text)?.[1];

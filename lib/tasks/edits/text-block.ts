@@ -1,7 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
@@ -30,7 +29,7 @@ export interface TextBlockWant extends EditedFile {
 const textBlockType = editType<TextBlockWant>(
   {
     name: 'textBlock',
-    keys: argumentKeys('TextBlockWant'),
+    argumentShape: SHAPES.TextBlockWant,
     title: ({ path, state, marker }) =>
       `block ${state === 'absent' ? 'absent from' : 'in'} ${path}${marker ? `: ${marker}` : ''}`,
     validate,
@@ -47,7 +46,6 @@ export const textBlock = defineTask(textBlockType);
 
 function validate(want: TextBlockWant): void {
   const { path, content, marker = '{mark}', state, insertAfter, insertBefore } = want;
-  validateChoice('state', state, ['present', 'absent']);
   if (content === undefined && state !== 'absent') throw new Error(`block in ${path} needs content`);
   if (!marker.includes('{mark}') || /[\n\r\0]/.test(marker))
     throw new Error(`the marker of a block in ${path} must be one line with {mark}, as in '# {mark} app'`);

@@ -5,7 +5,7 @@ import { newPath, relabel } from '../../model/new-path.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -44,7 +44,7 @@ export type DirectoryState =
 
 export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
   name: 'directory',
-  keys: argumentKeys('DirectoryWant'),
+  argumentShape: SHAPES.DirectoryWant,
   title: ({ path, state }) => `directory ${path}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [resource(want)],
   predict,

@@ -3,7 +3,7 @@ import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathResource } from '../support/path-resource.ts';
@@ -73,7 +73,7 @@ export type FileWant = FileOptions &
 
 export const fileType: TaskType<FileWant, FileState> = {
   name: 'file',
-  keys: argumentKeys('FileWant'),
+  argumentShape: SHAPES.FileWant,
   title: ({ path, state }) => `file ${path}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [
     {

@@ -4,7 +4,7 @@ import { defineFact, type Reply } from '../../model/fact.ts';
 import { newLink } from '../../model/new-path.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { pathResource, pathWishes, typeAfter } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { requireParent } from '../support/pending.ts';
@@ -29,7 +29,7 @@ export interface LinkState {
 
 export const linkType: TaskType<LinkWant, LinkState> = {
   name: 'link',
-  keys: argumentKeys('LinkWant'),
+  argumentShape: SHAPES.LinkWant,
   title: ({ path, to }) => `link ${path} → ${to}`,
   resources: ({ path, to }) => [
     { ...pathResource(path, { exists: true, type: 'link', content: to }), claim: `link → ${to}` },

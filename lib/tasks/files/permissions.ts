@@ -2,7 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -25,7 +25,7 @@ export interface PermissionsWant extends Attributes {
 
 export const permissionsType: TaskType<PermissionsWant, Entry> = {
   name: 'permissions',
-  keys: argumentKeys('PermissionsWant'),
+  argumentShape: SHAPES.PermissionsWant,
   title: ({ path }) => `permissions of ${path}`,
   resources: (want) => [pathResource(want.path, { exists: true }, want)],
   predict: (entry, { path }, pending) => pathAfter(pending, path, { entry }).entry,

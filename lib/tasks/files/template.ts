@@ -1,11 +1,12 @@
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
+import type { Task, WrittenTaskOptions } from '../../model/task.ts';
 import type { TemplatedTask } from '../../model/vars/templated-task.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFolder } from '../../util/stack.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { type FileOptions, file, fileType } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
@@ -26,18 +27,23 @@ export interface TemplateWant extends FileOptions {
   readonly lstripBlocks?: boolean | undefined;
 }
 
+const DECLARED = { name: 'template', argumentShape: SHAPES.TemplateWant };
+
 /**
  * A file from a Jinja template, with the variables and facts of the host.
  * @example
  * template({ source: 'templates/site.conf.j2', path: '/etc/nginx/conf.d/site.conf', vars: { port: 8080 } })
  */
-export function template(want: TemplateWant, options: TaskOptions = {}): Task {
-  const { source: _, vars = {}, state, trimBlocks = true, lstripBlocks = false, ...rest } = want;
+export function template(want: TemplateWant, options: WrittenTaskOptions = {}): Task {
+  const { value } = checkTaskArguments(want, DECLARED);
+  const { vars = {}, state, trimBlocks = true, lstripBlocks = false } = value;
+  // `file` converts the other arguments itself.
+  const { source: _source, vars: _vars, state: _state, trimBlocks: _trim, lstripBlocks: _strip, ...rest } = want;
   const { task, source } = unrendered(want, options);
   if (state === 'absent') return file({ ...rest, state }, options);
   const templated: TemplatedTask = {
     ...task,
-    template: { source, folder: callerFolder(), path: want.path, vars, trimBlocks, lstripBlocks },
+    template: { source, folder: callerFolder(), path: value.path, vars, trimBlocks, lstripBlocks },
     withText(content) {
       if (Buffer.byteLength(reveal(content)) > CONTENT_LIMIT)
         throw new Error(`the result of ${source} is too large: more than ${CONTENT_LIMIT / 1024 ** 2} MiB`);
@@ -50,20 +56,19 @@ export function template(want: TemplateWant, options: TaskOptions = {}): Task {
 /** Checks the arguments. The task is what lists show, and what a run skips. */
 function unrendered(
   given: TemplateWant,
-  options: TaskOptions,
+  options: WrittenTaskOptions,
 ): { readonly task: Task; readonly source: string } {
   let { source } = given;
   const refuse = () => {
     throw new Error(`${source} is not rendered: a template needs the host of a play`);
   };
   const make = defineTask<TemplateWant, never>({
-    name: 'template',
-    keys: argumentKeys('TemplateWant'),
+    ...DECLARED,
     title: ({ path }) => `template ${path}`,
     localPaths(want, absolute) {
-      if (typeof source !== 'string' || 'content' in want)
-        throw new Error(`template ${want.path} needs source, and takes no content`);
-      source = absolute(source);
+      if ('content' in want)
+        throw new Error(`template ${want.path} takes no content: remove it, or use file()`);
+      source = absolute(want.source);
       return { ...want, source };
     },
     validate(want) {

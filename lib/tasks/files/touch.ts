@@ -1,8 +1,9 @@
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { newPath } from '../../model/new-path.ts';
-import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { expectedEntry } from '../support/expected.ts';
 import { leftText, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -29,7 +30,7 @@ export interface TouchWant extends Attributes {
 
 const touchType: TaskType<TouchWant, Entry> = {
   name: 'touch',
-  keys: argumentKeys('TouchWant'),
+  argumentShape: SHAPES.TouchWant,
   title: ({ path }) => `touch ${path}`,
   resources: (want) => [pathResource(want.path, { exists: true }, want)],
   leaves: (entry, want) => (exists(entry) ? [] : [leftText(want, entry, '', false)]),
@@ -64,8 +65,9 @@ const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true });
  * @example
  * touch({ path: '/var/log/app.log', owner: 'app', mode: '0640' })
  */
-export function touch(want: TouchWant, options?: TaskOptions): Task {
-  return (want.updateTimes ? everyTime : once)(want, options);
+export function touch(want: TouchWant, options?: WrittenTaskOptions): Task {
+  const { value } = checkTaskArguments(want, touchType);
+  return (value.updateTimes ? everyTime : once)(want, options);
 }
 
 function diff(entry: Entry, want: TouchWant, pending: readonly Pending[]): readonly Change[] {

@@ -1,8 +1,9 @@
+import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { newPath, withSelinux } from '../../model/new-path.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { validateName } from '../support/names.ts';
 import { pathResource } from '../support/path-resource.ts';
@@ -27,7 +28,7 @@ export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
   readonly force?: boolean | undefined;
   /** Fetch only this many commits. An abbreviated commit needs all. */
-  readonly depth?: number | undefined;
+  readonly depth?: PositiveInteger | undefined;
   /** Also check out the submodules. Default `true`. */
   readonly submodules?: boolean | undefined;
   /**
@@ -39,16 +40,16 @@ export interface GitWant extends GitSource {
 
 const gitType: TaskType<GitWant, Checkout> = {
   name: 'git',
-  keys: argumentKeys('GitWant'),
+  argumentShape: SHAPES.GitWant,
   title: ({ path, ref }) => `git ${path}${ref ? ` at ${ref}` : ''}`,
   resources: ({ path, repo, ref = 'HEAD' }) => [
     pathResource(path, { exists: true, type: 'directory', content: `git ${repo} at ${ref}` }),
   ],
   validate(want) {
-    const { repo, path, ref = 'HEAD', keyFile, user, password, depth = 1 } = want;
+    const { repo, path, ref = 'HEAD', keyFile, user, password } = want;
     hostPath(path);
     if (keyFile !== undefined) hostPath(keyFile);
-    if (typeof repo !== 'string' || /^\w+:\/\/[^/]*:[^/]*@/.test(repo))
+    if (/^\w+:\/\/[^/]*:[^/]*@/.test(repo))
       throw new Error(
         `git ${path} needs repo as a text without a password: use user and password for a login`,
       );
@@ -60,10 +61,8 @@ const gitType: TaskType<GitWant, Checkout> = {
       );
     if ('version' in want) throw new Error(`git ${path} has no argument version: use ref`);
     validateName('branch, tag or commit', ref, /^(?![-+])[^\s~^:?*[\\]+$/);
-    if (!Number.isInteger(depth) || depth < 1)
-      throw new Error(`git ${path}: depth must be a positive integer`);
     const { verify = false } = want;
-    if (typeof verify !== 'boolean' && !(Array.isArray(verify) && /^(?:[\dA-F]{40},)+$/i.test(`${verify},`)))
+    if (typeof verify !== 'boolean' && !/^(?:[\dA-F]{40},)+$/i.test(`${verify},`))
       throw new Error(`git ${path}: verify must be true, or a list of fingerprints with 40 hex digits`);
   },
   fact: checkoutFact,

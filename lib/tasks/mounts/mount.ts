@@ -1,3 +1,4 @@
+import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
@@ -5,8 +6,7 @@ import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { type HostText, parseText, shownTexts, textProbe, writeText } from '../edits/host-text.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { editedResource, leftText, textAfter } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { abort, forChanges, printedLines, requireProgram } from '../support/programs.ts';
@@ -28,9 +28,9 @@ export interface MountWant {
   /** With commas, or as a list. Default `'defaults'`. */
   readonly options?: string | readonly string[] | undefined;
   /** The fifth field of the line. Default 0. */
-  readonly dump?: number | undefined;
+  readonly dump?: NonNegativeInteger | undefined;
   /** The order of checks at boot. Default 0. */
-  readonly pass?: number | undefined;
+  readonly pass?: NonNegativeInteger | undefined;
   /**
    * `present` only writes the line, and `unmounted` only unmounts. `absent` unmounts, and removes the line and the empty mount point.
    * Default `'mounted'`.
@@ -66,7 +66,7 @@ const mountType: TaskType<MountWant, MountState> = {
     { name: 'mount', isFor: forChanges('mount', 'remount') },
     { name: 'umount', from: 'mount', isFor: forChanges('unmount') },
   ],
-  keys: argumentKeys('MountWant'),
+  argumentShape: SHAPES.MountWant,
   title: (want) => `mount ${nameOf(want)}${want.state ? ` ${want.state}` : ''}`,
   validate,
   resources(want) {
@@ -112,10 +112,9 @@ const mountType: TaskType<MountWant, MountState> = {
 export const mount = defineTask(mountType);
 
 function validate(want: MountWant): void {
-  const { path, source, type, options, dump, pass } = entryOf(want);
+  const { path, source, type, options } = entryOf(want);
   const { state = 'mounted', fstab = FSTAB } = want;
   hostPath(fstab);
-  validateChoice('state', state, ['mounted', 'present', 'unmounted', 'absent']);
   if ((state === 'mounted' || state === 'present') && !(source && type))
     throw new Error(`mount ${path} needs source and type`);
   if (isSwap(want) && state !== 'present' && state !== 'absent')
@@ -123,8 +122,6 @@ function validate(want: MountWant): void {
   if (path === '/' && (state === 'absent' || state === 'unmounted')) throw new Error('refusing to unmount /');
   if (/\s/.test(type) || /,\s|\s,/.test(options))
     throw new Error(`mount ${path}: write type and options without spaces`);
-  if (![dump, pass].every((each) => Number.isInteger(each) && each >= 0))
-    throw new Error(`mount ${path}: dump and pass must be whole numbers`);
 }
 
 function isSwap({ path, type }: MountWant): boolean {

@@ -1,6 +1,9 @@
+import { checkShape } from '../../model/arguments/check.ts';
+import type { PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { reveal, Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import {
   type CurlOption,
   composed,
@@ -47,7 +50,7 @@ export interface HttpRequest {
   /** The URL of a proxy, or `false` for none. Default: that of the host's environment. */
   readonly proxy?: string | Secret | false | undefined;
   /** Seconds for one request. Default 30. */
-  readonly timeout?: number | undefined;
+  readonly timeout?: PositiveNumber | undefined;
 }
 
 /** The answer to an {@link HttpRequest}. */
@@ -62,7 +65,8 @@ const BODY_LIMIT = 1024 * 1024;
 const ATTEMPT = '== ts-play sends a request ==';
 
 /** The response to a GET or HEAD request, for steps and gates: `await query(hosts, httpFact({ url }))`. */
-export function httpFact(request: HttpRequest): Fact<HttpResponse> {
+export function httpFact(given: HttpRequest): Fact<HttpResponse> {
+  const { value: request } = checkShape(given, SHAPES.HttpRequest, { subject: 'httpFact' });
   validateRequest(request);
   if (!isReadOnly(request)) throw new Error(`a fact must change nothing: send ${request.method} with http()`);
   return defineFact({
@@ -82,7 +86,7 @@ export function requestName({ method = 'GET', url }: HttpRequest): string {
 }
 
 export function validateRequest(request: HttpRequest): void {
-  const { url, method = 'GET', body, json, form, timeout = 1 } = request;
+  const { url, method = 'GET', body, json, form } = request;
   if (typeof url === 'string' && /^\w+:\/\/[^/?#]*@/.test(url))
     throw new Error("the URL of a request can't contain a login: use user and password");
   const name = requestName(request);
@@ -93,7 +97,6 @@ export function validateRequest(request: HttpRequest): void {
   if (bodies > 1) throw new Error(`${name} takes only one of body, json and form`);
   if (bodies > 0 && request.method === undefined)
     throw new Error(`${name} has a body: give the method, as in method: 'POST'`);
-  if (!(timeout > 0)) throw new Error(`${name} needs more than 0 seconds for timeout`);
   for (const path of [request.ca, request.clientCert, request.clientKey])
     if (path !== undefined) hostPath(path);
 }

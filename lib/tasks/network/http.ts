@@ -1,9 +1,11 @@
+import type { PositiveNumber } from '../../model/arguments/scalars.ts';
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
-import type { Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
 import { judgeOf } from '../commands/judged.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import {
   type HttpRequest,
   type HttpResponse,
@@ -28,22 +30,19 @@ export interface HttpWant extends HttpRequest {
   /** Checks the response: returns true, or what is wrong. */
   readonly holds?: ((response: HttpResponse) => true | string) | undefined;
   /** For a check: how many seconds to wait for success. Default: it fails at once. */
-  readonly within?: number | undefined;
+  readonly within?: PositiveNumber | undefined;
   /** Seconds between two checks. Default 1. */
-  readonly every?: number | undefined;
+  readonly every?: PositiveNumber | undefined;
   /** Whether the request has changed something, as for `command`. Default: true except for GET and HEAD. */
   readonly changedWhen?: boolean | ((response: HttpResponse) => boolean) | undefined;
 }
 
 const common = {
   name: 'http',
-  keys: argumentKeys('HttpWant'),
+  argumentShape: SHAPES.HttpWant,
   title: requestName,
   validate(want: HttpWant) {
     validateRequest(want);
-    const { within = 1, every = 1 } = want;
-    if (!(within > 0 && every > 0))
-      throw new Error(`${requestName(want)} needs more than 0 seconds for within and every`);
     if (!isCheck(want) && (want.within ?? want.every) !== undefined)
       throw new Error(
         `${requestName(want)} is sent once: to repeat it, give the task retry in place of within`,
@@ -88,8 +87,9 @@ const [check, send] = [defineTask(checkType), defineTask(sendType)];
  * @example
  * http({ url: 'http://localhost:8080/health', contains: 'ok', within: 30 })
  */
-export function http(want: HttpWant, options?: TaskOptions): Task {
-  return (isCheck(want) ? check : send)(want, options);
+export function http(want: HttpWant, options?: WrittenTaskOptions): Task {
+  const { value } = checkTaskArguments(want, checkType);
+  return (isCheck(value) ? check : send)(want, options);
 }
 
 function isCheck(want: HttpWant): boolean {

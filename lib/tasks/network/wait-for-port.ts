@@ -1,42 +1,37 @@
+import type { Port, PositiveNumber } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { lacking } from '../../model/programs.ts';
 import type { TaskType } from '../../model/task.ts';
 import { sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
 /** The task's host connects to the port, with bash or nc. A name that does not resolve is neither open nor closed. */
 export interface WaitForPortWant {
   /** A TCP port. */
-  readonly port: number;
+  readonly port: Port;
   /** A name or an address. Default `'127.0.0.1'`. */
   readonly host?: string | undefined;
   /** Whether it must accept connections. Default `'open'`. */
   readonly state?: 'open' | 'closed' | undefined;
   /** Time limit in seconds. Default 300. */
-  readonly within?: number | undefined;
+  readonly within?: PositiveNumber | undefined;
   /** Seconds between two checks. Default 1. */
-  readonly every?: number | undefined;
+  readonly every?: PositiveNumber | undefined;
   /** Seconds for one connection. Default 5. */
-  readonly timeout?: number | undefined;
+  readonly timeout?: PositiveNumber | undefined;
 }
 
 const LOOPBACK = '127.0.0.1';
 
 const waitForPortType: TaskType<WaitForPortWant, string> = {
   name: 'waitForPort',
-  keys: argumentKeys('WaitForPortWant'),
+  argumentShape: SHAPES.WaitForPortWant,
   title: (want) => `wait until ${nameOf(want)} is ${want.state ?? 'open'}`,
-  validate({ port, host = LOOPBACK, state, within = 1, every = 1, timeout = 1 }) {
-    if (!Number.isInteger(port) || port < 1 || port > 65535)
-      throw new Error(`port must be a number from 1 to 65535, not ${JSON.stringify(port)}`);
+  validate({ host = LOOPBACK }) {
     validateName('host', host, /^[\w:][\w.:%-]*$/);
-    validateChoice('state', state, ['open', 'closed']);
-    if (!(within > 0 && every > 0 && timeout > 0))
-      throw new Error(`the wait for port ${port} needs more than 0 seconds for within, every and timeout`);
   },
   wait: ({ within = 300, every = 1 }) => ({ within, every }),
   fact: ({ port, host = LOOPBACK, timeout = 5 }) =>

@@ -1,6 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import type { Task, WrittenTaskOptions } from '../../model/task.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { plannedType } from './planned-change.ts';
 
 /** The manager decides which ones are not needed. Those that `packages` has installed stay, and so do held ones. */
@@ -13,7 +13,7 @@ const autoremove = defineTask(
   plannedType<PackageAutoremoveWant>(
     {
       name: 'package-autoremove',
-      keys: argumentKeys('PackageAutoremoveWant'),
+      argumentShape: SHAPES.PackageAutoremoveWant,
       title: () => 'removal of unused packages',
     },
     'removals',
@@ -26,6 +26,6 @@ const autoremove = defineTask(
  * @example
  * packageAutoremove({ purge: true })
  */
-export function packageAutoremove(want: PackageAutoremoveWant = {}, options?: TaskOptions): Task {
+export function packageAutoremove(want: PackageAutoremoveWant = {}, options?: WrittenTaskOptions): Task {
   return autoremove(want, options);
 }

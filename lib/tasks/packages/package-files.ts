@@ -1,11 +1,10 @@
 import { posix } from 'node:path';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import { keysOf } from '../../model/keys.ts';
 import { type Apply, type Change, type TaskType, uploadedPath } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile, requireSha256, validateSha256 } from '../files/support/checksum.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { downloadTo, validateUrl } from '../support/download.ts';
 import { type PackageState, packageEffects } from './managers/manager.ts';
 import { managerOf } from './managers/managers.ts';
@@ -32,7 +31,7 @@ export interface PackageFileWant {
 
 export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
   name: 'package-files',
-  keys: keysOf<PackageFilesWant>({ files: argumentKeys('PackageFileWant') }),
+  argumentShape: SHAPES.PackageFilesWant,
   title: ({ files }) => `package ${files.map((file) => packageOf(file).name).join(', ')} from files`,
   resources: ({ files }) =>
     files.flatMap((file) => [

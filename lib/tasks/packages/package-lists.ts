@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import type { Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { definePatient } from './managers/apt-get.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { managerIn, withManager } from './managers/managers.ts';
@@ -30,7 +31,7 @@ const SOURCES = ['/etc/apt/sources.list', '/etc/yum.repos.d/'];
 
 const listsType: TaskType<PackageListsWant, ListsState> = {
   name: 'package-lists',
-  keys: argumentKeys('PackageListsWant'),
+  argumentShape: SHAPES.PackageListsWant,
   title: () => 'package lists',
   validate({ maxAge = 3600 }) {
     if (maxAge !== 0 && !(maxAge >= 60)) throw new Error('maxAge must be 0, or at least 60 seconds');
@@ -73,8 +74,9 @@ const everyTime = defineTask<PackageListsWant, ListsState>({ ...listsType, alway
  * @example
  * packageLists({ maxAge: 86_400 })
  */
-export function packageLists(want: PackageListsWant = {}, options?: TaskOptions): Task {
-  return (want.maxAge === 0 ? everyTime : whenOld)(want, options);
+export function packageLists(want: PackageListsWant = {}, options?: WrittenTaskOptions): Task {
+  const { value } = checkTaskArguments(want, listsType);
+  return (value.maxAge === 0 ? everyTime : whenOld)(want, options);
 }
 
 function probe(manager: ManagerName): Script {

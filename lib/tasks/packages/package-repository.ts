@@ -6,7 +6,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { sha256Of } from '../files/support/checksum.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { validateUrl } from '../support/download.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { validateName } from '../support/names.ts';
@@ -50,7 +50,7 @@ interface PackageRepositoryState {
 
 export const packageRepositoryType: TaskType<PackageRepositoryWant, PackageRepositoryState> = {
   name: 'package-repository',
-  keys: argumentKeys('PackageRepositoryWant'),
+  argumentShape: SHAPES.PackageRepositoryWant,
   title: ({ name, state }) => `package repository ${name}${state === 'absent' ? ' absent' : ''}`,
   resources: (want) => [
     { kind: 'package repository', id: want.name, state: wishOf(want), claim: wishOf(want) },
@@ -96,7 +96,9 @@ function validate(want: PackageRepositoryWant): void {
     if (packages.length === 0 || packages.includes('*'))
       throw new Error('series needs the names in packages');
   }
-  if (want.state !== 'absent') keyText(want.key);
+  if (want.state === 'absent') return;
+  if (want.key === undefined) throw new Error(`repository ${name} needs key`);
+  keyText(want.key);
 }
 
 function filesOf(manager: ManagerName, want: PackageRepositoryWant, pin?: PinState): RepositoryFiles {

@@ -1,7 +1,7 @@
 import { defineTask } from '../../model/define-task.ts';
-import type { Task, TaskOptions } from '../../model/task.ts';
+import type { Task, WrittenTaskOptions } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { plannedType } from './planned-change.ts';
 
@@ -16,7 +16,7 @@ export interface PackageUpgradeWant {
 const upgradeType = plannedType<PackageUpgradeWant>(
   {
     name: 'package-upgrade',
-    keys: argumentKeys('PackageUpgradeWant'),
+    argumentShape: SHAPES.PackageUpgradeWant,
     title: ({ except = [] }) =>
       `upgrade of all packages${except.length > 0 ? ` except ${except.join(', ')}` : ''}`,
     validate({ except = [] }) {
@@ -37,7 +37,7 @@ const upgrade = defineTask(upgradeType);
  * @example
  * packageUpgrade({ full: true })
  */
-export function packageUpgrade(want: PackageUpgradeWant = {}, options?: TaskOptions): Task {
+export function packageUpgrade(want: PackageUpgradeWant = {}, options?: WrittenTaskOptions): Task {
   return upgrade(want, { timeLimit: 3600, ...options });
 }
 

@@ -3,7 +3,7 @@ import { defineFact, type Fact, type JointProbe, type Reply } from '../../model/
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { PACKAGE, VERSION, validateName } from '../support/names.ts';
 import { isCollection, isDnfName } from './managers/dnf-names.ts';
@@ -62,7 +62,7 @@ export interface PackageWant {
 
 export const packageType: TaskType<PackageWant, PackageState> = {
   name: 'package',
-  keys: argumentKeys('PackageWant'),
+  argumentShape: SHAPES.PackageWant,
   title: (want) =>
     ['package', namesOf(want).join(', '), want.version, want.state === 'present' ? undefined : want.state]
       .filter(Boolean)
@@ -92,7 +92,6 @@ export const packageType: TaskType<PackageWant, PackageState> = {
         throw new Error(`${name} can't be latest: make it present, and add packageUpgrade() after it`);
     }
     for (const ids of [want.enableRepositories ?? [], want.disableRepositories ?? []]) {
-      if (!Array.isArray(ids)) throw new Error('enableRepositories and disableRepositories must be lists');
       for (const id of ids) validateName('repository', id, /^[\w*?][\w.:*?-]*$/);
     }
     if (want.purge && want.state !== 'absent') throw new Error("purge needs state: 'absent'");

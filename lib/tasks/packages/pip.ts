@@ -5,8 +5,7 @@ import { predicted } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { inContext, type ScriptContext, validateContext } from '../commands/script-context.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { printedLines, requireProgram } from '../support/programs.ts';
@@ -45,7 +44,7 @@ const UNSUPPORTED = /^(?:-[Utre]|--(?:upgrade|target|prefix|root|requirement|edi
 /** The state is what differs; undefined without the virtual environment. */
 const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
   name: 'pip',
-  keys: argumentKeys('PipWant'),
+  argumentShape: SHAPES.PipWant,
   title: (want) =>
     ['pip', rowsOf(want).join(', '), want.state, want.virtualenv && `in ${want.virtualenv}`]
       .filter(Boolean)
@@ -84,13 +83,10 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
 export const pip = defineTask(pipType);
 
 function validate(want: PipWant): void {
-  const { names = [], requirements, virtualenv, state, args = [], umask = '022' } = want;
+  const { names = [], requirements, virtualenv, args = [], umask = '022' } = want;
   validateContext(want);
-  validateChoice('state', state, ['present', 'latest', 'absent']);
-  validateChoice('creator', want.creator, ['venv', 'virtualenv']);
   if ((want.names ?? requirements ?? virtualenv) === undefined)
     throw new Error('pip needs names, requirements or virtualenv');
-  if (!Array.isArray(names) || !Array.isArray(args)) throw new Error('names and args of pip must be lists');
   for (const path of [requirements, virtualenv]) if (path !== undefined) hostPath(path);
   for (const name of names)
     if (!/^[^-\s].*$/.test(name))
@@ -98,8 +94,7 @@ function validate(want: PipWant): void {
   const wrong = args.find((arg) => UNSUPPORTED.test(arg));
   if (wrong)
     throw new Error(`pip can't have ${wrong} in args: use state: 'latest', virtualenv or requirements`);
-  if (typeof umask !== 'string' || !/^[0-7]{3,4}$/.test(umask))
-    throw new Error(`umask must be an octal string such as '022'`);
+  if (!/^[0-7]{3,4}$/.test(umask)) throw new Error(`umask must be an octal string such as '022'`);
 }
 
 function pythonOf({ virtualenv, python = 'python3' }: PipWant): string {

@@ -18,7 +18,7 @@ interface PlannedState {
  * @param setUpApt runs before apt-get
  */
 export function plannedType<Want>(
-  own: Pick<TaskType<Want, PlannedState>, 'name' | 'keys' | 'title' | 'validate'>,
+  own: Pick<TaskType<Want, PlannedState>, 'name' | 'argumentShape' | 'title' | 'validate'>,
   what: string,
   commandOf: (want: Want, manager: ManagerName) => readonly string[],
   setUpApt: (want: Want) => Script | false = () => false,

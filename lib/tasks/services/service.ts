@@ -1,8 +1,9 @@
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
-import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
 import { activity, enablement } from '../support/undo/service.ts';
@@ -31,7 +32,7 @@ const FIXED = ['static', 'indirect', 'generated', 'transient', 'alias'];
 
 export const serviceType: TaskType<ServiceWant, UnitState> = {
   name: 'service',
-  keys: argumentKeys('ServiceWant'),
+  argumentShape: SHAPES.ServiceWant,
   title: ({ name, state }) => `service ${shortName(name)}${state ? ` ${state}` : ''}`,
   resources({ name, state, enabled, masked }) {
     const running = state && state !== 'stopped';
@@ -77,8 +78,9 @@ const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: t
  * @example
  * service({ name: 'nginx', state: 'started', enabled: true })
  */
-export function service(want: ServiceWant, options?: TaskOptions): Task {
-  const again = want.state === 'restarted' || want.state === 'reloaded';
+export function service(want: ServiceWant, options?: WrittenTaskOptions): Task {
+  const { value } = checkTaskArguments(want, serviceType);
+  const again = value.state === 'restarted' || value.state === 'reloaded';
   return (again ? everyTime : lasting)(want, options);
 }
 

@@ -30,7 +30,7 @@ export function composed(make: (open: Open) => string): string | Secret {
 export function validateLogin(name: string, { headers = {}, user, password }: Login): void {
   for (const [header, value] of Object.entries(headers)) {
     validateName('header', header, /^[\w.-]+$/);
-    if (value === undefined || /[\n\r\0]/.test(reveal(value)))
+    if (/[\n\r\0]/.test(reveal(value)))
       throw new Error(`${name}: the header ${header} must be one line of text`);
   }
   if (password !== undefined && user === undefined) throw new Error(`${name} has a password, but no user`);

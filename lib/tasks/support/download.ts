@@ -1,3 +1,4 @@
+import type { PositiveInteger } from '../../model/arguments/scalars.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { Login } from './curl-config.ts';
 import { requireProgram } from './programs.ts';
@@ -10,7 +11,7 @@ export interface DownloadOptions extends Login {
   /** Accept any certificate. Then only `sha256` protects the content. */
   readonly insecure?: boolean | undefined;
   /** Seconds to wait for a connection to the server. Default 20. */
-  readonly timeout?: number | undefined;
+  readonly timeout?: PositiveInteger | undefined;
 }
 
 /** Throws if it is not an http(s) URL, or contains a login. @param what the thing at the URL, as in `an archive` */

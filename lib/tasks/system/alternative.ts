@@ -1,11 +1,11 @@
+import type { Integer } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import { newPath } from '../../model/new-path.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
-import { validateChoice } from '../support/choice.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
@@ -20,7 +20,7 @@ export interface AlternativeWant {
   /** The link that leads to the chosen one, as in `/usr/bin/editor`; required for a new group. Default: unchanged. */
   readonly link?: string | undefined;
   /** The highest one wins while none is selected. Default: unchanged, or 50. */
-  readonly priority?: number | undefined;
+  readonly priority?: Integer | undefined;
   /** `selected` also holds when a package adds a higher priority. `present` only offers the choice. Default `'selected'`. */
   readonly state?: 'selected' | 'present' | 'absent' | undefined;
 }
@@ -39,17 +39,15 @@ interface AlternativeState {
 
 const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
   name: 'alternative',
-  keys: argumentKeys('AlternativeWant'),
+  argumentShape: SHAPES.AlternativeWant,
   title: ({ name, path, state }) => `alternative ${name}: ${path}${state ? ` ${state}` : ''}`,
   resources: ({ name, path, link, priority, state = 'selected' }) => [
     { kind: 'alternatives', id: name, state: { link, selected: state === 'selected' ? path : undefined } },
     { kind: 'alternative', id: `${path} of ${name}`, state: { exists: state !== 'absent', priority } },
   ],
-  validate({ name, path, link, priority = 0, state }) {
+  validate({ name, path, link }) {
     validateName('group of alternatives', name, /^[^-\s/][^\s/]*$/);
-    validateChoice('state', state, ['selected', 'present', 'absent']);
     for (const each of [path, link ?? path]) hostPath(each);
-    if (!Number.isInteger(priority)) throw new Error('priority must be a whole number');
   },
   fact: (want) =>
     defineFact({

@@ -2,7 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, TaskType } from '../../model/task.ts';
 import { lines } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { type Plan, planOf } from './firewall/plan.ts';
 import { parseRichRule } from './firewall/rich-rule.ts';
 import { type Edit, trafficText } from './firewall/rules.ts';
@@ -19,7 +19,7 @@ const wants = new WeakMap<Resource, FirewallWant>();
 
 export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
   name: 'firewall',
-  keys: argumentKeys('FirewallWant'),
+  argumentShape: SHAPES.FirewallWant,
   title,
   resources,
   beside(installed, want, step) {

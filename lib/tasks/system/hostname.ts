@@ -5,7 +5,7 @@ import type { TaskType } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { linesOf, withOnly } from '../edits/edit.ts';
 import { type HostText, parseText, textProbe, writeText } from '../edits/host-text.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { contentId, fileResource, leftText, textAfter } from '../support/path-resource.ts';
 import { printedLines } from '../support/programs.ts';
 
@@ -21,7 +21,7 @@ const isName = (line: string) => /^\s*[^#\s]/.test(line);
 
 const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string }> = {
   name: 'hostname',
-  keys: argumentKeys('HostnameWant'),
+  argumentShape: SHAPES.HostnameWant,
   title: ({ name }) => `hostname ${name}`,
   resources: ({ name }) => [
     { kind: 'hostname', id: 'of the host', state: { name } },

@@ -1,9 +1,19 @@
+import type { PositiveNumber } from '../../model/arguments/scalars.ts';
+import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import { pendingWishes } from '../../model/resources/predicted.ts';
-import type { Apply, Change, Handler, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type {
+  Apply,
+  Change,
+  Handler,
+  Pending,
+  Task,
+  TaskType,
+  WrittenTaskOptions,
+} from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { newerKernel } from './kernels.ts';
 
 /** When a host restarts, and how long that may take. */
@@ -15,7 +25,7 @@ export interface RebootWant {
    */
   readonly when?: 'needed' | 'always';
   /** How long the host may take until it accepts connections again, in seconds. Default 600. */
-  readonly within?: number;
+  readonly within?: PositiveNumber;
   /** What restarts the host, as in ``sh`systemctl kexec` ``. Default: `systemctl reboot`, or `reboot`. */
   readonly run?: Script;
 }
@@ -58,10 +68,6 @@ function restart({ within = DEFAULT_SECONDS, run }: RebootWant): Apply {
   };
 }
 
-function validate({ within = DEFAULT_SECONDS }: RebootWant): void {
-  if (!(within > 0)) throw new Error('within must be a number of seconds above 0');
-}
-
 /** In check mode, an earlier reboot removes all reasons, and a handler after it adds one. */
 function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pending[]): readonly Change[] {
   const last = pending.findLastIndex(({ type }) => type === 'reboot');
@@ -72,9 +78,8 @@ function diff({ reasons }: RebootState, _want: RebootWant, pending: readonly Pen
 
 const whenNeeded: TaskType<RebootWant, RebootState> = {
   name: 'reboot',
-  keys: argumentKeys('RebootWant'),
+  argumentShape: SHAPES.RebootWant,
   title: () => 'reboot if needed',
-  validate,
   fact: () => rebootFact,
   diff,
   apply: restart,
@@ -95,8 +100,9 @@ const always = defineTask(inEveryRun);
  * @example
  * reboot({ within: 900 })
  */
-export function reboot(want: RebootWant = {}, options: TaskOptions = {}): Task {
-  const make = want.when === 'always' ? always : needed;
+export function reboot(want: RebootWant = {}, options: WrittenTaskOptions = {}): Task {
+  const { value } = checkTaskArguments(want, whenNeeded);
+  const make = value.when === 'always' ? always : needed;
   // A handler may require the reboot, or prepare it.
   return { ...make(want, options), flushesHandlers: true };
 }

@@ -6,7 +6,7 @@ import type { Change, TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { editedResource, fileResource } from '../support/path-resource.ts';
 import {
@@ -56,7 +56,7 @@ const IS_MAIN = 'main';
 
 export const sysctlType: TaskType<SysctlWant, SysctlState> = {
   name: 'sysctl',
-  keys: argumentKeys('SysctlWant'),
+  argumentShape: SHAPES.SysctlWant,
   title: ({ name, value }) => `sysctl ${name} = ${value}`,
   resources,
   leaves: (state, { name, value, persist = true }) =>

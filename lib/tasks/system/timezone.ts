@@ -5,7 +5,7 @@ import type { TaskType } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { textContent } from '../files/support/content.ts';
 import { replaceFile } from '../files/support/replace.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { contentId, pathResource } from '../support/path-resource.ts';
 import { abort, printedLines } from '../support/programs.ts';
@@ -23,7 +23,7 @@ const FILE = '/etc/timezone';
 /** The state is the zone that each file names. */
 const timezoneType: TaskType<TimezoneWant, Readonly<Record<string, string>>> = {
   name: 'timezone',
-  keys: argumentKeys('TimezoneWant'),
+  argumentShape: SHAPES.TimezoneWant,
   title: ({ name }) => `timezone ${name}`,
   resources: ({ name }) => [
     { kind: 'timezone', id: 'of the host', state: { name } },

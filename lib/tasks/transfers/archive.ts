@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { Mode } from '../../model/arguments/scalars.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
@@ -16,7 +17,7 @@ import { directoryMode } from '../files/support/mode.ts';
 import { listMounts, refuseMounts } from '../files/support/mounts.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { setTreeAttributes } from '../files/support/tree.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { losses } from '../support/losses.ts';
 import { pathResource } from '../support/path-resource.ts';
@@ -52,7 +53,7 @@ export interface ArchiveWant extends Sourced, Unpacking {
   /** Its group. Default: that of the user who applies. */
   readonly group?: string | undefined;
   /** Mode of the directory itself. Default: unchanged, or 0755. */
-  readonly mode?: string | undefined;
+  readonly mode?: Mode | undefined;
   /** Also replace a directory with files that no archive has brought, or that have changed since; each is reported. Files that other tasks of the step write need no `force`. */
   readonly force?: boolean | undefined;
 }
@@ -74,7 +75,7 @@ export interface ArchiveState {
 
 export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
   name: 'archive',
-  keys: argumentKeys('ArchiveWant'),
+  argumentShape: SHAPES.ArchiveWant,
   title: (want) => `archive ${sourceName(want)} in ${want.to}`,
   resources: (want) => [
     {

@@ -15,7 +15,7 @@ import {
 import { type Entry, entryProbe, exists, parseEntry } from '../files/support/entry.ts';
 import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
@@ -58,7 +58,7 @@ interface DownloadState {
 
 export const downloadType: TaskType<DownloadWant, DownloadState> = {
   name: 'download',
-  keys: argumentKeys('DownloadWant'),
+  argumentShape: SHAPES.DownloadWant,
   title: ({ to }) => `download ${to}`,
   resources: (want) => [
     {

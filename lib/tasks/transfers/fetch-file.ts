@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import type { Change, Pending, Task, TaskOptions, TaskType } from '../../model/task.ts';
+import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { localFile } from '../files/support/checksum.ts';
 import { entryProbe, exists, parseEntry } from '../files/support/entry.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { requireUnchanged } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { printedLines } from '../support/programs.ts';
@@ -23,7 +23,7 @@ export interface FetchFileWant {
 /** The state is the sha256 of the host's file, if there is one. */
 const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
   name: 'fetchFile',
-  keys: argumentKeys('FetchFileWant'),
+  argumentShape: SHAPES.FetchFileWant,
   title: ({ path }) => `fetch ${path}`,
   localPaths(want, absolute) {
     if (!want.to || want.to.endsWith('/'))
@@ -53,7 +53,7 @@ const make = defineTask(fetchFileType);
  * @example
  * fetchFile({ path: '/etc/ssl/certs/ca.pem', to: 'fetched/ca.pem' }, { once: true })
  */
-export function fetchFile(want: FetchFileWant, options?: TaskOptions): Task {
+export function fetchFile(want: FetchFileWant, options?: WrittenTaskOptions): Task {
   if (options?.as !== undefined) throw new Error(`fetch ${want.path} can't have as: give its play become`);
   return make(want, options);
 }

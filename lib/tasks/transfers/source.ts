@@ -36,8 +36,7 @@ export function validateSource(what: string, want: Sourced): void {
   else if (other) throw new Error(`${what} has no argument ${other}: use sha256`);
   if ('path' in source) requireSha256(source.path, sha256 ?? localFile(source.path).sha256);
   else if ('url' in source) validateUrl(what, source.url, '; use user and password');
-  else if ('onHost' in source) hostPath(source.onHost);
-  else throw new Error(`the source of ${what} needs path, url or onHost`);
+  else hostPath(source.onHost);
   const { ca, insecure, timeout } = want;
   if (!('url' in source) && (ca ?? insecure ?? timeout) !== undefined)
     throw new Error(`ca, insecure and timeout are for a URL: remove them from ${what}`);
@@ -49,8 +48,6 @@ export function validateSource(what: string, want: Sourced): void {
     throw new Error(`${what} has a user, but no password: give one, or use owner for the owner of the files`);
   validateLogin(what, want);
   if (ca !== undefined) hostPath(ca);
-  if (timeout !== undefined && !(Number.isInteger(timeout) && timeout > 0))
-    throw new Error('timeout must be a whole number of seconds above 0');
 }
 
 /** The name of the file, without its directory. */

@@ -2,7 +2,7 @@ import { defineTask } from '../../model/define-task.ts';
 import type { TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { accountsOf, validateAttributes } from '../files/support/attributes.ts';
-import { argumentKeys } from '../support/argument-keys.ts';
+import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
 import { FIND } from '../support/programs.ts';
 import { changesOf, compare } from './tree/compare.ts';
@@ -17,7 +17,7 @@ export type { TreeWant } from './tree/want.ts';
 
 const treeType: TaskType<TreeWant, TreeState> = {
   name: 'tree',
-  keys: argumentKeys('TreeWant'),
+  argumentShape: SHAPES.TreeWant,
   title: ({ path }) => `tree ${path}`,
   localPaths: (want, absolute) => ({ ...want, source: want.source && absolute(want.source) }),
   validate,
@@ -51,10 +51,7 @@ function sourceOf(want: TreeWant): readonly SourceEntry[] {
 function validate(want: TreeWant): void {
   const path = hostPath(want.path);
   if (!want.source) throw new Error(`tree ${path} needs a source`);
-  validateAttributes({ ...want, mode: want.mode === 'preserve' ? undefined : want.mode });
-  validateAttributes({ mode: want.directoryMode });
-  if (typeof (want.delete ?? false) !== 'boolean')
-    throw new Error(`delete must be true or false, not '${want.delete}'`);
+  validateAttributes({ owner: want.owner, group: want.group });
   if (want.delete && path === '/') throw new Error('refusing to delete in /');
   for (const name of ['follow', 'backup'] as const)
     if (want.delete && want[name]) throw new Error(`tree ${path} takes either delete or ${name}`);

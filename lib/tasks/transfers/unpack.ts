@@ -1,10 +1,11 @@
+import type { NonNegativeInteger } from '../../model/arguments/scalars.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import { requireProgram } from '../support/programs.ts';
 
 /** Which members of an archive are unpacked, and under which names. */
 export interface Unpacking {
   /** Number of leading path components to remove from the members' names. Default 0. */
-  readonly strip?: number | undefined;
+  readonly strip?: NonNegativeInteger | undefined;
   /** Members that are left out, with the patterns of `tar --exclude`, as in `'*.md'` or `'app-1.4/docs'`. */
   readonly exclude?: string | readonly string[] | undefined;
   /** More arguments of `tar -x`, as in `['--wildcards', '*.so']`. It gets the names of a zip archive with `./` before them. */
@@ -14,10 +15,7 @@ export interface Unpacking {
 /** With these, tar would read another archive, or write outside of the new directory. */
 const UNSUPPORTED = /^(?:-[a-zA-Z]*[CPf]|--(?:dir|abs|file(?:=|$)|strip))/;
 
-export function validateUnpacking({ strip, args = [] }: Unpacking): void {
-  if (strip !== undefined && (!Number.isInteger(strip) || strip < 0))
-    throw new Error('strip must be a whole number, 0 or more');
-  if (!Array.isArray(args)) throw new Error('args of an archive must be a list');
+export function validateUnpacking({ args = [] }: Unpacking): void {
   const wrong = args.find((arg) => UNSUPPORTED.test(arg));
   if (wrong) throw new Error(`an archive can't have ${wrong} in args: use source, to or strip`);
 }

@@ -126,7 +126,6 @@ export const TYPED: readonly Mistake[] = [
   ],
   [role('debug(vars.ansible_hostname)'), 'no "ansible_hostname"', '({ facts })'],
   [role("service({ name: 'a', state: vars.a_state })"), 'only certain words', "{ enum: ['"],
-  [role(write("notify: vars.a_on && restart('a')")), 'no false', "? restart('nginx') : []"],
   ["defineRole({ name: 'a', handlers: [] })", '"handlers"', 'notify'],
   [schema("b: { type: 'int' }", 'tasks: ({ vars }) => [debug(vars.b)]'), "can't be 'int'", "'integer'"],
   [

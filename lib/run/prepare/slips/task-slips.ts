@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import { ArgumentError } from '../../../model/arguments/argument-error.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
@@ -83,14 +85,24 @@ export function layOutEarly(
   try {
     return stage.layOut(host, layout, first) ?? [];
   } catch (thrown) {
+    if (thrown instanceof ArgumentError) throw thrown.at({ host: host.name, role: stage.role });
     if (!(thrown instanceof UnsetValue)) throw thrown;
     const unset = new Set<string>();
     const fill = (path: string) => {
       unset.add(path);
       return 'unset';
     };
-    // It throws again if no variable is the cause.
-    stage.layOut(host, (view) => layout(watchHost(view, fill)), first);
+    const watcher = thrown.isNull ? Object.assign(() => undefined, { onNull: fill }) : fill;
+    try {
+      stage.layOut(host, (view) => layout(watchHost(view, watcher)), first);
+    } catch (again) {
+      // If the same call now rejects the placeholder, a variable is the cause. Otherwise the run reports the error.
+      const isRejected =
+        again instanceof Error &&
+        !(again instanceof UnsetValue) &&
+        isDeepStrictEqual(ownPlace(again), ownPlace(thrown));
+      if (!isRejected) throw thrown;
+    }
     throw inputError(thrown.message, {
       where: { host: host.name, ...ownPlace(thrown) },
       why: `not set: ${[...unset].join(', ')}`,

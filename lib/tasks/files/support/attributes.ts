@@ -1,7 +1,8 @@
+import { isMode, type Mode } from '../../../model/arguments/scalars.ts';
 import type { Change } from '../../../model/task.ts';
 import { lines, type Script, sh } from '../../../util/sh.ts';
 import type { Existing } from './entry.ts';
-import { chmodWord, directoryMode, isMode, modeAfter } from './mode.ts';
+import { chmodWord, directoryMode, modeAfter } from './mode.ts';
 
 /** Owner, group and permissions of a file or directory. Attributes that are not given stay as they are. */
 export interface Attributes {
@@ -10,7 +11,7 @@ export interface Attributes {
   /** Like `owner`. Default: unchanged. */
   readonly group?: string | undefined;
   /** Octal as in `'0644'`, or symbolic as in `'u=rwX,go-w'`. Default: unchanged. */
-  readonly mode?: string | undefined;
+  readonly mode?: Mode | undefined;
 }
 
 /** Throws if an owner, group or mode is invalid. */
@@ -22,7 +23,7 @@ export function validateAttributes({ owner, group, mode }: Attributes): void {
     if (name !== undefined && !/^[^\s:/-][^:/\n]*$/.test(name))
       throw new Error(`${what} '${name}' is not a name`);
   }
-  if (mode !== undefined && !isMode(mode)) {
+  if (mode !== undefined && !isMode(String(mode))) {
     throw new Error(
       `mode '${mode}' is not an octal string such as '0644', nor a symbolic mode such as 'u=rw,go=r'`,
     );

@@ -1,22 +1,11 @@
-const OCTAL = /^0?[0-7]{3,4}$/;
-/** Without `u`, `g`, `o` or `a`, chmod follows the umask. That is accepted only where 022 makes no difference, as in `+x`. */
-const CLAUSE = /^(?:[ugoa]+(?:[-+=](?:[ugo]|[rwxXst]*))+|[-+][rxXt]+)$/;
+import { OCTAL_MODE } from '../../../model/arguments/scalars.ts';
+
 const CLASSES: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
 const BITS: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x: 0o111, s: 0o6000, t: 0o1000 };
 
-/** Whether it is an octal or a symbolic mode. */
-export function isMode(mode: string): boolean {
-  return (
-    OCTAL.test(mode) ||
-    String(mode)
-      .split(',')
-      .every((clause) => CLAUSE.test(clause))
-  );
-}
-
 /** Whether a valid mode depends on the present one. */
 export function isSymbolic(mode: string | undefined): boolean {
-  return mode !== undefined && !OCTAL.test(mode);
+  return mode !== undefined && !OCTAL_MODE.test(mode);
 }
 
 /** The mode as an argument of chmod that depends on no umask. */

@@ -69,22 +69,13 @@ export function trafficOf(want: FirewallWant, lookup = byName): readonly Traffic
   );
 }
 
-const CHOICES = {
-  protocol: ['tcp', 'udp', 'vrrp', 'all'],
-  direction: ['in', 'out'],
-  policy: ['open', 'closed'],
-  backend: ['firewalld', 'ufw'],
-};
 const OF_TRAFFIC = ['port', 'service', 'protocol', 'from', 'to', 'exclusive', 'comment'] as const;
 
 export function validate(want: FirewallWant): void {
   const isEntry = (want.richRule ?? want.sources) !== undefined;
-  const choices = { ...CHOICES, state: isEntry ? ['present', 'absent'] : ['open', 'closed', 'absent'] };
-  for (const name of ['protocol', 'direction', 'policy', 'state', 'backend'] as const) {
-    const value = want[name];
-    if (value !== undefined && !choices[name].includes(value))
-      throw new Error(`firewall has no ${name} '${value}': use one of ${choices[name].join(', ')}`);
-  }
+  const states = isEntry ? ['present', 'absent'] : ['open', 'closed', 'absent'];
+  if (want.state !== undefined && !states.includes(want.state))
+    throw new Error(`firewall has no state '${want.state}': use one of ${states.join(', ')}`);
   for (const name of ['from', 'to', 'sources'] as const) {
     for (const each of [want[name] ?? []].flat())
       if (!isNetwork(each))

@@ -13,7 +13,7 @@ export function excluder(given: string | readonly string[] = []): IsExcluded {
 function compile(pattern: string): RegExp {
   const invalid = () =>
     new Error(`exclude: '${pattern}' is not a pattern such as '*.log', 'cache/' or '/tmp'`);
-  if (typeof pattern !== 'string' || /^(?:\/*$|!|\.\.?\/)/.test(pattern)) throw invalid();
+  if (/^(?:\/*$|!|\.\.?\/)/.test(pattern)) throw invalid();
   const body = globSource(pattern.replace(/^\/|\/$/g, ''), 'paths');
   try {
     // `a/*` must not match the directory `a/` itself.

@@ -1,3 +1,4 @@
+import type { Mode } from '../../../model/arguments/scalars.ts';
 import { type Attributes, octal } from '../../files/support/attributes.ts';
 import type { Existing } from '../../files/support/entry.ts';
 import type { SourceEntry } from './source.ts';
@@ -23,9 +24,9 @@ export interface TreeWant {
   /** Their group. Default: unchanged. */
   readonly group?: string | undefined;
   /** The mode of all files; `'preserve'` for that of each file's source. Default: unchanged. */
-  readonly mode?: string | undefined;
+  readonly mode?: Mode | 'preserve' | undefined;
   /** The mode of all directories. Default: unchanged, or 0755. */
-  readonly directoryMode?: string | undefined;
+  readonly directoryMode?: Mode | undefined;
   /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. Not with `delete`. */
   readonly backup?: boolean | undefined;
 }

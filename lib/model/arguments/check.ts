@@ -1,0 +1,42 @@
+// The one place where arguments and options are validated: the result has the declared type, or the call throws.
+import type { Secret } from '../../util/secrets/secret.ts';
+import { ownPlace } from '../../util/stack.ts';
+import { checkKeys } from '../slips/unknown-keys.ts';
+import { mismatchError } from './argument-error.ts';
+import { convert, noFindings } from './convert.ts';
+import { keysOfShapes, type ObjectShape } from './shape.ts';
+
+export interface Checked<T> {
+  readonly value: T;
+  /** About unknown keys. */
+  readonly warnings: readonly string[];
+  /** The secrets that `value` contains as plain values. */
+  readonly revealed: readonly Secret[];
+}
+
+export interface CheckContext {
+  /** The object in messages, as in `task file`. */
+  readonly subject: string;
+  /** Its stack has the call that got the object. Default: the current stack. */
+  readonly origin?: Error | undefined;
+  /** Advice for a key that belongs somewhere else. */
+  advice?(key: string): string | undefined;
+}
+
+/**
+ * Validates an object, and converts Ansible's spellings and secrets to the declared types.
+ * @throws PlayError `input` for a wrong value or a misspelt key
+ * @throws UnsetValue for `undefined` or `null` where a value is required
+ */
+export function checkShape<T>(given: T, shape: ObjectShape, context: CheckContext): Checked<T> {
+  const findings = noFindings();
+  const value = convert(given, [shape], '', findings) as T;
+  const { mismatches, revealed, hasUnknownKeys } = findings;
+  if (mismatches.length === 0 && !hasUnknownKeys) return { value, warnings: [], revealed };
+  const { subject, origin = new Error() } = context;
+  const warnings = checkKeys(given, { ...context, keys: keysOfShapes(shape), origin });
+  // Unset values come first: the search for their variable replaces other unset variables with a placeholder.
+  const mismatch = mismatches.find((each) => (each.value ?? null) === null) ?? mismatches[0];
+  if (mismatch) throw mismatchError(mismatch, subject, ownPlace(origin), warnings);
+  return { value, warnings, revealed };
+}

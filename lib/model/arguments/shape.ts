@@ -1,0 +1,58 @@
+// TypeScript types as data. `npm run generate` writes the shapes of the built-in interfaces.
+import type { Keys } from '../keys.ts';
+import { SCALARS } from './scalars.ts';
+
+/** The members of a union. */
+export type Shape = readonly Member[];
+
+export type Member =
+  | keyof typeof SCALARS
+  | { readonly literal: unknown; readonly synonyms?: readonly unknown[] }
+  | { readonly items: Shape }
+  | ObjectShape;
+
+export interface ObjectShape {
+  readonly fields: Readonly<Record<string, Shape>>;
+  readonly required?: readonly string[];
+  /** The values of all other keys. Without it, they are unknown keys. */
+  readonly rest?: Shape;
+}
+
+export function isObjectShape(member: Member): member is ObjectShape {
+  return typeof member === 'object' && 'fields' in member;
+}
+
+export function pickFields({ fields }: ObjectShape, ...keys: readonly string[]): ObjectShape['fields'] {
+  return Object.fromEntries(Object.entries(fields).filter(([key]) => keys.includes(key)));
+}
+
+/** The allowed values, as in `'present' or 'absent'`. */
+export function describeShape(shape: Shape): string {
+  return shape.map(describeMember).join(' or ');
+}
+
+function describeMember(member: Member): string {
+  if (typeof member === 'string') return SCALARS[member].description;
+  if ('items' in member) return `a list (each item ${describeShape(member.items)})`;
+  if ('fields' in member)
+    return member.required?.length ? `an object with ${member.required.join(' and ')}` : 'an object';
+  return typeof member.literal === 'string' ? `'${member.literal}'` : JSON.stringify(member.literal);
+}
+
+/** The keys that one of these objects may have, with the keys of nested objects. */
+export function keysOfShapes(...shapes: readonly ObjectShape[]): Keys {
+  const fields = shapes.flatMap(({ fields }) => Object.entries(fields));
+  return new Map(
+    fields.map(([key, shape]): [string, true | Keys] => {
+      const nested = objectsIn(shape);
+      return [key, nested.length === 0 || nested.some(({ rest }) => rest) || keysOfShapes(...nested)];
+    }),
+  );
+}
+
+function objectsIn(shape: Shape): readonly ObjectShape[] {
+  return shape.flatMap((member) => {
+    if (isObjectShape(member)) return [member];
+    return typeof member === 'object' && 'items' in member ? objectsIn(member.items) : [];
+  });
+}

@@ -1,0 +1,36 @@
+import { checkArguments } from '../slips/unknown-keys.ts';
+import type { TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
+import { type Checked, checkShape } from './check.ts';
+import { checkSchema } from './custom-schema.ts';
+import { OPTION_SHAPES } from './option-shapes.ts';
+import { keysOfShapes } from './shape.ts';
+
+type Declared = Pick<TaskType<unknown, unknown>, 'name' | 'keys' | 'argumentShape' | 'argumentSchema'>;
+
+export const OPTIONS = keysOfShapes(OPTION_SHAPES.TaskOptions);
+
+/** Checks the first argument of a task against what its type declares. Throws like {@link checkShape}. */
+export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<Want> {
+  const context = { subject: `task ${type.name}`, advice };
+  if (type.argumentShape) return checkShape(given, type.argumentShape, context);
+  if (type.argumentSchema) return checkSchema(given, type.argumentSchema, context);
+  return { value: given, warnings: checkArguments(given, type.keys, context), revealed: [] };
+}
+
+/** Checks the second argument of a task. Throws like {@link checkShape}. */
+export function checkTaskOptions(given: WrittenTaskOptions, type: string): Checked<TaskOptions> {
+  // In JavaScript, `items.map(file)` passes an index, and `condition && { … }` may pass false.
+  const options = typeof given === 'number' || !given ? {} : withoutFalsyHandlers(given);
+  return checkShape(options, OPTION_SHAPES.TaskOptions, { subject: `the options of task ${type}` });
+}
+
+function withoutFalsyHandlers(options: WrittenTaskOptions): TaskOptions {
+  if (options.notify === undefined || [options.notify].flat().every(Boolean)) return options as TaskOptions;
+  const { notify, ...rest } = options;
+  const handlers = [notify].flat().flatMap((handler) => handler || []);
+  return handlers.length === 0 ? rest : { ...rest, notify: handlers };
+}
+
+function advice(key: string): string | undefined {
+  return OPTIONS.has(key) ? 'move it to the second argument, the options' : undefined;
+}

@@ -1,0 +1,53 @@
+import { checkShape } from '../../../model/arguments/check.ts';
+import { parseBoolean } from '../../../model/arguments/convert.ts';
+import { OPTION_SHAPES } from '../../../model/arguments/option-shapes.ts';
+import type { ObjectShape } from '../../../model/arguments/shape.ts';
+import type { Play, Playbook } from '../../../model/play.ts';
+import { originOf } from '../../../model/slips/unknown-keys.ts';
+import { asPlayError } from '../../../util/errors.ts';
+import { isMap } from '../../../util/kinds.ts';
+import { Mistakes } from '../../../util/mistakes.ts';
+
+// The additional keys belong to WorkPlay, InProcessPlay and PlaybookMade.
+const PLAY: ObjectShape = {
+  fields: { ...OPTION_SHAPES.Play.fields, work: ['unknown'], inProcess: ['unknown'] },
+};
+const PLAYBOOK: ObjectShape = { fields: { ...OPTION_SHAPES.Playbook.fields, inventory: ['unknown'] } };
+
+/**
+ * The playbook with converted options, also in its plays and their gates. `refuseMalformed` checks its structure afterwards,
+ * because a misspelt key is the better explanation for a missing one.
+ * @param warn receives unknown keys
+ * @throws PlayError `input` for wrong values and misspelt keys
+ */
+export function checkPlaybookOptions(given: Playbook, warn: (text: string) => void): Playbook {
+  const mistakes = new Mistakes();
+  const check = <T extends object>(part: T, shape: ObjectShape, subject: string): T => {
+    try {
+      const { value, warnings } = checkShape(part, shape, {
+        subject,
+        origin: originOf(part) ?? originOf(given),
+      });
+      for (const text of warnings) warn(text);
+      return value;
+    } catch (thrown) {
+      mistakes.add(asPlayError(thrown, 'input'));
+      return part;
+    }
+  };
+  const playbook = check(given, PLAYBOOK, 'the playbook');
+  const written: Playbook['plays'] = Array.isArray(given.plays) ? given.plays : [];
+  const plays = written.map((play, index): Play => {
+    const subject = `play "${play?.name || `play ${index + 1}`}"`;
+    return isMap(play) ? withBooleanBecome(check(play, PLAY, subject)) : play;
+  });
+  mistakes.refuse();
+  return plays.every((play, index) => play === written[index]) ? playbook : { ...playbook, plays };
+}
+
+/** `become` also takes a user name, so its shape can't tell that `'yes'` is a boolean. A single letter stays a name. */
+function withBooleanBecome(play: Play): Play {
+  const become =
+    typeof play.become === 'string' && !/^[a-z]$/i.test(play.become) ? parseBoolean(play.become) : undefined;
+  return become === undefined ? play : { ...play, become };
+}

@@ -1,0 +1,47 @@
+// The task types as docs/tasks.md lists them. Specs take their expectations from there, not from the generated shapes.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as library from '../../../lib/index.ts';
+import { packageRoot } from '../../../lib/util/package.ts';
+
+type Values = Readonly<Record<string, unknown>>;
+
+export interface Argument {
+  readonly name: string;
+  /** As in TypeScript. */
+  readonly type: string;
+  readonly isRequired: boolean;
+  /** Makes the task of the manual's example, with this value for the argument. */
+  make(value: unknown): library.Task;
+}
+
+const sections = readFileSync(join(packageRoot, 'docs/tasks.md'), 'utf8')
+  .replace(/<!-- \/tasks -->.*/s, '')
+  .split('\n## ');
+
+/** By the name of the task's function. `options` has the options of every task. */
+export const DOCUMENTED: ReadonlyMap<string, readonly Argument[]> = new Map(
+  sections.flatMap((section) => {
+    const [heading = ''] = section.split('\n');
+    const rows = /\n\| argument .*?(?=\n\n|$)/s.exec(section)?.[0].split('\n').slice(3).filter(Boolean);
+    if (rows === undefined) return [];
+    const isOptions = heading === 'Options of every task';
+    const example = isOptions ? {} : exampleOf(heading, section);
+    const call = (values: Values): library.Task =>
+      isOptions
+        ? library.touch({ path: '/a' }, values)
+        : Reflect.get(library, heading)({ ...example, ...values });
+    const all = rows.map((row): Argument => {
+      const [name = '', type = '', usual] = row.slice(2).replaceAll('`', '').split(' | ');
+      const make = (value: unknown) => call({ [name]: value });
+      return { name, type: type.replaceAll('\\|', '|'), isRequired: usual === '**required**', make };
+    });
+    return [[isOptions ? 'options' : heading, all] as const];
+  }),
+);
+
+function exampleOf(name: string, section: string): Values {
+  const code = /from 'ts-play';\n\n(.*?)```/s.exec(section)?.[1];
+  const scope = { ...library, [name]: (want: Values = {}) => want };
+  return new Function(...Object.keys(scope), `return ${code}`)(...Object.values(scope));
+}
