@@ -17,8 +17,17 @@ const SYNONYMS = {
   'PackageWant.state': { present: ['installed'] },
   'TemplateWant.state': { present: ['file'] },
 };
-/** Required by the interface, but released versions work without them in some calls. */
-const OPTIONAL = ['PackageRepositoryWant.key', 'Play.name', 'Play.hosts', 'Playbook.plays'];
+/**
+ * Values that work in released versions where the interfaces have `string`.
+ * @type {readonly (readonly [path: RegExp, member: Member])[]}
+ */
+const ALSO_ACCEPTED = [
+  [/\.(?:headers|form)$|^IniSettingWant\.value$/, 'boolean'],
+  [/^(?:AuthorizedKeyWant\.(?:options|comment)|ReplaceWant\.(?:after|before))$/, { literal: false }],
+  [/\.oneAtATime$/, { literal: true }],
+];
+/** Required by the interfaces, but a play's name has a default, and the other two have errors of their own. */
+const OPTIONAL = ['Play.name', 'Play.hosts', 'Playbook.plays'];
 /** These properties hold code or definitions, which have checks of their own. */
 const UNCHECKED =
   /^(?:Play\.(?:hosts|roles|vars|tasks|undo|branches)|Playbook\.(?:plays|connections|formerParams)|Confirmed\.tasks|Handler\.claims)$/;
@@ -88,6 +97,8 @@ function objectShape(forms, type) {
  */
 function shapeOf(node, file, path) {
   const keyword = /^TS(String|Number|Boolean|Null|Object|Unknown)Keyword$/.exec(node.type)?.[1];
+  if (keyword === 'String')
+    return ['string', ...ALSO_ACCEPTED.flatMap(([paths, member]) => (paths.test(path) ? [member] : []))];
   if (keyword) return [keyword.toLowerCase()];
   switch (node.type) {
     case 'TSUndefinedKeyword':

@@ -80,7 +80,7 @@ function convertScalar(given: unknown, shape: Shape, path: string, findings: Fin
   const text = String(value);
   const word = text.trim();
   const number = DECIMAL.test(word) ? Number(word.replaceAll('_', '')) : undefined;
-  const readings = [text, number, parseBoolean(word)];
+  const readings = [text, number, parseBoolean(word), new Secret(text)];
   const reading = readings.find((each) => shape.some((member) => isExactly(each, member)));
   // Ansible splits a text at commas, and a shell at spaces, so only a single word is unambiguous as a list.
   if (reading !== undefined || shape.length > 1 || /[\s,]/.test(text)) return reading;
@@ -90,8 +90,14 @@ function convertScalar(given: unknown, shape: Shape, path: string, findings: Fin
 function convertList(list: Iterable<unknown>, shape: Shape, path: string, findings: Findings): unknown {
   const members = shape.filter((member) => typeof member === 'object' && 'items' in member);
   return firstMatch(members, findings, (member, own) => {
-    const items = Array.from(list, (item, index) => convert(item, member.items, `${path}[${index}]`, own));
-    return Array.isArray(list) && items.every((item, index) => item === list[index]) ? list : items;
+    // `sh` flattens nested lists of words, so a list of texts may be nested, too.
+    const flat = member.items.every((each) => each === 'string') ? [...list].flat() : [...list];
+    const items = flat.map((item, index) => convert(item, member.items, `${path}[${index}]`, own));
+    return Array.isArray(list) &&
+      list.length === items.length &&
+      items.every((item, index) => item === list[index])
+      ? list
+      : items;
   });
 }
 
@@ -151,8 +157,11 @@ function convertFields(value: Fields, member: ObjectShape, prefix: string, findi
   return { ...value, ...Object.fromEntries([...inherited, ...changes]) };
 }
 
-/** An empty YAML value is null, and `condition && code` may be false. */
+/** True for null, as from an empty YAML value; for `[]` as a map; and for a falsy `condition && …` as code or a map. */
 function meansUnset(value: unknown, shape: Shape): boolean {
-  if (value === false) return shape.every((member) => member === 'function' || member === 'Script');
-  return value === undefined || (value === null && !shape.some((member) => isExactly(null, member)));
+  if (value === undefined) return true;
+  if (value === null) return !shape.some((member) => isExactly(null, member));
+  const isMapType = (member: Member): boolean => member === 'object' || isObjectShape(member);
+  if (Array.isArray(value)) return value.length === 0 && shape.every(isMapType);
+  return !value && shape.every((member) => member === 'function' || member === 'Script' || isMapType(member));
 }

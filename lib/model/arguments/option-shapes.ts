@@ -15,7 +15,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
             afterUndo: ['Script'],
             claims: ['unknown'],
             timeLimit: ['number'],
-            oneAtATime: ['string'],
+            oneAtATime: ['string', { literal: true }],
           },
           required: ['name', 'script'],
         },
@@ -28,7 +28,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
                 afterUndo: ['Script'],
                 claims: ['unknown'],
                 timeLimit: ['number'],
-                oneAtATime: ['string'],
+                oneAtATime: ['string', { literal: true }],
               },
               required: ['name', 'script'],
             },
@@ -37,7 +37,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       ],
       tags: [{ items: ['string'] }],
       as: ['string'],
-      oneAtATime: ['string'],
+      oneAtATime: ['string', { literal: true }],
       timeLimit: ['PositiveNumber'],
       retry: [
         {

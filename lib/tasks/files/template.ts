@@ -38,7 +38,14 @@ export function template(want: TemplateWant, options: WrittenTaskOptions = {}): 
   const { value } = checkTaskArguments(want, DECLARED);
   const { vars = {}, state, trimBlocks = true, lstripBlocks = false } = value;
   // `file` converts the other arguments itself.
-  const { source: _source, vars: _vars, state: _state, trimBlocks: _trim, lstripBlocks: _strip, ...rest } = want;
+  const {
+    source: _source,
+    vars: _vars,
+    state: _state,
+    trimBlocks: _trim,
+    lstripBlocks: _strip,
+    ...rest
+  } = want;
   const { task, source } = unrendered(want, options);
   if (state === 'absent') return file({ ...rest, state }, options);
   const templated: TemplatedTask = {

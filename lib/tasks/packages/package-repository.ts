@@ -96,9 +96,7 @@ function validate(want: PackageRepositoryWant): void {
     if (packages.length === 0 || packages.includes('*'))
       throw new Error('series needs the names in packages');
   }
-  if (want.state === 'absent') return;
-  if (want.key === undefined) throw new Error(`repository ${name} needs key`);
-  keyText(want.key);
+  if (want.state !== 'absent') keyText(want.key);
 }
 
 function filesOf(manager: ManagerName, want: PackageRepositoryWant, pin?: PinState): RepositoryFiles {

@@ -168,12 +168,12 @@ describe('a play with invalid options', () => {
   const invalid: readonly (readonly [object, string])[] = [
     [
       { order: 'random' },
-      'order must be one of inventory, reverse_inventory, sorted, reverse_sorted, shuffle, not "random"',
+      `order of play "p1" must be 'inventory' or 'reverse_inventory' or 'sorted' or 'reverse_sorted' or 'shuffle', not "random"`,
     ],
-    [{ throttle: 0 }, 'throttle must be a positive number, not 0'],
+    [{ throttle: 0 }, 'throttle of play "p1" must be a whole number above 0, not 0'],
     [{ maxFailed: 'some' }, 'maxFailed must be a number of hosts or a percentage, not "some"'],
     [{ maxFailed: -1 }, 'maxFailed must be a number of hosts or a percentage, not -1'],
-    [{ strategy: 'host_pinned' }, "strategy must be 'linear' or 'free', not \"host_pinned\""],
+    [{ strategy: 'host_pinned' }, "strategy of play \"p1\" must be 'linear' or 'free', not \"host_pinned\""],
   ];
   for (const [play, what] of invalid) {
     it(`is refused: ${what}`, async () => {

@@ -212,7 +212,7 @@ describe('plan', () => {
       it('have nothing to do in a play: it gets a warning', () => {
         for (const play of [{ tasks: undefined as never }, { tasks: [], roles: [], gates: [] }])
           assert.match(warningsOf([play])[1] ?? '', /play "p1" has no roles, tasks or gates/);
-        assert.deepEqual(warningsOf([{ tasks: [], gates: [() => []] as never }]), ['p1']);
+        assert.deepEqual(warningsOf([{ tasks: [], gates: [{ name: 'g', check: () => [] }] }]), ['p1']);
       });
     });
 

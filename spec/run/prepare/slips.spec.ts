@@ -88,10 +88,10 @@ describe('an unset variable', () => {
       ({ prot }) => write('', {}, { notify: { name: 'n', script: sh`rm ${`/${prot}`}` } }),
       /variable prot is/,
     ],
-    ['an argument', ({ prot }) => sysctl({ name: 'vm.x', value: prot }), /variable prot is/],
+    ['an argument', ({ prot }) => sysctl({ name: 'vm.x', value: prot }), /value of task sysctl is undefined/],
     ['a script', ({ prot }) => action({ title: 't', run: sh`ls /srv/${prot}` }), /script is undefined/],
     ['a secret', ({ prot }) => file({ path: '/a', content: secret`${prot}` }), /secret is undefined/],
-    ['a list', ({ prot }) => packages({ names: [prot] }), /item of names is undefined/],
+    ['a list', ({ prot }) => packages({ names: [prot] }), /names\[0\] of task package is undefined/],
   ] satisfies [string, (vars: Loose) => Task, RegExp][])
     it(`is refused before any contact in ${title}`, () =>
       assert.rejects(

@@ -1,3 +1,4 @@
+import { didYouMean } from '../../../util/text/nearest.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
@@ -88,7 +89,9 @@ export function layOutEarly(
     if (thrown instanceof ArgumentError) throw thrown.at({ host: host.name, role: stage.role });
     if (!(thrown instanceof UnsetValue)) throw thrown;
     const unset = new Set<string>();
-    const fill = (path: string) => {
+    let next: string | undefined;
+    const fill = (path: string, siblings?: () => readonly string[]) => {
+      next ??= siblings && didYouMean(path, siblings());
       unset.add(path);
       return 'unset';
     };
@@ -106,6 +109,7 @@ export function layOutEarly(
     throw inputError(thrown.message, {
       where: { host: host.name, ...ownPlace(thrown) },
       why: `not set: ${[...unset].join(', ')}`,
+      next,
       cause: SLIP,
     });
   }
