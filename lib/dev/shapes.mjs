@@ -26,8 +26,8 @@ const ALSO_ACCEPTED = [
   [/^(?:AuthorizedKeyWant\.(?:options|comment)|ReplaceWant\.(?:after|before))$/, { literal: false }],
   [/\.oneAtATime$/, { literal: true }],
 ];
-/** Required by the interfaces, but a play's name has a default, and the other two have errors of their own. */
-const OPTIONAL = ['Play.name', 'Play.hosts', 'Playbook.plays'];
+/** Required by the interfaces, but a play's name has a default, and the others have errors of their own. */
+const OPTIONAL = ['Play.name', 'Play.hosts', 'Playbook.plays', 'Confirmed.tasks'];
 /** These properties hold code or definitions, which have checks of their own. */
 const UNCHECKED =
   /^(?:Play\.(?:hosts|roles|vars|tasks|undo|branches)|Playbook\.(?:plays|connections|formerParams)|Confirmed\.tasks|Handler\.claims)$/;

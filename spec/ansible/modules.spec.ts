@@ -359,8 +359,8 @@ AnsibleModule({}).fail_json(msg=A + close.B + old.C)
         [() => act('a', { value: Number.NaN }), /value is NaN/],
         [() => act('a', { _ansible_no_log: false }), /is set by the run/],
         [() => act('a', {}, { python: '' }), /python must be a path/],
-        [() => act('a', {}, { changedWhen: 'no' as never }), /changedWhen must be/],
-        [() => act('a', {}, { failedWhen: true as never }), /failedWhen must be/],
+        [() => act('a', {}, { changedWhen: 'rc == 2' as never }), /changedWhen .* must be/],
+        [() => act('a', {}, { failedWhen: true as never }), /failedWhen .* must be/],
         [() => ansibleModule('lineinfile', { pth: '/x' }), /no option pth/],
       ];
       for (const [make, error] of refused) assert.throws(make, error);

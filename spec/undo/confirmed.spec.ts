@@ -163,7 +163,7 @@ describe('confirmed', () => {
       [{ tasks: [file({ path, content: '' }, { notify })] }, /oneAtATime/],
       [{ tasks: confirmed({ tasks: [] }) }, /another confirmed/],
       [{ tasks: [], within: 0 }, /from 5 to 3600/],
-      [{ tasks: [], login: 'ann' as never }, /login must be an object/],
+      [{ tasks: [], login: 'ann' as never }, /login of confirmed must be an object/],
       [{} as never, /needs a list/],
     ] as const)
       assert.throws(() => confirmed(given), error);

@@ -588,6 +588,5 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
         },
       ],
     },
-    required: ['tasks'],
   },
 };

@@ -119,16 +119,13 @@ describe('retry', () => {
   });
 
   it('refuses numbers that make no sense', () => {
-    assert.throws(() => task(0), /retry\.attempts must be a positive integer, not 0/);
-    assert.throws(() => task(1, -1), /retry\.delay must be a number of seconds, not -1/);
+    assert.throws(() => task(0), /retry\.attempts .* whole number above 0, not 0/);
+    assert.throws(() => task(1, -1), /retry\.delay .* 0 or more, not -1/);
     const until = 'done' as never;
     assert.throws(
       () => action({ name: 'a' }, { retry: { attempts: 2, until } }),
-      /retry\.until must be a function/,
+      /retry\.until .* must be a function/,
     );
-    assert.throws(
-      () => action({ name: 'a' }, { timeLimit: 0 }),
-      /timeLimit must be a positive number of seconds, not 0/,
-    );
+    assert.throws(() => action({ name: 'a' }, { timeLimit: 0 }), /timeLimit .* above 0, not 0/);
   });
 });

@@ -70,6 +70,6 @@ describe('a task that waits', () => {
   });
 
   it('needs a time limit above 0', () => {
-    assert.throws(() => ready(0), /needs more than 0 seconds/);
+    assert.throws(() => ready(0), /within .* above 0/);
   });
 });

@@ -173,7 +173,7 @@ describe('a play with invalid options', () => {
     [{ throttle: 0 }, 'throttle of play "p1" must be a whole number above 0, not 0'],
     [{ maxFailed: 'some' }, 'maxFailed must be a number of hosts or a percentage, not "some"'],
     [{ maxFailed: -1 }, 'maxFailed must be a number of hosts or a percentage, not -1'],
-    [{ strategy: 'host_pinned' }, "strategy of play \"p1\" must be 'linear' or 'free', not \"host_pinned\""],
+    [{ strategy: 'host_pinned' }, 'strategy of play "p1" must be \'linear\' or \'free\', not "host_pinned"'],
   ];
   for (const [play, what] of invalid) {
     it(`is refused: ${what}`, async () => {

@@ -12,7 +12,7 @@ describe('the arguments of http', () => {
     ],
     ['two bodies', { url, method: 'POST', body: '', json: {} }, /only one of body, json and form/],
     ['a password without a user', { url, password: 'a' }, /a password, but no user/],
-    ['no time', { url, timeout: 0 }, /more than 0 seconds/],
+    ['no time', { url, timeout: 0 }, /timeout .* above 0/],
     ['a relative certificate', { url, ca: 'ca.pem' }, /absolute/],
   ];
   for (const [what, want, error] of wrong)

@@ -102,7 +102,7 @@ describe('firewall', () => {
       [{ richRule: 'rule drop', port: 1 }, /can't have port/],
       [{ richRule: 'rule drop', state: 'closed' }, /present, absent/],
       [{ richRule: 'rule log prefix="a' }, /no rich rule/],
-      [JSON.parse('{"port":1,"state":"enabled"}'), /open, closed/],
+      [JSON.parse('{"port":1,"state":"enabled"}'), /'open' or 'closed'/],
     ];
     for (const [want, error] of wrong) assert.throws(() => firewall(want), error);
   });

@@ -47,7 +47,7 @@ describe('reboot', () => {
   });
 
   it('refuses an invalid time limit', () => {
-    assert.throws(() => reboot({ within: 0 }), /within must be a number of seconds above 0/);
+    assert.throws(() => reboot({ within: 0 }), /within of task reboot must be a number above 0/);
   });
 });
 

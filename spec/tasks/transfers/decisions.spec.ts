@@ -22,7 +22,7 @@ describe('what archive decides', () => {
       ['does not delete its own source', onHost('/opt/app/a.tgz'), folder, /would be deleted/],
       ['takes a source beside it', onHost('/opt/app.tgz'), `source ${sha256} 644\nabsent`, FIRST],
       ['needs no source for what is unpacked', onHost('/opt/app.tgz'), `${folder}\nfull\n${sha256}`, ''],
-      ['refuses a wrong mode', { mode: '999' }, folder, /not an octal/],
+      ['refuses a wrong mode', { mode: '999' }, folder, /must be an octal/],
       ['refuses a wrong checksum', { sha256: 'a' }, folder, /sha256/],
       ['refuses to write elsewhere', { args: ['-C/'] }, folder, /can't have -C/],
       ['refuses a link to nothing', {}, 'dangling', /dangling/],

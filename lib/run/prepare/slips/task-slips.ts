@@ -1,4 +1,3 @@
-import { didYouMean } from '../../../util/text/nearest.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
@@ -9,6 +8,7 @@ import type { Task } from '../../../model/task.ts';
 import { inputError, type PlayError } from '../../../util/errors.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { ownPlace } from '../../../util/stack.ts';
+import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import type { Reading, Stage } from '../steps/stage.ts';
 import { judgeTexts } from './odd-texts.ts';
