@@ -41,6 +41,6 @@ describe('copy', () => {
   it('refuses a missing file, a relative destination and an invalid mode', () => {
     assert.throws(() => tasks('none', '/x'), /there is no file/);
     assert.throws(() => tasks('tool', 'x'), /must be an absolute path/);
-    assert.throws(() => tasks('tool', '/x', { mode: 'rwx' }), /not an octal string/);
+    assert.throws(() => tasks('tool', '/x', { mode: 'rwx' }), /must be an octal string/);
   });
 });

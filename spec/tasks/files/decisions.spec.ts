@@ -26,7 +26,7 @@ describe('what directory decides', () => {
       ],
       ['creates one at the top', { path: '/srv' }, 'absent', 'directory absent → present'],
       ['refuses recurse without a purpose', { path, recurse: true }, there, /recurse needs/],
-      ['refuses a wrong mode', { path, mode: '999' }, there, /not an octal/],
+      ['refuses a wrong mode', { path, mode: '999' }, there, /must be an octal/],
       ['leaves a missing one', all, 'absent', ''],
       ['leaves one without a parent', all, 'orphan', ''],
       ['removes an empty one', gone, 'empty', REMOVED],
