@@ -40,7 +40,7 @@ export function mismatchError(
   return new ArgumentError(
     `${name} must be ${allowed}, not ${shown(value, shape)}`,
     where,
-    suggestion(value, shape),
+    suggestion(path, value, shape),
   );
 }
 
@@ -69,7 +69,8 @@ function shown(value: unknown, shape: Shape): string {
   return kind === 'Object' ? 'this object' : `a ${kind}`;
 }
 
-function suggestion(value: unknown, shape: Shape): string {
+function suggestion(path: string, value: unknown, shape: Shape): string {
+  if (shape.includes('Script')) return `write ${path.split('.').at(-1)}: sh\`…\``;
   const choices = shape.flatMap((member) =>
     typeof member === 'object' && 'literal' in member ? [String(member.literal)] : [],
   );
