@@ -13,6 +13,11 @@ describe('a secret in the arguments of a task', () => {
     assert.throws(() => file({ path: '/etc/app', content: secret(String(password)) }), /instead of a secret/);
   });
 
+  it('is refused in JSON', async () => {
+    await Promise.resolve();
+    assert.throws(() => file({ path: '/a', content: JSON.stringify({ password }) }), /instead of a secret/);
+  });
+
   it('is accepted in a secret string', async () => {
     await Promise.resolve();
     file({ path: '/etc/app', content: secret`password=${password}\n` });

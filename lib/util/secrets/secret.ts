@@ -59,7 +59,7 @@ export class Secret {
 
   /** Always `***`. */
   toJSON(): string {
-    return '***';
+    return this.toString();
   }
 
   /** Always `***`: what `console.log` shows. */
