@@ -176,6 +176,7 @@ export {
 } from './util/errors.ts';
 export { validateAll } from './util/mistakes.ts';
 export { DeferredSecret, type SecretSource } from './util/secrets/deferred-secret.ts';
+export { secretEnv, secretJoin, secretJson, secretYaml } from './util/secrets/formats.ts';
 export { Secret, secret } from './util/secrets/secret.ts';
 export { type Interpolated, lines, type Script, sh } from './util/sh.ts';
 export { type ChangedText, unifiedDiff } from './util/text/diff.ts';

@@ -10,7 +10,6 @@ import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
-import { refuseReplaced } from './replaced-secret.ts';
 import { claimsOf, withClaims } from './resources/claims.ts';
 import { predicted as predictedOf } from './resources/predicted.ts';
 import { WHOLE_STATE, wholeState, wholeStateId } from './resources/whole-state.ts';
@@ -182,7 +181,6 @@ function checked<Want, State>(
         for (const sources of [localSources, runSources]) sources().add(absolute);
       return absolute;
     });
-    refuseReplaced(want ?? given);
     type.validate?.(want ?? given);
     if (options.on !== undefined && options.notify !== undefined) {
       throw new Error(`a task with on: '${options.on}' can't notify handlers`);

@@ -1,4 +1,5 @@
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
+import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError } from '../util/errors.ts';
@@ -86,6 +87,8 @@ async function runPrepared(
   } finally {
     await closeRunning(running);
   }
+  // Gates and the functions of task types run after the tasks were checked.
+  for (const text of conversionWarnings()) emit({ type: 'warning', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const found = { exitCode: tally.exitCode, hasDrift: options.drift === true && tally.hasDrift };

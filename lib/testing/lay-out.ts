@@ -1,4 +1,5 @@
 import { tmpdir } from 'node:os';
+import { findMaskedSecret } from '../run/prepare/slips/masked-secrets.ts';
 import { join } from 'node:path';
 import type {
   CheckedVars,
@@ -105,7 +106,10 @@ export async function layOut(use: RoleUse, options: LayOutOptions): Promise<Laid
         return fact.parse(reply);
       };
       const given = await layout(Object.assign({ query }, view));
-      tasks.get(host.name)?.push(...renderTasks(flatTasks(given), rendering));
+      const own = renderTasks(flatTasks(given), rendering);
+      const masked = findMaskedSecret(own, host);
+      if (masked) throw masked;
+      tasks.get(host.name)?.push(...own);
     }
   }
   return {

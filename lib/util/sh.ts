@@ -1,4 +1,6 @@
 import { inspect } from 'node:util';
+import { isBundled } from './user-caller.ts';
+import { MASK, recordConversion } from './secrets/conversions.ts';
 import { brandClass } from './brand.ts';
 import { type Traced, traceCaller } from './caller.ts';
 import { currentScope } from './run-scope.ts';
@@ -134,12 +136,18 @@ export class Script {
 
   /** The code, with `***` for its secrets. */
   toString(): string {
-    return this.#parts.map((part) => (typeof part === 'string' ? part : String(part.of))).join('');
+    return this.#masked(Script.prototype.toString);
+  }
+
+  #masked(called: () => string): string {
+    // A script without secrets has one part. In a bundle, the library's own calls would count as the user's.
+    if (this.#parts.length > 1 && !isBundled) recordConversion(called);
+    return this.#parts.map((part) => (typeof part === 'string' ? part : MASK)).join('');
   }
 
   /** The same text as {@link Script.toString}. */
   toJSON(): string {
-    return this.toString();
+    return this.#masked(Script.prototype.toJSON);
   }
 
   /** What `console.log` shows: the code, with `***` for its secrets. */

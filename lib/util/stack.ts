@@ -34,6 +34,15 @@ export function ownPlace(error: Error): Frame | undefined {
   return frame && inSource(frame);
 }
 
+/** The nearest line of the user's own files in a stack, or else the line of the package that ts-play has called. */
+export function ownLine(error: Error): Pick<Frame, 'file' | 'line'> | undefined {
+  const frames = framesOf(error);
+  const end = frames.findIndex(({ file }, index) => index > 0 && isEngine(file));
+  const callers = end < 0 ? frames : frames.slice(0, end);
+  const frame = callers.find(({ file }) => !file.includes('/node_modules/')) ?? callers.at(-1);
+  return frame && { file: frame.file, line: frame.line };
+}
+
 /** The file of the code that has called the library, also in a package; undefined if ts-play's own code has. */
 export function callerFile(error: Error): string | undefined {
   const ours = ['lib', 'dist/lib', 'dist/roles', 'dist/bundle'].map((folder) =>

@@ -5,7 +5,7 @@ import { Script } from '../../util/sh.ts';
 
 /** What values that are no text become. */
 export const NO_TEXT = /\[object [A-Z]\w*\]|\[native code\]|\bNaN\b|Invalid Date/g;
-const ODD = new RegExp(`${NO_TEXT.source}|(?<!/dev/)\\bnull\\b|\\{\\{`);
+const ODD = new RegExp(`${NO_TEXT.source}|(?<!/dev/)\\bnull\\b|\\{\\{|\\*{3}`);
 
 /** Texts of a task that may be slips. The stack of `origin` has the call that made the task. */
 export interface OddTexts {
@@ -37,8 +37,12 @@ export function oddTexts(given: readonly unknown[]): OddTexts | undefined {
 /** The words of {@link NO_TEXT} that hosts have printed in this run. A task may pass them on. */
 export const printedWords = perRun(() => new Set<string>());
 
+/** The output of hosts in this run that has asterisks like the mask of a secret. */
+export const printedAsterisks = perRun(() => new Set<string>());
+
 export function notePrinted({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): void {
   for (const word of `${stdout}\n${stderr}`.match(NO_TEXT) ?? []) printedWords().add(word);
+  for (const text of [stdout, stderr]) if (text.includes('***')) printedAsterisks().add(text);
 }
 
 /** The files that playbooks were loaded from. */

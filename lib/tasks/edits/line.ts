@@ -35,7 +35,7 @@ export const lineType = editType<LineWant>(
     name: 'line',
     argumentShape: SHAPES.LineWant,
     title: ({ path, line, match, state, secret }) =>
-      `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret ? '***' : (line ?? String(match))}`,
+      `line ${state === 'absent' ? 'absent from' : 'in'} ${path}: ${secret || line instanceof Secret ? '***' : (line ?? String(match))}`,
     validate,
   },
   fileEdit,

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { MASK, recordConversion } from './conversions.ts';
 import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
 import { isInRun } from '../run-scope.ts';
@@ -8,13 +9,6 @@ import { runRedactor } from './redact.ts';
 /** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
 export function announce(value: string): void {
   if (isInRun()) runRedactor().learn(value);
-}
-
-let isReplaced = false;
-
-/** Whether the synchronous code that is running has put a secret into an ordinary string, which then contains `***`. */
-export function wasReplaced(): boolean {
-  return isReplaced;
 }
 
 /**
@@ -46,25 +40,21 @@ export class Secret {
     return pattern.test(this.#value);
   }
 
-  /** Always `***`. */
+  /** Always `***`. A run warns about the conversion, and refuses a task that contains its result. */
   toString(): string {
-    if (!isReplaced) {
-      isReplaced = true;
-      queueMicrotask(() => {
-        isReplaced = false;
-      });
-    }
-    return '***';
+    recordConversion(Secret.prototype.toString);
+    return MASK;
   }
 
-  /** Always `***`. */
+  /** Always `***`, like {@link Secret.toString}. */
   toJSON(): string {
-    return this.toString();
+    recordConversion(Secret.prototype.toJSON);
+    return MASK;
   }
 
   /** Always `***`: what `console.log` shows. */
   [inspect.custom](): string {
-    return '***';
+    return MASK;
   }
 }
 
@@ -91,23 +81,40 @@ export function secret(
     throw new Error(
       'a value in a secret must be a text, a number or a secret: convert it, or write a default with ??',
     );
-  return new SecretText(value, values);
+  const texts = values.map((part) => (part instanceof Secret ? part : String(part)));
+  // The secrets in a list or a script have just become masks.
+  if (values.some((part) => typeof part === 'object' && !(part instanceof Secret) && String(part).includes(MASK))) recordConversion(secret);
+  return new ComposedSecret(texts, () => {
+    const parts = texts.map(reveal);
+    return value.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');
+  });
 }
 
-/** A text that is put together when it is used: its secrets may have to be read first. */
-class SecretText extends Secret {
-  readonly #literals: readonly string[];
-  readonly #values: readonly (string | number | Secret)[];
+/** A registered symbol, so that another copy of the library finds the parts, too. */
+const PARTS: unique symbol = Symbol.for('ts-play.secret.parts.1');
 
-  constructor(literals: readonly string[], values: readonly (string | number | Secret)[]) {
+/** A text that is put together when it is used: its secrets may have to be read first. */
+export class ComposedSecret extends Secret {
+  readonly #parts: readonly unknown[];
+  readonly #compose: () => string;
+
+  constructor(parts: readonly unknown[], compose: () => string) {
     super('');
-    this.#literals = literals;
-    this.#values = values;
+    this.#parts = parts;
+    this.#compose = compose;
+  }
+
+  /** The values that a secret is made of; undefined if it is not composed. */
+  static partsOf(value: Secret): readonly unknown[] | undefined {
+    return Reflect.get(value, PARTS);
+  }
+
+  get [PARTS](): readonly unknown[] {
+    return this.#parts;
   }
 
   override reveal(): string {
-    const parts = this.#values.map((part) => (part instanceof Secret ? part.reveal() : String(part)));
-    return this.#literals.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');
+    return this.#compose();
   }
 }
 

@@ -16,7 +16,7 @@ const JINJA = /\{\{-?\s*([A-Za-z_]\w*)[^{}]*\}\}/g;
 const MAGIC =
   /^(?:inventory_hostname(?:_short)?|ansible_\w+|hostvars|group_names|groups|item|playbook_dir|role_path)$/;
 /** Code that may get texts from elsewhere. */
-const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
+export const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
 
 const sources = perRun(() => new Map<string, string>());
 

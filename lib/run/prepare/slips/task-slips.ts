@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
+import { conversionWarnings, findMaskedSecret } from './masked-secrets.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
@@ -64,6 +65,8 @@ export async function taskSlips(
   });
   const found = new Map(unset);
   for (const host of hosts) {
+    const masked = findMaskedSecret(selected.get(host.name) ?? [], host);
+    if (masked) found.set(host.name, masked);
     const odd = selected.get(host.name)?.filter((task) => task.odd) ?? [];
     if (odd.length === 0 || found.has(host.name)) continue;
     const vars = stage.vars(host);
@@ -72,6 +75,7 @@ export async function taskSlips(
       judgeTexts(odd, host, vars, warnOnce);
     if (error) found.set(host.name, error.at({ host: host.name }));
   }
+  for (const text of conversionWarnings()) warn(text);
   return found;
 }
 

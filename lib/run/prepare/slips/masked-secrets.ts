@@ -1,0 +1,107 @@
+// A masked secret never reaches a host silently: a task that contains the mask is refused, and every other conversion gets a warning.
+import { readFileSync, statSync } from 'node:fs';
+import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { writtenVar } from '../../../inventory/vars/templates.ts';
+import { notified } from '../../../model/handler.ts';
+import { ownFiles, printedAsterisks } from '../../../model/slips/odd-texts.ts';
+import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
+import type { Task } from '../../../model/task.ts';
+import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
+import { LIMITS } from '../../../util/limits.ts';
+import { perRun } from '../../../util/run-scope.ts';
+import { runSources } from '../../../util/run-sources.ts';
+import { allConversions, type Conversion, currentConversions, MASK } from '../../../util/secrets/conversions.ts';
+import { ComposedSecret, Secret } from '../../../util/secrets/secret.ts';
+import { Script } from '../../../util/sh.ts';
+import { callerFile } from '../../../util/stack.ts';
+import { hasMask, writtenAsterisks } from './asterisks.ts';
+import { READS } from './odd-texts.ts';
+
+const ADVICE =
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: code that the user is to write
+  "write secret`key=${password}` for a text, secretJoin(lines, '\\n') instead of join, and secretJson({ password }), secretYaml(…) or secretEnv(…) for a file";
+/** Code or Jinja that can make any number of asterisks: `'*'.repeat(60)`, `padEnd(60, '*')`, `'*' * 60`. */
+const REPEATS = /['"`]\*+['"`]\s*[.)*]/;
+
+const reported = perRun(() => new Set<Conversion>());
+const sources = perRun(() => new Map<string, string>());
+
+/** The warnings for the conversions that this run has not reported yet. */
+export function conversionWarnings(): readonly string[] {
+  const fresh = currentConversions().filter((conversion) => !reported().has(conversion));
+  for (const conversion of fresh) reported().add(conversion);
+  return fresh.map(
+    ({ place }) =>
+      `${filePlace(place)}: a string gets ${MASK} instead of a secret: for a host, write secret\`…\`, secretJson(…) or secret(encode(password.reveal())); to log it, pass the secret itself to console.log or debug`,
+  );
+}
+
+/** The error for the first task of a host that contains the mask of a secret. */
+export function findMaskedSecret(tasks: readonly Task[], host: InventoryHost): PlayError | undefined {
+  const conversions = allConversions();
+  const task = conversions.length > 0 && tasks.find((each) => containsMask(each, host, conversions));
+  if (!task) return undefined;
+  const current = currentConversions();
+  const places = (current.length > 0 ? current : conversions).map(({ place }) => place);
+  return inputError(`the task would write ${MASK} instead of a secret`, {
+    where: { host: host.name, task: task.title, ...places.at(-1) },
+    why: `a secret becomes ${MASK} in an ordinary string, as in ${places.map((place) => filePlace(place)).join(' and ')}`,
+    next: ADVICE,
+    cause: SLIP,
+  });
+}
+
+function containsMask(task: Task, host: InventoryHost, conversions: readonly Conversion[]): boolean {
+  const texts = textsWithAsterisks(sentValues(task));
+  if (texts.length === 0) return false;
+  const caller = task.odd && callerFile(task.odd.origin);
+  const files = [caller ?? [], conversions.map(({ place }) => place.file), ...ownFiles, ...runSources()].flat();
+  const written = [
+    ...[...new Set(files)].map(sourceOf),
+    ...textsWithAsterisks(Object.keys(host.vars).map((name) => writtenVar(host.vars, name).value)),
+    ...printedAsterisks(),
+  ];
+  const canMakeBanner = written.some((text) => REPEATS.test(text) || READS.test(text));
+  const maxMasks = canMakeBanner ? 1 : conversions.reduce((sum, { count }) => sum + count, 0);
+  const asterisks = written.flatMap(writtenAsterisks);
+  return texts.some((text) => hasMask(text, asterisks, maxMasks));
+}
+
+/** The values of a task that reach its host. Titles and messages are only shown. */
+function sentValues(task: Task): readonly unknown[] {
+  if (task.say !== undefined) return [];
+  const [want] = [task.given?.()].flat();
+  const scripts = notified(task).map(({ script, afterUndo }) => [script, afterUndo]);
+  return [isPlainObject(want) ? { ...want, title: undefined } : want, task.options.as, scripts];
+}
+
+function textsWithAsterisks(roots: readonly unknown[]): readonly string[] {
+  // The set grows in the loop, and ends it for data that contains itself.
+  const values = new Set(roots);
+  for (const value of values) for (const part of partsOf(value)) values.add(part);
+  return [...values].filter((value): value is string => typeof value === 'string' && value.includes(MASK));
+}
+
+function partsOf(value: unknown): readonly unknown[] {
+  if (value instanceof Script) return value.source?.values ?? [];
+  if (value instanceof Secret)
+    return ComposedSecret.partsOf(value) ?? (value.matches(/\*{3}/) ? [value.reveal()] : []);
+  if (!Array.isArray(value) && !isPlainObject(value)) return [];
+  // The getters of variables would evaluate their templates.
+  return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([key, each]) => [key, each.value]);
+}
+
+function sourceOf(file: string): string {
+  if (!sources().has(file)) sources().set(file, read(file));
+  return sources().get(file) ?? '';
+}
+
+function read(file: string): string {
+  try {
+    const stats = statSync(file);
+    return stats.isFile() && stats.size <= LIMITS.editedFile ? readFileSync(file, 'utf8') : '';
+  } catch {
+    // The task that needs the file reports the error.
+    return '';
+  }
+}
