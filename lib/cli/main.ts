@@ -1,4 +1,5 @@
 import { type Command, CommanderError } from 'commander';
+import { redactConsole } from './process/redacted-console.ts';
 import { setUpLoader } from '../load/loader.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { Output } from '../report/options.ts';
@@ -24,6 +25,7 @@ export function hasRun(): boolean {
 /** The command line. @returns the process's exit code, see {@link EXIT} */
 export function main(args: readonly string[], shipped: Shipped): Promise<number> {
   showStacksFor(args);
+  redactConsole();
   setUpLoader({ ...shipped, whileLoading, notice: (text) => writeErr(`${text}\n`) });
   const failed = (error: PlayError) => failedCommand(error, outputOf(args));
   return inProcessScope(() => guarded(failed, () => runMain(args, shipped)));

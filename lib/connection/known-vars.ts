@@ -1,4 +1,5 @@
 import type { InventoryHost } from '../inventory/inventory.ts';
+import { decryptedValue } from '../util/secrets/decrypted-secret.ts';
 import { filePlace, inputError, type PlayError } from '../util/errors.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { isSlip } from '../util/text/nearest.ts';
@@ -162,7 +163,7 @@ function isPlain(host: InventoryHost, name: string): boolean {
 }
 
 function isSet({ vars }: InventoryHost, name: string, same: readonly string[] = []): boolean {
-  const value = vars[name];
+  const value = decryptedValue(vars[name]);
   return (
     value !== undefined && value !== null && value !== '' && value !== false && !same.includes(String(value))
   );

@@ -1,4 +1,5 @@
 import { Secret } from '../util/secrets/secret.ts';
+import { isDecrypted } from '../util/secrets/decrypted-secret.ts';
 import { budgeted, called } from './budget.ts';
 import { mayChangeValues, withCopies } from './python/mutable.ts';
 import { type Scope, type TemplateFile, withLocals } from './scope.ts';
@@ -8,7 +9,7 @@ import { run } from './statements/render.ts';
 import { type Dialect, HEADER, USUAL, withHeader } from './syntax/dialect.ts';
 import { parseTemplate } from './syntax/parse.ts';
 import type { Template } from './syntax/syntax.ts';
-import { finished, watchSecrets } from './values.ts';
+import { finished, watchSecrets, withSecrecy } from './values.ts';
 
 /** Parsed templates by their text: a group's variable has the same one on each host. */
 const parsed = new Map<string, Template>();
@@ -30,12 +31,12 @@ export function templateIn(value: unknown): boolean {
 
 /**
  * The value of a text with Jinja templates. A text that is one expression has the type of the expression's value. If it
- * uses a secret, its texts and numbers are Secrets.
+ * uses a secret, its texts are Secrets.
  * @throws PlayError `input` with the expression, but without a place
  */
 export function evaluateTemplate(template: string, scope: Scope): unknown {
-  const { result, isSecret } = watchSecrets(() => budgeted(() => resultOf(template, scope)));
-  return isSecret ? finished(result, true) : result;
+  const { result, secrecy } = watchSecrets(() => budgeted(() => resultOf(template, scope)));
+  return secrecy ? finished(result, secrecy) : result;
 }
 
 /**
@@ -43,10 +44,10 @@ export function evaluateTemplate(template: string, scope: Scope): unknown {
  * @throws PlayError `input` with the place of the expression
  */
 export function renderFile(file: TemplateFile, scope: Scope, options: Partial<Dialect>): string | Secret {
-  const { result, isSecret } = watchSecrets(() =>
+  const { result, secrecy } = watchSecrets(() =>
     budgeted(() => fileText(file, scope, { ...USUAL, ...options })),
   );
-  return isSecret ? new Secret(result) : result;
+  return withSecrecy(result, secrecy);
 }
 
 function resultOf(written: string, scope: Scope): unknown {
@@ -54,7 +55,7 @@ function resultOf(written: string, scope: Scope): unknown {
   parsed.set(written, template);
   const pieces = piecesOf(template, mayChangeValues(written) ? withCopies(scope) : scope, USUAL);
   const value = pieces.length === 1 ? pieces[0] : textOf(pieces);
-  if (value instanceof Secret) return new Secret(withBreaks(written, value.reveal()));
+  if (value instanceof Secret) return withSecrecy(withBreaks(written, value.reveal()), isDecrypted(value) ? 'decrypted' : 'marked');
   return typeof value === 'string' ? withBreaks(written, value) : value;
 }
 

@@ -1,4 +1,5 @@
 import { inputError, type PlayError } from '../util/errors.ts';
+import { decryptedSecret, isDecrypted } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { CONTAINER, copied, lettersOf, spend } from './budget.ts';
 import { undefinedError, withoutValues } from './errors.ts';
@@ -120,20 +121,29 @@ export function entriesOf(map: MapValue): readonly (readonly [string, unknown])[
   return keys.map((key) => [key, copied(map.read(key))]);
 }
 
-/** Whether the text of a secret was used since the last {@link watchSecrets} began. */
-let isTainted = false;
+/** Which secrets a template has used: none, only strings of encrypted files, or also values that are marked as secret. */
+type Secrecy = false | 'decrypted' | 'marked';
+
+/** The secrets whose text was used since the last {@link watchSecrets} began. */
+let used: Secrecy = false;
 
 /** Runs code, and reports whether it used the text of a secret: then its result is a secret, too. */
-export function watchSecrets<T>(code: () => T): { readonly result: T; readonly isSecret: boolean } {
-  const before = isTainted;
-  isTainted = false;
+export function watchSecrets<T>(code: () => T): { readonly result: T; readonly secrecy: Secrecy } {
+  const before = used;
+  used = false;
   try {
-    return { result: code(), isSecret: isTainted };
+    return { result: code(), secrecy: used };
   } catch (thrown) {
-    throw isTainted ? withoutValues(thrown) : thrown;
+    throw used ? withoutValues(thrown) : thrown;
   } finally {
-    isTainted = before;
+    used = before;
   }
+}
+
+/** A text as the kind of secret that it was made of. */
+export function withSecrecy(value: string, secrecy: Secrecy): string | Secret {
+  if (!secrecy) return value;
+  return secrecy === 'decrypted' ? decryptedSecret(value) : new Secret(value);
 }
 
 /** The value, of a secret its text. @throws PlayError `input` for an undefined value */
@@ -143,7 +153,7 @@ export function plain(value: unknown): unknown {
     throw inputError('a macro is used as a value', { next: 'call it: name()' });
   if (value instanceof WholeFloat) return value.value;
   if (!(value instanceof Secret)) return value;
-  isTainted = true;
+  used = used !== 'marked' && isDecrypted(value) ? 'decrypted' : 'marked';
   const revealed = value.reveal();
   spend(revealed.length);
   return revealed;
@@ -157,16 +167,16 @@ export function simplified(value: unknown): unknown {
   return mapFrom(pairsOf(value).map(([key, item]) => [key, simplified(item)]));
 }
 
-/** The result of a template; `isSecret` makes all texts and numbers in it secrets. */
-export function finished(value: unknown, isSecret: boolean): unknown {
+/** The result of a template; after a secret its texts are secrets, and after a marked one also its numbers. */
+export function finished(value: unknown, secrecy: Secrecy): unknown {
   if (value instanceof Undefined || typeof value === 'function') return plain(value);
   if (value === undefined) return null;
-  if (Array.isArray(value)) return value.map((item) => finished(item, isSecret));
+  if (Array.isArray(value)) return value.map((item) => finished(item, secrecy));
   if (isMap(value)) {
-    return mapFrom(pairsOf(value).map(([key, item]) => [key, finished(item, isSecret)]));
+    return mapFrom(pairsOf(value).map(([key, item]) => [key, finished(item, secrecy)]));
   }
-  const isText = typeof value === 'string' || typeof value === 'number' || value instanceof WholeFloat;
-  return isSecret && isText ? new Secret(text(value)) : value;
+  if (secrecy === 'marked' && (typeof value === 'number' || value instanceof WholeFloat)) return new Secret(text(value));
+  return typeof value === 'string' ? withSecrecy(value, secrecy) : value;
 }
 
 /** Python's `bool()`. A secret does not become known by it. */

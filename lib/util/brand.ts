@@ -37,16 +37,21 @@ export function brand<T extends object>(target: T, kind: Kind): T {
   return Object.defineProperty(target, KEYS[kind], { value: ours });
 }
 
-/** Makes `instanceof` true for instances of any compatible copy of the class. A subclass has instances of its own alone. */
-export function brandClass(type: { readonly prototype: object }, kind: Kind): void {
+/**
+ * Makes `instanceof` true for instances of any compatible copy of the class. A subclass has instances of its own alone.
+ * @param accepts whether a string counts as an instance; it gets the function that `instanceof` has called
+ */
+export function brandClass(
+  type: { readonly prototype: object },
+  kind: Kind,
+  accepts?: (value: string, called: (value: unknown) => boolean) => boolean,
+): void {
   brand(type.prototype, kind);
-  Object.defineProperty(type, Symbol.hasInstance, {
-    value(this: unknown, value: unknown): boolean {
-      return this === type
-        ? isBranded(value, kind)
-        : Function.prototype[Symbol.hasInstance].call(this, value);
-    },
-  });
+  function hasInstance(this: unknown, value: unknown): boolean {
+    if (this !== type) return Function.prototype[Symbol.hasInstance].call(this, value);
+    return typeof value === 'string' ? accepts?.(value, hasInstance) === true : isBranded(value, kind);
+  }
+  Object.defineProperty(type, Symbol.hasInstance, { value: hasInstance });
 }
 
 /** Whether some compatible copy of ts-play made the value. */

@@ -1,5 +1,7 @@
 import { inspect } from 'node:util';
-import { isBundled } from './user-caller.ts';
+import { hasPlainValues, isUntypedValue } from './secrets/plain-values.ts';
+import { restoredSecret } from './secrets/decrypted-secret.ts';
+import { isBundled, isCalledByUser } from './user-caller.ts';
 import { MASK, recordConversion } from './secrets/conversions.ts';
 import { brandClass } from './brand.ts';
 import { type Traced, traceCaller } from './caller.ts';
@@ -185,7 +187,9 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
   };
   unescaped.set(literals, known);
   known.holes ??= Holes.of(known.code);
-  const source = { literals: known.code, values, place: known.place };
+  // The scripts of task types also have paths and keywords as values, which must stay strings.
+  const hasSecrets = hasPlainValues() && values.some(isUntypedValue) && !isBundled && isCalledByUser(sh);
+  const source = { literals: known.code, values: hasSecrets ? values.map(restoredSecret) : values, place: known.place };
   return Script.fromTemplate(source, source, known.holes);
 }
 

@@ -1,4 +1,5 @@
 import { refuseDeep } from '../../util/limits.ts';
+import { restoredSecret } from '../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { UnsetValue } from '../../util/unset-value.ts';
@@ -14,7 +15,8 @@ export interface Separated {
 /** Takes the secrets out of a value. Keys with `undefined` are left out. @throws Error for what JSON would change */
 export function separate(given: object): Separated {
   const secrets: Separated['secrets'][number][] = [];
-  const copy = (value: unknown, path: Path): unknown => {
+  const copy = (written: unknown, path: Path): unknown => {
+    const value = restoredSecret(written);
     const name = path.join('.').replace(/^args\./, '');
     if (value === undefined) throw new UnsetValue(`the item ${name}`);
     if (value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value))

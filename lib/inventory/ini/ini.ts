@@ -1,6 +1,6 @@
 import { templateIn } from '../../template/template.ts';
+import { withDecryptedStrings } from '../vars/decrypted-strings.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
-import { secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { wasEncrypted } from '../../vault/current.ts';
 import { addChild, type Definition, type Draft, type DraftGroup, define, setPriority } from '../draft.ts';
@@ -201,8 +201,11 @@ class IniReader {
     // A float such as `2.0` keeps its fraction in templates.
     const isSpecial = typeof value === 'number' && isSpecialNumber(value, text, false);
     const template = isSpecial ? markNumber(place) : templateIn(value) ? place : undefined;
-    if (this.#isSecret && typeof value === 'string' && value !== '')
-      return { value: secret(value), place, template };
+    if (this.#isSecret && (typeof value === 'string' || typeof value === 'object')) {
+      // The templates in a list or a map are found by their text.
+      const hidden = withDecryptedStrings(value, (item) => item !== value && templateIn(item));
+      return { value: hidden, place, template, text };
+    }
     return { value, place, template, text };
   }
 

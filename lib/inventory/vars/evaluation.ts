@@ -1,6 +1,8 @@
 // Evaluates the templates of a variable, once in each run.
 
 import { budgeted } from '../../template/budget.ts';
+import { withDecryptedStrings } from './decrypted-strings.ts';
+import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { withPlace } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
 import { evaluateTemplate, templateIn } from '../../template/template.ts';
@@ -197,6 +199,7 @@ export function templatesOf(value: object, where: Place): ReadonlyMap<string | n
 function secretTemplate(template: Secret, scope: Scope): unknown {
   try {
     const value = evaluateTemplate(template.reveal(), scope);
+    if (isDecrypted(template)) return withDecryptedStrings(value as Value);
     return typeof value === 'string' || typeof value === 'number' ? new Secret(String(value)) : value;
   } catch (thrown) {
     if (!(thrown instanceof PlayError) || failures.has(thrown)) throw thrown;

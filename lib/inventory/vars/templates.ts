@@ -89,6 +89,17 @@ export function boundVars(slots: ReadonlyMap<string, Slot>, scope: HostScope): V
   return vars;
 }
 
+/** The variables with converted values. The selected values and the results of all getters are converted when they are read. */
+export function mappedVars(vars: Vars, isSelected: (value: unknown) => boolean, convert: (value: unknown) => unknown): Vars {
+  const slots: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(vars);
+  const names = Object.keys(vars).filter((name) => slots[name]?.get || isSelected(slots[name]?.value));
+  if (names.length === 0) return vars;
+  for (const name of names) slots[name] = { get: () => convert(vars[name]), enumerable: true, configurable: true };
+  const mapped: Vars = Object.defineProperties({}, slots);
+  templated.add(mapped);
+  return mapped;
+}
+
 /** Whether any variable contains a template. */
 export function hasTemplates(vars: Vars): boolean {
   return templated.has(vars);

@@ -10,10 +10,11 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
 import { mapFrom } from '../../template/values.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
-import { type Secret, secret } from '../../util/secrets/secret.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';
 import { type Entry, typedKey } from '../entry.ts';
@@ -162,7 +163,7 @@ export class YamlValues {
       this.#template ??= markNumber(this.#place(node), source);
     else if (typeof value === 'string' && !this.#literal && isTemplate(value))
       this.#template ??= this.#place(node);
-    if (typeof value === 'string' && value !== '' && this.#isSecret) return secret(value);
+    if (typeof value === 'string' && value !== '' && this.#isSecret) return decryptedSecret(value);
     if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
     if (typeof value !== 'number') return source;
     if (!Number.isFinite(value)) {

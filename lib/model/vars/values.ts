@@ -1,10 +1,12 @@
 import type { ValidateFunction } from 'ajv';
+import { recordPlainValue } from '../../util/secrets/plain-values.ts';
+import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { quickAjv } from '../../util/ajv.ts';
 import { Secret, secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars } from '../host-view.ts';
 import { fromText } from './from-text.ts';
 import type { Schema, VarsSchema } from './schema.ts';
-import { mapParts, membersFor, partOf, partsOf } from './schema-parts.ts';
+import { mapParts, membersFor, membersOf, partOf, partsOf } from './schema-parts.ts';
 import { adviceFor } from './value-advice.ts';
 import { type Broken, brokenRule } from './value-problem.ts';
 
@@ -131,7 +133,17 @@ function plain(value: unknown, schema: Schema | undefined): unknown {
   const members = membersFor(schema, value);
   if (!(value instanceof Secret))
     return mapParts(value, (part, key) => plain(part, members.flatMap((each) => partOf(each, key) ?? [])[0]));
-  return fromText(value.reveal(), schema);
+  const text = value.reveal();
+  // In an encrypted file, numbers and booleans have their own types, so a string is meant as a string.
+  const isString = isDecrypted(value) && membersOf(schema).some(({ type = 'string' }) => type === 'string');
+  const typed = isString ? text : fromText(text, schema);
+  recordStrings(withSecrets(typed, schema));
+  return typed;
+}
+
+function recordStrings(value: unknown): void {
+  if (typeof value === 'string') recordPlainValue(value);
+  else mapParts(value, recordStrings);
 }
 
 /** A copy in which every secret of the schema is wrapped, at any depth, even if the value is not a string. */

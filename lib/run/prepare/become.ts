@@ -1,4 +1,5 @@
 import { judgeBecomeNames, NAMES } from '../../connection/known-vars.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
 import type { Connections } from '../../connection/registry.ts';
 import { VarReader } from '../../connection/var-reader.ts';
 import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../host/become/become-user.ts';
@@ -74,7 +75,7 @@ export function sudoPassword(
 
 function becomeMethod(vars: VarReader, { becomeMethod: given }: BecomeDefaults): BecomeMethod {
   const own = vars.nameOf(NAMES.becomeMethod);
-  const value = (own === undefined ? undefined : vars.host.vars[own]) ?? given ?? 'sudo';
+  const value = (own === undefined ? undefined : revealValue(vars.host.vars[own])) ?? given ?? 'sudo';
   const method = BECOME_METHODS.find(
     (name) => name === String(value).replace(/^(?:ansible\.(?:builtin|legacy)|community\.general)\./, ''),
   );
@@ -88,7 +89,7 @@ function becomeMethod(vars: VarReader, { becomeMethod: given }: BecomeDefaults):
 function userName(vars: VarReader, method: BecomeMethod): string | undefined {
   const name = vars.nameOf(ofMethod(NAMES.becomeUser, method));
   if (name === undefined) return undefined;
-  const value = vars.host.vars[name];
+  const value = revealValue(vars.host.vars[name]);
   if (typeof value === 'string') return value;
   throw vars.wrong(name, `${name} must be a string, not ${JSON.stringify(value)}`);
 }
@@ -104,7 +105,7 @@ function ofMethod(names: readonly string[], method: BecomeMethod): readonly stri
 
 /** A boolean variable. Ansible's inventories may have it as a string. */
 function flag(host: InventoryHost, name: string): boolean | undefined {
-  const value = host.vars[name];
+  const value = revealValue(host.vars[name]);
   if (value === undefined || typeof value === 'boolean') return value;
   if (/^(yes|true|on|1)$/i.test(String(value))) return true;
   if (/^(no|false|off|0)$/i.test(String(value))) return false;

@@ -1,4 +1,5 @@
 import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { varsForCode } from '../../model/vars/decrypted-vars.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { checkValues, type ValueProblem } from '../../model/vars/values.ts';
@@ -52,7 +53,7 @@ function paramsOf(
   const mistakes = new Mistakes();
   for (const problem of problems) mistakes.add(paramError(name, extraVars, problem));
   mistakes.refuse();
-  return values;
+  return varsForCode(values);
 }
 
 function paramError(name: string, extraVars: ExtraVars, problem: ValueProblem): PlayError {

@@ -1,4 +1,5 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { Change, Task } from '../../model/task.ts';
@@ -93,7 +94,7 @@ export async function runHostStep(
       return {
         isController: !options.inventory.hosts.has(target.name),
         login: running.connections.route(target).user,
-        variable: (name) => play.views.scope(target, play.play.roles).vars[name],
+        variable: (name) => decryptedValue(play.views.scope(target, play.play.roles).vars[name]),
       };
     },
     around: around?.task,

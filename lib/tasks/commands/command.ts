@@ -1,5 +1,7 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { containsPlainValue } from '../../util/secrets/plain-values.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
@@ -135,5 +137,7 @@ ${unless}
 /** The first line of a script, shortened, with secrets as `***`. */
 function firstLine(script: Script): string {
   const [first = ''] = script.toString().trim().split('\n');
-  return first.length > 60 ? `${first.slice(0, 59)}…` : first;
+  // Output would not hide the first half of a secret.
+  const shown = first.length > 60 && containsPlainValue(first) ? withoutSecrets(first) : first;
+  return shown.length > 60 ? `${shown.slice(0, 59)}…` : shown;
 }

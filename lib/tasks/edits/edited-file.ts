@@ -1,4 +1,7 @@
 import { defineFact } from '../../model/fact.ts';
+import { privateMode } from '../files/support/attributes.ts';
+import { callerFile } from '../../util/stack.ts';
+import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { type Script, sh } from '../../util/sh.ts';
 import {
@@ -70,10 +73,19 @@ export function editType<Want>(
   own: Pick<TaskType<Want, HostText>, 'name' | 'argumentShape' | 'title' | 'validate'>,
   editOf: (want: Want) => FileEdit,
 ): EditType<Want> {
+  // The edits of shipped roles contain no secrets, but may contain a word that an encrypted file has, too.
+  const ofUser = new WeakSet<object>();
+  /** The edit, with a private mode if it creates a file with a secret that code has got as a string. */
+  const editOn = (want: Want, { entry, text }: HostText): FileEdit => {
+    const edit = editOf(want);
+    if (exists(entry) || !ofUser.has(Object(want)) || isHidden(edit) || !containsPlainValue(edit.edit(text))) return edit;
+    return { ...edit, file: { ...edit.file, mode: privateMode(edit.file.mode) } };
+  };
   return {
     ...own,
     validate(want) {
       own.validate?.(want);
+      if (hasPlainValues() && callerFile(new Error()) !== undefined) ofUser.add(Object(want));
       const { file } = editOf(want);
       hostPath(file.path);
       validateAttributes(file);
@@ -104,16 +116,13 @@ export function editType<Want>(
         })),
       ];
     },
-    leaves({ entry, text }, want) {
-      const edit = editOf(want);
-      return [leftText(edit.file, entry, edit.edit(text), isHidden(edit))];
+    leaves(state, want) {
+      const edit = editOn(want, state);
+      return [leftText(edit.file, state.entry, edit.edit(state.text), isHidden(edit))];
     },
-    expects:
-      (want) =>
-      ({ entry, text }) =>
-        expectedText(entry, editOf(want).file, editOf(want).edit(text)),
+    expects: (want) => (state) => expectedText(state.entry, editOn(want, state).file, editOf(want).edit(state.text)),
     predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
-    apply: (want, changes, state) => apply(editOf(want), changes, state),
+    apply: (want, changes, state) => apply(editOn(want, state), changes, state),
   };
 }
 

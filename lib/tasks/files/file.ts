@@ -1,4 +1,6 @@
 import { defineTask } from '../../model/define-task.ts';
+import { containsPlainValue } from '../../util/secrets/plain-values.ts';
+import { isDecrypted, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
@@ -15,6 +17,7 @@ import {
   accountsOf,
   attributeChanges,
   octal,
+  privateMode,
   setChanged,
   validateAttributes,
 } from './support/attributes.ts';
@@ -95,6 +98,7 @@ export const fileType: TaskType<FileWant, FileState> = {
   fact: (want) => fileFact(want, contentOf(want)),
   accounts: accountsOf,
   diff,
+  warnings,
   apply,
   expects(want) {
     const content = contentOf(want);
@@ -125,7 +129,7 @@ function contentOf(want: FileWant): Content | undefined {
   if (known || want.state === 'absent') return known;
   const content =
     want.source === undefined
-      ? textContent(want.content, want.secret)
+      ? textContent(restoredSecret(want.content), want.secret)
       : localContent(want.source, want.secret);
   contents().set(want, content);
   return content;
@@ -145,8 +149,7 @@ function validate(want: FileWant): void {
   }
   if (want.state === 'absent' && want.update === false)
     throw new Error(`file ${want.path} can't be absent with update: false`);
-  const content = contentOf(want);
-  if (content?.secret && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
+  if (isMarkedSecret(want) && want.mode !== undefined && (modeAfter(want.mode, 0o600) & 0o007) !== 0) {
     throw new Error(`file ${want.path} is secret, but mode ${want.mode} gives permissions to all users`);
   }
 }
@@ -203,10 +206,31 @@ function apply(want: FileWant, changes: readonly Change[], state: FileState): Sc
   };
 }
 
+/** Whether the task or its content is explicitly secret. Other users then never get access to the file. */
+function isMarkedSecret(want: FileWant): boolean {
+  const content = contentOf(want);
+  return content?.secret === true && (want.secret === true || !isDecrypted(content.inline));
+}
+
+/** Whether the content has a string of an encrypted file, or a secret that code has got as a string. Only a new file is then private. */
+function hasUnmarkedSecret(want: FileWant): boolean {
+  const { content } = want;
+  if (isMarkedSecret(want)) return false;
+  return contentOf(want)?.secret === true || (typeof content === 'string' && containsPlainValue(content));
+}
+
+function warnings({ entry }: FileState, want: FileWant): readonly string[] {
+  const isPublic = exists(entry) && (entry.mode & 0o004) !== 0 && want.mode === undefined && want.update !== false;
+  return isPublic && hasUnmarkedSecret(want)
+    ? [`all users can read ${want.path}, which contains an encrypted value: set mode, such as '0640', or '0644' to allow it`]
+    : [];
+}
+
 /** The attributes that were given, and the defaults for the others. */
 function wantedAttributes(want: FileWant, entry: Entry): Attributes {
-  const { owner, group, mode } = want;
-  const hidden = contentOf(want)?.secret ?? false;
+  const { owner, group } = want;
+  const mode = !exists(entry) && hasUnmarkedSecret(want) ? privateMode(want.mode) : want.mode;
+  const hidden = isMarkedSecret(want);
   const usual = exists(entry)
     ? hidden && (entry.mode & 0o007) !== 0 && octal(entry.mode & ~0o007)
     : hidden && '0600';

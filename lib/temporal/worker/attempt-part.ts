@@ -1,4 +1,5 @@
 import { onAbort } from '../../connection/abort.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
 import type { Listener } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import type { AroundStep, StepPlace } from '../../run/converge/outcome.ts';
@@ -120,5 +121,5 @@ function textOf({ probe, call }: Task): string {
 function writesHere({ download, options }: Task, own: string, prepared: PreparedRun): boolean {
   // Only the controller can be missing in the inventory.
   const host = prepared.options.inventory.hosts.get(options.on ?? own);
-  return download !== undefined || !host || isController(host) || host.vars['ansible_connection'] === 'local';
+  return download !== undefined || !host || isController(host) || revealValue(host.vars['ansible_connection']) === 'local';
 }

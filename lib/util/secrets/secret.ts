@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto';
+import { isBundled, isCalledByUser } from '../user-caller.ts';
+import { isUntypedValue } from './plain-values.ts';
 import { MASK, recordConversion } from './conversions.ts';
 import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
@@ -58,7 +60,8 @@ export class Secret {
   }
 }
 
-brandClass(Secret, 'secret');
+// Released programs test an untyped string of an encrypted file with `instanceof Secret`: see string-methods.ts.
+brandClass(Secret, 'secret', (text, called) => isUntypedValue(text) && !isBundled && isCalledByUser(called));
 
 /** Marks a value as secret; a Secret is returned unchanged. */
 export function secret(value: string | Secret): Secret;
@@ -121,6 +124,11 @@ export class ComposedSecret extends Secret {
 /** The value in plain text, whether or not it is a secret. */
 export function reveal(value: string | Secret): string {
   return value instanceof Secret ? value.reveal() : value;
+}
+
+/** A variable for a setting of the engine: a secret in plain text, and any other value unchanged. */
+export function revealValue<T>(value: T): Exclude<T, Secret> | string {
+  return value instanceof Secret ? value.reveal() : (value as Exclude<T, Secret>);
 }
 
 /** The secrets in a value, at any depth. */

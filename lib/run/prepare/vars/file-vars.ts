@@ -1,6 +1,8 @@
 // The variables of a role with Ansible's files. As there, one that nobody reads may have any value, and templates see a value as it
 // is. Only code needs a type, so a value is checked when code reads it.
 import { addFacts } from '../../../inventory/facts/variables.ts';
+import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
+import { originalVars } from '../../../model/vars/decrypted-vars.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { asRefusal, readInTemplate } from '../../../inventory/vars/evaluation.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
@@ -17,7 +19,8 @@ const declared = new WeakMap<CheckedVars, CheckedVars>();
 
 /** The variables of a role that its schema has. Reading the others may fail. */
 export function declaredVars(vars: CheckedVars): CheckedVars {
-  return declared.get(vars) ?? vars;
+  const original = originalVars(vars);
+  return declared.get(original) ?? original;
 }
 
 /** How the variables of one host are read. */
@@ -80,6 +83,10 @@ export function withFraction(value: unknown, name: string, schema: Schema, scope
 /** Ansible's modules take `2048` for a string, and `"80"` for a number. Only what loses nothing is converted. */
 function converted(value: unknown, schema: Schema | undefined): unknown {
   if (schema === undefined) return value;
+  if (isDecrypted(value)) {
+    const typed = converted(decryptedValue(value), schema);
+    return typeof typed === 'string' ? value : typed;
+  }
   const [member] = membersFor(schema, value);
   if (typeof value === 'object')
     return mapParts(value, (part, key) => converted(part, member && partOf(member, key)));

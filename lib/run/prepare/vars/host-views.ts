@@ -1,4 +1,5 @@
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
+import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
@@ -37,7 +38,7 @@ export class HostViews {
 
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
-    return { ...this.of(host), vars };
+    return { ...this.of(host), vars: varsForCode(vars) };
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
@@ -100,7 +101,7 @@ export class HostViews {
     const known = this.#settings.get(of.vars) ?? new Map<string, unknown>();
     this.#settings.set(of.vars, known);
     const key = `${name} ${host.name}`;
-    if (!known.has(key)) known.set(key, this.#read(host, of, name));
+    if (!known.has(key)) known.set(key, valueForCode(this.#read(host, of, name)));
     // The schema check guarantees the type.
     return known.get(key) as SettingOf<S, K>;
   }

@@ -1,6 +1,7 @@
 // Variables with a schema whose templates use facts. They can be checked only in a play.
 
 import { factBook } from '../../../inventory/facts/book.ts';
+import { varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { StepContext } from '../../../model/step.ts';
@@ -25,7 +26,7 @@ export function hasLateVars(vars: CheckedVars): boolean {
 export function validateLate(use: RoleUse, context: StepContext<CheckedVars>): void {
   const hosts = context.hosts.map((host) => {
     const vars = { ...declaredVars(host.vars) };
-    return use.source?.files ? host : { ...host, vars };
+    return use.source?.files ? host : { ...host, vars: varsForCode(vars) };
   });
   if (hosts.length > 0) use.validate(hosts, context);
 }

@@ -1,5 +1,6 @@
 // The variables that templates see in a role or in the tasks of a play, with Ansible's precedence.
 import type { Entry } from '../../../inventory/entry.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { varsOf } from '../../../inventory/vars/boolean-words.ts';
@@ -129,7 +130,7 @@ export class RoleScope {
     const evaluated = (path: string | false) => {
       if (path === false || !isTemplate(path)) return path;
       const own = slotsOf(varsOf(new Map([[label, { value: path, template: source.place }]])));
-      return String(this.#bound(new Map([...slots, ...own]))[label]);
+      return String(revealValue(this.#bound(new Map([...slots, ...own]))[label]));
     };
     const { value = [], missing } = factBook().attempt(() => choice.map(evaluated));
     if (missing) return factBook().miss(missing, name).fail();

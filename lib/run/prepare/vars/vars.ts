@@ -1,4 +1,6 @@
 import { factBook } from '../../../inventory/facts/book.ts';
+import { withDecryptedStrings } from '../../../inventory/vars/decrypted-strings.ts';
+import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
@@ -273,8 +275,11 @@ export function hostVar(
   const value = withWordText(host.vars[name], schema, () => varsWithWords(host, extra)[name]);
   const text = host.textOf?.(name);
   if (text === undefined) return value;
-  if (typeof value === 'string')
-    return (schema.type === 'boolean' ? booleanOf(value) : undefined) ?? fromText(value, schema);
+  const written = decryptedValue(value);
+  if (typeof written === 'string') {
+    const typed = (schema.type === 'boolean' ? booleanOf(written) : undefined) ?? fromText(written, schema);
+    return isDecrypted(value) ? withDecryptedStrings(typed) : typed;
+  }
   return schema.type === 'string' && typeof value !== 'object' ? text : value;
 }
 

@@ -1,4 +1,5 @@
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
 import { localConnection } from '../../../connection/types/local.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
 import type { OnScript } from '../../../host/batches.ts';
@@ -211,5 +212,5 @@ export class Pool {
 
 /** Specs run roles on this machine, side by side. They take turns instead of refusing each other. */
 function isLocal({ vars }: InventoryHost): boolean {
-  return localConnection.names.includes(String(vars['ansible_connection']));
+  return localConnection.names.includes(String(revealValue(vars['ansible_connection'])));
 }

@@ -1,0 +1,36 @@
+import { sharedValue } from '../shared.ts';
+import { isUntypedValue } from './plain-values.ts';
+import { Secret } from './secret.ts';
+
+const decrypted = sharedValue('decrypted-secrets.1', () => ({ secrets: new WeakSet<object>(), hasAny: false }));
+
+/**
+ * A string that is secret only because its whole file is encrypted, or the result of a template that uses no other secrets. Nobody
+ * has marked it as a secret, so it must have the same effect on a host as the string in a plain file.
+ */
+export function decryptedSecret(value: string): Secret {
+  const made = new Secret(value);
+  decrypted.secrets.add(made);
+  decrypted.hasAny = true;
+  return made;
+}
+
+/** Whether {@link decryptedSecret} has made the value. */
+export function isDecrypted(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && decrypted.secrets.has(value);
+}
+
+/** Whether this process has read a string from an encrypted file. */
+export function hasDecryptedSecrets(): boolean {
+  return decrypted.hasAny;
+}
+
+/** The string of a {@link decryptedSecret}; any other value unchanged. */
+export function decryptedValue<T>(value: T): T | string {
+  return value instanceof Secret && isDecrypted(value) ? value.reveal() : value;
+}
+
+/** The secret for an untyped string of an encrypted file that code passes on; any other value unchanged. */
+export function restoredSecret<T>(value: T): T | Secret {
+  return isUntypedValue(value) ? decryptedSecret(value) : value;
+}

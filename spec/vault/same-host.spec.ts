@@ -1,0 +1,109 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are the code of playbooks
+import assert from 'node:assert/strict';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { encryptVault, loadInventory, type Playbook, type RunEvent, run } from '../../lib/index.ts';
+import { Workplace } from '../cli/command.ts';
+import { seeded } from '../oracle/random.ts';
+import { PASSWORD, type Project, randomProject } from './random-role.ts';
+
+const CASES = Number(process.env['TS_PLAY_VAULT_CASES'] ?? 8);
+const FIRST_SEED = Number(process.env['SEED'] ?? 1);
+const LIBRARY = new URL('../../lib/index.js', import.meta.url).href;
+const vault = { passwords: ['example'] };
+
+describe('an encrypted file of variables', function () {
+  this.timeout(60_000);
+
+  let place: Workplace;
+  beforeEach(() => {
+    place = new Workplace();
+    for (const name of ['group_vars', 'host_vars', 'plain', 'encrypted']) mkdirSync(place.path(name));
+  });
+  afterEach(() => place.dispose());
+
+  async function deploy({ files, inventory, varsFile }: Project, folder: 'plain' | 'encrypted', existing: readonly string[] = []) {
+    place.write(files);
+    if (folder === 'encrypted') place.write({ [varsFile]: await encryptVault(files[varsFile] ?? '', vault) });
+    for (const name of existing) {
+      place.write({ [`${folder}/${name}`]: '# old\n' });
+      chmodSync(place.path(`${folder}/${name}`), 0o644);
+    }
+    const site: { default: (folder: string) => Playbook } = await import(place.path('site.mjs'));
+    const events: RunEvent[] = [];
+    const { errors } = await run(site.default(place.path(folder)), {
+      inventory: await loadInventory(place.path(inventory), { vault }),
+      diff: true,
+      onEvent: (event) => events.push(event),
+    });
+    assert.deepEqual(errors, [], `${folder}: ${JSON.stringify(errors)}`);
+    const host = readdirSync(place.path(folder)).map((name) => {
+      const path = place.path(`${folder}/${name}`);
+      return { name, text: readFileSync(path, 'utf8'), mode: (statSync(path).mode & 0o777).toString(8) };
+    });
+    return { host, output: JSON.stringify(events) };
+  }
+
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + CASES; seed += 1)
+    it(`changes nothing but secrecy for the random role ${seed}`, async () => {
+      const project = randomProject(seeded(seed), LIBRARY);
+      const plain = await deploy(project, 'plain', project.existing);
+      const { host, output } = await deploy(project, 'encrypted', project.existing);
+      const expected = plain.host.map((file, index) => {
+        if (/old|mode/.test(file.name) || file.text === 'constant') return file;
+        // Other strings of the file, such as names, may make a new file private, too.
+        return file.text.includes(PASSWORD) || host[index]?.mode === '600' ? { ...file, mode: '600' } : file;
+      });
+      assert.deepEqual(host, expected);
+      assert.doesNotMatch(output, new RegExp(`${PASSWORD}|instead of a secret`));
+    });
+
+  const HOSTS = 'all: { hosts: { here: { ansible_connection: local } } }';
+  const projectWith = (want: string): Project => ({
+    inventory: 'hosts.yml',
+    varsFile: 'group_vars/all.yml',
+    files: {
+      'hosts.yml': HOSTS,
+      'group_vars/all.yml': 'users: [{ password: k7-example }]\nmarked: !secret k8-example\nboth: "{{ marked }}{{ users[0].password }}"',
+      'site.mjs': `import { file, Secret, secret, sh } from '${LIBRARY}';
+        export default (folder) => ({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) =>
+          vars.users.map(({ password }) => file({ path: folder + '/out', ${want} })) }] });`,
+    },
+  });
+
+  const AS_SECRET = [
+    'password.reveal()',
+    'password instanceof Secret ? password : ""',
+    'password.matches(/^k7/) && password.fingerprint() === secret("k7-example").fingerprint() ? password : ""',
+    'sh`${password}`.secrets[0]',
+  ];
+  for (const content of AS_SECRET)
+    it(`still works as a Secret in ${content}`, async () => {
+      const { host } = await deploy(projectWith(`content: ${content}`), 'encrypted');
+      assert.deepEqual(host, [{ name: 'out', text: 'k7-example', mode: '600' }]);
+    });
+
+  it('makes no other string a Secret', async () => {
+    const { host } = await deploy(projectWith('content: `${typeof "a".reveal === "function"} ${"a" instanceof Secret}`'), 'encrypted');
+    assert.equal(host[0]?.text, 'false false');
+  });
+
+  it('gets a warning if all users can read an existing file with its string', async () => {
+    const { output } = await deploy(projectWith('content: `p=${password}`'), 'encrypted', ['out']);
+    assert.match(output, /all users can read \S+out, which contains an encrypted value/);
+  });
+
+  it('allows no public mode for a template that also uses a marked secret', async () => {
+    await assert.rejects(deploy(projectWith('content: vars.both, mode: "0644"'), 'encrypted'), /is secret, but mode 0644/);
+  });
+
+  it('is hidden in what a playbook logs on the command line', async () => {
+    place.write({
+      key: 'example',
+      'hosts.yml': HOSTS,
+      'group_vars/all.yml': await encryptVault('password: k7-example', vault),
+      'site.mjs': "export default { plays: [{ name: 'p', hosts: 'all', tasks({ vars }) { console.log('it is', vars.password); return []; } }] };",
+    });
+    const { stdout, stderr } = await place.run('site.mjs', '-i', 'hosts.yml', '--vault-password-file', 'key');
+    assert.match(stdout + stderr, /it is \*\*\*/);
+  });
+});
