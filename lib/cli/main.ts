@@ -1,5 +1,4 @@
 import { type Command, CommanderError } from 'commander';
-import { redactConsole } from './process/redacted-console.ts';
 import { setUpLoader } from '../load/loader.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { Output } from '../report/options.ts';
@@ -12,6 +11,7 @@ import { withFoldedHelp } from './options/help.ts';
 import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded, whileLoading } from './process/guard.ts';
+import { redactConsole } from './process/redacted-console.ts';
 import { writeErr } from './process/terminal.ts';
 import type { Shipped } from './shipped.ts';
 

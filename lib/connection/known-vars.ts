@@ -1,6 +1,6 @@
 import type { InventoryHost } from '../inventory/inventory.ts';
-import { decryptedValue } from '../util/secrets/decrypted-secret.ts';
 import { filePlace, inputError, type PlayError } from '../util/errors.ts';
+import { decryptedValue } from '../util/secrets/decrypted-secret.ts';
 import { Secret } from '../util/secrets/secret.ts';
 import { isSlip } from '../util/text/nearest.ts';
 

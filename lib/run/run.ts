@@ -1,5 +1,4 @@
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
-import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
 import type { Listener } from '../model/results/events.ts';
 import { EXIT, exitCodeOf } from '../model/results/exit-code.ts';
 import { asPlayError } from '../util/errors.ts';
@@ -12,6 +11,7 @@ import { eventError, redacting } from './emit.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
+import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
 import { findSecretFiles } from './prepare/steps/offline-layout.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { withLock } from './schedule/hosts/lock.ts';

@@ -1,5 +1,5 @@
-import { Secret } from '../util/secrets/secret.ts';
 import { isDecrypted } from '../util/secrets/decrypted-secret.ts';
+import { Secret } from '../util/secrets/secret.ts';
 import { budgeted, called } from './budget.ts';
 import { mayChangeValues, withCopies } from './python/mutable.ts';
 import { type Scope, type TemplateFile, withLocals } from './scope.ts';
@@ -55,7 +55,8 @@ function resultOf(written: string, scope: Scope): unknown {
   parsed.set(written, template);
   const pieces = piecesOf(template, mayChangeValues(written) ? withCopies(scope) : scope, USUAL);
   const value = pieces.length === 1 ? pieces[0] : textOf(pieces);
-  if (value instanceof Secret) return withSecrecy(withBreaks(written, value.reveal()), isDecrypted(value) ? 'decrypted' : 'marked');
+  if (value instanceof Secret)
+    return withSecrecy(withBreaks(written, value.reveal()), isDecrypted(value) ? 'decrypted' : 'marked');
   return typeof value === 'string' ? withBreaks(written, value) : value;
 }
 

@@ -175,7 +175,8 @@ export function finished(value: unknown, secrecy: Secrecy): unknown {
   if (isMap(value)) {
     return mapFrom(pairsOf(value).map(([key, item]) => [key, finished(item, secrecy)]));
   }
-  if (secrecy === 'marked' && (typeof value === 'number' || value instanceof WholeFloat)) return new Secret(text(value));
+  if (secrecy === 'marked' && (typeof value === 'number' || value instanceof WholeFloat))
+    return new Secret(text(value));
   return typeof value === 'string' ? withSecrecy(value, secrecy) : value;
 }
 

@@ -1,5 +1,4 @@
 import { tmpdir } from 'node:os';
-import { findMaskedSecret } from '../run/prepare/slips/masked-secrets.ts';
 import { join } from 'node:path';
 import type {
   CheckedVars,
@@ -17,6 +16,7 @@ import { flatTasks, type HostQuery } from '../model/flow/task-list.ts';
 import { orNoTasks } from '../model/step.ts';
 import { namedHost } from '../run/prepare/hosts-of.ts';
 import { hostsOf, plan } from '../run/prepare/plan.ts';
+import { findMaskedSecret } from '../run/prepare/slips/masked-secrets.ts';
 import { Handoffs, handoffContext } from '../run/prepare/steps/handoffs.ts';
 import { renderTasks } from '../run/prepare/steps/render-tasks.ts';
 import { declaredVars } from '../run/prepare/vars/file-vars.ts';

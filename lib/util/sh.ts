@@ -1,17 +1,17 @@
 import { inspect } from 'node:util';
-import { hasPlainValues, isUntypedValue } from './secrets/plain-values.ts';
-import { restoredSecret } from './secrets/decrypted-secret.ts';
-import { isBundled, isCalledByUser } from './user-caller.ts';
-import { MASK, recordConversion } from './secrets/conversions.ts';
 import { brandClass } from './brand.ts';
 import { type Traced, traceCaller } from './caller.ts';
 import { currentScope } from './run-scope.ts';
+import { MASK, recordConversion } from './secrets/conversions.ts';
+import { restoredSecret } from './secrets/decrypted-secret.ts';
+import { hasPlainValues, isUntypedValue } from './secrets/plain-values.ts';
 import { Secret } from './secrets/secret.ts';
 import { withoutWaiting } from './secrets/slow-secrets.ts';
 import { Holes } from './shell/holes.ts';
 import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
+import { isBundled, isCalledByUser } from './user-caller.ts';
 
 /** What `${…}` in {@link sh} accepts: values, which are quoted, and Scripts, which are inserted unchanged. */
 export type Interpolated = string | number | Secret | Script | readonly (string | number | Secret)[];
@@ -189,7 +189,11 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
   known.holes ??= Holes.of(known.code);
   // The scripts of task types also have paths and keywords as values, which must stay strings.
   const hasSecrets = hasPlainValues() && values.some(isUntypedValue) && !isBundled && isCalledByUser(sh);
-  const source = { literals: known.code, values: hasSecrets ? values.map(restoredSecret) : values, place: known.place };
+  const source = {
+    literals: known.code,
+    values: hasSecrets ? values.map(restoredSecret) : values,
+    place: known.place,
+  };
   return Script.fromTemplate(source, source, known.holes);
 }
 

@@ -42,12 +42,16 @@ const TASKS: readonly ((value: string, more: string) => string)[] = [
   (value, more) => `file({ path, content: ${value}${more} })`,
   (value, more) => `line({ path, line: (${value}).trim(), create: true${more} })`,
   (value, more) => `textBlock({ path, content: ${value}, create: true${more} })`,
-  (value, more) => `iniSetting({ path, section: 's', key: 'k', value: (${value}).trim(), create: true${more} })`,
+  (value, more) =>
+    `iniSetting({ path, section: 's', key: 'k', value: (${value}).trim(), create: true${more} })`,
   (value) => `action({ title: 'copy', run: sh\`umask 077; printf '%s\\n' \${${value}} | tee \${path}\` })`,
 ];
 
 /** The name of each file that the role writes says whether it exists before the run (`old`), and whether its task sets a `mode`. */
-export function randomProject(random: Random, library: string): Project & { readonly existing: readonly string[] } {
+export function randomProject(
+  random: Random,
+  library: string,
+): Project & { readonly existing: readonly string[] } {
   const form = pick(random, ['files', 'files', 'defaults', 'play']);
   const varsFile = pick(random, ['group_vars/all.yml', 'group_vars/all.yml', 'hosts.yml', 'hosts.ini']);
   const names: string[] = [];
@@ -60,7 +64,9 @@ export function randomProject(random: Random, library: string): Project & { read
       const name = `${index}${chance(random, 0.25) ? '-old' : ''}${mode && '-mode'}`;
       names.push(name);
       if (JINJA.includes(value)) files[`${index}.j2`] = `${value}\n`;
-      const task = JINJA.includes(value) ? `template({ path, source: '${index}.j2'${more} })` : pick(random, TASKS)(value, more);
+      const task = JINJA.includes(value)
+        ? `template({ path, source: '${index}.j2'${more} })`
+        : pick(random, TASKS)(value, more);
       return `((path) => ${task})(folder + '/${name}')`;
     });
   const defaults = JSON.stringify({
@@ -72,7 +78,8 @@ export function randomProject(random: Random, library: string): Project & { read
   const code = `tasks: ({ vars }) => [${tasks.join(',\n')}]`;
   const role = `roles: [defineRole({ name: 'app', defaults: ${form === 'files' ? "'defaults.yml'" : defaults}, ${code} })()]`;
   files['defaults.yml'] = defaults;
-  files['site.mjs'] = `import { action, defineRole, file, iniSetting, line, sh, template, textBlock } from '${library}';
+  files['site.mjs'] =
+    `import { action, defineRole, file, iniSetting, line, sh, template, textBlock } from '${library}';
 export default (folder) => ({ plays: [{ name: 'p', hosts: 'all', ${form === 'play' ? code : role} }] });`;
   return {
     files: { ...files, ...inventoryFiles(random, varsFile, form !== 'defaults') },
@@ -87,7 +94,12 @@ function inventoryFiles(random: Random, varsFile: string, isLoose: boolean): Rec
   const values = {
     ansible_connection: 'local',
     ansible_become: 'no',
-    users: ['anna', 'bert'].map((name, uid) => ({ name, uid, state: pick(random, ['present', 'absent']), password: password() })),
+    users: ['anna', 'bert'].map((name, uid) => ({
+      name,
+      uid,
+      state: pick(random, ['present', 'absent']),
+      password: password(),
+    })),
     words: shuffled(random, ['123', 'true', 'null', '[1]', '3.10', '', 'word']).slice(0, 3),
     options: { nested: { token: password(), limit: 5 } },
     password: password(),

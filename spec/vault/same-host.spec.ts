@@ -21,7 +21,11 @@ describe('an encrypted file of variables', function () {
   });
   afterEach(() => place.dispose());
 
-  async function deploy({ files, inventory, varsFile }: Project, folder: 'plain' | 'encrypted', existing: readonly string[] = []) {
+  async function deploy(
+    { files, inventory, varsFile }: Project,
+    folder: 'plain' | 'encrypted',
+    existing: readonly string[] = [],
+  ) {
     place.write(files);
     if (folder === 'encrypted') place.write({ [varsFile]: await encryptVault(files[varsFile] ?? '', vault) });
     for (const name of existing) {
@@ -63,7 +67,8 @@ describe('an encrypted file of variables', function () {
     varsFile: 'group_vars/all.yml',
     files: {
       'hosts.yml': HOSTS,
-      'group_vars/all.yml': 'users: [{ password: k7-example }]\nmarked: !secret k8-example\nboth: "{{ marked }}{{ users[0].password }}"',
+      'group_vars/all.yml':
+        'users: [{ password: k7-example }]\nmarked: !secret k8-example\nboth: "{{ marked }}{{ users[0].password }}"',
       'site.mjs': `import { file, Secret, secret, sh } from '${LIBRARY}';
         export default (folder) => ({ plays: [{ name: 'p', hosts: 'all', tasks: ({ vars }) =>
           vars.users.map(({ password }) => file({ path: folder + '/out', ${want} })) }] });`,
@@ -83,7 +88,10 @@ describe('an encrypted file of variables', function () {
     });
 
   it('makes no other string a Secret', async () => {
-    const { host } = await deploy(projectWith('content: `${typeof "a".reveal === "function"} ${"a" instanceof Secret}`'), 'encrypted');
+    const { host } = await deploy(
+      projectWith('content: `${typeof "a".reveal === "function"} ${"a" instanceof Secret}`'),
+      'encrypted',
+    );
     assert.equal(host[0]?.text, 'false false');
   });
 
@@ -93,7 +101,10 @@ describe('an encrypted file of variables', function () {
   });
 
   it('allows no public mode for a template that also uses a marked secret', async () => {
-    await assert.rejects(deploy(projectWith('content: vars.both, mode: "0644"'), 'encrypted'), /is secret, but mode 0644/);
+    await assert.rejects(
+      deploy(projectWith('content: vars.both, mode: "0644"'), 'encrypted'),
+      /is secret, but mode 0644/,
+    );
   });
 
   it('is hidden in what a playbook logs on the command line', async () => {
@@ -101,7 +112,8 @@ describe('an encrypted file of variables', function () {
       key: 'example',
       'hosts.yml': HOSTS,
       'group_vars/all.yml': await encryptVault('password: k7-example', vault),
-      'site.mjs': "export default { plays: [{ name: 'p', hosts: 'all', tasks({ vars }) { console.log('it is', vars.password); return []; } }] };",
+      'site.mjs':
+        "export default { plays: [{ name: 'p', hosts: 'all', tasks({ vars }) { console.log('it is', vars.password); return []; } }] };",
     });
     const { stdout, stderr } = await place.run('site.mjs', '-i', 'hosts.yml', '--vault-password-file', 'key');
     assert.match(stdout + stderr, /it is \*\*\*/);

@@ -1,5 +1,4 @@
 import { templateIn } from '../../template/template.ts';
-import { withDecryptedStrings } from '../vars/decrypted-strings.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { wasEncrypted } from '../../vault/current.ts';
@@ -7,6 +6,7 @@ import { addChild, type Definition, type Draft, type DraftGroup, define, setPrio
 import { atPlace } from '../mistakes.ts';
 import { noBreakSpace } from '../sources/pasted-text.ts';
 import { expandHosts } from '../sources/ranges.ts';
+import { withDecryptedStrings } from '../vars/decrypted-strings.ts';
 import { isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { pythonLiteral } from './python-literal.ts';
 import { type ShellWord, shellWords } from './shell-words.ts';

@@ -1,8 +1,6 @@
 // Evaluates the templates of a variable, once in each run.
 
 import { budgeted } from '../../template/budget.ts';
-import { withDecryptedStrings } from './decrypted-strings.ts';
-import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { withPlace } from '../../template/errors.ts';
 import type { Scope } from '../../template/scope.ts';
 import { evaluateTemplate, templateIn } from '../../template/template.ts';
@@ -19,9 +17,11 @@ import {
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { refuseDeep } from '../../util/limits.ts';
 import { perRun } from '../../util/run-scope.ts';
+import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { factBook } from '../facts/book.ts';
 import type { Value, Vars } from '../inventory.ts';
+import { withDecryptedStrings } from './decrypted-strings.ts';
 import { specialNumber } from './special-numbers.ts';
 import { type HostScope, orUndefined, scopeOf } from './template-scope.ts';
 

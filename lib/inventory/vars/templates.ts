@@ -90,11 +90,16 @@ export function boundVars(slots: ReadonlyMap<string, Slot>, scope: HostScope): V
 }
 
 /** The variables with converted values. The selected values and the results of all getters are converted when they are read. */
-export function mappedVars(vars: Vars, isSelected: (value: unknown) => boolean, convert: (value: unknown) => unknown): Vars {
+export function mappedVars(
+  vars: Vars,
+  isSelected: (value: unknown) => boolean,
+  convert: (value: unknown) => unknown,
+): Vars {
   const slots: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(vars);
   const names = Object.keys(vars).filter((name) => slots[name]?.get || isSelected(slots[name]?.value));
   if (names.length === 0) return vars;
-  for (const name of names) slots[name] = { get: () => convert(vars[name]), enumerable: true, configurable: true };
+  for (const name of names)
+    slots[name] = { get: () => convert(vars[name]), enumerable: true, configurable: true };
   const mapped: Vars = Object.defineProperties({}, slots);
   templated.add(mapped);
   return mapped;

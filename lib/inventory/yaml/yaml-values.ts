@@ -10,10 +10,10 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
-import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
 import { mapFrom } from '../../template/values.ts';
 import { inputError, type Place, PlayError } from '../../util/errors.ts';
 import { LIMITS } from '../../util/limits.ts';
+import { decryptedSecret } from '../../util/secrets/decrypted-secret.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import { isSecretTag } from '../../vault/tags.ts';

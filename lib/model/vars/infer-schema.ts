@@ -1,6 +1,6 @@
 import { groupBy } from '../../util/group-by.ts';
-import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { isMap } from '../../util/kinds.ts';
+import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import type { Schema } from './schema.ts';
 import { jsonType } from './schema-parts.ts';
@@ -18,9 +18,13 @@ const FIELD = /^[a-z_]\w*$/;
 
 /** The schema of all values that are like these. Nothing is known of an empty list, an empty map or null. */
 export function inferSchema(given: readonly unknown[], how: Inference = {}): Schema {
-  const samples = given.map(sampleOf).flatMap((each) => (typeof each === 'string' && how.resolve?.(each)) || [each]);
+  const samples = given
+    .map(sampleOf)
+    .flatMap((each) => (typeof each === 'string' && how.resolve?.(each)) || [each]);
   if (samples.includes(undefined) || samples.every((each) => each === null)) return {};
-  const groups = groupBy(samples, (each) => (each instanceof Secret && !isDecrypted(each) ? 'secret' : jsonType(each)));
+  const groups = groupBy(samples, (each) =>
+    each instanceof Secret && !isDecrypted(each) ? 'secret' : jsonType(each),
+  );
   const members = [...groups].map(([type, own]) => memberOf(type, own, how));
   const [only, second] = members;
   return only !== undefined && second === undefined ? only : { anyOf: members };

@@ -1,7 +1,7 @@
 import type { ValidateFunction } from 'ajv';
-import { recordPlainValue } from '../../util/secrets/plain-values.ts';
-import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { quickAjv } from '../../util/ajv.ts';
+import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
+import { recordPlainValue } from '../../util/secrets/plain-values.ts';
 import { Secret, secret } from '../../util/secrets/secret.ts';
 import type { CheckedVars } from '../host-view.ts';
 import { fromText } from './from-text.ts';

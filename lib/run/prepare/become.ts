@@ -1,11 +1,11 @@
 import { judgeBecomeNames, NAMES } from '../../connection/known-vars.ts';
-import { revealValue } from '../../util/secrets/secret.ts';
 import type { Connections } from '../../connection/registry.ts';
 import { VarReader } from '../../connection/var-reader.ts';
 import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../host/become/become-user.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { inputError } from '../../util/errors.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 
 /** How to become another user on hosts whose inventory does not say it. */

@@ -1,7 +1,7 @@
 import { type ExtraVars, extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { varsForCode } from '../../model/vars/decrypted-vars.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
+import { varsForCode } from '../../model/vars/decrypted-vars.ts';
 import { checkValues, type ValueProblem } from '../../model/vars/values.ts';
 import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';

@@ -1,9 +1,9 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
+import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { type ConvergeOptions, converge } from '../converge/converge.ts';
 import { convergeInProcess } from '../converge/in-process.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';

@@ -1,9 +1,9 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
-import { withoutSecrets } from '../../util/secrets/redact.ts';
-import { containsPlainValue } from '../../util/secrets/plain-values.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
+import { containsPlainValue } from '../../util/secrets/plain-values.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';

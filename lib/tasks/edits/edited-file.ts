@@ -1,13 +1,13 @@
 import { defineFact } from '../../model/fact.ts';
-import { privateMode } from '../files/support/attributes.ts';
-import { callerFile } from '../../util/stack.ts';
-import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
+import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { callerFile } from '../../util/stack.ts';
 import {
   type Attributes,
   accountsOf,
   attributeChanges,
+  privateMode,
   setChanged,
   validateAttributes,
 } from '../files/support/attributes.ts';
@@ -78,7 +78,8 @@ export function editType<Want>(
   /** The edit, with a private mode if it creates a file with a secret that code has got as a string. */
   const editOn = (want: Want, { entry, text }: HostText): FileEdit => {
     const edit = editOf(want);
-    if (exists(entry) || !ofUser.has(Object(want)) || isHidden(edit) || !containsPlainValue(edit.edit(text))) return edit;
+    if (exists(entry) || !ofUser.has(Object(want)) || isHidden(edit) || !containsPlainValue(edit.edit(text)))
+      return edit;
     return { ...edit, file: { ...edit.file, mode: privateMode(edit.file.mode) } };
   };
   return {
@@ -120,7 +121,8 @@ export function editType<Want>(
       const edit = editOn(want, state);
       return [leftText(edit.file, state.entry, edit.edit(state.text), isHidden(edit))];
     },
-    expects: (want) => (state) => expectedText(state.entry, editOn(want, state).file, editOf(want).edit(state.text)),
+    expects: (want) => (state) =>
+      expectedText(state.entry, editOn(want, state).file, editOf(want).edit(state.text)),
     predict: (now, want, pending) => textAfter(pending, editOf(want).file.path, now),
     apply: (want, changes, state) => apply(editOn(want, state), changes, state),
   };

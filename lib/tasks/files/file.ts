@@ -1,8 +1,8 @@
 import { defineTask } from '../../model/define-task.ts';
-import { containsPlainValue } from '../../util/secrets/plain-values.ts';
-import { isDecrypted, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
 import type { Apply, Change, Pending, TaskType } from '../../model/task.ts';
 import { perRun } from '../../util/run-scope.ts';
+import { isDecrypted, restoredSecret } from '../../util/secrets/decrypted-secret.ts';
+import { containsPlainValue } from '../../util/secrets/plain-values.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
@@ -220,9 +220,12 @@ function hasUnmarkedSecret(want: FileWant): boolean {
 }
 
 function warnings({ entry }: FileState, want: FileWant): readonly string[] {
-  const isPublic = exists(entry) && (entry.mode & 0o004) !== 0 && want.mode === undefined && want.update !== false;
+  const isPublic =
+    exists(entry) && (entry.mode & 0o004) !== 0 && want.mode === undefined && want.update !== false;
   return isPublic && hasUnmarkedSecret(want)
-    ? [`all users can read ${want.path}, which contains an encrypted value: set mode, such as '0640', or '0644' to allow it`]
+    ? [
+        `all users can read ${want.path}, which contains an encrypted value: set mode, such as '0640', or '0644' to allow it`,
+      ]
     : [];
 }
 

@@ -1,11 +1,11 @@
 import { onAbort } from '../../connection/abort.ts';
-import { revealValue } from '../../util/secrets/secret.ts';
 import type { Listener } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import type { AroundStep, StepPlace } from '../../run/converge/outcome.ts';
 import type { RunHooks } from '../../run/open-running.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
 import { PlayError } from '../../util/errors.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
 import type { Outcomes, PartResult } from '../protocol.ts';
 import { isController } from '../zones.ts';
 import { type Attempt, handedOver } from './attempt.ts';
@@ -121,5 +121,10 @@ function textOf({ probe, call }: Task): string {
 function writesHere({ download, options }: Task, own: string, prepared: PreparedRun): boolean {
   // Only the controller can be missing in the inventory.
   const host = prepared.options.inventory.hosts.get(options.on ?? own);
-  return download !== undefined || !host || isController(host) || revealValue(host.vars['ansible_connection']) === 'local';
+  return (
+    download !== undefined ||
+    !host ||
+    isController(host) ||
+    revealValue(host.vars['ansible_connection']) === 'local'
+  );
 }

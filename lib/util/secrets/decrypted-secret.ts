@@ -2,7 +2,10 @@ import { sharedValue } from '../shared.ts';
 import { isUntypedValue } from './plain-values.ts';
 import { Secret } from './secret.ts';
 
-const decrypted = sharedValue('decrypted-secrets.1', () => ({ secrets: new WeakSet<object>(), hasAny: false }));
+const decrypted = sharedValue('decrypted-secrets.1', () => ({
+  secrets: new WeakSet<object>(),
+  hasAny: false,
+}));
 
 /**
  * A string that is secret only because its whole file is encrypted, or the result of a template that uses no other secrets. Nobody

@@ -40,7 +40,9 @@ export function secretEnv(
     throw new Error('secretEnv takes an object: write secretEnv({ NAME: value })');
   const lines = Object.entries(variables).flatMap(([name, value]) => {
     if (!/^[A-Za-z_]\w*$/.test(name))
-      throw new Error(`"${name}" in secretEnv is not a variable name: use letters, digits and _, and no digit first`);
+      throw new Error(
+        `"${name}" in secretEnv is not a variable name: use letters, digits and _, and no digit first`,
+      );
     if (value === undefined) return [];
     const text = scalar(value, `${name} in secretEnv`);
     return new ComposedSecret([text], () => `${name}=${envWord(reveal(text), name)}\n`);
@@ -49,7 +51,8 @@ export function secretEnv(
 }
 
 function envWord(text: string, name: string): string {
-  if (text.includes('\0')) throw new Error(`${name} in secretEnv contains a NUL character: encode it, as with base64`);
+  if (text.includes('\0'))
+    throw new Error(`${name} in secretEnv contains a NUL character: encode it, as with base64`);
   if (/^[\w@%+=:,./-]*$/.test(text)) return text;
   return text.includes("'") ? `"${text.replaceAll(/["$\\`]/g, '\\$&')}"` : `'${text}'`;
 }

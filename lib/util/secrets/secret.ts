@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { isBundled, isCalledByUser } from '../user-caller.ts';
-import { isUntypedValue } from './plain-values.ts';
-import { MASK, recordConversion } from './conversions.ts';
 import { inspect } from 'node:util';
 import { brandClass } from '../brand.ts';
 import { isInRun } from '../run-scope.ts';
 import { UnsetValue } from '../unset-value.ts';
+import { isBundled, isCalledByUser } from '../user-caller.ts';
+import { MASK, recordConversion } from './conversions.ts';
+import { isUntypedValue } from './plain-values.ts';
 import { runRedactor } from './redact.ts';
 
 /** Tells the current run about a value that is no longer hidden in a {@link Secret}. */
@@ -86,7 +86,12 @@ export function secret(
     );
   const texts = values.map((part) => (part instanceof Secret ? part : String(part)));
   // The secrets in a list or a script have just become masks.
-  if (values.some((part) => typeof part === 'object' && !(part instanceof Secret) && String(part).includes(MASK))) recordConversion(secret);
+  if (
+    values.some(
+      (part) => typeof part === 'object' && !(part instanceof Secret) && String(part).includes(MASK),
+    )
+  )
+    recordConversion(secret);
   return new ComposedSecret(texts, () => {
     const parts = texts.map(reveal);
     return value.map((literal, index) => `${literal}${parts[index] ?? ''}`).join('');

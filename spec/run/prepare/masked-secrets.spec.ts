@@ -8,7 +8,8 @@ import { Workplace } from '../../cli/command.ts';
 /** The lines of the generated playbook that have the code of a case. */
 const TOP = 5;
 const TASKS = 6;
-const HOSTS = "all: { hosts: { here: { ansible_connection: local, motd: '*** Hi ***', pin: !secret 'a***b' } } }";
+const HOSTS =
+  "all: { hosts: { here: { ansible_connection: local, motd: '*** Hi ***', pin: !secret 'a***b' } } }";
 const write = (content: string) => `file({ path, content: ${content} })`;
 
 describe('a secret that is converted to a string', function () {
@@ -113,7 +114,10 @@ describe('a secret that is converted to a string', function () {
   ];
   for (const [origin, tasks, text] of BANNERS)
     it(`for a message does not forbid asterisks from ${origin}`, async () => {
-      const { errors, written } = await deploy(`debug(message), ${tasks}`, 'const message = `${password} ${password}`;');
+      const { errors, written } = await deploy(
+        `debug(message), ${tasks}`,
+        'const message = `${password} ${password}`;',
+      );
       assert.equal(written, text, errors);
     });
 
@@ -134,7 +138,10 @@ describe('a secret that is converted to a string', function () {
   it('is not reported if the console converts it', async () => {
     const library = new URL('../../../lib/index.js', import.meta.url).href;
     const tasks = 'action({ title: "a", run: sh`: ${password}` })';
-    place.write({ 'hosts.yml': HOSTS, 'site.mjs': source(library, tasks, 'console.log("p=%s %j", password, password);') });
+    place.write({
+      'hosts.yml': HOSTS,
+      'site.mjs': source(library, tasks, 'console.log("p=%s %j", password, password);'),
+    });
     const { stdout, stderr } = await place.run('site.mjs', '-i', 'hosts.yml');
     assert.match(stdout + stderr, /p=\*\*\* "\*\*\*"/);
     assert.doesNotMatch(stdout + stderr, /instead of a secret/);

@@ -6,7 +6,10 @@ import { oddTexts } from '../../support/odd-text.ts';
 
 describe('texts with several secrets', () => {
   const texts = oddTexts(300);
-  const data = <T>(wrap: (text: string) => T) => ({ no: [1.5, true, null], items: texts.map((text) => ({ value: wrap(text) })) });
+  const data = <T>(wrap: (text: string) => T) => ({
+    no: [1.5, true, null],
+    items: texts.map((text) => ({ value: wrap(text) })),
+  });
   const withSecrets = data((text) => secret(text));
 
   it('keep every value in JSON', () => {
@@ -27,7 +30,10 @@ describe('texts with several secrets', () => {
     });
 
   it('read no secret before they are used', () => {
-    const unread = new DeferredSecret({ read: () => assert.fail('read'), readNow: () => assert.fail('read') });
+    const unread = new DeferredSecret({
+      read: () => assert.fail('read'),
+      readNow: () => assert.fail('read'),
+    });
     const joined = secretJoin([secretJson([unread]), secretYaml([unread]), secretEnv({ A: unread })]);
     assert.throws(() => joined.reveal(), /read/);
   });

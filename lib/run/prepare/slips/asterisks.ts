@@ -26,7 +26,9 @@ export function hasMask(text: string, written: readonly Asterisks[], maxMasks: n
     ({ before, length, after }) =>
       length % MASK.length === 0 &&
       length <= maxMasks * MASK.length &&
-      !written.some((own) => own.length === length && before.endsWith(own.before) && after.startsWith(own.after)),
+      !written.some(
+        (own) => own.length === length && before.endsWith(own.before) && after.startsWith(own.after),
+      ),
   );
 }
 

@@ -10,7 +10,12 @@ import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
 import { LIMITS } from '../../../util/limits.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
-import { allConversions, type Conversion, currentConversions, MASK } from '../../../util/secrets/conversions.ts';
+import {
+  allConversions,
+  type Conversion,
+  currentConversions,
+  MASK,
+} from '../../../util/secrets/conversions.ts';
 import { ComposedSecret, Secret } from '../../../util/secrets/secret.ts';
 import { Script } from '../../../util/sh.ts';
 import { callerFile } from '../../../util/stack.ts';
@@ -55,7 +60,12 @@ function containsMask(task: Task, host: InventoryHost, conversions: readonly Con
   const texts = textsWithAsterisks(sentValues(task));
   if (texts.length === 0) return false;
   const caller = task.odd && callerFile(task.odd.origin);
-  const files = [caller ?? [], conversions.map(({ place }) => place.file), ...ownFiles, ...runSources()].flat();
+  const files = [
+    caller ?? [],
+    conversions.map(({ place }) => place.file),
+    ...ownFiles,
+    ...runSources(),
+  ].flat();
   const written = [
     ...[...new Set(files)].map(sourceOf),
     ...textsWithAsterisks(Object.keys(host.vars).map((name) => writtenVar(host.vars, name).value)),

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { ArgumentError } from '../../../model/arguments/argument-error.ts';
-import { conversionWarnings, findMaskedSecret } from './masked-secrets.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Layout, StepContext } from '../../../model/step.ts';
@@ -12,6 +11,7 @@ import { ownPlace } from '../../../util/stack.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
 import { UnsetValue } from '../../../util/unset-value.ts';
 import type { Reading, Stage } from '../steps/stage.ts';
+import { conversionWarnings, findMaskedSecret } from './masked-secrets.ts';
 import { judgeTexts } from './odd-texts.ts';
 import { findOddVar } from './odd-vars.ts';
 import { findUnsetVars } from './unset-vars.ts';

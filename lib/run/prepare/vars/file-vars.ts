@@ -1,17 +1,17 @@
 // The variables of a role with Ansible's files. As there, one that nobody reads may have any value, and templates see a value as it
 // is. Only code needs a type, so a value is checked when code reads it.
 import { addFacts } from '../../../inventory/facts/variables.ts';
-import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
-import { originalVars } from '../../../model/vars/decrypted-vars.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
 import { asRefusal, readInTemplate } from '../../../inventory/vars/evaluation.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { originalVars } from '../../../model/vars/decrypted-vars.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
 import { mapParts, membersFor, membersOf, partOf } from '../../../model/vars/schema-parts.ts';
 import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { WholeFloat } from '../../../template/values.ts';
 import type { PlayError } from '../../../util/errors.ts';
+import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import { typesInFiles } from './file-types.ts';
 import type { RoleScope } from './role-scope.ts';
 

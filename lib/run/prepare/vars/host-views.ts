@@ -1,8 +1,8 @@
 import type { Inventory, InventoryHost } from '../../../inventory/inventory.ts';
-import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import type { CheckedVars, HostView, RoleHost, RoleSettings } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
+import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { Secret } from '../../../util/secrets/secret.ts';

@@ -1,10 +1,10 @@
 // Variables with a schema whose templates use facts. They can be checked only in a play.
 
 import { factBook } from '../../../inventory/facts/book.ts';
-import { varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { StepContext } from '../../../model/step.ts';
+import { varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import { declaredVars } from './file-vars.ts';
 
 /** A getter that gives the checked value as soon as `evaluate` has its facts. */

@@ -1,6 +1,5 @@
 // The variables that templates see in a role or in the tasks of a play, with Ansible's precedence.
 import type { Entry } from '../../../inventory/entry.ts';
-import { revealValue } from '../../../util/secrets/secret.ts';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { varsOf } from '../../../inventory/vars/boolean-words.ts';
@@ -13,6 +12,7 @@ import type { RoleUse } from '../../../model/role.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { withSecrets } from '../../../model/vars/values.ts';
 import { PlayError } from '../../../util/errors.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
 import { type FileLayer, firstFile, roleFiles, type VarsFile } from './role-files.ts';
 
 type Slots = ReadonlyMap<string, Slot>;

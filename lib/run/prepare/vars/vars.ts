@@ -1,8 +1,7 @@
 import { factBook } from '../../../inventory/facts/book.ts';
-import { withDecryptedStrings } from '../../../inventory/vars/decrypted-strings.ts';
-import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
 import { booleanOf } from '../../../inventory/vars/boolean-words.ts';
+import { withDecryptedStrings } from '../../../inventory/vars/decrypted-strings.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import { overridden } from '../../../inventory/vars/merge.ts';
 import { placeOfPart } from '../../../inventory/vars/part-places.ts';
@@ -14,6 +13,7 @@ import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
 import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
 import { lateVar } from './late-vars.ts';

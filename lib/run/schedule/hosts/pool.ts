@@ -1,5 +1,4 @@
 import { RENEW_SECONDS, RenewableConnection } from '../../../connection/renewable.ts';
-import { revealValue } from '../../../util/secrets/secret.ts';
 import { localConnection } from '../../../connection/types/local.ts';
 import type { Epoch } from '../../../host/answer-cache.ts';
 import type { OnScript } from '../../../host/batches.ts';
@@ -11,6 +10,7 @@ import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
 import type { Emit } from '../../emit.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 
