@@ -47,6 +47,8 @@ export interface Checkout {
   readonly hasOldSubmodules: boolean;
   /** The commit of the local tag with the name `ref`, and whether it came from no remote. */
   readonly tag?: { readonly commit: string; readonly isUnpushed: boolean };
+  /** Set if that tag differs from the remote's, also if both name the same commit and only the annotation differs. */
+  readonly isTagOutdated?: true;
   /** Undefined if the clone is left as it is. */
   readonly target: Target | undefined;
 }
@@ -85,6 +87,7 @@ named=$(git -C "$toplevel" rev-parse -q --verify "HEAD@{1}:$sm_path" 2>/dev/null
 export function checkoutFact(source: GitSource): Fact<Checkout> {
   const { repo, path, ref = 'HEAD', update = true } = source;
   const isCommit = /^[0-9a-f]{40}$/i.test(ref);
+  const tag = tagName(source);
   return defineFact({
     name: `clone in ${path}`,
     script: lines(
@@ -105,7 +108,8 @@ fi
 unpushed() { [ -z "$(git rev-list -1 --ignore-missing "$1" --not FETCH_HEAD \${2-} --remotes --glob=${DEPLOYED} --)" ] || echo "unpushed $1"; }
 branches() { for branch in $(git for-each-ref --format='%(refname)' refs/heads); do unpushed "$branch"; done; }
 tag() {
-  commit=$(git rev-parse -q --verify ${`refs/tags/${ref.replace(/^refs\/tags\//, '')}^{commit}`}) || return 0
+  commit=$(git rev-parse -q --verify ${`${tag}^{commit}`}) || return 0
+  printf 'tag-object '; git rev-parse -q --verify ${tag}
   echo "tag $commit $(unpushed "$commit" "$(cat "$(git rev-parse --git-path shallow)" 2>/dev/null)")"
 }
 if [ -z "$head" ]; then
@@ -130,12 +134,17 @@ fi`,
   });
 }
 
+function tagName({ ref = 'HEAD' }: GitSource): string {
+  return `refs/tags/${ref.replace(/^refs\/tags\//, '')}`;
+}
+
 function parse(reply: Reply, source: GitSource): Checkout {
   const rows = printedLines(reply);
   const all = (word: string) =>
     rows.flatMap((row) => (row.startsWith(`${word} `) && row.slice(word.length + 1)) || []);
   const [head] = all('head');
   const [tagged, unpushed] = all('tag')[0]?.split(' ') ?? [];
+  const [tagObject] = all('tag-object');
   return {
     origin: all('origin')[0],
     head,
@@ -146,6 +155,7 @@ function parse(reply: Reply, source: GitSource): Checkout {
     modifiedInSubmodules: all('submodule-modified'),
     hasOldSubmodules: all('submodule').length > 0,
     ...(tagged && { tag: { commit: tagged, isUnpushed: Boolean(unpushed) } }),
+    ...(tagObject && !rows.includes(`${tagObject}\t${tagName(source)}`) && { isTagOutdated: true }),
     target: head && source.update === false ? undefined : targetOf(reply.stdout, source),
   };
 }

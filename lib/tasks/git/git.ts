@@ -89,8 +89,9 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
   const { head, target, origin, modified } = now;
   if (!target) return [];
   const commit = { what: 'commit', from: head?.slice(0, 12) ?? 'absent', to: target.commit.slice(0, 12) };
-  const tag =
-    target.name?.startsWith('refs/tags/') && now.tag?.commit !== target.commit ? now.tag : undefined;
+  const isTag = target.name?.startsWith('refs/tags/') === true;
+  const needsTag = isTag && (now.tag === undefined || now.isTagOutdated === true);
+  const tag = isTag && now.tag?.commit !== target.commit ? now.tag : undefined;
   if (!head && !tag && !now.unpushed.some((name) => name === target.name)) return [commit];
   const [from, to] = [branchOf(now.branch), branchOf(target.name)];
   const moves = !head?.startsWith(target.commit);
@@ -102,11 +103,9 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
   const hasOrigin = origin === repo || origin === `file://${repo}`;
   const inSubmodules = submodules ? now.unpushedSubmodules : [];
   // Without force, git itself keeps the changes in a submodule, or refuses.
-  const isReset = submodules && force && (moves || switches || now.hasOldSubmodules || modified.length > 0);
-  // The tag moves with any other change.
-  const isApplied =
-    moves || !hasOrigin || modified.length + inSubmodules.length > 0 || (submodules && now.hasOldSubmodules);
-  const oldTags = tag && isApplied ? [`${target.name} at ${tag.commit.slice(0, 12)}`] : [];
+  const isReset =
+    submodules && force && (moves || switches || needsTag || now.hasOldSubmodules || modified.length > 0);
+  const oldTags = tag ? [`${target.name} at ${tag.commit.slice(0, 12)}`] : [];
   const discarded = Object.entries({
     'local changes': [...modified, ...(isReset ? now.modifiedInSubmodules : [])],
     'local commits': [...lost, ...inSubmodules, ...(tag?.isUnpushed ? oldTags : [])],
@@ -118,14 +117,16 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
     throw new Error(
       `${path} has ${first.what} in ${first.from}: save them, or set force: true to discard them`,
     );
-  return [
+  const changes = [
     ...(hasOrigin ? [] : [{ what: 'origin', from: origin?.replace(/\/\/[^/]*@/, '//***@'), to: repo }]),
     ...(moves ? [commit] : []),
     ...(switches ? [{ what: 'branch', from: from ?? 'detached', to }] : []),
     ...(submodules && now.hasOldSubmodules ? [{ what: 'submodules', to: 'updated' }] : []),
     ...discarded,
-    ...losses('local tag', tag?.isUnpushed ? [] : oldTags),
   ];
+  // Every other change fetches the tag, too.
+  if (needsTag && changes.length === 0) changes.push({ what: 'tag', from: now.tag ? 'outdated' : 'absent', to: 'fetched' });
+  return [...changes, ...losses('local tag', tag?.isUnpushed ? [] : oldTags)];
 }
 
 /** A new clone begins as an empty repository, which a later run can continue. */

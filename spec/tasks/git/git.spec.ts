@@ -93,6 +93,20 @@ describe('git', () => {
             changes: [`content ${path}*`],
           }),
     })),
+    ...(
+      [
+        ['a new tag', sh`${clone}; git tag -am v2 v2`, { ref: 'v2' }],
+        ['a new tag into a shallow clone', sh`${clone} --depth 1; git tag -am v2 v2`, { ref: 'refs/tags/v2', depth: 1 }],
+        ['a moved tag', sh`git tag v2 next; ${clone}; git tag -fam v2 v2`, { ref: 'v2' }],
+        ['the new annotation of a tag', sh`git tag v2; ${clone}; git tag -fam v2 v2`, { ref: 'v2' }],
+      ] as const
+    ).map(([what, given, want]) => ({
+      title: `fetches ${what} although its commit is checked out`,
+      given: lines(makeRemote(remote), given),
+      tasks: git({ repo, path, ...want }),
+      shows: [sh`git -C ${path} describe`, 'v2'] as const,
+      changes: [`content ${path}*`],
+    })),
     {
       title: 'takes a path for its file URL',
       given: lines(makeRemote(remote), clone),
