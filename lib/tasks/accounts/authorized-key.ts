@@ -1,8 +1,9 @@
 import { defineTask } from '../../model/define-task.ts';
 import type { Resource } from '../../model/resources/resource.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { reveal, type Secret } from '../../util/secrets/secret.ts';
-import { linesOf, mapLines, withOnly } from '../edits/edit.ts';
+import { linesOf, mapLines, spliced, withOnly } from '../edits/edit.ts';
 import { accountsOf } from '../files/support/attributes.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { ACCOUNT, validateName } from '../support/names.ts';
@@ -20,7 +21,7 @@ import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './
 export interface AuthorizedKeyWant {
   /** Who may log in with the keys. */
   readonly user: string;
-  /** Public keys, one on each line, as in a `.pub` file. */
+  /** Public keys, one on each line, as in a `.pub` file. A key that is listed with different options gets one line for each. */
   readonly key: string | Secret | readonly (string | Secret)[];
   /** As in `'restrict,from="192.0.2.0/24"'`. Default: those in `key`. */
   readonly options?: string | undefined;
@@ -84,11 +85,15 @@ export const authorizedKey = defineTask(authorizedKeyType);
 
 function resources(want: AuthorizedKeyWant): readonly Resource[] {
   const { user, path = user, exclusive } = want;
-  const keys = wantedKeys(want).map(({ options, comment, ...key }) => ({
-    kind: 'key',
-    id: `${describeKey({ ...key, options, comment: '' })} of ${path}`,
-    state: want.state === 'absent' ? 'absent' : { exists: true, options, comment },
-  }));
+  const byKey = groupBy(wantedKeys(want), (key) => describeKey({ ...key, comment: '' }));
+  const keys = [...byKey].map(([name, entries]) => {
+    const joined = (field: 'options' | 'comment') => entries.map((entry) => entry[field]).join('\n');
+    return {
+      kind: 'key',
+      id: `${name} of ${path}`,
+      state: want.state === 'absent' ? 'absent' : { exists: true, options: joined('options'), comment: joined('comment') },
+    };
+  });
   if (want.state === 'absent') return keys;
   const ids = keys.map(({ id }) => id);
   const all: Resource = {
@@ -122,21 +127,24 @@ function wantedKeys({ user, key = [], options, comment, state }: AuthorizedKeyWa
       );
     return [wanted];
   });
-  return [...new Map(keys.map((each) => [each.data, each])).values()];
+  const identity = (each: PublicKey) => (state === 'absent' ? each.data : `${each.data} ${each.options}`);
+  return [...new Map(keys.map((each) => [identity(each), each])).values()];
 }
 
 function edited(text: string, want: AuthorizedKeyWant): string {
   const wanted = wantedKeys(want);
   const isOther = (key: PublicKey | undefined) => key && !wanted.some(({ data }) => data === key.data);
-  return wanted.reduce(
-    (rest, key) =>
-      withOnly(
-        rest,
-        (line) => parseKey(line)?.data === key.data,
-        want.state === 'absent' ? undefined : formatKey(key),
-      ),
+  return [...groupBy(wanted, ({ data }) => data)].reduce(
+    (rest, [data, entries]) => withKeyLines(rest, data, want.state === 'absent' ? [] : entries.map(formatKey)),
     mapLines(text, (line) => (want.exclusive && isOther(parseKey(line)) ? undefined : line)),
   );
+}
+
+/** Returns the text with exactly these lines for one key, in this order: sshd uses the first line that permits the login. */
+function withKeyLines(text: string, data: string, [first, ...others]: readonly string[]): string {
+  const hasKey = (line: string) => parseKey(line)?.data === data;
+  const next = withOnly(text, hasKey, first);
+  return others.length === 0 ? next : spliced(next, linesOf(next).findIndex(hasKey) + 1, 0, others);
 }
 
 function diff(state: KeyFile, want: AuthorizedKeyWant, pending: readonly Pending[]): readonly Change[] {

@@ -25,6 +25,18 @@ describe('authorizedKey', () => {
         `${options} ${key} c d\n# ${key}\n\n`,
       ],
       [
+        'writes one line for each set of options of a key (ansible#56894)',
+        `${key} old\n${other}\n${key} older`,
+        authorizedKey({ ...want, key: [`from="a" ${key}`, other, `from="b" ${key}`], exclusive: true }),
+        `from="a" ${key}\nfrom="b" ${key}\n${other}\n`,
+      ],
+      [
+        'writes a repeated line once',
+        undefined,
+        authorizedKey({ ...want, key: `no-pty ${key}\n${key}\nno-pty ${key}` }),
+        `no-pty ${key}\n${key}\n`,
+      ],
+      [
         'removes a key with any options',
         `${options} ${key} a\n${other}\n`,
         authorizedKey({ ...want, state: 'absent' }),
