@@ -4,11 +4,11 @@ import type { Entities } from '../../../roles/domain/rabbitmq/facts/entities.ts'
 
 const EMPTY = { globalParameters: [] } as unknown as Entities;
 
-/** What the broker is given for the global parameters of a file. */
-function imported(file: object): unknown {
+/** What the broker is given for the parameters of a file. */
+function imported(file: object, section = 'global_parameters'): unknown {
   const edits = definedEntities(JSON.stringify(file)).flatMap((each) => each.edits(EMPTY, []));
   const all = edits.flatMap((edit) =>
-    edit.do === 'import' ? (edit.definitions['global_parameters'] ?? []) : [],
+    edit.do === 'import' ? (edit.definitions[section] ?? []) : [],
   );
   return all.map(({ value }) => value);
 }
@@ -33,5 +33,34 @@ describe('the global parameters of a definitions file', () => {
       value: name,
     }));
     assert.deepEqual(imported({ global_parameters }), ['own']);
+  });
+});
+
+describe('the runtime parameters of a definitions file', () => {
+  const fileWith = (component: string, value: unknown) => ({
+    rabbitmq_version: '3.10.8',
+    parameters: [{ vhost: '/', component, name: 'p', value }],
+  });
+  const policy = { pattern: '.*', priority: 0, 'apply-to': 'queues', definition: { 'max-length': 9 } };
+  const exportedPolicy = { ...policy, definition: [['max-length', 9]] };
+
+  for (const [what, component, exported, expected] of [
+    ['convert the pairs of an operator policy', 'operator_policy', exportedPolicy, policy],
+    ['keep an operator policy that has an object', 'operator_policy', policy, policy],
+    ['convert a value that consists of pairs', 'vhost-limits', [['max-queues', 5]], { 'max-queues': 5 }],
+    [
+      "convert the pairs of a shovel's arguments",
+      'shovel',
+      { 'src-uri': ['amqp://a', 'amqp://b'], 'dest-queue-args': [['x-queue-type', 'quorum']] },
+      { 'src-uri': ['amqp://a', 'amqp://b'], 'dest-queue-args': { 'x-queue-type': 'quorum' } },
+    ],
+    ['keep a list of upstreams', 'federation-upstream-set', [{ upstream: 'a' }], [{ upstream: 'a' }]],
+  ] as const)
+    it(what, () => assert.deepEqual(imported(fileWith(component, exported), 'parameters'), [expected]));
+
+  it('do not differ from the operator policy that was exported', () => {
+    const [entity] = definedEntities(JSON.stringify(fileWith('operator_policy', exportedPolicy)));
+    const { parameters } = fileWith('operator_policy', policy);
+    assert.deepEqual(entity?.differences({ ...EMPTY, parameters }), []);
   });
 });

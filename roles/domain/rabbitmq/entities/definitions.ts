@@ -3,7 +3,7 @@ import { messageOf, PlayError, secret } from '../../../../lib/index.ts';
 import { combined } from './combined.ts';
 import { decoded, parsedJson } from './definitions-text.ts';
 import { type Entity, leftOut } from './entity.ts';
-import { definedPolicy, exportedParameter, parameter } from './parameter.ts';
+import { definedParameter, definedPolicy, exportedParameter } from './parameter.ts';
 import { permission, topicPermission } from './permission.ts';
 import { MADE_PARAMETER } from './thing.ts';
 import { binding, exchange, queue } from './topology.ts';
@@ -43,7 +43,7 @@ const KINDS: Readonly<
   },
   permissions: permissionOf,
   topic_permissions: (item) => topicPermission(texts(item, 'user', 'vhost', 'exchange', 'write', 'read')),
-  parameters: (item) => parameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
+  parameters: (item) => definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
   global_parameters: (item, version) =>
     item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER

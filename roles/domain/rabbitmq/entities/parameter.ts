@@ -78,6 +78,23 @@ export function exportedParameter(wanted: GlobalParameter, isExport = true): Ent
   };
 }
 
+/** The fields of parameters that are always objects: in operator policies, and in shovels. */
+const OBJECT_FIELDS: Readonly<Record<string, RegExp>> = {
+  operator_policy: /^definition$/,
+  shovel: /-(?:args|properties|annotations)$/,
+};
+
+/** A runtime parameter of a definitions file. `rabbitmqctl` may export an object as a list of pairs, which the broker does not import. */
+export function definedParameter(given: Parameter): Entity {
+  const value = fromPairs(given.value);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return parameter(given);
+  const fields = Object.entries(value).map(([key, field]) => [
+    key,
+    OBJECT_FIELDS[given.component]?.test(key) ? fromPairs(field) : field,
+  ]);
+  return parameter({ ...given, value: Object.fromEntries(fields) });
+}
+
 /** A list of pairs as an object; any other value as it is. */
 function fromPairs(value: unknown): unknown {
   const isPair = (each: unknown) => Array.isArray(each) && each.length === 2 && typeof each[0] === 'string';
