@@ -39,6 +39,11 @@ export function withoutLabels(script: Script): Script {
   return makers.get(script) ?? script;
 }
 
+/** Marks code that was added to a released script, and acts only where that script failed. {@link withoutLabels} omits it. */
+export function addition(code: Script): Script {
+  return labelling(sh``, code);
+}
+
 function labelling(make: Script, whole: Script): Script {
   makers.set(whole, make);
   return whole;

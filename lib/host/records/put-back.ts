@@ -33,8 +33,8 @@ replace() {
   ! is_directory || rmdir "$name" || return
   if [ -f "$1" ] && [ ! -L "$1" ] && [ -f "$name" ] && [ ! -L "$name" ]; then
     [ -n "\${apart-}" ] || ! cmp -s "$1" "$name" 2>/dev/null || return 0
-    # Other names of the file, and a mount point, need the same inode.
-    if { [ -z "\${apart-}" ] && [ "$(stat -c %h "$name")" != 1 ]; } || grep -qF " \${PWD%/}\${name#.} " /proc/self/mountinfo; then
+    # Other names of the file, a mount point and a read-only directory need the same inode.
+    if [ ! -w . ] || { [ -z "\${apart-}" ] && [ "$(stat -c %h "$name")" != 1 ]; } || grep -qF " \${PWD%/}\${name#.} " /proc/self/mountinfo; then
       cat "$1" >"$name"; return
     fi
   fi

@@ -52,6 +52,7 @@ function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<st
     const known = paths.get(file.id);
     if (known === undefined || rank(kept.care) > rank(known.care)) paths.set(file.id, kept);
   }
+  const isKernelFile = !task.hasUndo && files.some(({ id }) => /^\/(?:proc|sys)\//.test(id));
   const isOwn = task.options.as === undefined;
   return {
     paths: [...paths.values()],
@@ -60,7 +61,8 @@ function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<st
       key: keyOf(`${value.name}\n${value.read}`),
       isSecret: isSecret || value.read.secrets.length + value.restore.secrets.length > 0,
     })),
-    isComplete: isReversible(task) && fit.length === all.length && (isOwn || values.length === 0),
+    isComplete:
+      isReversible(task) && !isKernelFile && fit.length === all.length && (isOwn || values.length === 0),
   };
 }
 

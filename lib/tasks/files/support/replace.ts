@@ -1,9 +1,10 @@
-import { newPath, relabel } from '../../../model/new-path.ts';
+import { addition, newPath, relabel } from '../../../model/new-path.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { lines, Script, sh } from '../../../util/sh.ts';
 import { besideName } from '../../support/paths.ts';
 import { type Attributes, setAttributes, validateAttributes, withOctalMode } from './attributes.ts';
 import { type Content, writeContent } from './content.ts';
+import { isOnKernelFileSystem } from './kernel-files.ts';
 import { chmodWord } from './mode.ts';
 import { listMounts } from './mounts.ts';
 import { isAsWritten, remember } from './written.ts';
@@ -51,10 +52,18 @@ export function atomicWrite(
   });
 }
 
+/** If the directory accepts no new files, the candidate is created in /tmp, and the file is overwritten in place. */
+const STAGE_ELSEWHERE =
+  addition(sh`if [ -f "$path" ] && [ ! -L "$path" ] && { [ ! -w "$dir" ] || ${isOnKernelFileSystem(sh`"$dir"`)}; }; then
+  : >>"$path"; dir=/tmp/ links=fixed
+fi
+`);
+
 /**
  * Replaces a whole file; every task type does it this way. The new content is written to a private temporary file, checked,
  * given its attributes, synced and renamed, so readers see either the old or the new file. A symbolic link stays, and its
- * target is replaced. A mount point and a file with several hard links are overwritten instead.
+ * target is replaced. A mount point, a file with several hard links, and a file whose directory accepts no new files are
+ * overwritten instead.
  */
 export function replaceFile(replacement: Replacement): Script {
   const { path, content, attributes, validate, backup, expect, replacesLink } = replacement;
@@ -80,7 +89,7 @@ if [ -d "$path" ]; then printf '%s is a directory\n' "$path" >&2; exit 1; fi`,
     sh`is_mounted() { [ -n "$(${listMounts(sh`"$path"`)})" ]; }
 if [ ! -w "$dir" ] && is_mounted; then dir=/tmp/ links=mounted
 else rm -rf -- "$dir"${beside}?????? "$dir"${beside}??????n; fi
-trap 'code=$?; if [ "$code" != 0 ] && [ -n "$stage" ]; then printf "%s\n" "$stage" >&2; fi
+${STAGE_ELSEWHERE}trap 'code=$?; if [ "$code" != 0 ] && [ -n "$stage" ]; then printf "%s\n" "$stage" >&2; fi
 [ -z "$candidate$private" ] || rm -rf -- \${candidate:+"$candidate"} \${private:+"$private"}; exit "$code"' EXIT
 trap 'exit 143' HUP INT TERM
 if [ -e "$path" ]${replacesLink ? sh` && [ ! -L "$path" ]` : sh``}; then existed=1; fi
@@ -146,6 +155,11 @@ if command -v selinuxenabled >/dev/null && selinuxenabled; then
 fi`;
 }
 
+/** A kernel file keeps its value after a rejected write, and may parse its own output as another value. */
+const EXIT_IF_UNCHANGED = addition(
+  sh`[ "$(sha256sum <"$saved")" != "$(sha256sum <"$path")" ] || { stage=; rm -f -- "$saved"; exit 1; }; `,
+);
+
 /** Defines `overwrite`. That is not one step, so a copy of the old content exists until the new one is complete. */
 function defineOverwrite(beside: string, attributes: Attributes): Script {
   return lines(
@@ -157,7 +171,7 @@ sync "$saved" 2>/dev/null || :
 trap '' HUP INT TERM
 stage="the old content of $path is in $saved"`,
     setAttributes(sh`"$path"`, attributes),
-    sh`cat <"$candidate" >"$path" || { cat <"$saved" >"$path"; exit 1; }
+    sh`cat <"$candidate" >"$path" || { ${EXIT_IF_UNCHANGED}cat <"$saved" >"$path"; exit 1; }
 # chown and writing clear set-user-id bits and capabilities.
 cp --attributes-only --preserve=mode,xattr -- "$candidate" "$path" 2>/dev/null || :
 sync "$path" 2>/dev/null || :

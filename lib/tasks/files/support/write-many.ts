@@ -8,6 +8,7 @@ import { type Attributes, setAttributes, withOctalMode } from './attributes.ts';
 import { escapeBytes } from './bytes.ts';
 import type { Content } from './content.ts';
 import { type Entry, type Existing, exists } from './entry.ts';
+import { isOnKernelFileSystem } from './kernel-files.ts';
 
 /** With more files, syncing their file system is faster than syncing each. */
 const MAX_SYNCED = 50;
@@ -60,6 +61,8 @@ function script(items: readonly unknown[], around: (index: number, change: Scrip
   return lines(
     sh`if command -v selinuxenabled >/dev/null && selinuxenabled; then exit 1; fi
 for path in ${paths(writes.filter(({ old }) => !old))}; do [ ! -e "$path" ] && [ ! -L "$path" ] || exit 1; done`,
+    olds.length > 0 &&
+      sh`if ${isOnKernelFileSystem(sh`${folders.map(([folder]) => folder)}`)}; then exit 1; fi`,
     olds.length > 0 && areAsFound(sh`${paths(olds)}`),
     olds.length > 0 &&
       have(
