@@ -27,7 +27,8 @@ export class Workspace {
 
   /** @param folders of two equal names, that of the earlier folder counts */
   link(folders: readonly string[]): void {
-    symlinkSync(join(pluginFolder(), 'ts_play_socket.py'), join(this.folder, 'ts_play_socket.py'));
+    for (const name of ['ts_play_socket.py', 'ts_play_vars.py'])
+      symlinkSync(join(pluginFolder(), name), join(this.folder, name));
     for (const source of [pluginFolder(), ...folders])
       for (const kind of entriesOf(source).filter((name) => BESIDE.test(name))) {
         mkdirSync(join(this.folder, kind), { recursive: true });

@@ -1,11 +1,14 @@
 import type { Written } from '../../inventory/vars/as-written.ts';
-import { reveal, Secret } from '../../util/secrets/secret.ts';
+import { announce, reveal, Secret } from '../../util/secrets/secret.ts';
 
 const JINJA = /\{[{%#]|^#jinja2:/;
 /** What JSON leaves as it is, but YAML refuses or reads as a line break. */
 const UNPRINTABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
-/** Writes values as YAML for Ansible. A secret becomes a lookup of its number, so that it is read only if a task uses it. */
+/**
+ * Writes values as YAML for the encrypted files that Ansible reads. A secret that must be read from a source first becomes a
+ * lookup of its number, so that it is read only if a task uses it.
+ */
 export class YamlWriter {
   readonly #numbers = new Map<Secret, number>();
 
@@ -23,6 +26,7 @@ export class YamlWriter {
     if (typeof value === 'number' && !Number.isSafeInteger(value)) return `!!float ${value}`;
     if (typeof value !== 'object' || value === null) return String(value);
     if (value instanceof Secret) {
+      if (value.constructor === Secret) return secretText(value.reveal());
       if (!this.#numbers.has(value)) this.#numbers.set(value, this.#numbers.size);
       return quoted(`{{ lookup('ts_play_secret', ${this.#numbers.get(value)}) | string }}`);
     }
@@ -39,6 +43,12 @@ export function mapOf(entries: Readonly<Record<string, Written | undefined>>): W
   return {
     pairs: Object.entries(entries).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
   };
+}
+
+/** `!unsafe` also keeps Ansible from converting a text that looks like a list or a map. */
+function secretText(text: string): string {
+  announce(text);
+  return `${JINJA.test(text) || /^[[{]/.test(text) ? '!unsafe ' : ''}${quoted(text)}`;
 }
 
 function quoted(text: string): string {

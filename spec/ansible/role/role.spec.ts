@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type AnsibleRoleOptions, ansibleRole } from '../../../lib/ansible/index.ts';
 import { connectLocal } from '../../../lib/connection/local.ts';
 import {
+  environmentSecret,
   file,
   type Play,
   parseInventory,
@@ -42,6 +43,9 @@ const ROLES = {
 - { name: outside, raw: "true", delegate_to: stranger, ignore_errors: true }
 - { name: large, copy: { src: "{{ out }}/large", dest: "{{ out }}/copy" } }
 - { name: back, fetch: { src: "{{ out }}/copy", dest: "{{ out }}/fetched", flat: true } }
+`,
+  indirect: `- raw: "echo {{ vars['known'] | quote }} {{ vars['known'] is string }} {{ vars['db'].users[0] | quote }} {{ vars['db'] | to_json | quote }} {{ vars['db'] | to_yaml | trim | quote }} | tee {{ out }}/indirect; false"
+  ignore_errors: true
 `,
   fragile: `- { name: reach, raw: "true", remote_user: other, become: true, become_user: "{{ me }}", become_flags: -i }
 - meta: reset_connection
@@ -150,6 +154,16 @@ describe('a role of Ansible', function () {
     assert.doesNotMatch(shown, /sesame|in-no-output/);
     for (const text of [/\*\*\*!/, /no_log hides/, /NO_SUCH_VARIABLE/, /only the hosts of its inventory/])
       assert.match(shown, text);
+  });
+
+  it('gets the values of secrets through vars[name], and shows none', async () => {
+    process.env['TS_PLAY_SPEC_SECRET'] = 'sesame-2';
+    const vars = { known: secret('sesame-1'), db: { users: [environmentSecret('TS_PLAY_SPEC_SECRET')] } };
+    await play(() => [{ roles: [role('indirect', { vars })] }]).finally(
+      () => delete process.env['TS_PLAY_SPEC_SECRET'],
+    );
+    assert.equal(read('indirect'), 'sesame-1 True sesame-2 {"users": ["sesame-2"]} users: [sesame-2]\n');
+    assert.doesNotMatch(JSON.stringify(events), /sesame/);
   });
 
   it('fails all hosts with run_once, and tells an unreachable one', async () => {

@@ -57,6 +57,9 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_start(self, playbook):
         self._start = tell(type='start')
         playbook._basedir = self._start['folder']
+        if not hasattr(template, 'trust_as_template'):
+            from ts_play_vars import resolve_secrets_in_vars
+            resolve_secrets_in_vars()
 
     def v2_playbook_on_play_start(self, play):
         start = self._start
