@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { replacementsOf, taskKeys } from './dependents.ts';
 import type { Now, Recorded, RecordedEntry } from './read.ts';
 import { describeNode, hasSameContent, type Node, typeOf } from './states.ts';
 import type { Held } from './together.ts';
@@ -18,7 +19,11 @@ interface Step {
   readonly after: Node | undefined;
   /** Whether more than the attributes has changed. */
   readonly isRewritten: boolean;
+  /** Whether restoring it needs a copy that the records lack. */
+  readonly lacksCopy: boolean;
 }
+
+const NO_COPY = 'no copy was kept: it had a secret, or was too large, or the disk was nearly full';
 
 const hasSameAttributes = (one: Node | undefined, other: Node | undefined) =>
   describeNode(one) === describeNode(other);
@@ -44,6 +49,12 @@ export class PathPlan {
   readonly #steps = new Map<RecordedEntry, ReadonlyMap<string, Step>>();
   /** The paths that must go back. */
   readonly #due = new Set<string>();
+  /** The steps of each path, oldest first. */
+  readonly #histories = new Map<string, Step[]>();
+  /** The paths whose old content has no copy, with their old state if it is known. */
+  readonly #missing = new Map<string, Node | undefined>();
+  /** The paths that skip an intermediate content without a copy, and its attributes. */
+  readonly #skipping = new Set<string>();
   readonly #current: Map<string, Node>;
   readonly #children = new Map<string, Set<string>>();
   /** The files with hard links that come back as a new inode. */
@@ -54,7 +65,7 @@ export class PathPlan {
     this.#recorded = recorded;
     this.#current = new Map(now.nodes);
     for (const path of now.children) this.#siblings(path).add(path);
-    const histories = new Map<string, Step[]>();
+    const histories = this.#histories;
     for (const entry of recorded.entries) {
       const steps = this.#stepsOf(entry, now);
       this.#steps.set(entry, steps);
@@ -63,11 +74,10 @@ export class PathPlan {
     for (const [path, history] of histories) this.#judge(path, history, now.nodes.get(path));
     for (const [entry, steps] of this.#steps)
       for (const path of steps.keys()) {
-        const why = this.#due.has(path) && this.#hasCopy(entry, path) && held(entry, path);
-        if (!why) continue;
-        this.#leave(this.refused, path, why);
-        this.held.push(path);
+        const why = this.#due.has(path) && held(entry, path);
+        if (why) this.#hold(path, why);
       }
+    if (!recorded.isForced) this.#holdDependents(now);
   }
 
   /** The actions for an entry. Call it for the last entry first. */
@@ -82,17 +92,47 @@ export class PathPlan {
     return [...drops, ...puts];
   }
 
-  /** Whether the records have all that it takes to put the path back. */
-  #hasCopy(entry: RecordedEntry, path: string): boolean {
-    const { before, isRewritten } = this.#steps.get(entry)?.get(path) ?? {};
-    const needsCopy = isRewritten && before !== undefined && typeOf(before) !== 'directory';
-    return !needsCopy || this.#recorded.copies.has(`${entry.name}.old${path}`);
+  /** Holds every path whose rollback would leave neither the old nor the new state. */
+  #holdDependents(now: Now): void {
+    const hold = (path: string, why: string | undefined) => {
+      if (why && this.#due.has(path)) this.#hold(path, `${why}; --force takes it back anyway`);
+    };
+    const oldState = (path: string) => this.#histories.get(path)?.[0]?.before;
+    const replaces = replacementsOf(this.#missing, this.#recorded, now);
+    for (const path of this.#due) hold(path, replaces(path, oldState(path)));
+    const tasks = [...this.#steps].flatMap(([entry, steps]) => [
+      ...groupBy([...steps.keys(), ...entry.before.unlisted], taskKeys(entry)).values(),
+    ]);
+    // A held path can hold further paths. Each pass but the last one shrinks the set of due paths.
+    for (let size = -1; size !== this.#due.size; ) {
+      size = this.#due.size;
+      const staying = new Set([...this.#missing.keys(), ...this.held]);
+      for (const paths of tasks) {
+        const cause = paths.find((path) => staying.has(path));
+        for (const path of paths)
+          hold(path, cause && `its task also changed ${cause}, which can't be restored`);
+      }
+      // Only names are compared, because a target may lead through further links.
+      const absent = [...staying].filter((path) => !now.nodes.has(path) && !now.unlisted.includes(path));
+      const names = new Set(absent.map((path) => posix.basename(path)));
+      for (const path of this.#due) {
+        const target = oldState(path)?.target;
+        if (target && names.has(posix.basename(target)))
+          hold(path, `its old target ${target} can't be restored`);
+      }
+    }
   }
 
-  #stepsOf({ before, after }: RecordedEntry, now: Now): ReadonlyMap<string, Step> {
+  #hold(path: string, why: string): void {
+    this.#leave(this.refused, path, why);
+    this.held.push(path);
+  }
+
+  #stepsOf({ name, before, after }: RecordedEntry, now: Now): ReadonlyMap<string, Step> {
     const unlisted = [...before.unlisted, ...(after?.unlisted ?? []), ...now.unlisted];
     for (const path of unlisted)
       this.lost.set(path, 'it has too many files, or some that could not be listed');
+    for (const path of before.unlisted) this.#missing.set(path, undefined);
     const steps = new Map<string, Step>();
     for (const path of new Set([...before.nodes.keys(), ...(after ?? now).nodes.keys()])) {
       if (unlisted.some((folder) => isBelow(path, folder))) continue;
@@ -102,10 +142,16 @@ export class PathPlan {
       const isRewritten =
         typeOf(was) !== typeOf(is) || (was?.hasContent === true && !hasSameContent(was, is));
       if (!isRewritten && hasSameAttributes(was, is)) continue;
+      const lacksCopy =
+        isRewritten &&
+        was !== undefined &&
+        typeOf(was) !== 'directory' &&
+        !this.#recorded.copies.has(`${name}.old${path}`);
       if (path.includes('\ufffd')) this.lost.set(path, 'its name is not UTF-8');
       else if (after === undefined)
         this.refused.set(path, 'its change was cut off, so what the run left is not known');
-      else steps.set(path, { before: was, after: is, isRewritten });
+      else steps.set(path, { before: was, after: is, isRewritten, lacksCopy });
+      if (lacksCopy && !steps.has(path)) this.#missing.set(path, was);
     }
     return steps;
   }
@@ -118,6 +164,10 @@ export class PathPlan {
     if (is(history[0]?.before) || this.refused.has(path)) return;
     if (is(history.at(-1)?.after) || history.some(({ before }) => is(before))) this.#due.add(path);
     else this.refused.set(path, 'it has changed since the run');
+    const first = history.find((step) => step.isRewritten);
+    if (!first?.lacksCopy || hasSameContent(first.before, now)) return;
+    this.#missing.set(path, first.before);
+    if (this.#due.has(path)) this.#leave(this.lost, path, NO_COPY);
   }
 
   #drop(path: string): readonly Action[] {
@@ -131,17 +181,18 @@ export class PathPlan {
   #put({ name }: RecordedEntry, path: string, was: Node, { isRewritten }: Step): readonly Action[] {
     const now = this.#current.get(path);
     const isNew = typeOf(was) !== typeOf(now) || (isRewritten && !hasSameContent(was, now));
+    if (isRewritten) this.#skipping.delete(path);
+    if (this.#skipping.has(path)) return [];
     if (!isNew && hasSameAttributes(was, now)) return [];
     const parent = posix.dirname(path);
     if (this.refused.has(parent) && typeOf(this.#current.get(parent)) !== 'directory')
       return this.#leave(this.refused, path, 'its directory stays as it is');
     const copy = isNew && typeOf(was) !== 'directory' ? `${name}.old${path}` : undefined;
     if (copy && !this.#recorded.copies.has(copy)) {
-      this.lost.set(path, 'no copy was kept: it had a secret, or was too large, or the disk was nearly full');
+      this.#skipping.add(path);
       return [];
     }
     if (copy && !this.#isEmpty(path)) return [];
-    this.lost.delete(path);
     this.#current.set(path, isNew || !now ? was : { ...now, mode: was.mode, uid: was.uid, gid: was.gid });
     this.#siblings(path).add(path);
     const from = copy ? [`${this.#recorded.folder}/${copy}`, ...(was.sha256 ? [was.sha256] : [])] : [];

@@ -60,9 +60,10 @@ function blockedBy({ entries }: Recorded, names: readonly string[]): readonly (r
   );
 }
 
-function isOf({ about, before }: RecordedEntry, name: string): boolean {
+function isOf({ about, before, after }: RecordedEntry, name: string): boolean {
   return (
     before.nodes.has(name) ||
+    after?.nodes.has(name) ||
     before.unlisted.includes(name) ||
     about.values.some((each) => each.name === name)
   );

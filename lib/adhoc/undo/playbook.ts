@@ -32,7 +32,7 @@ export interface UndoOptions {
   readonly store?: string | undefined;
   /**
    * Also take back a run without the gates or the lock of its playbook, unless that has a role of ts-play; and take back things
-   * without another one that notified the same handler and has no copy. What has changed since the run stays.
+   * that belong to a file without a copy, or may replace it. What has changed since the run stays.
    */
   readonly force?: boolean | undefined;
   /** Called before the first change, but not in check mode. If the result is false, nothing is changed. */

@@ -59,6 +59,8 @@ export interface About {
   readonly handlers: readonly StoredHandler[];
   /** Like those of a handler, for all tasks; only if there is a handler. */
   readonly things?: readonly string[];
+  /** The paths of each task; only if there are several tasks, and one has several paths. */
+  readonly tasks?: readonly (readonly string[])[];
   /** What can't be taken back. */
   readonly lost: readonly string[];
 }

@@ -76,12 +76,14 @@ function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
       handlers.set(name, { name, script: afterUndo.reveal(), timeLimit, oneAtATime, things: namesOf(own) });
     }
   }
+  const tasks = things.map(({ paths }) => paths.map(({ path }) => path));
   return {
     title: withoutSecrets(sent[0]?.task.title ?? ''),
     count: sent.length,
     values,
     handlers: [...handlers.values()],
     ...(handlers.size > 0 && { things: namesOf(things) }),
+    ...(tasks.length > 1 && tasks.some((paths) => paths.length > 1) && { tasks }),
     lost: [...new Set(lost)].map(withoutSecrets),
   };
 }
