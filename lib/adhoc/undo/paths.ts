@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import type { Change } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { type Script, sh } from '../../util/sh.ts';
+import { exposedSecret } from './access.ts';
 import { replacementsOf, taskKeys } from './dependents.ts';
 import type { Now, Recorded, RecordedEntry } from './read.ts';
 import { describeNode, hasSameContent, type Node, typeOf } from './states.ts';
@@ -78,6 +79,7 @@ export class PathPlan {
         if (why) this.#hold(path, why);
       }
     if (!recorded.isForced) this.#holdDependents(now);
+    this.#protectSecrets(now);
   }
 
   /** The actions for an entry. Call it for the last entry first. */
@@ -120,6 +122,22 @@ export class PathPlan {
         if (target && names.has(posix.basename(target)))
           hold(path, `its old target ${target} can't be restored`);
       }
+    }
+  }
+
+  /** Refuses attributes that would give more users access to a secret that stays. */
+  #protectSecrets({ nodes, secrets }: Now): void {
+    const isReplaced = (path: string) =>
+      this.#due.has(path) && this.#histories.get(path)?.some((step) => step.isRewritten && !step.lacksCopy);
+    const staying = new Map([...secrets].filter(([path]) => !isReplaced(path)));
+    for (const path of this.#due) {
+      const now = nodes.get(path);
+      const exposed = this.#histories
+        .get(path)
+        ?.map(({ before }) => now && before && exposedSecret(path, now, before, staying))
+        .find(Boolean);
+      if (exposed)
+        this.#leave(this.refused, path, `its old owner or mode would expose the secret in ${exposed}`);
     }
   }
 

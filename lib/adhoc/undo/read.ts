@@ -40,6 +40,8 @@ export interface Recorded {
 /** The state of what a run has recorded, and all that is in the directories that it has made. */
 export interface Now extends States {
   readonly children: readonly string[];
+  /** The files to which any run has written a secret, with their modes. */
+  readonly secrets: ReadonlyMap<string, number>;
 }
 
 function linesOf({ code, stdout, stderr }: Reply): readonly string[] {
@@ -126,6 +128,7 @@ export function nowFact({ store, folder, entries, copies }: Recorded): Fact<Now>
       readSecrets,
       sh`for list in ${lists}; do look "$(cat ${folder}/"$list")" || exit; done`,
       ...[...values].map(([key, read]) => sh`value ${key} ${read}`),
+      sh`for p in $secrets; do case $p in /*) [ ! -f "$p" ] || stat -c 'secret %a %n' -- "$p" ;; esac; done`,
       sh`set +f
 for dir in ${made}; do
   [ -L "$dir" ] || for p in "$dir"/* "$dir"/.[!.]* "$dir"/..?*; do
@@ -136,7 +139,11 @@ done`,
     parse(reply) {
       const all = linesOf(reply);
       const children = all.filter((line) => line.startsWith('child ')).map((line) => line.slice(6));
-      return { ...parseStates(all), children };
+      const secrets = all.flatMap((line) => {
+        const [, mode, path] = /^secret (\d+) (.+)/s.exec(line) ?? [];
+        return mode && path ? [[path, Number.parseInt(mode, 8)] as const] : [];
+      });
+      return { ...parseStates(all), children, secrets: new Map(secrets) };
     },
   });
 }

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { file, line, permissions, secret } from '../../lib/index.ts';
+import { eachWorld } from './world.ts';
+
+describe('undo of permissions', function () {
+  this.timeout('1m');
+  const world = eachWorld();
+  beforeEach(() => void world().sh('mkdir -m 755 d; echo user=a >d/f; chmod 644 d/f'));
+  const chmod = (name: string, mode: string) => permissions({ path: world().at(name), mode });
+  const addSecret = () => line({ path: world().at('d/f'), line: secret('password=hunter-1') });
+  const modeOf = (name: string) => world().sh(`stat -c %a ${name}`);
+
+  for (const force of [false, true])
+    it(`keeps the mode of a file whose secret stays${force ? ', also with force' : ''}`, async () => {
+      await world().change([chmod('d/f', '0600'), addSecret()]);
+      assert.match((await world().undo({ force })).said, /d\/f: no copy was kept/);
+      assert.equal(modeOf('d/f'), '600');
+    });
+
+  it('keeps the mode of a file that got its secret in a later run', async () => {
+    const { id } = await world().change([chmod('d/f', '0600')]);
+    await world().change([addSecret()]);
+    assert.deepEqual([(await world().undo({ id })).exitCode, modeOf('d/f')], [2, '600']);
+  });
+
+  it('keeps the mode of the directory that protects a secret', async () => {
+    await world().change([chmod('d', '0700'), addSecret()]);
+    assert.deepEqual([(await world().undo()).exitCode, modeOf('d')], [2, '700']);
+  });
+
+  it('restores the mode of a directory whose secret it removes', async () => {
+    await world().change([
+      chmod('d', '0700'),
+      file({ path: world().at('d/new'), content: secret('hunter-1'), mode: '0640' }),
+    ]);
+    assert.deepEqual([(await world().undo()).exitCode, modeOf('d')], [0, '755']);
+  });
+
+  it('restores a stricter mode of a secret file', async () => {
+    await world().change([chmod('d/f', '0600'), addSecret()]);
+    await world().change([chmod('d/f', '0644')]);
+    assert.deepEqual([(await world().undo()).exitCode, modeOf('d/f')], [0, '600']);
+  });
+});
