@@ -101,9 +101,18 @@ done <index`,
       });
       const listed = entries.filter(({ name }) => copies.has(`${name}.about`));
       if (listed.length < entries.length) throw new Error(`the records in ${folder} are damaged`);
-      return { store, folder, entries, copies, isRolling, isForced, isComplete: !copies.has('incomplete') };
+      return { store, folder, entries: entries.map(withRepeats), copies, isRolling, isForced, isComplete: !copies.has('incomplete') };
     },
   });
+}
+
+/** A task that restarts a service may load any earlier change, so each of them gets the restart as a handler. */
+function withRepeats(entry: RecordedEntry, index: number, all: readonly RecordedEntry[]): RecordedEntry {
+  const { handlers, things = [] } = entry.about;
+  const repeats = all.slice(index).flatMap(({ about }) => about.repeats ?? []);
+  const joined = [...handlers, ...repeats.map((each) => ({ ...each, things }))];
+  const distinct = new Map(joined.map((each) => [`${each.name}\n${each.script}`, each]));
+  return { ...entry, about: { ...entry.about, handlers: [...distinct.values()] } };
 }
 
 export function nowFact({ store, folder, entries, copies }: Recorded): Fact<Now> {

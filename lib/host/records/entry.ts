@@ -57,6 +57,8 @@ export interface About {
   readonly count: number;
   readonly values: readonly Readonly<Record<'key' | 'name' | 'read' | 'restore', string>>[];
   readonly handlers: readonly StoredHandler[];
+  /** Restarts and reloads by tasks. They count as handlers of this entry and of all earlier entries. */
+  readonly repeats?: readonly StoredHandler[];
   /** Like those of a handler, for all tasks; only if there is a handler. */
   readonly things?: readonly string[];
   /** The paths of each task; only if there are several tasks, and one has several paths. */

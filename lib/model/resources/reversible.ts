@@ -14,3 +14,13 @@ export function isReversible({ hasUndo, always, sideEffects, resources = [] }: T
   const isOnlyFiles = resources.length > 0 && resources.every(({ kind }) => OF_FILES.has(kind));
   return isOnlyFiles && !always && !sideEffects;
 }
+
+/** Whether a task runs the user's code with `changedWhen: false`. It counts as read-only, but it may restart or reload a service. */
+export function isUnreported({ judge, sideEffects, call }: Task): boolean {
+  return judge?.hasChanged === false && (sideEffects ?? call) !== undefined;
+}
+
+/** Whether the host can run such a task again without the controller. */
+export function isRepeatable({ type, always, options }: Task): boolean {
+  return (type === 'command' || type === 'action') && always && options.as === undefined;
+}

@@ -7,6 +7,8 @@ export interface Undo {
   readonly files?: readonly Resource[] | undefined;
   /** All else that it changes. They are restored in this order, after the paths. */
   readonly values?: readonly Restorable[] | undefined;
+  /** For a change that makes a program load its files, such as a restart: this runs like a handler after earlier changes were restored. */
+  readonly repeat?: { readonly name: string; readonly script: Script } | undefined;
 }
 
 /** A part of a host's state that is no file. Its scripts are stored on the host, and must work without the controller. */

@@ -4,6 +4,7 @@ import { keepAfter, keepBefore } from '../../host/records/keep.ts';
 import { FORMAT } from '../../host/records/store.ts';
 import type { Recording } from '../../host/session-options.ts';
 import { notified } from '../../model/handler.ts';
+import { isUnreported } from '../../model/resources/reversible.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import { isEngineError } from '../../util/stack.ts';
@@ -20,7 +21,7 @@ export function entryOf(things: readonly Things[]): Entry {
   };
 }
 
-/** The scripts that record the changes of a batch for `ts-play undo`. @param things one for each change */
+/** The scripts that record the changes of a batch for `ts-play undo`. @param things by the index of the change */
 export function recordingOf(
   sent: readonly Sent[],
   things: readonly Things[],
@@ -54,7 +55,18 @@ function runOf({ author, playbook: { lock, plays } }: Running): StoredRun {
 }
 
 function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
-  const lost = sent.flatMap(({ task }, i) => (things[i]?.isComplete ? [] : `"${task.title}"`));
+  const lost = sent.flatMap(({ task }, i) => {
+    if (isUnreported(task)) return `"${task.title}": if it restarts or reloads a service, run it again`;
+    return things[i]?.isComplete ? [] : `"${task.title}"`;
+  });
+  const repeats = sent.flatMap(({ task: { options } }, i): readonly StoredHandler[] => {
+    const { name, script } = things[i]?.repeat ?? {};
+    if (name === undefined || script === undefined) return [];
+    if (script.secrets.length === 0 && !hasSecret(`${name}\n${script}`))
+      return [{ name, script: script.reveal(), timeLimit: options.timeLimit, oneAtATime: options.oneAtATime }];
+    lost.push(`"${name}": it has a secret, so run it yourself`);
+    return [];
+  });
   const values = things
     .flatMap((each) => each.values)
     .flatMap(({ key, name, read, restore, isSecret }) => {
@@ -82,6 +94,7 @@ function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
     count: sent.length,
     values,
     handlers: [...handlers.values()],
+    ...(repeats.length > 0 && { repeats }),
     ...(handlers.size > 0 && { things: namesOf(things) }),
     ...(tasks.length > 1 && tasks.some((paths) => paths.length > 1) && { tasks }),
     lost: [...new Set(lost)].map(withoutSecrets),

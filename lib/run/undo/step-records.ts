@@ -1,17 +1,18 @@
 import type { Shell } from '../../host/session.ts';
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
-import { isReadOnly } from '../../model/resources/reversible.ts';
+import { isReadOnly, isRepeatable, isUnreported } from '../../model/resources/reversible.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
 import { inputError } from '../../util/errors.ts';
-import { lines } from '../../util/sh.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { lines, sh } from '../../util/sh.ts';
 import { UNDO } from '../check-options.ts';
 import type { Sent } from '../converge/outcome.ts';
 import type { Door, Running } from '../schedule/running.ts';
 import { userOf } from './login.ts';
 import { recordingOf } from './recording.ts';
-import { NOTHING, thingsOf } from './things.ts';
+import { NOTHING, type Things, thingsOf } from './things.ts';
 import { Trial } from './trial.ts';
 import { touchesWayIn } from './ways-in.ts';
 
@@ -79,10 +80,15 @@ export class StepRecords {
       ...each,
       paths: each.paths.map((path) => ({ ...path, care: WITH_COPY[path.care] })),
     }));
+    const unreported = all.filter(({ task }) => isUnreported(task));
+    const repeated = unreported.filter(({ task }) => isRepeatable(task)).map(asRepeated);
+    const place = `${owner}@${door.host.name}`;
+    if (things.some(({ paths }) => paths.length > 0)) withChangedFiles().add(place);
+    const listed = withChangedFiles().has(place) ? [...sent, ...unreported] : sent;
     return {
       ...options,
-      before: trial ? lines(trial.before(sent, whole), options.before) : options.before,
-      recording: this.#isOn && sent.length > 0 ? recordingOf(sent, things, running, this.#store) : undefined,
+      before: trial ? lines(trial.before(sent, [...whole, ...repeated]), options.before) : options.before,
+      recording: this.#isOn && listed.length > 0 ? recordingOf(listed, things, running, this.#store) : undefined,
     };
   }
 
@@ -112,6 +118,15 @@ export class StepRecords {
     if (!this.#step.running.options.signal?.aborted) return this.#trial.afterLoss();
     return 'the changes were not confirmed, so the host reverts them when their time is over';
   }
+}
+
+/** The users and hosts, as `USER@HOST`, for which the run has recorded a file. */
+const withChangedFiles = perRun(() => new Set<string>());
+
+/** The host can't evaluate `failedWhen`, so the exit code of such a task is ignored. */
+function asRepeated({ task, apply }: Sent): Things {
+  const script = task.judge?.failure ? lines(sh`trap 'exit 0' EXIT`, apply.script) : apply.script;
+  return { ...NOTHING, repeat: { name: task.title, script } };
 }
 
 /** Until the verdict, the host also keeps secrets. */

@@ -3,6 +3,7 @@ import type { KeptPath, KeptValue } from '../../host/records/entry.ts';
 import type { Care } from '../../host/records/look.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
+import type { Undo } from '../../model/resources/undo.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import type { Sent } from '../converge/outcome.ts';
 
@@ -10,6 +11,7 @@ import type { Sent } from '../converge/outcome.ts';
 export interface Things {
   readonly paths: readonly KeptPath[];
   readonly values: readonly KeptValue[];
+  readonly repeat?: Undo['repeat'];
   /** False if it does more than these tell. */
   readonly isComplete: boolean;
 }
@@ -42,7 +44,7 @@ export function thingsOf(sent: Sent, secretPaths: ReadonlySet<string>): Things {
 }
 
 function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<string>): Things {
-  const { files = assessment.leaves?.() ?? [], values = [] } = assessment.undo?.() ?? {};
+  const { files = assessment.leaves?.() ?? [], values = [], repeat } = assessment.undo?.() ?? {};
   const isSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
   const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));
   const fit = all.filter(({ id }) => /^\/[^\n]+$/.test(id) && !hasSecret(id));
@@ -61,8 +63,9 @@ function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<st
       key: keyOf(`${value.name}\n${value.read}`),
       isSecret: isSecret || value.read.secrets.length + value.restore.secrets.length > 0,
     })),
+    repeat: isOwn ? repeat : undefined,
     isComplete:
-      isReversible(task) && !isKernelFile && fit.length === all.length && (isOwn || values.length === 0),
+      isReversible(task) && !isKernelFile && fit.length === all.length && (isOwn || (values.length === 0 && !repeat)),
   };
 }
 

@@ -52,6 +52,7 @@ export class Trial {
     if (this.#next !== door && loginOf(this.#next) === loginOf(door)) running.pool.alsoVia(this.#next.host);
     this.#deadline ??= performance.now() + this.#terms.within * 1000;
     const scripts = sent.flatMap(({ task }) => notified(task)).map((each) => each.afterUndo ?? each.script);
+    scripts.push(...things.flatMap(({ repeat }) => repeat?.script ?? []));
     const handlers = new Map(scripts.map((script) => [keyOf(script.reveal()), script]));
     return beforeChange(this.#terms, entryOf(things), handlers);
   }

@@ -4,7 +4,7 @@ import type { ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import { notified } from '../../model/handler.ts';
-import { isReadOnly, isReversible } from '../../model/resources/reversible.ts';
+import { isReadOnly, isRepeatable, isReversible, isUnreported } from '../../model/resources/reversible.ts';
 import type { Task } from '../../model/task.ts';
 import { isTemplatedTask } from '../../model/vars/templated-task.ts';
 import { callerPlace } from '../../util/caller.ts';
@@ -38,12 +38,19 @@ export function confirmed(written: Confirmed): readonly Task[] {
     type: 'confirm',
     title: 'confirm with a new login',
     flushesHandlers: false,
-    warnings,
+    warnings: [...warnings, ...flatTasks(given.tasks).flatMap(repeatWarnings)],
   };
   return block({
     tasks: [...flatTasks(given.tasks).map((task) => as('task', task)), as('flush', flush)],
     always: [as('decide', decide)],
   });
+}
+
+function repeatWarnings(task: Task): readonly string[] {
+  if (isUnmade(task) || task.options.on !== undefined || !isUnreported(task) || isRepeatable(task)) return [];
+  return [
+    `confirmed can't repeat "${task.title}" after a revert: if it restarts or reloads a service, use a handler instead`,
+  ];
 }
 
 function faultOf({ tasks, within = 60 }: Confirmed): readonly [what: string, next: string] | undefined {

@@ -1,12 +1,14 @@
 import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { pendingWishes, predicted } from '../../model/resources/predicted.ts';
+import type { Undo } from '../../model/resources/undo.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { UNIT, validateName } from '../support/names.ts';
 import { willExist } from '../support/pending.ts';
 import { activity, enablement } from '../support/undo/service.ts';
+import { reload, restart } from './handlers.ts';
 import { installPending, isTemplate, shortName, unitFunctions, unitName, unitPending } from './unit.ts';
 import { type UnitState, unitFact } from './unit-state.ts';
 
@@ -49,9 +51,7 @@ export const serviceType: TaskType<ServiceWant, UnitState> = {
     ];
   },
   predict,
-  undo: ({ name }) => ({
-    values: [enablement(unitName(name)), ...(isTemplate(name) ? [] : [activity(unitName(name))])],
-  }),
+  undo,
   validate({ name, state, enabled, masked }) {
     validateName('unit', name, UNIT);
     if (state !== undefined && isTemplate(name))
@@ -82,6 +82,19 @@ export function service(want: ServiceWant, options?: WrittenTaskOptions): Task {
   const { value } = checkTaskArguments(want, serviceType);
   const again = value.state === 'restarted' || value.state === 'reloaded';
   return (again ? everyTime : lasting)(want, options);
+}
+
+function undo({ name, state }: ServiceWant): Undo {
+  const [enabled, active] = [enablement(unitName(name)), activity(unitName(name))];
+  if (state !== 'restarted' && state !== 'reloaded')
+    return { values: isTemplate(name) ? [enabled] : [enabled, active] };
+  const handler = (state === 'restarted' ? restart : reload)(name);
+  // A failed unit can't start before its files are restored. The handler starts it afterwards.
+  const restore = sh`{ ${active.restore}; } || [ "$old" = running ]`;
+  return {
+    values: [enabled, { ...active, restore }],
+    repeat: { name: handler.name, script: handler.afterUndo ?? handler.script },
+  };
 }
 
 function predict(now: UnitState, { name }: ServiceWant, pending: readonly Pending[]): UnitState {
