@@ -101,7 +101,12 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
 
   it('revert a lock-out by sshd', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
   it('revert a lock-out by a task that restarts sshd', () =>
-    locksOut({ tasks: [file({ path: SSHD, content: 'AllowUsers nobody\n' }), service({ name: 'ssh', state: 'restarted' })] }));
+    locksOut({
+      tasks: [
+        file({ path: SSHD, content: 'AllowUsers nobody\n' }),
+        service({ name: 'ssh', state: 'restarted' }),
+      ],
+    }));
   it('revert a lock-out by sudoers', () =>
     locksOut({ tasks: [file({ path: '/etc/sudoers.d/ops', state: 'absent' })] }));
   it('revert a lock-out by PAM', () =>

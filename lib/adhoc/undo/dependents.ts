@@ -43,7 +43,9 @@ export function taskKeys({
   after,
 }: RecordedEntry): (path: string) => string {
   if (count === 1) return () => 'only';
-  const indexes = new Map(tasks.flatMap((paths, index) => paths.map((path) => [path, String(index)] as const)));
+  const indexes = new Map(
+    tasks.flatMap((paths, index) => paths.map((path) => [path, String(index)] as const)),
+  );
   const hasContent = (path: string) => (before.nodes.get(path) ?? after?.nodes.get(path))?.hasContent;
   return (path) => {
     // An archive, a clone and a removed directory are recorded with everything below them.

@@ -101,7 +101,15 @@ done <index`,
       });
       const listed = entries.filter(({ name }) => copies.has(`${name}.about`));
       if (listed.length < entries.length) throw new Error(`the records in ${folder} are damaged`);
-      return { store, folder, entries: entries.map(withRepeats), copies, isRolling, isForced, isComplete: !copies.has('incomplete') };
+      return {
+        store,
+        folder,
+        entries: entries.map(withRepeats),
+        copies,
+        isRolling,
+        isForced,
+        isComplete: !copies.has('incomplete'),
+      };
     },
   });
 }

@@ -63,7 +63,9 @@ function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
     const { name, script } = things[i]?.repeat ?? {};
     if (name === undefined || script === undefined) return [];
     if (script.secrets.length === 0 && !hasSecret(`${name}\n${script}`))
-      return [{ name, script: script.reveal(), timeLimit: options.timeLimit, oneAtATime: options.oneAtATime }];
+      return [
+        { name, script: script.reveal(), timeLimit: options.timeLimit, oneAtATime: options.oneAtATime },
+      ];
     lost.push(`"${name}": it has a secret, so run it yourself`);
     return [];
   });

@@ -88,7 +88,8 @@ export class StepRecords {
     return {
       ...options,
       before: trial ? lines(trial.before(sent, [...whole, ...repeated]), options.before) : options.before,
-      recording: this.#isOn && listed.length > 0 ? recordingOf(listed, things, running, this.#store) : undefined,
+      recording:
+        this.#isOn && listed.length > 0 ? recordingOf(listed, things, running, this.#store) : undefined,
     };
   }
 

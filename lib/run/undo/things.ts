@@ -65,7 +65,10 @@ function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<st
     })),
     repeat: isOwn ? repeat : undefined,
     isComplete:
-      isReversible(task) && !isKernelFile && fit.length === all.length && (isOwn || (values.length === 0 && !repeat)),
+      isReversible(task) &&
+      !isKernelFile &&
+      fit.length === all.length &&
+      (isOwn || (values.length === 0 && !repeat)),
   };
 }
 

@@ -91,7 +91,10 @@ function resources(want: AuthorizedKeyWant): readonly Resource[] {
     return {
       kind: 'key',
       id: `${name} of ${path}`,
-      state: want.state === 'absent' ? 'absent' : { exists: true, options: joined('options'), comment: joined('comment') },
+      state:
+        want.state === 'absent'
+          ? 'absent'
+          : { exists: true, options: joined('options'), comment: joined('comment') },
     };
   });
   if (want.state === 'absent') return keys;
@@ -135,7 +138,8 @@ function edited(text: string, want: AuthorizedKeyWant): string {
   const wanted = wantedKeys(want);
   const isOther = (key: PublicKey | undefined) => key && !wanted.some(({ data }) => data === key.data);
   return [...groupBy(wanted, ({ data }) => data)].reduce(
-    (rest, [data, entries]) => withKeyLines(rest, data, want.state === 'absent' ? [] : entries.map(formatKey)),
+    (rest, [data, entries]) =>
+      withKeyLines(rest, data, want.state === 'absent' ? [] : entries.map(formatKey)),
     mapLines(text, (line) => (want.exclusive && isOther(parseKey(line)) ? undefined : line)),
   );
 }

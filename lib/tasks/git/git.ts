@@ -125,7 +125,8 @@ function diff(now: Checkout, { repo, path, force, submodules = true }: GitWant):
     ...discarded,
   ];
   // Every other change fetches the tag, too.
-  if (needsTag && changes.length === 0) changes.push({ what: 'tag', from: now.tag ? 'outdated' : 'absent', to: 'fetched' });
+  if (needsTag && changes.length === 0)
+    changes.push({ what: 'tag', from: now.tag ? 'outdated' : 'absent', to: 'fetched' });
   return [...changes, ...losses('local tag', tag?.isUnpushed ? [] : oldTags)];
 }
 

@@ -7,9 +7,7 @@ const EMPTY = { globalParameters: [] } as unknown as Entities;
 /** What the broker is given for the parameters of a file. */
 function imported(file: object, section = 'global_parameters'): unknown {
   const edits = definedEntities(JSON.stringify(file)).flatMap((each) => each.edits(EMPTY, []));
-  const all = edits.flatMap((edit) =>
-    edit.do === 'import' ? (edit.definitions[section] ?? []) : [],
-  );
+  const all = edits.flatMap((edit) => (edit.do === 'import' ? (edit.definitions[section] ?? []) : []));
   return all.map(({ value }) => value);
 }
 

@@ -96,7 +96,11 @@ describe('git', () => {
     ...(
       [
         ['a new tag', sh`${clone}; git tag -am v2 v2`, { ref: 'v2' }],
-        ['a new tag into a shallow clone', sh`${clone} --depth 1; git tag -am v2 v2`, { ref: 'refs/tags/v2', depth: 1 }],
+        [
+          'a new tag into a shallow clone',
+          sh`${clone} --depth 1; git tag -am v2 v2`,
+          { ref: 'refs/tags/v2', depth: 1 },
+        ],
         ['a moved tag', sh`git tag v2 next; ${clone}; git tag -fam v2 v2`, { ref: 'v2' }],
         ['the new annotation of a tag', sh`git tag v2; ${clone}; git tag -fam v2 v2`, { ref: 'v2' }],
       ] as const

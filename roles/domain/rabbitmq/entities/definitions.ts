@@ -43,7 +43,8 @@ const KINDS: Readonly<
   },
   permissions: permissionOf,
   topic_permissions: (item) => topicPermission(texts(item, 'user', 'vhost', 'exchange', 'write', 'read')),
-  parameters: (item) => definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
+  parameters: (item) =>
+    definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
   global_parameters: (item, version) =>
     item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER
