@@ -1,5 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 import { setUpLoader } from '../load/loader.ts';
+import { useTypeCheck } from '../load/type-check-switch.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { Output } from '../report/options.ts';
 import { printable } from '../report/text/printable.ts';
@@ -44,6 +45,11 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
       if (playbook === undefined) {
         command.outputHelp({ error: true });
         exitCode = usageError(args);
+        return;
+      }
+      if (flags.typeCheck === false) {
+        // The option may belong to a parameter of the playbook.
+        exitCode = await runWithParams(playbook, args);
         return;
       }
       const { runCommand } = await import('./run-command.ts');
@@ -91,9 +97,12 @@ async function runWithParams(given: string, args: readonly string[]): Promise<nu
   const { addParams, paramsIn } = await import('./options/params.ts');
   let exitCode = 0;
   try {
+    if (args.includes('--no-type-check')) useTypeCheck(false);
     const { playbook } = await openPlaybook(given);
-    const program = withFoldedHelp(runProgram(args));
     const hasParams = 'make' in playbook;
+    const program = withFoldedHelp(
+      runProgram(args, hasParams ? Object.keys(playbook.params.properties) : []),
+    );
     if (hasParams) addParams(program, playbook);
     program.action(async (path: string, flags: RunFlags) => {
       const params = hasParams && { vars: paramsIn(program, playbook) };

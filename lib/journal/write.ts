@@ -1,6 +1,7 @@
 import { createWriteStream, mkdirSync, openSync, readdirSync, statSync, type WriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { RecordedEvent, RunStart } from '../model/results/recorded-run.ts';
+import { isError } from '../util/errors.ts';
 import { LIMITS } from '../util/limits.ts';
 import { idsIn, retryFile, runFile } from './folder.ts';
 import { eventLine, headLine } from './format.ts';
@@ -46,7 +47,7 @@ export function journalWriter(folder: string, start: () => RunStart): JournalWri
       stream.write(`${headLine(start())}\n`);
       pruned = prune(folder, ids).catch(fail);
     } catch (thrown) {
-      fail(thrown instanceof Error ? thrown : new Error(String(thrown)));
+      fail(isError(thrown) ? thrown : new Error(String(thrown)));
     }
   }
 

@@ -1,7 +1,7 @@
 // Bundles the compiled engine and the shipped roles into a few files: finding and reading hundreds of small modules takes
 // longer than checking a converged host. Only the command line contains other packages; the library imports them.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { bundleErlang } from './erlang.mjs';
 import { notices } from './notices.mjs';
@@ -17,6 +17,10 @@ const ADVISE_ESM_BUNDLE = `if (typeof require === "function") try { require("nod
       console.error("the dependencies of ts-play can't be part of a bundle in the format esm: keep it external, as with esbuild's --external:ts-play");
   });
 }`;
+
+const BUNDLED_URL = "const bundledUrl = require('node:url').pathToFileURL(__filename).href;";
+/** Dependencies that are, or that import, ES modules only. */
+const ESM_ONLY = ['listr2', 'p-queue'];
 
 /**
  * Writes `dist/bundle` of the checkout at `root`: the programs in `roles/programs.json` and the exports of
@@ -37,6 +41,7 @@ export async function bundle(root) {
   const built = await Promise.all([
     commandLine(compiled(root, cli), common),
     library(root, programs, common),
+    commonJs(root, common),
     reportPage(root),
     workflow(root, common),
   ]);
@@ -60,7 +65,7 @@ function commandLine(source, common) {
     minifySyntax: true,
     charset: 'ascii',
     define: { 'import.meta.url': 'bundledUrl' },
-    banner: { js: "const bundledUrl = require('node:url').pathToFileURL(__filename).href;" },
+    banner: { js: BUNDLED_URL },
   });
 }
 
@@ -137,6 +142,45 @@ function library(root, programs, common) {
     format: 'esm',
     packages: 'external',
     banner: { js: ADVISE_ESM_BUNDLE },
+  });
+}
+
+/**
+ * The library for a `require` that can't load ES modules, as in Jest. Node.js and bundlers get the ES modules, by the export
+ * conditions `module-sync` and `module`. All exports are in one file, so that they share their state.
+ * @param {string} root
+ * @param {import('esbuild').BuildOptions & { outdir: string }} common
+ */
+function commonJs(root, { outdir, ...common }) {
+  const outfile = join(outdir, 'library.cjs');
+  const entries = exported(root);
+  for (const { in: source, out } of entries) {
+    const file = join(outdir, `${out}.cjs`);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, `module.exports = require('./${relative(dirname(file), outfile)}')['${out}']();\n`);
+    // Both formats have the same types. The comment suppresses TS1479, which `node16` reports for an import of an ES module.
+    writeFileSync(
+      join(outdir, `${out}.d.cts`),
+      `// @ts-ignore\nexport * from '${relative(dirname(file), source)}';\n`,
+    );
+  }
+  const lines = entries.map(
+    (entry) => `exports['${entry.out}'] = () => require(${JSON.stringify(entry.in)});`,
+  );
+  const { dependencies, peerDependencies } = readJson(root, 'package.json');
+  return build({
+    ...common,
+    stdin: { contents: lines.join('\n'), resolveDir: root },
+    outfile,
+    format: 'cjs',
+    sourcemap: false,
+    keepNames: true,
+    external: Object.keys({ ...dependencies, ...peerDependencies }).filter(
+      (name) => !ESM_ONLY.includes(name),
+    ),
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta.url': 'bundledUrl' },
+    banner: { js: `'use strict';\n${BUNDLED_URL}` },
   });
 }
 

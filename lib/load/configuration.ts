@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
 import { type AnsibleSettings, readAnsibleConfig } from '../inventory/ansible-cfg/config.ts';
 import { shortPath } from '../inventory/ansible-cfg/reader.ts';
@@ -7,6 +7,7 @@ import { readInput } from '../inventory/sources/read-input.ts';
 import { readYaml } from '../inventory/yaml/yaml-file.ts';
 import type { ProjectConfig } from '../model/config.ts';
 import { inputError } from '../util/errors.ts';
+import { isForeign } from '../util/files/foreign.ts';
 import { expandHome } from '../util/files/home.ts';
 import { loadCode } from './load-code.ts';
 import { checkedSettings, settingsIn } from './settings.ts';
@@ -47,9 +48,7 @@ function findConfig(from: string): string | undefined {
 
 /** In a folder such as /tmp, another user could have written the file, and its code would run. */
 function refuseForeign(file: string): void {
-  const owner = statSync(file).uid;
-  const isOpen = (statSync(dirname(file)).mode & 0o002) !== 0;
-  if (!isOpen || owner === 0 || owner === process.getuid?.()) return;
+  if (!isForeign(file)) return;
   throw inputError('the configuration file belongs to another user', {
     where: { file },
     why: 'everybody can write to its folder, and its code would run with your rights',

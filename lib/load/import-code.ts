@@ -1,17 +1,19 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createJiti, type Jiti } from 'jiti';
 import * as library from '../index.ts';
 import { forModule } from '../model/slips/ansible-names.ts';
-import { inputError, type Place, PlayError, reasonOf } from '../util/errors.ts';
+import { inputError, isError, type Place, PlayError, reasonOf } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
 import { isInRun, perRun } from '../util/run-scope.ts';
 import { ownPlace } from '../util/stack.ts';
 import { didYouMean } from '../util/text/nearest.ts';
+import { loaderOptions } from '../util/tsconfig/loader-options.ts';
+import { type Tsconfig, type TsconfigLookup, tsconfigFor } from '../util/tsconfig/read.ts';
 import { codeCache, withPrivateCode } from './code-cache.ts';
-import { loader } from './loader.ts';
+import { loader, warnOnce } from './loader.ts';
 import { missingModule } from './missing-module.ts';
+import { importInRun, type RunModules } from './run-modules.ts';
 
 /** Modules by specifier. An entry may be a getter that loads its module. */
 type Modules = Readonly<Record<string, object>>;
@@ -26,9 +28,13 @@ export interface ImportedCode {
 
 /** Files are loaded one after the other, so that an error in a timer belongs to one of them. */
 let last: Promise<unknown> = Promise.resolve();
-/** The user's files that the current run has loaded, and those of the run that loaded last. */
-export const filesOfRun = perRun(() => new Set<string>());
-let cached = new Set<string>();
+const noModules = (): RunModules => ({ cache: {}, files: new Set() });
+const modulesOfRun = perRun(noModules);
+
+/** The user's files that the current run has loaded. */
+export function filesOfRun(): Set<string> {
+  return modulesOfRun().files;
+}
 
 /**
  * Imports a TypeScript or JavaScript file; caches the compiled code in `cacheDir`.
@@ -42,70 +48,63 @@ export async function importCode(
   cacheDir: string,
   modules: readonly Modules[] = [],
 ): Promise<ImportedCode> {
-  const jiti = loaderFor(path, cacheDir, modules);
   // Outside of a run, a file has nothing to do with those that were loaded before.
-  const files = isInRun() ? filesOfRun() : new Set<string>();
-  const load = last.then(() =>
-    withPrivateCode(cacheDir, () =>
-      afresh(jiti.cache, files, () => loader().whileLoading(path, () => importNow(jiti, path))),
-    ),
-  );
-  last = load.catch(() => {});
-  const loaded = await load.catch((thrown: unknown) => {
-    throw thrownBy(thrown, path, what, ['ts-play', ...modules.flatMap(Object.keys)]);
+  const run = isInRun() ? modulesOfRun() : noModules();
+  const load = last.then(async () => {
+    const lookup = await tsconfigFor(path);
+    warnOnce(lookup.problem);
+    const cache = codeCache(cacheDir, lookup.tsconfig);
+    const jiti = loaderFor(path, lookup.tsconfig, cache, modules);
+    try {
+      const loaded = await withPrivateCode(cache, () =>
+        loader().whileLoading(path, () => importInRun(jiti, path, run)),
+      );
+      return { exported: loaded.default, files: [...new Set([path, ...run.files])] };
+    } catch (thrown) {
+      throw thrownBy(thrown, path, what, ['ts-play', ...modules.flatMap(Object.keys)], lookup);
+    }
   });
-  return { exported: loaded.default, files: [...new Set([path, ...files])] };
+  last = load.catch(() => {});
+  return load;
 }
 
-/** The first text of each file in JavaScript. */
-const firstTexts = new Map<string, string>();
-
-/** Node.js never forgets an ES module that it has loaded itself, so an edited one is compiled like TypeScript. */
-async function importNow(jiti: Jiti, path: string): Promise<{ readonly default?: unknown }> {
-  if (isTypeScript(path)) return jiti.import(path);
-  const text = readFileSync(path, 'utf8');
-  if (!firstTexts.has(path)) firstTexts.set(path, text);
-  if (firstTexts.get(path) === text) return jiti.import(path);
-  return jiti.evalModule(text, { filename: path, async: true, forceTranspile: true }) as object;
+/** Returns a function that imports a module as the file at `path` would. A module that the run has loaded does not run again. */
+export async function importerFor(
+  path: string,
+  cacheDir: string,
+  modules: readonly Modules[],
+): Promise<(name: string) => Promise<object>> {
+  const { tsconfig } = await tsconfigFor(path);
+  const jiti = loaderFor(path, tsconfig, codeCache(cacheDir, tsconfig), modules);
+  return async (name) =>
+    modulesOfRun().cache[fileURLToPath(jiti.esmResolve(name))]?.exports ?? jiti.import(name);
 }
 
-/** Modules are cached for the whole process. Those of other runs are forgotten first: their files may have changed. */
-async function afresh<T>(
-  cache: Record<string, unknown>,
-  files: Set<string>,
-  load: () => Promise<T>,
-): Promise<T> {
-  if (cached !== files) for (const file of cached) delete cache[file];
-  cached = files;
-  const before = new Set(Object.keys(cache));
-  try {
-    return await load();
-  } finally {
-    for (const file of Object.keys(cache))
-      if (!before.has(file) && !isOfPackage(file) && existsSync(file)) cached.add(file);
-  }
-}
-
-/** In a clone, the files that ts-play loads on demand are not in node_modules. */
-function isOfPackage(file: string): boolean {
-  return file.includes('/node_modules/') || file.startsWith(join(packageRoot, 'dist/bundle/'));
-}
-
-/** Loads modules for a file of the user. */
-export function loaderFor(path: string, cacheDir: string, modules: readonly Modules[]) {
+function loaderFor(
+  path: string,
+  tsconfig: Tsconfig | undefined,
+  cache: string | false,
+  modules: readonly Modules[],
+): Jiti {
   // The code must use this copy of the library, wherever it is: its tasks are instances of our classes.
   const virtualModules = { 'ts-play': library };
   for (const each of modules) Object.defineProperties(virtualModules, Object.getOwnPropertyDescriptors(each));
   return createJiti(pathToFileURL(path).href, {
-    fsCache: codeCache(cacheDir),
-    interopDefault: false,
+    ...loaderOptions(tsconfig, cache),
+    moduleCache: false,
     virtualModules,
     // From their sources, so that they use this copy too.
     alias: { 'ts-play/playbooks': join(packageRoot, 'playbooks') },
   });
 }
 
-function thrownBy(thrown: unknown, path: string, what: string, known: readonly string[]): PlayError {
+function thrownBy(
+  thrown: unknown,
+  path: string,
+  what: string,
+  known: readonly string[],
+  lookup: TsconfigLookup,
+): PlayError {
   if (thrown instanceof PlayError) {
     const where = thrown.where.file === undefined ? (ownPlace(thrown) ?? { file: path }) : {};
     return new PlayError({ ...thrown.at(where).toTrouble(), kind: 'input' });
@@ -115,8 +114,8 @@ function thrownBy(thrown: unknown, path: string, what: string, known: readonly s
   const [why = ''] = reasonOf(thrown)
     .replace(/^ParseError:\s*/, '')
     .split(syntax ? '\n' : '\nRequire stack:');
-  const where = (thrown instanceof Error && placeIn(thrown)) || { file: path };
-  const missing = missingModule(thrown, where.file ?? path, known);
+  const where = (isError(thrown) && placeIn(thrown)) || { file: path };
+  const missing = missingModule(thrown, where.file ?? path, known, lookup);
   if (missing !== undefined)
     return inputError(`the ${what} imports a module that does not exist`, { why, ...missing, cause: thrown });
   const name = /_tsPlay\.(\w+)\) is not a function|'ts-play' does not provide an export named '(\w+)'/
@@ -134,7 +133,7 @@ function thrownBy(thrown: unknown, path: string, what: string, known: readonly s
     {
       where,
       why,
-      ...(thrown instanceof Error ? {} : { next: "throw an Error instead: throw new Error('the reason')" }),
+      ...(isError(thrown) ? {} : { next: "throw an Error instead: throw new Error('the reason')" }),
       cause: thrown,
     },
   );
@@ -142,7 +141,7 @@ function thrownBy(thrown: unknown, path: string, what: string, known: readonly s
 
 /** Whether code could not be parsed. */
 export function isSyntaxError(error: unknown): boolean {
-  return error instanceof Error && (error.name === 'SyntaxError' || isParseError(error));
+  return isError(error) && (error.name === 'SyntaxError' || isParseError(error));
 }
 
 function isParseError(error: Error): boolean {

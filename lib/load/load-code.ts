@@ -2,10 +2,12 @@ import { existsSync } from 'node:fs';
 import { rolesWithFiles } from '../model/vars/role-source.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { refuseBundled } from '../util/package.ts';
+import { tsconfigFor } from '../util/tsconfig/read.ts';
 import { importCode, isSyntaxError, isTypeScript } from './import-code.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
 import { moduleTypes } from './module-types.ts';
 import { typeCheck } from './type-check.ts';
+import { isTypeCheckOn } from './type-check-switch.ts';
 import { rolesDefinedIn, varTypes } from './var-types.ts';
 
 /**
@@ -33,15 +35,22 @@ export async function withTypes<T extends { readonly files: readonly string[] }>
   const loaded = await loading.catch(async (thrown: unknown) => {
     refuseBundled();
     // The type checker explains a misspelt name better than the error that it causes.
-    if (isTypeScript(path) && !isSyntaxError((thrown as Error).cause)) {
+    if (isTypeCheckOn() && isTypeScript(path) && !isSyntaxError((thrown as Error).cause)) {
       const roles = [...rolesWithFiles().values()].filter(({ folder }) => existsSync(folder));
       const declared = [...(await varTypes(path, roles, cacheDir)), ...(await moduleTypes(path, [path]))];
-      await typeCheck([path, ...declared], cacheDir);
+      await typeCheck([path, ...declared], cacheDir, [], (await tsconfigFor(path)).tsconfig);
     }
     throw thrown;
   });
+  if (!isTypeCheckOn()) return loaded;
+  const { tsconfig } = await tsconfigFor(path);
   const typed = loaded.files.filter(isTypeScript);
   const vars = typed.length === 0 ? [] : await varTypes(path, rolesDefinedIn(loaded.files), cacheDir);
-  await typeCheck([...typed, ...vars, ...(await moduleTypes(path, typed))], cacheDir, misspelt(loaded));
+  await typeCheck(
+    [...typed, ...vars, ...(await moduleTypes(path, typed))],
+    cacheDir,
+    misspelt(loaded),
+    tsconfig,
+  );
   return loaded;
 }

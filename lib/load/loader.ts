@@ -1,6 +1,7 @@
 import type { PlayError } from '../util/errors.ts';
 import { inputError } from '../util/errors.ts';
 import { orInterrupted } from '../util/interrupt.ts';
+import { perRun } from '../util/run-scope.ts';
 
 /** Seconds that a playbook may take to load. */
 const LOAD_SECONDS = 60;
@@ -28,6 +29,15 @@ let current: Loader = { modules: async () => ({}), notice: () => {}, whileLoadin
 
 export function loader(): Loader {
   return current;
+}
+
+const warned = perRun(() => new Set<string>());
+
+/** Shows a warning, if there is one, once in a run: playbook, inventory and configuration share their tsconfig.json. */
+export function warnOnce(text: string | undefined): void {
+  if (text === undefined || warned().has(text)) return;
+  warned().add(text);
+  current.notice(`warning: ${text}`);
 }
 
 /** For the entry points: the command line and `ts-play/project`. */

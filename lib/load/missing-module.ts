@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Place } from '../util/errors.ts';
+import { isError } from '../util/errors.ts';
 import { didYouMean } from '../util/text/nearest.ts';
+import type { TsconfigLookup } from '../util/tsconfig/read.ts';
 
 /**
  * The place of an import whose module does not exist, and what to do about it; undefined for other errors.
@@ -11,8 +13,9 @@ export function missingModule(
   thrown: unknown,
   file: string,
   known: readonly string[],
+  lookup: TsconfigLookup,
 ): { readonly where: Place; readonly next: string } | undefined {
-  if (!(thrown instanceof Error)) return undefined;
+  if (!isError(thrown)) return undefined;
   const [, name] = /^Cannot find (?:module|package) '([^']+)'/.exec(thrown.message) ?? [];
   if (name === undefined) return undefined;
   // The packages of npm have a name, or a scope and a name.
@@ -21,10 +24,22 @@ export function missingModule(
     where: placeOf(name, file),
     next:
       didYouMean(name, known) ??
+      aliasAdvice(name, lookup) ??
       (installed === undefined
         ? 'correct the path'
         : `correct the name, or install it: npm install ${installed}`),
   };
+}
+
+function aliasAdvice(name: string, { tsconfig, problem }: TsconfigLookup): string | undefined {
+  if (/^[./]/.test(name)) return undefined;
+  if (problem !== undefined) return `install it, or correct tsconfig.json if it is an alias; ${problem}`;
+  const pattern = Object.keys(tsconfig?.options.paths ?? {}).find(
+    (each) => each === name || (each.indexOf('*') > 0 && name.startsWith(each.slice(0, each.indexOf('*')))),
+  );
+  if (pattern !== undefined) return `correct the path, or the alias "${pattern}" of ${tsconfig?.path}`;
+  if (!/^[@~]\//.test(name)) return undefined;
+  return `add the alias to "paths" in ${tsconfig?.path ?? 'a tsconfig.json beside or above this file'}`;
 }
 
 function placeOf(name: string, file: string): Place {

@@ -1,139 +1,108 @@
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, statSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
-import { createRequire } from 'node:module';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { filePlace, PlayError } from '../util/errors.ts';
 import { privateFolder, writePrivate } from '../util/files/private-file.ts';
-import { endingWithRun } from '../util/interrupt.ts';
-import { exportedTypes, packageRoot, refuseBundled, version } from '../util/package.ts';
+import { packageRoot, refuseBundled, version } from '../util/package.ts';
+import { packageFolders } from '../util/tsconfig/compiler.ts';
+import type { Tsconfig } from '../util/tsconfig/read.ts';
+import { defaultOptions } from './compiler/options.ts';
+import { compileInProject } from './compiler/project.ts';
+import { type Compiled, compile } from './compiler/run.ts';
+import { warnOnce } from './loader.ts';
 import type { MisspeltVar } from './misspelt-vars.ts';
-import { typeErrors } from './type-errors.ts';
+import { explained, typeErrors } from './type-errors.ts';
 
-/** The compiler's output: its errors, and the user's files that it read. */
-interface Compiled {
-  readonly errors: string;
-  readonly files: readonly string[];
+/** The version of {@link Passed}. It is part of the cache key. */
+const FORMAT = 2;
+
+/** A successful check in the cache. */
+interface Passed {
+  /** By file, also for files that are imported only for their types. */
+  readonly digests: Readonly<Record<string, string>>;
+  readonly warning?: string | undefined;
 }
-
-let checks = 0;
 
 /**
  * Checks the types of a playbook and of the user's files that it imports. A successful check is cached by the content
- * of the files, so an unchanged playbook costs nothing. Errors are not cached. JavaScript files are not checked.
+ * of the files and the settings, so an unchanged playbook costs nothing. Errors are not cached. JavaScript files are not checked.
  * @throws PlayError `input` with the place and the reason of each error
  */
 export async function typeCheck(
   files: readonly string[],
   cacheDir: string,
   misspelt: readonly MisspeltVar[] = [],
+  tsconfig?: Tsconfig,
 ): Promise<void> {
   if (files.length === 0) return;
   refuseBundled();
   const folder = join(cacheDir, 'types');
-  const good = join(folder, `${await digestOf(files)}.ok`);
-  if (await isGood(good)) return;
+  const entry = join(folder, `${keyOf(files, tsconfig)}.ok`);
+  const cached = readPassed(entry);
+  if (cached) return warnOnce(cached.warning);
   privateFolder(folder);
-  // Several checks can run at the same time.
-  checks += 1;
-  const config = join(folder, `tsconfig-${process.pid}-${checks}.json`);
-  writePrivate(config, JSON.stringify(tsconfig(files)));
-  const { errors, files: read } = await compile(config).finally(() => rm(config, { force: true }));
-  if (errors === '') return writePrivate(good, JSON.stringify(await digestsOf(read)));
+  const { errors, files: read, warning } = await check(files, folder, tsconfig);
+  warnOnce(warning);
+  if (errors === '') {
+    const digests = Object.fromEntries(read.map((file) => [file, digestOf(file)]));
+    return writePrivate(entry, JSON.stringify({ digests, warning } satisfies Passed));
+  }
   const list = join(folder, 'errors.txt');
   writePrivate(list, `${errors}\n`);
-  throw typeErrors(errors, list, misspelt);
+  const error = typeErrors(errors, list, misspelt);
+  if (tsconfig === undefined || error.next !== undefined) throw error;
+  const settings = warning ?? `the check has used ${tsconfig.path}`;
+  throw new PlayError({
+    ...error.toTrouble(),
+    next: `correct the code, or run with --no-type-check; ${settings}`,
+  });
 }
 
-async function digestOf(files: readonly string[]): Promise<string> {
-  const hash = createHash('sha256').update(version());
-  for (const file of [...files].sort()) hash.update(`\0${file}\0`).update(await readFile(file));
-  for (const types of ['dist/lib/index.d.ts', 'dist/.built']) {
-    const path = join(packageRoot, types);
+/** A tsconfig.json never stops code that passes with the default options: its errors are then a warning. */
+async function check(
+  files: readonly string[],
+  folder: string,
+  tsconfig: Tsconfig | undefined,
+): Promise<Compiled & { readonly warning?: string }> {
+  const withDefaults = (): Promise<Compiled> => compile({ compilerOptions: defaultOptions(), files }, folder);
+  if (tsconfig === undefined) return withDefaults();
+  const inProject = await compileInProject(files, tsconfig, folder);
+  if (typeof inProject === 'string') return { ...(await withDefaults()), warning: inProject };
+  if (inProject.errors === '') return inProject;
+  const fallback = await withDefaults();
+  const [first, ...others] = explained(inProject.errors);
+  if (fallback.errors !== '' || first === undefined) return inProject;
+  const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+  return {
+    errors: '',
+    files: [...inProject.files, ...fallback.files],
+    warning: `type error with the settings of ${tsconfig.path}: ${filePlace(first.where)}: ${first.text}${more}`,
+  };
+}
+
+function keyOf(files: readonly string[], tsconfig: Tsconfig | undefined): string {
+  const hash = createHash('sha256').update(JSON.stringify([FORMAT, version(), tsconfig]));
+  for (const file of [...files].sort()) hash.update(`\0${file}\0`).update(readFileSync(file));
+  const packages = tsconfig === undefined ? [] : packageFolders(dirname(tsconfig.path));
+  const ours = ['dist/lib/index.d.ts', 'dist/.built'].map((types) => join(packageRoot, types));
+  // The installed types are part of the settings.
+  for (const path of [...ours, ...packages, ...packages.map((folder) => join(folder, '@types'))])
     if (existsSync(path)) hash.update(String(statSync(path).mtimeMs));
-  }
   return hash.digest('hex');
 }
 
-/** Files that are imported only for their types are not loaded, but they can cause errors: check their content, too. */
-async function isGood(good: string): Promise<boolean> {
+function readPassed(entry: string): Passed | undefined {
   try {
-    const seen = JSON.parse(await readFile(good, 'utf8')) as Readonly<Record<string, string>>;
-    const now = await digestsOf(Object.keys(seen));
-    return Object.entries(seen).every(([file, digest]) => now[file] === digest);
+    const passed = JSON.parse(readFileSync(entry, 'utf8')) as Passed;
+    return Object.entries(passed.digests).every(([file, digest]) => digestOf(file) === digest)
+      ? passed
+      : undefined;
   } catch {
     // Not checked yet, or a file was removed.
-    return false;
+    return undefined;
   }
 }
 
-async function digestsOf(files: readonly string[]): Promise<Record<string, string>> {
-  const digests = files.map(async (file) => {
-    const content = await readFile(file);
-    return [file, createHash('sha256').update(content).digest('hex')] as const;
-  });
-  return Object.fromEntries(await Promise.all(digests));
-}
-
-/** The compiler's settings are ours, not the user's: the meaning of a playbook must not depend on its folder. */
-function tsconfig(files: readonly string[]): object {
-  const require = createRequire(import.meta.url);
-  const types = dirname(dirname(require.resolve('@types/node/package.json')));
-  return {
-    compilerOptions: {
-      target: 'es2023',
-      lib: ['es2023'],
-      module: 'esnext',
-      moduleResolution: 'bundler',
-      allowImportingTsExtensions: true,
-      noEmit: true,
-      strict: true,
-      skipLibCheck: true,
-      resolveJsonModule: true,
-      // For the types of helpers in JavaScript; their code is not checked.
-      allowJs: true,
-      checkJs: false,
-      types: ['node'],
-      typeRoots: [types],
-      paths: {
-        ...Object.fromEntries([...exportedTypes()].map(([name, file]) => [name, [file]])),
-        // The loader reads their sources, and a clone may not have compiled them.
-        'ts-play/playbooks/*': [join(packageRoot, 'playbooks', '*')],
-      },
-    },
-    files,
-  };
-}
-
-function compile(config: string): Promise<Compiled> {
-  const require = createRequire(import.meta.url);
-  const tsc = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc');
-  return new Promise((resolve, reject) => {
-    const child = execFile(
-      process.execPath,
-      [tsc, '-p', config, '--pretty', 'false', '--listFiles'],
-      { maxBuffer: 1 << 26, cwd: '/' },
-      (error, stdout, stderr) => {
-        const compiled = partsOf(stdout);
-        if (error && compiled.errors === '')
-          reject(new Error(`the type check could not run: ${stderr || error.message}`));
-        else resolve(error ? compiled : { ...compiled, errors: '' });
-      },
-    );
-    endingWithRun(child);
-  });
-}
-
-/** The list of files consists of paths, one a line. An error begins with a path, too, but its place follows. */
-function partsOf(stdout: string): Compiled {
-  const lines = stdout.split('\n');
-  const isFile = (line: string) => line.startsWith('/') && !line.includes('): error TS');
-  const ours = [join(packageRoot, 'dist', '/'), '/node_modules/'];
-  return {
-    errors: lines
-      .filter((line) => !isFile(line))
-      .join('\n')
-      .trimEnd(),
-    files: lines.filter((line) => isFile(line) && !ours.some((folder) => line.includes(folder))),
-  };
+function digestOf(file: string): string {
+  return createHash('sha256').update(readFileSync(file)).digest('hex');
 }

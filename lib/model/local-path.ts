@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { counterpartOf } from '../util/files/build-folders.ts';
 
 /** Shared by all copies of the library. */
 const KEY = Symbol.for('ts-play.role-folder.1');
@@ -27,5 +28,12 @@ export function localPath(folder: string, path: string, subfolder?: 'templates' 
   if (subfolder === undefined) return usual.find(existsSync) ?? beside;
   const role = roleFolder().getStore();
   const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];
-  return [...ofRole, ...usual, resolve(folder, subfolder, path)].find(existsSync) ?? beside;
+  return (
+    [...ofRole, ...usual, resolve(folder, subfolder, path)].find(existsSync) ??
+    [role ?? folder, folder]
+      .flatMap((each) => counterpartOf(each) ?? [])
+      .flatMap((each) => [resolve(each, subfolder, path), resolve(each, path)])
+      .find(existsSync) ??
+    beside
+  );
 }

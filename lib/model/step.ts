@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types';
 import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import type { Fact } from './fact.ts';
@@ -74,7 +75,7 @@ export function step<V>(name: string, body: StepBody<V>): Step<V> {
     });
   const named: Step<V> = (context) => {
     const layout = body(context);
-    return layout instanceof Promise ? layout.then(orNoTasks) : orNoTasks(layout);
+    return isPromise(layout) ? layout.then(orNoTasks) : orNoTasks(layout);
   };
   // The length tells the engine whether the step looks at its context.
   return Object.defineProperties(named, { length: { value: body.length }, stepName: { value: name } });

@@ -91,6 +91,7 @@ const FIELDS: Kinds<RunRequest> = {
   diff: flag,
   scripts: flag,
   write: flag,
+  typeCheck: flag,
   wait: flag,
   undo: UNDO,
   follow: flag,

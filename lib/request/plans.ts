@@ -1,4 +1,5 @@
 import { openPlaybook } from '../load/load-playbook.ts';
+import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { runOfPlan } from '../saved-plan/apply.ts';
 import { planAt, readPlan, refuseOtherSources } from '../saved-plan/file.ts';
@@ -27,6 +28,7 @@ const FIXED = [
 export async function openPlanning(request: RunRequest, file: string, opening: Opening): Promise<Job> {
   checkRequest(request);
   refuseFields(request, ['resume', 'drift'], opening);
+  useTypeCheck(request.typeCheck);
   // Before the configuration and the inventory, whose files are not the playbook's.
   const loaded = await openPlaybook(request.playbook);
   const job = await openJob(
@@ -52,6 +54,7 @@ export async function openApplying(file: string, changes: PlanChanges, opening: 
     ...planned
   } = requestOf(plan.start);
   const request = requestOf({ ...plan.start, request: planned }, changes);
+  useTypeCheck(request.typeCheck);
   const loaded = await openPlaybook(request.playbook);
   refuseOtherSources(plan, loaded);
   const job = await openJob(request, {

@@ -5,6 +5,7 @@ import { overlay } from '../inventory/vars/templates.ts';
 import { projectSettings } from '../load/configuration.ts';
 import { playbookFolder } from '../load/find-playbook.ts';
 import { noInventory, openInventory } from '../load/open-inventory.ts';
+import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { inputError } from '../util/errors.ts';
@@ -37,6 +38,7 @@ export function namesPasswords({ vaultId, vaultPasswordFile, askVaultPass }: Par
  * @throws PlayError `input`
  */
 export async function settle(asked: RunRequest, vault?: VaultOptions): Promise<Settled> {
+  useTypeCheck(asked.typeCheck);
   const settings = await projectSettings(playbookFolder(asked.playbook));
   const defaults = fieldsIn({
     ...settings,

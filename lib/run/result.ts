@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types';
 import type { EventError, HostRecap, Listener, RunEvent, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import { asPlayError, messageOf, PlayError } from '../util/errors.ts';
@@ -65,7 +66,7 @@ export async function resultOf(
     for (const listener of listeners) {
       try {
         const returned: unknown = listener?.(event);
-        if (returned instanceof Promise) returned.catch((thrown: unknown) => onThrown(thrown, event));
+        if (isPromise(returned)) returned.catch((thrown: unknown) => onThrown(thrown, event));
       } catch (thrown) {
         onThrown(thrown, event);
       }

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { brandClass } from './brand.ts';
 import { ownPlace } from './stack.ts';
 import { CODE, excerpt } from './text/excerpt.ts';
@@ -104,7 +105,7 @@ export function inputError(what: string, rest: Omit<Trouble, 'kind' | 'what'> = 
  */
 export function asPlayError(thrown: unknown, kind: Kind, where: Place = {}): PlayError {
   if (thrown instanceof PlayError) return thrown.at(where);
-  const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+  const error = isError(thrown) ? thrown : new Error(String(thrown));
   return new PlayError({ kind, what: error.message, where: { ...ownPlace(error), ...where }, cause: error });
 }
 
@@ -114,14 +115,19 @@ export function errorsIn(error: PlayError): readonly PlayError[] {
   return others ? [new PlayError({ ...error.toTrouble(), others: undefined }), ...others] : [error];
 }
 
+/** Unlike `instanceof`, also true for an error of another realm: in Jest, every error of Node.js is one. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || types.isNativeError(value);
+}
+
 /** The message of any thrown value. */
 export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  return isError(thrown) ? thrown.message : String(thrown);
 }
 
 /** The code of an error of the system, such as `ENOENT`. */
 export function codeOf(thrown: unknown): unknown {
-  return thrown instanceof Error && 'code' in thrown ? thrown.code : undefined;
+  return isError(thrown) && 'code' in thrown ? thrown.code : undefined;
 }
 
 /** `file:line:column`, as far as they are known. */
@@ -182,7 +188,7 @@ function known(place: Place): Place {
 
 /** The message of a thrown value, which need not be an Error. */
 export function reasonOf(thrown: unknown): string {
-  if (thrown instanceof Error) return thrown.message || thrown.name;
+  if (isError(thrown)) return thrown.message || thrown.name;
   if (
     typeof thrown === 'object' &&
     thrown !== null &&

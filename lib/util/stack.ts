@@ -3,6 +3,7 @@ import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { createJiti as CreateJiti } from 'jiti';
+import { recordCaller } from './files/build-folders.ts';
 import { packageRoot } from './package.ts';
 
 /** A line of an error's stack that names a file. Lines and columns count from 1. */
@@ -25,7 +26,9 @@ const WRAPPER =
  */
 export function callerFolder(): string {
   const caller = framesOf(new Error()).find(({ file }) => !isEngine(file));
-  return caller === undefined ? process.cwd() : dirname(caller.file);
+  if (caller === undefined) return process.cwd();
+  recordCaller(caller.file);
+  return dirname(caller.file);
 }
 
 /** Where in the user's own files an error was made, as far as its stack tells. */

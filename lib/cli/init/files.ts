@@ -54,6 +54,7 @@ function manifest(name: string, tsPlay: string, scripts: Project['scripts']): ob
 const TSCONFIG = {
   compilerOptions: {
     target: 'es2023',
+    lib: ['es2023'],
     module: 'nodenext',
     strict: true,
     noEmit: true,

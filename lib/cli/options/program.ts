@@ -7,8 +7,11 @@ import { withGroupedHelp } from './help.ts';
 import { addTemporalOptions, positive } from './temporal-options.ts';
 import { addVaultOptions, several } from './vault-options.ts';
 
-/** `ts-play [playbook]` with the options of every run. */
-export function runProgram(args: readonly string[]): Command {
+/**
+ * `ts-play [playbook]` with the options of every run.
+ * @param params the playbook's parameters; `type_check` keeps its options
+ */
+export function runProgram(args: readonly string[], params: readonly string[] = []): Command {
   const program = new Command('ts-play')
     .description('Runs a typed playbook on the hosts of an inventory.')
     .exitOverride()
@@ -65,6 +68,8 @@ export function runProgram(args: readonly string[]): Command {
     .option('--list-hosts', 'list the hosts of each play and stop')
     .option('--list-tasks', 'list the tasks of each play and stop')
     .option('--syntax-check', 'check types, inventory and variables without contacting a host, and stop');
+  if (!params.some((name) => /^type[-_]check$/.test(name)))
+    program.option('--no-type-check', 'load TypeScript files without checking their types');
   withGroupedHelp(addTemporalOptions(program, args));
   // After a playbook, --version may be one of its parameters.
   if (args.length === 0 || /^(-V|--version|-h|--help)$/.test(args[0] ?? ''))

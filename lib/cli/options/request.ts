@@ -10,6 +10,7 @@ export function requestFields(flags: RunFlags): Partial<RunRequest> {
     ...flags,
     roles: flags.role,
     write: flags.write === false ? false : undefined,
+    typeCheck: flags.typeCheck === false ? false : undefined,
     scripts: (flags.verbose ?? 0) >= 3 || undefined,
     vaultPasswordFile: passwordFiles,
     askVaultPass: ask || undefined,

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { loaderFor } from '../../load/import-code.ts';
+import { importerFor } from '../../load/import-code.ts';
 import type { LoadedPlaybook } from '../../load/load-playbook.ts';
 import type { RoleSettings } from '../../model/host-view.ts';
 import { isRoleUse } from '../../model/role.ts';
@@ -67,9 +67,9 @@ async function modulesOf(
   );
   const ofShipped = await shipped.modules();
   const names = [...new Set([...files, ...packages])].filter((name) => !/^(?:node:|ts-play$)/.test(name));
-  const jiti = loaderFor(path, defaultCacheDir(), [ofShipped]);
+  const load = await importerFor(path, defaultCacheDir(), [ofShipped]);
   // A package that has only types can't be imported.
-  return Promise.all(names.map((name) => ofShipped[name] ?? jiti.import<object>(name).catch(() => ({}))));
+  return Promise.all(names.map((name) => ofShipped[name] ?? load(name).catch(() => ({}))));
 }
 
 /** The roles that a module exports: functions with the definition of a role. Operations have no variables. */

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { NodeSSH } from 'node-ssh';
 import type { Client } from 'ssh2';
+import { isError } from '../../util/errors.ts';
 import { orAborted } from '../abort.ts';
 import { parseCertificate } from './auth/certificate.ts';
 import type { Login } from './auth/login.ts';
@@ -22,7 +23,7 @@ export class ConnectFailure extends Error {
   override readonly cause: NodeJS.ErrnoException & { readonly level?: string };
 
   constructor(stage: ConnectStage, cause: unknown, timedOut: boolean) {
-    const error = cause instanceof Error ? cause : new Error(String(cause));
+    const error = isError(cause) ? cause : new Error(String(cause));
     super(error.message);
     this.stage = stage;
     this.timedOut = timedOut;

@@ -4,6 +4,8 @@ import type { createJiti as CreateJiti } from 'jiti';
 import { asPlayError, inputError, messageOf, PlayError } from '../../util/errors.ts';
 import { orInterrupted } from '../../util/interrupt.ts';
 import { refuseBundled } from '../../util/package.ts';
+import { loaderOptions } from '../../util/tsconfig/loader-options.ts';
+import { tsconfigFor } from '../../util/tsconfig/read.ts';
 
 /** Loads a TypeScript or JavaScript file. @returns its default export */
 export type LoadModule = (file: string) => Promise<unknown>;
@@ -50,16 +52,17 @@ export async function callInventory(make: () => unknown, file: string, seconds: 
 
 /** For programs without a loader of their own: Node.js 20 does not read TypeScript itself. */
 async function importFile(file: string): Promise<unknown> {
+  const { tsconfig, problem } = await tsconfigFor(resolve(file));
   try {
     // Only when it is needed: it takes time to load.
     const { createJiti } = createRequire(import.meta.url)('jiti') as { createJiti: typeof CreateJiti };
-    const jiti = createJiti(import.meta.url, { fsCache: false, interopDefault: false });
+    const jiti = createJiti(import.meta.url, loaderOptions(tsconfig, false));
     return (await jiti.import<{ readonly default?: unknown }>(resolve(file))).default;
   } catch (error) {
     refuseBundled();
     throw inputError('the inventory file can’t be loaded', {
       where: { file },
-      why: messageOf(error),
+      why: [messageOf(error), problem].filter(Boolean).join('\n'),
       cause: error,
     });
   }

@@ -34,6 +34,8 @@ export interface RunRequest {
   /** False is `--no-write`. */
   readonly write?: boolean;
   readonly forks?: number;
+  /** False: the playbook, the inventory and the configuration are loaded without a type check. */
+  readonly typeCheck?: boolean;
   readonly wait?: boolean;
   readonly follow?: boolean;
   readonly user?: string;

@@ -1,5 +1,7 @@
 // What a role has besides its schema. It is plain data: the engine may be another copy of the library.
+import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
+import { counterpartOf, recordCaller } from '../../util/files/build-folders.ts';
 
 /**
  * YAML files of variables, in order: a later one overrides an earlier one. A path may contain Jinja. Of an inner list only the
@@ -27,7 +29,7 @@ export function locate(
   defaults: VarsFiles | undefined,
   vars: VarsFiles | undefined,
 ): Pick<RoleSource, 'folder' | 'files'> {
-  const own = file === undefined ? process.cwd() : dirname(file);
+  const own = file === undefined ? process.cwd() : folderWith([defaults ?? [], vars ?? []].flat(2), file);
   if (defaults === undefined && vars === undefined) return { folder: own };
   const choices = (files: VarsFiles = []) =>
     [files].flat().map((each) => [each].flat().map((path) => path && resolve(own, path)));
@@ -36,6 +38,17 @@ export function locate(
   const folder = (first && roleFolderOf(first)) || own;
   const main = ['main.yml', 'main.yaml', 'main.json', 'main'].map((name) => resolve(folder, 'vars', name));
   return { folder, files: { ...files, vars: [[...main, false], ...files.vars] } };
+}
+
+/** The folder of a file, or its source or output folder if only that has one of the paths. */
+function folderWith(paths: readonly (string | false)[], file: string): string {
+  recordCaller(file);
+  // For a path with Jinja, the folder before the first expression is tested.
+  const hasOne = (folder: string): boolean =>
+    paths.some((path) => path && existsSync(resolve(folder, path.replace(/[^/]*\{[{%].*/s, ''))));
+  const own = dirname(file);
+  const other = paths.length === 0 || hasOne(own) ? undefined : counterpartOf(own);
+  return other !== undefined && hasOne(other) ? other : own;
 }
 
 /** The folder above `defaults/main.yml`, `defaults/main/a.yml` or `vars/Debian.yml`. */

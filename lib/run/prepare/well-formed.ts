@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
@@ -125,7 +126,7 @@ function notTasks(tasks: unknown): string | undefined {
 function kindOf(value: unknown): string {
   if (value === null || value === undefined || typeof value === 'boolean') return String(value);
   if (Array.isArray(value)) return 'a list';
-  if (value instanceof Promise) return 'a promise';
+  if (isPromise(value)) return 'a promise';
   if (typeof value === 'string') return 'a string';
   return `${typeof value === 'object' ? 'an' : 'a'} ${typeof value}`;
 }

@@ -1,6 +1,6 @@
 import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
-import { PlayError } from '../../util/errors.ts';
+import { isError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 
 /**
@@ -30,7 +30,7 @@ export function debug(value: unknown, options: Omit<TaskOptions, 'notify'> = {})
 function plain(_key: string, value: unknown): unknown {
   if (value instanceof Map) return Object.fromEntries(value);
   if (value instanceof Set) return [...value];
-  return typeof value === 'bigint' || value instanceof Error ? String(value) : value;
+  return typeof value === 'bigint' || isError(value) ? String(value) : value;
 }
 
 function saying(type: string, written: TaskOptions, given: unknown, say: () => string): Task {

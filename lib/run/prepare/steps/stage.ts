@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { BranchPart } from '../../../model/flow/branch.ts';
@@ -192,7 +193,7 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
     layOut(host, layout, first) {
       if (!rest.includes(host)) return [];
       const given = call(host, layout, () => new Promise(() => {}));
-      if (!(given instanceof Promise)) return finish(host, given, first);
+      if (!isPromise(given)) return finish(host, given, first);
       // The run calls the function again, and reports its error.
       given.catch(() => {});
       return undefined;
@@ -201,7 +202,7 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
       if (!rest.includes(host)) return [];
       const made = await settle<readonly Task[] | (() => readonly Task[])>(() => {
         const given = call(host, layout, query);
-        return given instanceof Promise
+        return isPromise(given)
           ? given.then((list) => () => finish(host, list, first, after))
           : finish(host, given, first, after);
       });

@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types';
 import { gatheredFacts } from '../../../facts/gathered.ts';
 import { factBook, type Gathered } from '../../../inventory/facts/book.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
@@ -37,7 +38,7 @@ export class PlayFacts {
         book.use(this.#known);
         const attempt = book.attempt(code);
         // The result of an attempt that is repeated is dropped.
-        if (attempt.value instanceof Promise) attempt.value.catch(() => {});
+        if (isPromise(attempt.value)) attempt.value.catch(() => {});
         return attempt;
       });
       try {

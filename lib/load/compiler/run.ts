@@ -1,0 +1,77 @@
+// Runs the compiler for a type check.
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { endingWithRun } from '../../util/interrupt.ts';
+import { packageRoot } from '../../util/package.ts';
+import { tscScript } from '../../util/tsconfig/compiler.ts';
+
+/** The compiler's output: its errors, and the user's files that it read. */
+export interface Compiled {
+  readonly errors: string;
+  readonly files: readonly string[];
+}
+
+/**
+ * Runs the compiler with a temporary tsconfig.json below `parent`.
+ * @param packages the project's `node_modules` folders, nearest first. They are linked above that file, where `types` are searched
+ * @param references directives for a temporary file beside it
+ */
+export async function compile(
+  config: { readonly compilerOptions: object; readonly files: readonly string[] },
+  parent: string,
+  packages: readonly string[] = [],
+  references: string = '',
+): Promise<Compiled> {
+  const root = realpathSync(mkdtempSync(join(parent, 'check-')));
+  try {
+    let folder = root;
+    for (const each of packages.toReversed()) {
+      symlinkSync(each, join(folder, 'node_modules'));
+      folder = join(folder, 'project');
+      mkdirSync(folder);
+    }
+    const types = join(folder, 'tsconfig.types.ts');
+    writeFileSync(types, references);
+    writeFileSync(
+      join(folder, 'tsconfig.json'),
+      JSON.stringify({ ...config, files: [...config.files, types] }),
+    );
+    const { errors, files } = await runTsc(['-p', folder, '--listFiles']);
+    return { errors, files: files.filter((file) => file !== types) };
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+}
+
+/** @param args must make the compiler list its files */
+export function runTsc(args: readonly string[]): Promise<Compiled> {
+  return new Promise((resolve, reject) => {
+    const child = execFile(
+      process.execPath,
+      [tscScript(), ...args, '--pretty', 'false'],
+      { maxBuffer: 1 << 26, cwd: '/' },
+      (error, stdout, stderr) => {
+        const compiled = partsOf(stdout);
+        if (error && compiled.errors === '')
+          reject(new Error(`the type check could not run: ${stderr || error.message}`));
+        else resolve(error ? compiled : { ...compiled, errors: '' });
+      },
+    );
+    endingWithRun(child);
+  });
+}
+
+/** The list of files consists of paths, one a line. An error begins with a path, too, but its place follows. */
+function partsOf(stdout: string): Compiled {
+  const lines = stdout.split('\n');
+  const isFile = (line: string) => line.startsWith('/') && !line.includes('): error TS');
+  const ours = [join(packageRoot, 'dist', '/'), '/node_modules/'];
+  return {
+    errors: lines
+      .filter((line) => !isFile(line))
+      .join('\n')
+      .trimEnd(),
+    files: lines.filter((line) => isFile(line) && !ours.some((folder) => line.includes(folder))),
+  };
+}

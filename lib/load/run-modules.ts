@@ -1,0 +1,79 @@
+// Each run compiles the user's files into a module cache of its own. It shares no TypeScript module with earlier runs, or with
+// the program that has started it, so it sees the files as they are now.
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { extname, join } from 'node:path';
+import type { Jiti, ModuleCache } from 'jiti';
+import { packageRoot } from '../util/package.ts';
+
+/** What a run has loaded. */
+export interface RunModules {
+  readonly cache: ModuleCache;
+  /** The user's files, including JSON and CommonJS, which Node.js loads. */
+  readonly files: Set<string>;
+}
+
+/** The compiled modules of packages stay until the process ends. */
+const packages: ModuleCache = {};
+/** The first text of each imported file. */
+const firstTexts = new Map<string, string>();
+/** The run that loaded last, and the user's files that it added to the cache of Node.js. */
+let previous: { readonly run?: RunModules; readonly native: string[] } = { native: [] };
+
+/** Imports a file once in a run. Calls must not overlap. */
+export async function importInRun(
+  jiti: Jiti,
+  path: string,
+  run: RunModules,
+): Promise<{ readonly default?: unknown }> {
+  const native = createRequire(import.meta.url).cache;
+  if (previous.run !== run) {
+    for (const file of previous.native) delete native[file];
+    previous = { run, native: [] };
+  }
+  const ofProgram = Object.entries(native).filter(
+    ([file]) => file.endsWith('.json') && !previous.native.includes(file) && isOfUser(file),
+  );
+  for (const [file] of ofProgram) delete native[file];
+  const before = new Set(Object.keys(native));
+  const compiledBefore = new Set(Object.keys(Object.assign(run.cache, packages)));
+  try {
+    return await evaluate(jiti, realpathSync(path), run.cache);
+  } finally {
+    const added = Object.keys(native).filter((file) => !before.has(file) && isOfUser(file));
+    for (const [file, module] of Object.entries(run.cache)) {
+      if (compiledBefore.has(file)) continue;
+      if (isOfUser(file)) run.files.add(file);
+      else if (module.loaded) packages[file] = module;
+      if (!module.loaded) delete run.cache[file];
+    }
+    for (const file of added) run.files.add(file);
+    previous.native.push(...added.filter((file) => !ofProgram.some(([own]) => own === file)));
+    Object.assign(native, Object.fromEntries(ofProgram));
+  }
+}
+
+/** Node.js never forgets an ES module that it has loaded itself, so an edited one is compiled like TypeScript. */
+async function evaluate(jiti: Jiti, filename: string, cache: ModuleCache): Promise<object> {
+  const known = cache[filename];
+  if (known) return known.exports;
+  if (!/^(?:\.[cm]?[jt]sx?)?$/.test(extname(filename))) return jiti.import<object>(filename);
+  const text = readFileSync(filename, 'utf8');
+  if (!firstTexts.has(filename)) firstTexts.set(filename, text);
+  const isEdited = firstTexts.get(filename) !== text;
+  return jiti.evalModule(text, {
+    filename,
+    cache,
+    async: true,
+    ...(isEdited && { forceTranspile: true }),
+  }) as object;
+}
+
+/** In a clone, the files that ts-play loads on demand are not in node_modules. */
+function isOfUser(file: string): boolean {
+  return (
+    !file.includes('/node_modules/') &&
+    !file.startsWith(join(packageRoot, 'dist/bundle/')) &&
+    existsSync(file)
+  );
+}

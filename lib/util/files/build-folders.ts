@@ -1,0 +1,55 @@
+// Compiled code has two folders: the output folder and the source folder. A stack trace names one or the other, depending on
+// --enable-source-maps, while templates and defaults may be in either.
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+/** By the folder of a caller: the files of the call stack, without source maps applied. */
+const stacks = new Map<string, readonly string[]>();
+const counterparts = new Map<string, string | undefined>();
+
+/** Records what {@link counterpartOf} needs. @param file a file in the current stack trace */
+export function recordCaller(file: string): void {
+  if (stacks.has(dirname(file))) return;
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Error.stackTraceLimit = 20;
+  Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName()).join('\n');
+  stacks.set(dirname(file), String(new Error().stack).split('\n'));
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+}
+
+/** The source folder for a caller's output folder, and the reverse; undefined without a source map. */
+export function counterpartOf(folder: string): string | undefined {
+  const files = stacks.get(folder);
+  if (files !== undefined && !counterparts.has(folder)) {
+    const compiled = [...new Set(files)].filter(
+      (file) => /\.[cm]?js$/.test(file) && !file.includes('/dist/bundle/'),
+    );
+    const pair = compiled.map(foldersOf).find((folders) => folders.includes(folder));
+    counterparts.set(
+      folder,
+      pair?.find((each) => each !== folder),
+    );
+  }
+  return counterparts.get(folder);
+}
+
+function foldersOf(compiled: string): readonly string[] {
+  try {
+    const url = compiled.startsWith('file:') ? new URL(compiled) : pathToFileURL(compiled);
+    const [, link] = /\/\/# sourceMappingURL=(\S+)\s*$/.exec(readFileSync(url, 'utf8')) ?? [];
+    if (link === undefined) return [];
+    const [, inline] = link.split(';base64,');
+    const base = inline === undefined ? new URL(link, url) : url;
+    const text = inline === undefined ? readFileSync(base) : Buffer.from(inline, 'base64');
+    const { sources, sourceRoot = '' } = JSON.parse(String(text)) as {
+      sources: string[];
+      sourceRoot?: string;
+    };
+    if (sources.length !== 1) return [];
+    return [url, new URL(sourceRoot + sources[0], base)].map((each) => dirname(fileURLToPath(each)));
+  } catch {
+    // Packages are often published without their source maps.
+    return [];
+  }
+}

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { Workplace } from '../cli/command.ts';
+
+describe('--no-type-check', function () {
+  this.timeout('2m');
+  let place: Workplace;
+  const plays = (content: string): string =>
+    `[{ name: 'p', hosts: 'all', tasks: [file({ path: '${place.path('out')}', content: ${content} })] }]`;
+  beforeEach(() => {
+    place = new Workplace();
+    const mistake = "const text: number = 'unchecked';";
+    place.write({
+      'ts-play.config.ts': `${mistake}\nexport default { inventory: 'hosts.ts' };`,
+      'hosts.ts': `${mistake}\nexport default () => ({ all: { hosts: { here: { ansible_connection: 'local' } } } });`,
+      'site.ts': `import { definePlaybook, file } from 'ts-play';\n${mistake}\nexport default definePlaybook({ plays: ${plays('text')} });`,
+    });
+  });
+  afterEach(() => place.dispose());
+
+  async function written(...args: readonly string[]): Promise<string> {
+    const { code, stderr } = await place.run(...args);
+    assert.equal(code, 0, stderr);
+    return readFileSync(place.path('out'), 'utf8');
+  }
+
+  it('runs with type errors in the playbook, the inventory and the configuration', async () => {
+    assert.equal(await written('site.ts', '--no-type-check'), 'unchecked');
+  });
+
+  it('is kept by a plan', async () => {
+    await place.run('plan', 'site.ts', '--no-type-check', '-o', 'plan.json');
+    assert.equal(await written('apply', 'plan.json'), 'unchecked');
+  });
+
+  it("still sets a playbook's parameter of that name", async () => {
+    place.write({
+      'site.ts': `import { defineParametricPlaybook, file } from 'ts-play';
+export default defineParametricPlaybook({
+  name: 'build',
+  params: { type: 'object', additionalProperties: false, properties: { type_check: { type: 'boolean', default: true, description: 'Run tsc.' } } },
+  make: ({ params }) => ({ plays: ${plays('String(params.type_check)')} }),
+});`,
+    });
+    assert.equal(await written('site.ts', '--no-type-check'), 'false');
+  });
+});
