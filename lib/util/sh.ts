@@ -7,7 +7,7 @@ import { restoredSecret } from './secrets/decrypted-secret.ts';
 import { hasPlainValues, isUntypedValue } from './secrets/plain-values.ts';
 import { Secret } from './secrets/secret.ts';
 import { withoutWaiting } from './secrets/slow-secrets.ts';
-import { Holes } from './shell/holes.ts';
+import { Holes, outlineOfWord } from './shell/holes.ts';
 import { asWord, isPlain, type Quoting } from './shell/quoting.ts';
 import { escapeQuotes } from './text/escape-quotes.ts';
 import { UnsetValue } from './unset-value.ts';
@@ -55,9 +55,11 @@ export class Script {
     this.#hasQuotes = hasQuotes;
   }
 
-  /** @internal Use the {@link sh} tag. @param template the source, with inner scripts written out where they stand in quotes */
-  static fromTemplate(source: Source, template = source, holes = Holes.of(template.literals)): Script {
-    const { literals, values } = template;
+  /** @internal Use the {@link sh} tag. `values` and `holes` differ from the source after inner scripts were written out. */
+  static fromTemplate(source: Source, values = source.values, holes = holesOf(source.literals)): Script {
+    const { literals } = holes;
+    let known: readonly string[] | undefined;
+    const outlines = () => (known ??= values.map(outlineOf));
     const all: ScriptPart[] = [];
     let hasQuotes = false;
     for (const [i, literal] of literals.entries()) {
@@ -66,16 +68,18 @@ export class Script {
       const value = values[i];
       if (value instanceof Script) {
         const inner = Script.#toQuoteAgain(value);
-        if (inner && holes.quoting(i) !== asWord)
-          return Script.fromTemplate(source, inlined(template, i, inner));
+        if (inner && holes.isNested(i, outlines)) {
+          const inlined = holes.inlined(i, holesOf(inner.literals));
+          return Script.fromTemplate(source, values.toSpliced(i, 1, ...inner.values), inlined);
+        }
         hasQuotes ||= inner !== undefined;
         all.push(...value[parts]);
         continue;
       }
       const quoting = (text: string) => {
-        if (isPlain(text)) return holes.canMerge ? holes.plain(i, text) : text;
+        if (isPlain(text)) return holes.canMerge[i] ? holes.write(i, text, outlines, 'plain') : text;
         hasQuotes = true;
-        return holes.quoted(i, text, values, template !== source);
+        return holes.write(i, text, outlines, 'quoting');
       };
       all.push(...quoteValue(value, quoting));
     }
@@ -86,7 +90,8 @@ export class Script {
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
   static lines(scripts: readonly Script[]): Script {
     const all = scripts.flatMap((script, i) => (i === 0 ? script[parts] : ['\n', ...script[parts]]));
-    const literals = [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''];
+    const literals = lineBreaks[scripts.length] ?? [...scripts.map((_, i) => (i === 0 ? '' : '\n')), ''];
+    lineBreaks[scripts.length] = literals;
     return new Script(all, { literals, values: scripts }, scripts.some(Script.#toQuoteAgain));
   }
 
@@ -160,18 +165,31 @@ export class Script {
 
 brandClass(Script, 'script');
 
-/** A template with the code and the values of another one in place of a hole. */
-function inlined({ literals, values }: Source, at: number, inner: Source): Source {
-  const joined = inner.literals.map(
-    (text, i) => (i === 0 ? literals[at] : '') + text + (i === inner.values.length ? literals[at + 1] : ''),
-  );
-  return { literals: literals.toSpliced(at, 2, ...joined), values: values.toSpliced(at, 1, ...inner.values) };
+const parsed = new WeakMap<readonly string[], Holes>();
+/** The literals of {@link Script.lines} by the number of lines, so that they are parsed once, too. */
+const lineBreaks: (readonly string[])[] = [];
+
+function holesOf(literals: readonly string[]): Holes {
+  const known = parsed.get(literals);
+  if (known) return known;
+  const holes = new Holes(literals);
+  parsed.set(literals, holes);
+  return holes;
+}
+
+/** What stands for a value while the template is parsed. A script of one line may supply a command word, such as `ssh`. */
+function outlineOf(value: Interpolated): string {
+  if (typeof value === 'string') return outlineOfWord(value);
+  if (Array.isArray(value)) return value.map(outlineOf).join(' ');
+  const source = value instanceof Script ? value.source : undefined;
+  if (!source?.literals.length || source.literals.some((text) => text.includes('\n'))) return '_';
+  return String.raw({ raw: source.literals }, ...source.values.map(outlineOf));
 }
 
 /** The code of each template, which is the same for all hosts. */
 const unescaped = new WeakMap<
   TemplateStringsArray,
-  { readonly code: readonly string[]; readonly place: Traced; holes?: Holes }
+  { readonly code: readonly string[]; readonly place: Traced }
 >();
 
 /**
@@ -186,7 +204,6 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
     place: traceCaller(sh),
   };
   unescaped.set(literals, known);
-  known.holes ??= Holes.of(known.code);
   // The scripts of task types also have paths and keywords as values, which must stay strings.
   const hasSecrets = hasPlainValues() && values.some(isUntypedValue) && !isBundled && isCalledByUser(sh);
   const source = {
@@ -194,7 +211,7 @@ export function sh(literals: TemplateStringsArray, ...values: Interpolated[]): S
     values: hasSecrets ? values.map(restoredSecret) : values,
     place: known.place,
   };
-  return Script.fromTemplate(source, source, known.holes);
+  return Script.fromTemplate(source);
 }
 
 /** Joins scripts line by line; `undefined` and `false` are left out. */

@@ -52,6 +52,16 @@ printf '[%s]' ${v}`,
     'a sentence in a variable': (v) => sh`a="x y[${v}]"; printf %s "\${a#x y}"`,
     'a sentence for another program': (v) => sh`app() { printf %s "\${2#x y}"; }; app --title "x y[${v}]"`,
     'the code for a shell that a value names': (v) => sh`${'sh'} -c "printf [%s] ${v}"`,
+    'the code for a shell that a script names': (v) => sh`${sh`env ${'A=b c'} sh -c`} "printf [%s] ${v}"`,
+    'the command of ssh after a list of options': (v) =>
+      sh`ssh() { shift 3; sh -c "$*"; }; ssh ${['-o', 'A b']} ${[]} host printf [%s] ${v}`,
+    'the host of ssh after a list of options': (v) =>
+      sh`ssh() { printf '[%s]' "$3"; }; ssh ${['-p', 22]} "${v}" uptime`,
+    'a script without quotes for another shell': (v) => sh`eval ${sh`printf [%s] ${v}`}`,
+    'a script in a here-document': (v) => sh`eval "$(cat <<E
+${sh`printf [%s] ${v}`}
+E
+)"`,
     'a trap': (v) => sh`trap 'printf %s "[${v}]"' EXIT`,
     'a text that is piped to a shell': (v) => sh`printf %s "printf [%s] ${v}" | sh`,
     'a script in quotes': (v) => sh`printf %s "${sh`[${sh`${v}`}]`}"`,
@@ -80,30 +90,12 @@ B`;
 
   it('refuses a value that would be code, and takes a plain word there', () => {
     const places: readonly (readonly [(value: string) => Script, string, string])[] = [
-      [(v) => sh`c="echo ${v}"; eval "$c"`, 'a; id', 'double quotes'],
-      [(v) => sh`echo "A=${v}" >settings`, 'a; id', 'double quotes'],
-      [(v) => sh`echo 'a ${v}' | sudo tee /etc/cron.d/a`, 'a b', 'single quotes'],
-      [(v) => sh`c="app ${v}"`, 'a; id', 'double quotes'],
-      [(v) => sh`c="app ${v}"; $c`, 'a; id', 'double quotes'],
-      [(v) => sh`wrapper -c "app ${v}"`, 'a; id', 'double quotes'],
-      [(v) => sh`wrapper "${sh`app ${v}`}"`, 'a; id', 'double quotes'],
-      [(v) => sh`echo "app ${v}" >job.txt; . ./job.txt`, 'a; id', 'double quotes'],
-      [(v) => sh`psql -c "select '${v}'"`, "it's", 'double quotes'],
-      [(v) => sh`psql -c "select ${v}"`, 'a b', 'double quotes'],
-      [(v) => sh`a=$(echo "rm ${v}")`, 'a; id', 'double quotes'],
-      [(v) => sh`echo "rm ${v}" >job; sh job`, 'a; id', 'double quotes'],
-      [(v) => sh`echo "rm ${v}" >>/opt/job.sh`, 'a; id', 'double quotes'],
-      [(v) => sh`echo "rm ${v}" >${'/opt/job'}`, 'a; id', 'double quotes'],
+      [(v) => sh`psql -c "select '${v}'"`, "it's", 'the program text of psql'],
+      [(v) => sh`psql -c "select ${v}"`, 'a b', 'the program text of psql'],
+      [(v) => sh`${'/opt/my env/python3.11'} -c "print('${v}')"`, "it's", 'the program text of python'],
       [(v) => sh`echo $((1 + ${v}))`, '$(id)', 'arithmetic'],
       [(v) => sh`echo "\${a:${v}}"`, '$(id)', 'a parameter expansion'],
       [(v) => sh`sh -c "echo \\${v}"`, 'a b', 'an escape'],
-      [
-        (v) => sh`cat >/etc/default/a <<E
-${v}
-E`,
-        '$(id)',
-        'a here-document',
-      ],
       [
         (v) => sh`sh <<'E'
 echo ${v}
@@ -129,6 +121,15 @@ printf [%s] ${"it's"}
 E`;
     assert.equal(spawnSync('/bin/sh', { input: outputOf(written), encoding: 'utf8' }).stdout, "[it's]");
     assert.equal(outputOf(sh`awk 'BEGIN { print "${'a b'}" }'`), 'a b\n');
+  });
+
+  it('runs a value that is the whole script', () => {
+    assert.equal(outputOf(sh`sh -c ${'echo a; echo b'}`), 'a\nb\n');
+  });
+
+  it('follows the command word of each call of one template', () => {
+    const call = (command: string) => outputOf(sh`${command} echo "${'a  b'}"`);
+    assert.deepEqual(['eval', 'env', 'eval'].map(call), ['a  b\n', 'a  b\n', 'a  b\n']);
   });
 
   it('keeps a plain value apart from the code around it, unless it completes a name', () => {

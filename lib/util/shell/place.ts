@@ -19,8 +19,8 @@ export interface Opened {
   readonly isLiteral?: boolean;
   /** Of a here-document: it was announced with `<<-`. */
   readonly stripsTabs?: boolean;
-  /** Of a here-document: the index of the end of the line that announces it. */
-  readonly lineEnd?: number;
+  /** Of a here-document: the index of its `<<`. */
+  readonly announcedAt?: number;
   /** Open parentheses, and `case` without `esac`: their `)` does not end a substitution. */
   nested?: string[];
 }
@@ -42,6 +42,33 @@ export function openedAt(code: string): readonly Opened[] {
   const reader = new Reader(code);
   for (let at = 0; at < code.length; ) at = reader.read(at);
   return reader.stack.slice(1);
+}
+
+/** A piece of code, and the quotes or expansions that contain it. */
+interface Step {
+  readonly text: string;
+  readonly depth: number;
+  readonly outermost: Opened['kind'] | undefined;
+  /** Whether it opens or closes the innermost one. */
+  readonly isDelimiter: boolean;
+}
+
+/** All of the code, in pieces. */
+export function stepsOf(code: string): readonly Step[] {
+  const reader = new Reader(code);
+  const { stack } = reader;
+  const steps: Step[] = [];
+  for (let at = 0; at < code.length; ) {
+    const [from, size, outer] = [at, stack.length, stack[1]];
+    at = reader.read(at);
+    steps.push({
+      text: code.slice(from, at),
+      depth: Math.max(size, stack.length) - 1,
+      outermost: (outer ?? stack[1])?.kind,
+      isDelimiter: size !== stack.length,
+    });
+  }
+  return steps;
 }
 
 /** Whether this is an expansion that takes a pattern, as `#` and `%` do. */
@@ -107,7 +134,7 @@ class Reader {
         delimiter,
         isLiteral,
         stripsTabs,
-        lineEnd: code.indexOf('\n', at),
+        announcedAt: at,
       });
       return at + announcement.length;
     }

@@ -1,8 +1,8 @@
 // How a value is written so that the shell reads exactly that value, wherever it stands in a script.
 import { escapeQuotes } from '../text/escape-quotes.ts';
-import { guessReader, isScriptText } from './guess.ts';
+import { MARK } from './commands.ts';
 import { isPattern, type Opened, openedAt } from './place.ts';
-import { isDocumentForShell, type Quoted, type Reader, readerOfText } from './reader.ts';
+import { type Embedded, embeddedInDocument, embeddedInWord } from './reader.ts';
 
 /** Writes a value for one place in a script. Throws if that can't be done safely. */
 export type Quoting = (text: string) => string;
@@ -11,10 +11,18 @@ export type Quoting = (text: string) => string;
 export interface Hole {
   readonly before: string;
   readonly after: string;
-  /** Whether the code has the other values, so that it shows who reads a text. Otherwise they are `_`. */
-  readonly isFilled?: boolean | undefined;
-  /** Whether the value belongs to a script that was put into this one, and so to code. */
+  /** Whether the value belongs to a script that was inserted into a here-document, and so to code. */
   readonly isInScript?: boolean | undefined;
+}
+
+/** No quotes protect a value in this place. The message says what to write instead. */
+export class Unquotable extends Error {
+  readonly place: string;
+
+  constructor(place: string, remedy: string) {
+    super(remedy);
+    this.place = place;
+  }
 }
 
 /** Expands to nothing. It ends the name of a variable, and keeps a line of a here-document from being its last. */
@@ -35,38 +43,43 @@ export function asWord(text: string): string {
 }
 
 /** A plain value, kept apart from the name of a variable, from a redirection and from the end of a here-document. */
-export function keptApart(text: string, hole: Hole): string {
+export function keptApart(hole: Hole): Quoting {
   const { before, after } = hole;
   const opened = openedAt(before);
   const last = opened.at(-1);
-  if (last?.kind === 'backticks') return keptApart(text, inBackticks(last, opened.at(-2), hole));
-  if (last && /quotes|document/.test(last.kind)) {
-    const quoted = textOf(last, hole, false);
-    const inner =
-      readerOf(last, quoted, hole) === 'shell' ? keptApart(text, forShell(last, quoted, hole)) : text;
-    if (inner !== text) return writing(last, last, hole)(inner);
-  }
+  if (last?.kind === 'backticks') return keptApart(inBackticks(last, opened.at(-2), hole));
+  const embedded = last && /quotes|document/.test(last.kind) ? embeddedAt(hole, opened) : undefined;
+  const nested = embedded?.reader === 'shell' ? keptApart(holeIn(embedded)) : same;
   const name = AFTER_NAME.exec(before)?.[1];
-  // As in `port_${i}=80` and `$port_${i}`.
-  const isName = (start: string) =>
-    start.endsWith('_') || new RegExp(`\\b${start}(?:_|${text.replaceAll(/\W/g, '.')})=`).test(before);
-  if (name !== undefined && /^\w/.test(text) && !isName(name) && !isLiteral(last)) return NOTHING + text;
-  if (last?.kind === 'a here-document' && lineOf(text, hole, last) === last.delimiter)
-    return last.isLiteral ? refusing(last.kind, before)(text) : NOTHING + text;
   const isPrinted = (last?.kind ?? 'code') === 'code' && /\b(?:echo|printf)\b[^;&|\n]*\s$/.test(before);
-  return isPrinted && /^\d+$/.test(text) && /^>(?!&)/.test(after) ? `'${text}'` : text;
+  return (text) => {
+    const inner = nested(text);
+    if (last && inner !== text) return writing(last, last, hole)(inner);
+    // As in `port_${i}=80` and `$port_${i}`.
+    const isName = (start: string) =>
+      start.endsWith('_') || new RegExp(`\\b${start}(?:_|${text.replaceAll(/\W/g, '.')})=`).test(before);
+    if (name !== undefined && /^\w/.test(text) && !isName(name) && !isLiteral(last)) return NOTHING + text;
+    if (last?.kind === 'a here-document' && lineOf(text, hole, last) === last.delimiter)
+      return last.isLiteral ? refusing(last.kind)(text) : NOTHING + text;
+    return isPrinted && /^\d+$/.test(text) && /^>(?!&)/.test(after) ? `'${text}'` : text;
+  };
+}
+
+/** Whether a second shell reads the hole. */
+export function isEmbedded(hole: Hole): boolean {
+  return embeddedAt(hole, openedAt(hole.before))?.reader === 'shell';
 }
 
 /** The quoting for a value. It is {@link asWord} itself where that is all it takes. */
 export function quotingAt(hole: Hole): Quoting {
   const opened = openedAt(hole.before);
   const last = opened.at(-1);
-  if (!isLiteral(last) && AFTER_BACKSLASH.test(hole.before)) return refusing('an escape', hole.before);
+  if (!isLiteral(last) && AFTER_BACKSLASH.test(hole.before)) return refusing('an escape');
   const substitution = opened.findLastIndex(({ kind }) => kind === 'code');
   const inner =
     last?.kind === 'backticks'
       ? backticked(last, opened.at(-2), hole)
-      : directQuoting(opened.slice(substitution + 1), hole, substitution >= 0);
+      : directQuoting(opened.slice(substitution + 1), hole, embeddedAt(hole, opened));
   // A here-document is read line by line before anything in it is, so no quotes protect its end.
   return opened
     .filter((each) => each.kind === 'a here-document' && each !== last)
@@ -74,33 +87,46 @@ export function quotingAt(hole: Hole): Quoting {
 }
 
 /** @param opened what is open since the last command substitution */
-function directQuoting(opened: readonly Opened[], hole: Hole, isCaptured: boolean): Quoting {
+function directQuoting(opened: readonly Opened[], hole: Hole, embedded: Embedded | undefined): Quoting {
   const { before } = hole;
   const last = opened.at(-1);
   const top = opened.find(({ kind }) => kind !== 'a parameter expansion');
-  if (opened.some(({ kind }) => kind === 'arithmetic')) return refusing('arithmetic', before);
-  // Bash would read `$'`.
-  if (top === undefined || last === undefined)
-    return AFTER_DOLLAR.test(before) ? (text) => `\`\`${asWord(text)}` : asWord;
+  if (opened.some(({ kind }) => kind === 'arithmetic')) return refusing('arithmetic');
+  if (top === undefined || last === undefined) {
+    // Bash would read `$'`.
+    const word: Quoting = AFTER_DOLLAR.test(before) ? (text) => `\`\`${asWord(text)}` : asWord;
+    // In `sh -c ${code}`, the value is the script itself.
+    if (embedded?.reader !== 'shell' || embedded.text.startsWith(MARK) || last) return word;
+    const nested = quotingAt(holeIn(embedded));
+    return (text) => word(nested(text));
+  }
   // Quotes in the pattern of an expansion count although the whole is in double quotes.
-  if (isPattern(last, before)) return top.kind === 'a here-document' ? refusing(last.kind, before) : asWord;
+  if (isPattern(last, before)) return top.kind === 'a here-document' ? refusing(last.kind) : asWord;
   if (top.kind === 'a comment') return (text) => asWord(text.replaceAll('\n', ' '));
-  const quoted = textOf(top, hole, isCaptured);
-  const reader = readerOf(top, quoted, hole);
-  if (reader === 'unknown' || (last !== top && reader !== 'data')) return refusing(last.kind, before);
-  const nested = {
-    shell: () => quotingAt(forShell(top, quoted, hole)),
-    program: () => refusing(top.kind, before, /[^\p{L}\p{N} _@%+=:,./-]/u),
-    data: () => same,
-  }[reader]();
+  if (last !== top && embedded) return refusing(last.kind);
+  const nested = embedded ? embeddedQuoting(embedded) : same;
   const written = writing(last, top, hole);
   return (text) => written(nested(text));
 }
 
-/** The hole as the shell that reads a quoted text sees it. */
-function forShell(top: Opened, { content, text }: Quoted, hole: Hole): Hole {
-  const before = isLiteral(top) ? content : unescaped(content, top.kind === 'double quotes');
-  return { ...hole, before, after: text.slice(content.length) };
+/** Quotes for a second shell. An interpreter has its own quoting rules, so only words inside a string pass. */
+function embeddedQuoting(embedded: Embedded): Quoting {
+  const { reader, text } = embedded;
+  const hole = holeIn(embedded);
+  if (reader === 'shell') return quotingAt(hole);
+  if (text.trim() === MARK) return same;
+  const isInString = reader === 'sed' || /['"]/.test(hole.before.replaceAll(/'[^']*'|"[^"]*"/g, ''));
+  const refuse = refusing(
+    `the program text of ${reader}`,
+    `pass it as an argument or a variable of ${reader}; if it is already escaped for ${reader}, pass the whole program as one value`,
+  );
+  return (value) => (isInString && !/[^\p{L}\p{N} _@%+=:,./-]/u.test(value) ? value : refuse(value));
+}
+
+/** The hole as the reader of the embedded code sees it. */
+function holeIn({ text }: Embedded): Hole {
+  const [before = '', after = ''] = text.split(MARK);
+  return { before, after };
 }
 
 /** How a text is written in the innermost place, which is or is within the quotes `top`. */
@@ -125,7 +151,7 @@ function writing(last: Opened, top: Opened, hole: Hole): Quoting {
     default:
       return /^(?:\w+|[@*]):?[-=+?]/.test(before.slice(last.from))
         ? (text) => `${start}"${escaped(text).slice(start.length)}"`
-        : refusing(last.kind, before);
+        : refusing(last.kind);
   }
 }
 
@@ -145,28 +171,20 @@ function inBackticks({ from }: Opened, outer: Opened | undefined, hole: Hole): H
   };
 }
 
-function readerOf(top: Opened, quoted: Quoted, { before, after, isFilled, isInScript }: Hole): Reader {
-  const isDocument = top.kind === 'a here-document';
-  const known = isDocument ? (isDocumentForShell(quoted.before) ? 'shell' : 'unknown') : readerOfText(quoted);
-  if (known === 'shell' || !isFilled) return known;
-  if (isDocument && (isInScript || isScriptText(quoted))) return 'shell';
-  return isInScript ? 'unknown' : guessReader(quoted, `${before}_${after}`);
-}
-
-/** The quoted text or the here-document around a hole. */
-function textOf(top: Opened, { before, after, isFilled }: Hole, isCaptured: boolean): Quoted {
-  const content = before.slice(top.from);
-  const line =
-    /(?:.*\\\n)*.*$/.exec(before.slice(0, top.lineEnd ?? top.from - (top.kind === "$'…'" ? 2 : 1)))?.[0] ??
-    '';
-  if (top.kind === 'a here-document') {
-    const lines = after.split('\n');
-    const end = lines.findIndex((each, at) => at > 0 && each.trimStart() === top.delimiter);
-    const rest = isFilled ? lines.slice(0, end < 0 ? undefined : end).join('\n') : '';
-    return { before: line, content, text: content + rest, after: '', isCaptured };
-  }
-  const rest = (top.kind === 'double quotes' ? /^(?:\\.|[^"\\])*/s : /^[^']*/).exec(after)?.[0] ?? '';
-  return { before: line, content, text: content + rest, after: after.slice(rest.length + 1), isCaptured };
+/** The code for a second shell or an interpreter that contains the hole. Undefined if the value is data. */
+function embeddedAt({ before, after, isInScript }: Hole, opened: readonly Opened[]): Embedded | undefined {
+  const substitution = opened.findLastIndex(({ kind }) => kind === 'code');
+  const start = opened[substitution]?.from ?? 0;
+  const script = before.slice(start) + MARK + after;
+  const document = opened[substitution + 1];
+  if (document?.announcedAt === undefined) return embeddedInWord(script);
+  const body = before.slice(document.from) + MARK + after;
+  const lines = (document.stripsTabs ? body.replaceAll(/^\t+/gm, '') : body).split('\n');
+  const end = lines.indexOf(document.delimiter ?? '');
+  const written = lines.slice(0, end < 0 ? undefined : end).join('\n');
+  const text = document.isLiteral ? written : unescaped(written, false);
+  const embedded = embeddedInDocument(script, document.announcedAt - start, text);
+  return embedded ?? (isInScript ? { reader: 'shell', text } : undefined);
 }
 
 function isLiteral(opened: Opened | undefined): boolean {
@@ -210,18 +228,15 @@ function isTakenFor(line: string, delimiter: string): boolean {
 /** Passes code that a here-document leaves as it is. */
 function withinLines(code: string, hole: Hole, document: Opened): string {
   const isJoined = !document.isLiteral && code.includes('\\\n');
-  return canStand(code, hole, document) && !isJoined ? code : refusing(document.kind, hole.before)(code);
+  return canStand(code, hole, document) && !isJoined ? code : refusing(document.kind)(code);
 }
 
-/** Passes a text that does not match, and refuses any other. */
-function refusing(place: Opened['kind'] | 'an escape', before: string, unsafe = /^/): Quoting {
-  const remedy = place.endsWith('quotes')
-    ? `the text may be code. For data, set v=\${value} before it and write "$v"; for code of another shell, write \${sh\`…\`.quoted()}`
-    : `set a variable before it, as in v=\${value}, and write $v there`;
-  return (text) => {
-    if (!unsafe.test(text)) return text;
-    throw new Error(
-      `a value of sh can't be quoted in ${place}, after ${JSON.stringify(before.slice(-30))}: ${remedy}`,
-    );
+/** Refuses every text. */
+function refusing(
+  place: string,
+  remedy = `set a variable before it, as in v=\${value}, and write $v there`,
+): Quoting {
+  return () => {
+    throw new Unquotable(place, remedy);
   };
 }

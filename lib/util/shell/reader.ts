@@ -1,69 +1,77 @@
-// Who reads a quoted text or a here-document: another shell, for which a value needs quotes of its own, or a program that takes data.
+// Decides from the command word and the position of a value whether a second shell or an interpreter reads it as code.
+import { parseArguments } from './arguments.ts';
+import { type Command, commandsOf, MARK } from './commands.ts';
+import { PROGRAMS, programName, type Runs, SHELL } from './programs.ts';
 
-/** `program`: the value is in a string of another language. `unknown` if the text may be code or data. */
-export type Reader = 'shell' | 'data' | 'program' | 'unknown';
-
-/** A quoted text with a hole in it, and its surroundings. */
-export interface Quoted {
-  /** The line up to the opening quote. */
-  readonly before: string;
-  /** The text from there to the hole. */
-  readonly content: string;
-  /** The text between the quotes. */
+/** Code that contains a value. */
+export interface Embedded {
+  /** `shell`, or the name of an interpreter. */
+  readonly reader: string;
+  /** The code as its reader receives it, with {@link MARK} for the value. */
   readonly text: string;
-  /** The code behind the closing quote. */
-  readonly after: string;
-  /** Whether the command's output is that of a command substitution. */
-  readonly isCaptured: boolean;
 }
 
-const SHELL = '(?:ba|da|z|k|a)?sh|su|runuser|"?\\$SHELL"?';
-/** Up to the host. These options take an argument. */
-const SSH =
-  'ssh(?:\\s+-\\w*[BbcDEeFIiJLlmOoPpQRSWw]\\s+\\S+|\\s+-\\S*[^BbcDEeFIiJLlmOoPpQRSWw\\s])*\\s+[^-\\s]\\S*';
-const command = (pattern: string) => new RegExp(`(?:^|[\\s;&|(/])(?:${pattern})$`);
+const PRINTS_ARGUMENTS = new Set(['echo', 'printf']);
+const COPIES_INPUT = new Set(['cat', 'tee', 'sort', 'uniq']);
+const hasMark = (text: string): boolean => text.includes(MARK);
 
-/** The text before an argument that another shell reads as code. */
-const BEFORE_CODE = command(
-  [
-    `(?:${SHELL}|flock|sg)\\s(?:[^;&|]*\\s)?(?:-[a-z]*c[a-z]*\\s+(?:--\\s+)?|--command[=\\s]|<<<\\s*)`,
-    'trap\\s+(?:--\\s+)?',
-    `(?:eval|${SSH})\\s[^;&|<>]*`,
-  ].join('|'),
-);
-const MAYBE_CODE = command('(?:-[a-z]*c\\s+|<<<\\s*|(?:watch|tmux|screen|parallel)\\s[^;&|]*)');
-const READS_CODE = command(
-  `(?:(?:${SHELL})(?:\\s+-[a-z]*)*|${SSH}(?:\\s+(?:sudo\\s+)?(?:${SHELL})(?:\\s+-s)?)?)\\s*<<.*`,
-);
-const PIPES_CODE = new RegExp(
-  `^[^;&|\\n]*\\|\\s*(?:sudo\\s+)?(?:\\S*/)?(?:(?:${SHELL})(?:\\s+-[a-z]*)*\\s*(?:$|[\\n;&|)])|(?:at|crontab)\\s)`,
-);
-const PRINTS = command('(?:echo|printf)\\s[^;&|]*');
-const TAKES_DATA = command('(?:logger|grep|curl|test|\\[|mkdir|touch|rm|cp|mv|ln|cat|cd)\\s[^;&|]*');
-/** A hole in a name is `_`. */
-const MAYBE_SCRIPT = /(?:^|\/)_|\.(?:sh|bash|local)$|rc$|bin\/|cron|profile|env|init|\.d\//;
-
-export function readerOfText({ before, text, after, isCaptured }: Quoted): Reader {
-  if (BEFORE_CODE.test(before)) return 'shell';
-  // A name or a path is no command by itself.
-  const isWord = !/[\s=;]/.test(text);
-  if (PRINTS.test(before)) {
-    if (PIPES_CODE.test(after)) return 'shell';
-    const isKept = isCaptured || /^[^;&\n]*(?:\||>(?!&))/.test(after) || />(?!&)[^;&|]*$/.test(before);
-    return isWord || !isKept || (!isCaptured && !/[=;]/.test(text) && isForTextFile(after))
-      ? 'data'
-      : 'unknown';
-  }
-  return TAKES_DATA.test(before) || (isWord && !MAYBE_CODE.test(before)) ? 'data' : 'unknown';
+/** The embedded code around the marked value in a word of this script. Undefined if the value is data. */
+export function embeddedInWord(script: string): Embedded | undefined {
+  const command = commandAt(script, script.indexOf(MARK));
+  if (command === undefined) return undefined;
+  const { words, hereString = '', pipe } = command;
+  if (hasMark(hereString)) return asInput(hereString, command);
+  if (!words.slice(1).some(hasMark)) return undefined;
+  const name = programName(words[0]);
+  if (!PRINTS_ARGUMENTS.has(name)) return inArguments(words);
+  const printed = words
+    .slice(1)
+    .filter((word) => (name === 'echo' ? !/^-[neE]+$/.test(word) : hasMark(word)));
+  return asInput(printed.join(' '), pipe);
 }
 
-/** Whether the command writes to a file whose name is known, is not that of a script, and does not come again. */
-function isForTextFile(after: string): boolean {
-  const [whole = '', file] = /^[^;&|\n>]*>>?\s*([\w./-]+)(?=$|[\s;&])/.exec(after) ?? [];
-  return file !== undefined && !MAYBE_SCRIPT.test(file) && !after.slice(whole.length).includes(file);
+/** The same for a value in the text of a here-document. @param at the index of its `<<` in the script */
+export function embeddedInDocument(script: string, at: number, text: string): Embedded | undefined {
+  const shebang = /^\s*#!([^\n\0]*)\n/.exec(text)?.[1];
+  if (shebang && commandsOf(shebang).some(({ words }) => inputReader(words) === 'shell'))
+    return { reader: 'shell', text };
+  return asInput(text, commandAt(script, at));
 }
 
-/** @param line the one that announces the here-document */
-export function isDocumentForShell(line: string): boolean {
-  return READS_CODE.test(line) || PIPES_CODE.test(line.slice(line.lastIndexOf('<<')));
+function commandAt(script: string, index: number): Command | undefined {
+  return commandsOf(script).find(({ end }) => end > index);
+}
+
+function inArguments(words: readonly string[]): Embedded | undefined {
+  const { scripts = [], texts = [], commands = [] } = runsOf(words);
+  const [script, text] = [scripts.find(hasMark), texts.find(hasMark)];
+  if (script !== undefined) return { reader: 'shell', text: script };
+  if (text !== undefined) return { reader: programName(words[0]), text };
+  return commands.map(inArguments).find(Boolean);
+}
+
+function asInput(text: string, command: Command | undefined): Embedded | undefined {
+  if (command === undefined) return undefined;
+  if (COPIES_INPUT.has(programName(command.words[0]))) return asInput(text, command.pipe);
+  const reader = inputReader(command.words);
+  return reader === undefined ? undefined : { reader, text };
+}
+
+/** What runs the standard input of a command. A launcher passes its input to the last pipeline of its script. */
+function inputReader(words: readonly string[]): string | undefined {
+  const { input, scripts = [], commands = [] } = runsOf(words);
+  if (input !== undefined) return input === 'script' ? 'shell' : programName(words[0]);
+  const inner = scripts.flatMap(commandsOf);
+  const last = inner.findLast((command) => !inner.some(({ pipe }) => pipe === command));
+  return last ? asInput('', last)?.reader : commands.map(inputReader).find(Boolean);
+}
+
+function runsOf([command, ...words]: readonly string[]): Runs {
+  const program = PROGRAMS.get(programName(command));
+  if (program) return program.runs(parseArguments(words, program), words);
+  // Any function or script can wrap `sh -c`. Directly after an option, the shell is a value: `useradd -s /bin/sh -c`.
+  const start = words.findIndex(
+    (word, at) => PROGRAMS.get(programName(word)) === SHELL && !/^--?\w[\w-]*$/.test(words[at - 1] ?? ''),
+  );
+  return start < 0 ? {} : { scripts: runsOf(words.slice(start)).scripts ?? [] };
 }

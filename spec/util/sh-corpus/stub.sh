@@ -1,5 +1,5 @@
 #!/bin/sh
-# Replaces every program of the corpus, and writes its arguments and input to descriptor 3.
+# Replaces every program of the corpus, and writes its arguments, two variables and its input to descriptor 3.
 # A launcher or wrapper records only its own arguments, and runs the rest as the real program would.
 name=${0##*/}
 record() { printf '%s\037' "$name" "$@" "$END" >&3; }
@@ -41,4 +41,4 @@ case "$name $1 $2" in
 esac
 input=
 while IFS= read -r line; do input="$input$line¶"; done
-record "$@" "$input$line"
+record "$@" "$PGPASSWORD$TITLE" "$input$line"

@@ -1,0 +1,78 @@
+// Splits shell code into simple commands, with their words and pipes.
+import { stepsOf } from './place.ts';
+
+/** Marks the position of a value in shell code. */
+export const MARK = '\0';
+
+export interface Command {
+  /** The index behind its last word or redirection. */
+  end: number;
+  /** The command word and the arguments, without quotes. Leading assignments and redirections are left out. */
+  readonly words: string[];
+  /** The word after `<<<`. */
+  hereString?: string;
+  /** The command that reads its output through a pipe. */
+  pipe?: Command;
+}
+
+const TOKEN = /(\d*(?:<<<|<<-?|[<>][&|>]?)|&>>?)|(\|[|&]?|[;&()\n])|[^ \t\n;&|()<>]+/g;
+const OPENS_GROUP = /^(?:[({]|if|do)$/;
+const CLOSES_GROUP = /^(?:[)}]|fi|done)$/;
+const BEFORE_COMMAND = /^(?:!|then|else|elif|while|until)$|^[\w\0]+\+?=/;
+
+/** The commands outside of substitutions, in order. */
+export function commandsOf(code: string): readonly Command[] {
+  const commands: Command[] = [];
+  /** For each open group, the index of its first command. */
+  const groups: number[] = [];
+  /** The index of the first command whose output a `|` would take. */
+  let first = 0;
+  let writers: readonly Command[] = [];
+  let current: Command | undefined;
+  let redirection: string | undefined;
+  for (const { 0: token, 1: operator, 2: separator, index } of masked(code).matchAll(TOKEN)) {
+    const isFirstWord = !current?.words.length && redirection === undefined;
+    if (separator || (isFirstWord && (OPENS_GROUP.test(token) || CLOSES_GROUP.test(token)))) {
+      if (OPENS_GROUP.test(token)) groups.push(commands.length);
+      if (CLOSES_GROUP.test(token)) first = groups.pop() ?? commands.length;
+      if (token === '|' || token === '|&') writers = commands.slice(first);
+      [current, redirection] = [undefined, undefined];
+      continue;
+    }
+    if (current === undefined) {
+      current = { end: index, words: [] };
+      first = commands.push(current) - 1;
+      for (const writer of writers) writer.pipe ??= current;
+      writers = [];
+    }
+    current.end = index + token.length;
+    const word = unquoted(code.slice(index, current.end));
+    if (redirection === '<<<') current.hereString = word;
+    if (!operator && !redirection && !(isFirstWord && BEFORE_COMMAND.test(token))) current.words.push(word);
+    redirection = operator;
+  }
+  return commands;
+}
+
+/** Code of the same length, with `%` for quoted characters and expansions, and spaces for comments and here-documents. */
+function masked(code: string): string {
+  const parts = stepsOf(code).map(({ text, outermost, isDelimiter, depth }) => {
+    if (outermost === 'a here-document' && isDelimiter && depth === 1 && text === '\n') return text;
+    if (outermost === 'a here-document' || outermost === 'a comment') return ' '.repeat(text.length);
+    if (outermost === undefined && text === '\\\n') return '  ';
+    return outermost !== undefined || text.startsWith('\\') ? '%'.repeat(text.length) : text;
+  });
+  return parts.join('');
+}
+
+/** A word after quote removal. `$name` stays, and any other expansion becomes `_`. */
+function unquoted(word: string): string {
+  const steps = stepsOf(word.replace(/^("?)\$\{SHELL\b[^}\0]*\}/, '$1$$SHELL'));
+  const parts = steps.map(({ text, outermost, isDelimiter, depth }) => {
+    if (outermost === undefined) return text.replace(/^\\/, '');
+    if (depth > 1 || !/quotes|'/.test(outermost)) return text.includes(MARK) ? MARK : isDelimiter ? '_' : '';
+    if (isDelimiter) return '';
+    return outermost === 'double quotes' ? text.replace(/^\\(?:\n|(?=["\\$`]))/, '') : text;
+  });
+  return parts.join('');
+}
