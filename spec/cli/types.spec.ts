@@ -87,6 +87,14 @@ describe('ts-play types, with the role of the manual', function () {
     assert.match((await place.run('schema', '--vars')).stdout, /"cache_config_file"/);
   });
 
+  it('is the advice for an optional variable whose name is similar to a declared one', async () => {
+    const role = readFileSync(place.path('roles/cache/index.ts'), 'utf8');
+    place.write({ 'roles/cache/index.ts': role.replace('vars.cache_config_file', 'vars.cache_package') });
+    const { stderr } = await check();
+    place.write({ 'roles/cache/index.ts': role });
+    assert.match(stderr, /next: if the inventory sets it, run ts-play types -i.*"cache_packages"/s);
+  });
+
   it('is the advice for a variable of the inventory that a role reads', async () => {
     const role = readFileSync(place.path('roles/cache/index.ts'), 'utf8');
     place.write({ 'roles/cache/index.ts': role.replace('vars.cache_config_file', 'vars.url') });

@@ -109,12 +109,15 @@ const unknownProperty: Rule = ({ said, owner: object }) => {
     return of('a host', `write vars.${name} for a variable; a host also has name, address and groups`);
   if (type.startsWith('Promise<'))
     return of('a promise', 'write await before it, and async before its function');
-  if (type.includes('TsPlayVars') || (object === 'vars' && type.includes('} & Omit<')))
-    return of(
-      'vars',
-      didYouMean(name, propertiesIn(type)) ??
-        "if the inventory sets it, run ts-play types -i INVENTORY; else add it to the role's schema",
-    );
+  if (type.includes('TsPlayVars') || (object === 'vars' && type.includes('} & Omit<'))) {
+    // An optional variable has no default, so a similar name does not prove a typo.
+    const similar = /"\w+"/.exec(suggestion(said) ?? didYouMean(name, propertiesIn(type)) ?? '')?.[0];
+    const otherwise = similar ? `, or use the declared variable ${similar}` : '';
+    return {
+      what: `vars has no "${name}"`,
+      next: `if the inventory sets it, run ts-play types -i INVENTORY; else add it to the role's schema${otherwise}`,
+    };
+  }
   if (object === 'vars' && name.startsWith('ansible_'))
     return of('vars', 'for a fact, write tasks: ({ facts }) => [ … facts.os.id … ]');
   if (object === 'vars')

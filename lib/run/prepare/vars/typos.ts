@@ -1,5 +1,8 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { distance } from 'fastest-levenshtein';
 import type { RoleUse } from '../../../model/role.ts';
+import type { RoleSource } from '../../../model/vars/role-source.ts';
 import { filePlace, inputError, type Place } from '../../../util/errors.ts';
 
 /** Whether two names differ in one letter, or in the order of two. `web_host` is no typo of `web_port`, nor is `web_port2`. */
@@ -35,5 +38,25 @@ export function refuseTypo(
       why: "if it is a variable of your own, give the role prefix: ''",
       next: `did you mean "${meant}"?`,
     });
-  warn(`${what} (${filePlace(place())}): did you mean "${meant}"?`);
+  if (!isUsedBy(role.source, name)) warn(`${what} (${filePlace(place())}): did you mean "${meant}"?`);
+}
+
+/** Whether the code, a template or a file of variables of the role mentions the name, as for an optional variable. */
+function isUsedBy({ folder, place }: RoleSource, name: string): boolean {
+  const files = ['templates', 'defaults', 'vars'].flatMap((part) =>
+    ifReadable(() => readdirSync(join(folder, part), { recursive: true, encoding: 'utf8' })).map((file) =>
+      join(folder, part, file),
+    ),
+  );
+  const mentions = (file: string, names: RegExp): boolean =>
+    ifReadable(() => readFileSync(file, 'utf8').match(names) ?? []).includes(name);
+  return files.some((file) => mentions(file, /\w+/g)) || mentions(place.file ?? '', /(?<=\.|\[['"])\w+/g);
+}
+
+function ifReadable(read: () => readonly string[]): readonly string[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
 }

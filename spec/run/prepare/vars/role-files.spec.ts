@@ -179,6 +179,11 @@ describe('a role with Ansible’s files', () => {
     await assertRefused(using('defaults/latin.yml'), { what: 'not valid UTF-8' });
   });
 
+  it('does not warn about an optional variable that a template uses', async () => {
+    writeFileSync(tree.path('templates/site.j2'), '{{ web_site | default(1) }}');
+    assert.deepEqual(await check(role(() => {})(), 'web_site: 2'), []);
+  });
+
   it('warns about a variable that is almost its own, and refuses one in the playbook', async () => {
     const web = role(() => {});
     const [warning, ...others] = await check(
