@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { type Script, sh } from '../util/sh.ts';
 import { identifyChange } from './change-identity.ts';
 import { type Marker, Markers, readMarkers } from './handler-marker.ts';
+import { mergeOrders } from './handler-order.ts';
 import { withClaims } from './resources/claims.ts';
 import type { Handler, Task } from './task.ts';
 
@@ -19,12 +20,33 @@ export function isHandlerTask(task: Task): task is HandlerTask {
   return task.type === 'handler' && 'owns' in task;
 }
 
-/** The handlers that the tasks notify, each once, in the order in which they are first notified. */
+/** The handlers that the tasks notify, each once, in the order in which they run. */
 export function handlersOf(tasks: readonly Task[]): readonly Handler[] {
   const byName = new Map<string, Handler>();
   for (const handler of tasks.flatMap(notified))
     if (!byName.has(handler.name)) byName.set(handler.name, handler);
-  return [...byName.values()];
+  return mergeOrders(tasks.map(notifiedNames)).names.flatMap((name) => byName.get(name) ?? []);
+}
+
+/** Compares two handler tasks by the order in which they run. `withResult` can change it during the step. */
+export function byHandlerOrder(tasks: readonly Task[]): (a: Task, b: Task) => number {
+  const { names } = mergeOrders(tasks.map(notifiedNames));
+  return (a, b) => names.indexOf(a.title) - names.indexOf(b.title);
+}
+
+function notifiedNames(task: Task): readonly string[] {
+  return notified(task).map(({ name }) => name);
+}
+
+/** Adds a warning to each task whose `notify` list contradicts earlier lists. */
+function withOrderWarnings(tasks: readonly Task[], earlier: readonly Task[]): readonly Task[] {
+  const { contradictions } = mergeOrders([...earlier, ...tasks].map(notifiedNames));
+  return tasks.map((task, index) => {
+    const found = contradictions.find(({ list }) => list === earlier.length + index);
+    if (found === undefined) return task;
+    const warning = `"${task.title}" notifies "${found.first}" before "${found.second}", but other notify lists of the step require the opposite order: use the same order in all lists`;
+    return { ...task, warnings: [...(task.warnings ?? []), warning] };
+  });
 }
 
 /** The handlers that one task notifies. */
@@ -127,7 +149,7 @@ export function withHandlers(
   earlier: readonly Task[] = [],
 ): readonly Task[] {
   const known = handlersOf(earlier);
-  const tasks = withDistinctHandlers(given, known);
+  const tasks = withOrderWarnings(withDistinctHandlers(given, known), earlier);
   const added = handlersOf(tasks).filter(({ name }) => !known.some((each) => each.name === name));
   return [...tasks, ...added.map((handler) => handlerTask(role, handler, tasks, play))];
 }

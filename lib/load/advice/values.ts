@@ -9,7 +9,7 @@ const CONDITION =
 /** The compiler points at `tasks:` for a wrong item in the list that a function returns. */
 const notTask: Rule = ({ said, given, wanted, code, placeOf }) => {
   if (
-    !/^(?:false \| Task \| TaskList|TaskList|Promise<TaskList> \| TaskList|TasksOf<.*|(?:readonly )?Task(?:\[\])?|TaskFunction<.*)$/.test(
+    !/^(?:(?:(?:""|0|false) \| )+Task \| TaskList|TaskList|Promise<TaskList> \| TaskList|TasksOf<.*|(?:readonly )?Task(?:\[\])?|TaskFunction<.*)$/.test(
       wanted,
     )
   )

@@ -1,6 +1,7 @@
 import { keysOf } from '../keys.ts';
 import { checkKeys } from '../slips/unknown-keys.ts';
 import type { BlockPart, Task } from '../task.ts';
+import { removeGuards } from './guards.ts';
 import { flatTasks, type TaskList } from './task-list.ts';
 
 /** Tasks, and what to do if one of them fails. As in Ansible. */
@@ -27,6 +28,7 @@ const KEYS = keysOf<Block>({ tasks: true, rescue: true, always: true });
 export function block(given: Block<TaskList>): readonly Task[] {
   const warnings = checkKeys(given, { keys: KEYS, subject: 'a block' });
   const { tasks, rescue = [], always = [] } = given;
+  removeGuards(flatTasks(rescue));
   const id = Symbol('block');
   const inPart = (part: BlockPart['part'], list: TaskList) =>
     flatTasks(list).map(

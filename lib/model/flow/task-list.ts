@@ -1,8 +1,8 @@
 import type { Fact } from '../fact.ts';
 import type { Task } from '../task.ts';
 
-/** Tasks as they are written: lists may be nested, and `false` stands for no task, as in `[isNew && file({ … })]`. */
-export type TaskList = readonly (Task | false | TaskList)[];
+/** Tasks as they are written: lists may be nested, and `false`, `0` and `''` stand for no task, as in `[isNew && file({ … })]`. */
+export type TaskList = readonly (Task | false | 0 | '' | TaskList)[];
 
 /** What the function of a host's tasks can read. */
 export interface HostQuery {
@@ -16,8 +16,13 @@ export interface HostQuery {
 /** Returns the tasks of one host. It may be `async`, and await `host.query(fact)`. */
 export type TaskFunction<H> = (host: H & HostQuery) => TaskList | Promise<TaskList>;
 
+/** Whether an item is the result of `condition && task` for a false condition. `undefined` may be a missing `return`. */
+export function isNoTask(item: unknown): boolean {
+  return item === false || item === 0 || item === '';
+}
+
 /** The tasks of a list, in order. */
 export function flatTasks(list: TaskList): readonly Task[] {
   const items: readonly unknown[] = list;
-  return items.flat(Number.POSITIVE_INFINITY as 1).filter((item) => item !== false) as Task[];
+  return items.flat(Number.POSITIVE_INFINITY as 1).filter((item) => !isNoTask(item)) as Task[];
 }

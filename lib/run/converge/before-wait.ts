@@ -1,3 +1,4 @@
+import { byHandlerOrder } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
 import type { Answers } from './answers.ts';
 import { hasFailed, type TaskOutcome } from './outcome.ts';
@@ -58,7 +59,7 @@ export class BeforeWait {
       const outcome = await this.#options.run(place, handler);
       if (hasFailed(outcome)) {
         // After a rescue the handler is still pending, so it runs again.
-        if (outcome.status === 'rescued') this.#options.results.hold(place, outcome);
+        if (outcome.status === 'rescued') this.#options.results.reportRun(place, outcome);
         else this.#options.results.report(place, outcome);
         return false;
       }
@@ -104,16 +105,20 @@ export class BeforeWait {
   #finished(place: number, outcome: TaskOutcome, wait: number): void {
     this.#pending.ran(place);
     if (outcome.status !== 'changed') return;
-    if (this.#pending.isNotifiedAfter(wait, place) || this.#pending.isContinuedAfter(wait))
-      this.#options.results.hold(place, outcome);
-    else this.#options.results.report(place, outcome);
+    const { results, tasks } = this.#options;
+    const mayRunAgain = this.#pending.isNotifiedAfter(wait, place) || this.#pending.isContinuedAfter(wait);
+    if (!mayRunAgain) results.report(place, outcome);
+    else if (tasks[wait]?.blocks?.length) results.reportRun(place, outcome);
+    else results.hold(place, outcome);
   }
 
   #handlers(wait: number): readonly (readonly [number, Task])[] {
-    return this.#pending.before(wait).flatMap((place) => {
+    const compare = byHandlerOrder(this.#options.tasks);
+    const handlers = this.#pending.before(wait).flatMap((place) => {
       const handler = this.#options.tasks[place];
       return handler ? [[place, handler] as const] : [];
     });
+    return handlers.sort(([, a], [, b]) => compare(a, b));
   }
 
   async #isPending(place: number, handler: Task, wait: number): Promise<boolean> {

@@ -1,3 +1,4 @@
+import { byHandlerOrder } from '../../model/handler.ts';
 import type { BlockPart, Task } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { groupAdjacent } from '../../util/group-adjacent.ts';
@@ -51,6 +52,11 @@ export class Blocks {
     this.#singles.splice(at, 0, ...singles);
     if (before === undefined || tasks[0]?.type === 'handler') this.#items.push(...singles);
     else before.added = itemsOf(singles, before.task.blocks?.length);
+    // The new tasks may have `notify` lists. The handlers are the last items.
+    const compare = byHandlerOrder(this.#singles.map(({ task }) => task));
+    const handlers = this.#singles.filter(({ task }) => task.type === 'handler');
+    handlers.sort((a, b) => compare(a.task, b.task));
+    this.#items.splice(-handlers.length, handlers.length, ...handlers);
   }
 
   /** Whether a block rescues the host if the current task fails. */

@@ -2,11 +2,16 @@ import { hasFailed, type TaskOutcome } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import { type Insertion, shift } from './shift.ts';
 
-/** Reports the result of each task of one host's step once, even if a handler runs before a wait and again at the end. */
+/**
+ * Reports the result of each task of one host's step once. The runs of a handler are combined, except in blocks and around
+ * failures, where their order matters.
+ */
 export class Results {
   #count: number;
   readonly #progress: Progress;
   readonly #reported = new Set<number>();
+  /** Handlers that have a reported run, and may run again. */
+  readonly #repeatable = new Set<number>();
   /** Results that are not reported yet. */
   readonly #held = new Map<number, TaskOutcome>();
 
@@ -16,7 +21,7 @@ export class Results {
   }
 
   inserted(insertion: Insertion): void {
-    shift(insertion, this.#reported, this.#held);
+    shift(insertion, this.#reported, this.#repeatable, this.#held);
     this.#count += insertion.count;
   }
 
@@ -31,12 +36,26 @@ export class Results {
     this.#progress.applied(index);
   }
 
+  /** Reports one run of a handler now. A later run gets its own result. */
+  reportRun(index: number, outcome: TaskOutcome): void {
+    this.#emit(index, outcome);
+    this.#repeatable.add(index);
+  }
+
   /** @returns false if the task failed */
   report(index: number, outcome: TaskOutcome): boolean {
-    const held = this.#held.get(index);
     this.#reported.add(index);
-    this.#progress.done(index, held ? combined(held, outcome) : outcome);
+    this.#emit(index, outcome);
     return !hasFailed(outcome);
+  }
+
+  #emit(index: number, outcome: TaskOutcome): void {
+    const held = this.#held.get(index);
+    this.#held.delete(index);
+    if (hasFailed(outcome)) this.reportHeld();
+    const whole = held ? combined(held, outcome) : outcome;
+    const hasRun = whole.status !== 'ok' && whole.status !== 'skipped';
+    if (hasRun || !this.#repeatable.has(index)) this.#progress.done(index, whole);
   }
 
   /** Reports a task as skipped, unless its result was already reported. */
@@ -54,8 +73,8 @@ export class Results {
   /** Reports the held results. Must be called even if the step ends with an error. */
   reportHeld(): void {
     for (const [index, outcome] of this.#held) {
-      if (this.#reported.has(index)) continue;
-      this.#reported.add(index);
+      this.#held.delete(index);
+      this.#repeatable.add(index);
       this.#progress.done(index, outcome);
     }
   }

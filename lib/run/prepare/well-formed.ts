@@ -1,6 +1,6 @@
 import { isPromise } from 'node:util/types';
 import { isUnmade } from '../../model/flow/renewal.ts';
-import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
+import { flatTasks, isNoTask, type TaskList } from '../../model/flow/task-list.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
 import type { Playbook } from '../../model/play.ts';
 import { isRoleUse } from '../../model/role.ts';
@@ -112,7 +112,7 @@ function notTasks(tasks: unknown): string | undefined {
   const index = tasks.findIndex((task) =>
     Array.isArray(task)
       ? notTasks(task)
-      : task !== false && !isUnmade(task) && !(task?.probe?.script instanceof Script),
+      : !isNoTask(task) && !isUnmade(task) && !(task?.probe?.script instanceof Script),
   );
   if (index < 0) return undefined;
   if (Array.isArray(tasks[index])) return `a list whose item ${index + 1} is ${notTasks(tasks[index])}`;

@@ -37,10 +37,12 @@ export async function runHostStep(
   const of = { play: play.name, role: stage.role, host: host.name };
   const isSelected = (task: Task) => stage.selected(task) && whyOmitted(host.name, task) === undefined;
   const selected: Task[] = [];
+  /** Tasks that follow from a change. They don't recur on a converged host, so they conflict with no other task. */
+  const transient = new Set<Task>();
   const select = (more: readonly Task[]) => {
     const added = more.filter(isSelected);
     selected.push(...added);
-    const wishing = added.filter((task) => !isRescue(task));
+    const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
     for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
       claimsOf(name).add(own);
   };
@@ -102,6 +104,9 @@ export async function runHostStep(
     isOver: around?.isOver,
     async after(task, result) {
       const more = await continuations.after(task, result);
+      const canConverge = !task.always || task.call !== undefined || task.judge?.hasChanged !== undefined;
+      if ((result.changed && canConverge) || transient.has(task))
+        for (const each of more) transient.add(each);
       select(more);
       shell = await shells.forTasks(host.name, selected);
       return more;

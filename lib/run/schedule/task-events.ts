@@ -30,10 +30,15 @@ export function taskEvents(
     return { id: `${of.play}/${ids.last}`, ...of, task: shownTitle(task) };
   };
   const refs = tasks.map(refOf);
+  const finished = new Set<TaskRef>();
   const at = (index: number): TaskRef => {
-    const ref = refs[index];
-    if (ref === undefined) throw new RangeError(`no task ${index}`);
-    return ref;
+    const [ref, task] = [refs[index], tasks[index]];
+    if (ref === undefined || task === undefined) throw new RangeError(`no task ${index}`);
+    if (!finished.has(ref)) return ref;
+    // A handler that runs again after its result is a new task for reporters.
+    emit({ type: 'role', ...of, tasks: [task.title] });
+    refs[index] = refOf(task);
+    return refs[index];
   };
   const hasSecret = (line: string) => redactor.clean(line) !== line;
   const diffOf = (index: number, { changes }: TaskOutcome) =>
@@ -66,6 +71,7 @@ export function taskEvents(
       const isAdvised = error && as === undefined && on === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
       emit({ type: 'task', ...at(index), ...taskResult(shown, diffOf(index, outcome), check) });
+      if (tasks[index]?.type === 'handler') finished.add(at(index));
     },
   };
 }

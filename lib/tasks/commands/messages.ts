@@ -1,4 +1,5 @@
 import { checkTaskOptions } from '../../model/arguments/task-arguments.ts';
+import { addGuard } from '../../model/flow/guards.ts';
 import type { Task, TaskOptions } from '../../model/task.ts';
 import { isError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
@@ -11,9 +12,11 @@ import { sh } from '../../util/sh.ts';
 export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {}): Task {
   if (typeof message !== 'string' || message.trim() === '')
     throw new Error("fail needs a text: write fail('the reason')");
-  return saying('fail', options, message, () => {
+  const task = saying('fail', options, message, () => {
     throw new PlayError({ kind: 'failed', what: message });
   });
+  addGuard(task, message);
+  return task;
 }
 
 /**

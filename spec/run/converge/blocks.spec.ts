@@ -108,7 +108,13 @@ describe('a block', () => {
     const tasks = block({ tasks: [conf('bad'), flushHandlers()], rescue: [conf('good')] });
     const { ok, summary } = await convergeOn(web, tasks);
     assert.equal(ok, true);
-    assert.deepEqual(summary, ['conf changed', 'flush handlers skipped', 'conf changed', 'restart rescued']);
+    assert.deepEqual(summary, [
+      'conf changed',
+      'restart rescued',
+      'flush handlers skipped',
+      'conf changed',
+      'restart changed',
+    ]);
     assert.deepEqual(web.done, ['restart']);
     assert.equal(web.pending.size, 0);
   });

@@ -175,6 +175,17 @@ inFolder('withResult', () => {
     assert.equal(read('a'), undefined);
   });
 
+  it('lets the tasks that follow a change contradict a later task', async () => {
+    const install = command(
+      { run: sh`touch ${at('installed')} ${at('a')}`, creates: at('installed') },
+      { title: 'install' },
+    );
+    const remove = file({ path: at('a'), state: 'absent' }, { title: 'remove' });
+    const tasks = [withResult(install, ({ changed }) => [changed && remove]), write('a', 'ours')];
+    assert.deepEqual((await play({ tasks })).lines, ['changed install', 'changed remove', 'changed a']);
+    assert.deepEqual((await play({ tasks })).lines, ['ok install', 'ok a']);
+  });
+
   it('is unknown in check mode, unless its task is ok; a plan allows the new tasks and their handlers', async () => {
     const tasks = [
       withResult(command({ run: sh`:`, creates: folder }, { title: 'done' }), () => [write('a', '')]),
@@ -294,4 +305,86 @@ inFolder('fail and debug', () => {
       const shown = events.flatMap((event) => (event.type === 'report' ? event.text.replace(/\s/g, '') : []));
       assert.deepEqual(shown, ['text', '{"k":["1"]}']);
     });
+});
+
+inFolder('the order of handlers', () => {
+  const conf = () => write('conf', '', { notify: handler('restart') });
+  const table = () => write('table', '', { notify: [handler('rebuild'), handler('restart')] });
+  const lists = {
+    'at the end': () => [conf(), table()],
+    'at a flush': () => [conf(), table(), flushHandlers()],
+    'after withResult': () => withResult(conf(), () => [table()]),
+    'at a flush after withResult': () => withResult(conf(), () => [table(), flushHandlers()]),
+  };
+  for (const [when, tasks] of Object.entries(lists))
+    it(`follows a later notify list ${when}`, async () => {
+      await play({ tasks });
+      assert.equal(read('log'), 'rebuild\nrestart\n');
+    });
+
+  it('gets one warning for contradicting lists', async () => {
+    await play({
+      tasks: [table(), write('other', '', { notify: [handler('restart'), handler('rebuild')] })],
+    });
+    const warnings = events.flatMap((event) => (event.type === 'warning' ? event.text.split(',', 1) : []));
+    assert.deepEqual(warnings, ['"other" notifies "restart" before "rebuild"']);
+  });
+
+  const deployment = (script: Script) => {
+    const set = (title: string) => [
+      write('conf', title, { title, notify: { name: 'restart', script } }),
+      flushHandlers(),
+    ];
+    return { tasks: block({ tasks: [set('new'), fail('unhealthy')], rescue: set('old') }) };
+  };
+  const shown = (lines: readonly string[]) =>
+    lines.filter((line) => !/^(?:ok|skipped)/.test(line)).join(', ');
+
+  it('shows a failed restart before the rollback, and the second restart after it', async () => {
+    const { lines } = await play(deployment(sh`grep -q old ${at('conf')}`));
+    assert.equal(shown(lines), 'changed new, rescued restart, changed old, changed restart');
+  });
+
+  it('shows a restart before the failed health check that follows it', async () => {
+    const { lines } = await play(deployment(sh`:`));
+    assert.equal(shown(lines), 'changed new, changed restart, rescued fail, changed old, changed restart');
+  });
+
+  it('gives each reported run of a handler its own id', async () => {
+    await play(deployment(sh`:`));
+    const ids = events.flatMap((event) =>
+      event.type === 'task' && event.task === 'restart' ? event.id : [],
+    );
+    assert.equal(new Set(ids).size, 2);
+  });
+});
+
+inFolder('conditions in a list of tasks', () => {
+  const unreadable = () => file({ path: at('a'), source: at('missing') });
+  const errors = () =>
+    events.flatMap((event) => (event.type === 'host-failed' ? event.error.what : [])).join();
+
+  it('may be an empty string or zero', async () => {
+    const { lines } = await play({
+      tasks: ['', 'a'].map((name) => [name && write(name, ''), name.length && write('b', '')]),
+    });
+    assert.deepEqual(lines, ['changed a', 'changed b']);
+  });
+
+  it('show the message of fail if a later task rejects its arguments', async () => {
+    await play({ tasks: () => [fail('set app_version'), unreadable()] });
+    assert.equal(errors(), 'set app_version');
+  });
+
+  it('show that message also after an await', async () => {
+    await play({
+      tasks: async ({ query }) => [!(await query(contentOf('v'))) && fail('no version'), unreadable()],
+    });
+    assert.equal(errors(), 'no version');
+  });
+
+  it('do not show the message of a fail in a rescue', async () => {
+    await play({ tasks: () => [block({ tasks: [], rescue: [fail('rolled back')] }), unreadable()] });
+    assert.match(errors(), /can't read/);
+  });
 });

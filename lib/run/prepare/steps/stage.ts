@@ -2,6 +2,7 @@ import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { BranchPart } from '../../../model/flow/branch.ts';
+import { withGuards } from '../../../model/flow/guards.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
@@ -158,7 +159,10 @@ interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<
 
 function stageOf({ title, play, use, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
   const call = (host: InventoryHost, layout: Layout<CheckedVars>, query: Reading['query']): unknown =>
-    layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
+    withGuards(
+      () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query })),
+      rest.selected,
+    );
   const finish = (
     host: InventoryHost,
     given: unknown,
