@@ -43,7 +43,8 @@ function withOrderWarnings(tasks: readonly Task[], earlier: readonly Task[]): re
   const { contradictions } = mergeOrders([...earlier, ...tasks].map(notifiedNames));
   return tasks.map((task, index) => {
     const found = contradictions.find(({ list }) => list === earlier.length + index);
-    if (found === undefined) return task;
+    // The lists of an undo come from records, which the user can't reorder.
+    if (found === undefined || task.type === 'undo') return task;
     const warning = `"${task.title}" notifies "${found.first}" before "${found.second}", but other notify lists of the step require the opposite order: use the same order in all lists`;
     return { ...task, warnings: [...(task.warnings ?? []), warning] };
   });

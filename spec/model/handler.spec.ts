@@ -14,11 +14,11 @@ const markPending = (role: string, handlers: readonly Handler[]) =>
   lines(...handlers.map((each) => handlerTask(role, each).mark(notifying(each), 'step')));
 
 describe('handlers', () => {
-  it('are listed once, in the order in which they are first notified', () => {
+  it('are listed once, in the order of the notify lists', () => {
     const tasks = [notifying(named('b'), named('a')), notifying(named('c'), named('b')), notifying()];
     assert.deepEqual(
       handlersOf(tasks).map(({ name }) => name),
-      ['b', 'a', 'c'],
+      ['c', 'b', 'a'],
     );
     assert.deepEqual(notified(thing({ name: 't', value: 'v' })), []);
     assert.deepEqual(notified(thing({ name: 't', value: 'v' }, { notify: named('x') })).length, 1);

@@ -63,6 +63,23 @@ describe('confirmed', () => {
     assert.equal(world().sh('cat door'), 'open');
   });
 
+  const notifying = (name: string, handlers: readonly string[]) =>
+    file(
+      { path: world().at(name), content: 'shut\n' },
+      { notify: handlers.map((each) => ({ name: each, script: sh`echo ${each} >>${world().top}/log` })) },
+    );
+
+  it('keeps the order of notify lists in a revert', async () => {
+    await play(confirmed({ tasks: [notifying('a', ['restart']), notifying('door', ['build', 'restart'])] }));
+    assert.equal(world().sh('xargs <../log'), 'build restart build restart');
+  });
+
+  it('keeps the order of notify lists in a later undo', async () => {
+    await play(confirmed({ tasks: [notifying('a', ['restart']), notifying('b', ['build', 'restart'])] }));
+    await world().undo();
+    assert.equal(world().sh('xargs <../log'), 'build restart build restart');
+  });
+
   it('restores a value again that a handler of the revert has changed, and no other', async () => {
     world().sh('echo 1 >loaded; echo 1 >count');
     const [loaded, count] = [world().at('loaded'), world().at('count')];

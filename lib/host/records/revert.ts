@@ -129,7 +129,7 @@ is_back() {
 /**
  * Runs before each change: starts the timer if this is the first one, and records what it takes to revert. If that fails, or
  * the time is over, so does this script.
- * @param handlers their scripts, by a key of letters and digits
+ * @param handlers the scripts of all changes so far, in order, by a key of letters and digits
  */
 export function beforeChange(trial: Trial, entry: Entry, handlers: ReadonlyMap<string, Script>): Script {
   const values = entry.values.map(
@@ -150,6 +150,8 @@ ${lines(
     ([key, script]) =>
       sh`[ -e "$run"/${key}.handler ] || { printf '%s\n' ${script.quoted()} >"$run"/${key}.handler && echo ${key} >>"$run/handlers"; } || exit`,
   ),
+  handlers.size > 1 &&
+    sh`printf '%s\n' ${[...handlers.keys()]} >"$run/order" && mv "$run/order" "$run/handlers" || exit`,
 )}
 echo ${entry.name} >>"$run/index" || exit
 find "$run" '(' -type f -o -type d ')' -exec sync "$store" {} + 2>/dev/null

@@ -3,7 +3,7 @@ import type { About, Entry, StoredHandler, StoredRun } from '../../host/records/
 import { keepAfter, keepBefore } from '../../host/records/keep.ts';
 import { FORMAT } from '../../host/records/store.ts';
 import type { Recording } from '../../host/session-options.ts';
-import { notified } from '../../model/handler.ts';
+import { handlersOf, notified } from '../../model/handler.ts';
 import { isUnreported } from '../../model/resources/reversible.ts';
 import type { RoleUse } from '../../model/role.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
@@ -78,8 +78,8 @@ function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
       return [];
     });
   const handlers = new Map<string, StoredHandler>();
-  for (const { name, script, afterUndo = script, timeLimit, oneAtATime } of sent.flatMap(({ task }) =>
-    notified(task),
+  for (const { name, script, afterUndo = script, timeLimit, oneAtATime } of handlersOf(
+    sent.map(({ task }) => task),
   )) {
     if (afterUndo.secrets.length > 0 || hasSecret(`${name}\n${afterUndo}`))
       lost.push(`the handler "${name}": it has a secret, so run it yourself`);

@@ -4,6 +4,7 @@ import { askOthers, beforeChange, decide, forget, type Trial as Terms } from '..
 import type { HostSession, Shell } from '../../host/session.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { notified } from '../../model/handler.ts';
+import { mergeOrders } from '../../model/handler-order.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
 import type { Sent } from '../converge/outcome.ts';
@@ -33,6 +34,8 @@ export class Trial {
   readonly #next: Door;
   /** When the first change was sent, plus `within`. The host's timer starts a little later. */
   #deadline: number | undefined;
+  /** For each change so far, the scripts that a revert runs, with their keys. */
+  readonly #lists: (readonly [key: string, script: Script])[][] = [];
 
   constructor({ within, login }: Confirmation, options: TrialOptions) {
     this.#terms = { id: randomBytes(6).toString('hex'), within, store: options.store };
@@ -51,9 +54,11 @@ export class Trial {
     // If the changes move the host, the run follows it.
     if (this.#next !== door && loginOf(this.#next) === loginOf(door)) running.pool.alsoVia(this.#next.host);
     this.#deadline ??= performance.now() + this.#terms.within * 1000;
-    const scripts = sent.flatMap(({ task }) => notified(task)).map((each) => each.afterUndo ?? each.script);
-    scripts.push(...things.flatMap(({ repeat }) => repeat?.script ?? []));
-    const handlers = new Map(scripts.map((script) => [keyOf(script.reveal()), script]));
+    const lists = sent.map(({ task }) => notified(task).map((each) => each.afterUndo ?? each.script));
+    lists.push(things.flatMap(({ repeat }) => repeat?.script ?? []));
+    for (const list of lists) this.#lists.push(list.map((script) => [keyOf(script.reveal()), script]));
+    const { names } = mergeOrders(this.#lists.map((list) => list.map(([key]) => key)));
+    const handlers = new Map(this.#lists.flat().sort(([a], [b]) => names.indexOf(a) - names.indexOf(b)));
     return beforeChange(this.#terms, entryOf(things), handlers);
   }
 

@@ -83,7 +83,7 @@ describe('a malformed playbook', () => {
       'tasks of play "p" is a list whose item 2 is undefined, not a task',
     );
     assert.match(
-      inPlay({ tasks: [[], [false, 0]] }).what,
+      inPlay({ tasks: [[], [false, 1]] }).what,
       /item 2 is a list whose item 2 is a number, not a task$/,
     );
     assert.match(inPlay({ undo: two }).what, /undo of play "p"/);
