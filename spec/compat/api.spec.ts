@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+import { releasesSince } from './releases.ts';
 import { FIXTURES } from './site.ts';
 import { newlyRequired, removed, surfaceOf, surfaceText } from './surface.ts';
 import type { Surface } from './types.ts';
@@ -15,7 +16,7 @@ describe('the public API', function () {
     now = await surfaceOf(packageRoot);
   });
 
-  for (const release of ['53eb2831', 'b3a84e82']) {
+  for (const release of releasesSince('53eb2831')) {
     it(`has all of the release ${release}`, () => {
       assert.deepEqual(removed(snapshot(release), now), []);
     });
@@ -34,7 +35,9 @@ describe('the public API', function () {
     // Only `sh` makes a script.
     const ofScript = / (Script:|Interpolated:|execPlaybook: \(2\))/;
     assert.deepEqual(
-      newlyRequired(snapshot('b3a84e82'), now).filter((line) => !ofScript.test(line)),
+      releasesSince('b3a84e82')
+        .flatMap((release) => newlyRequired(snapshot(release), now))
+        .filter((line) => !ofScript.test(line)),
       [],
     );
     // The check finds the one that is among the upgrade steps.

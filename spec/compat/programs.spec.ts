@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from '../cli/command.ts';
+import { RELEASES } from './releases.ts';
 import { FIXTURES } from './site.ts';
 
 /** The playbooks of 4ea9c33, each with arguments of that release. */
@@ -55,11 +56,19 @@ describe('code that was written for a release', function () {
     assert.equal(tool('typescript/bin/tsc'), '');
   });
 
-  for (const release of ['4ea9c33', '53eb2831', 'b3a84e82']) {
+  for (const release of RELEASES) {
     it(`the program of ${release} runs`, () => {
       assert.equal(tool('jiti/lib/jiti-cli.mjs', `${release}/program.ts`), 'done\n');
     });
   }
+
+  it('site.ts of the last release is accepted', async () => {
+    const { code, stdout, stderr } = await place.run(
+      `${RELEASES.at(-1)}/playbooks/site.ts`,
+      ...CHECK.split(' '),
+    );
+    assert.equal(code, 0, stdout + stderr);
+  });
 
   for (const line of PLAYBOOKS) {
     it(`${line} is accepted by the playbook of 4ea9c33 and by the shipped one`, async () => {

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { withFleet } from '../bench/fleet/fleet.mjs';
+import { withoutAbsolutePaths } from './paths.mjs';
 import { buildRelease } from './release.mjs';
 
 const PLAYBOOK = `import { action, sh } from 'ts-play';
@@ -43,7 +44,10 @@ await withFleet(
       next = histories.at(-1).events.at(-1).workflowExecutionContinuedAsNewEventAttributes?.newExecutionRunId;
     }
     const text = JSON.stringify({ id, events, histories }).replaceAll(`@${hostname()}`, '@worker');
-    writeFileSync(new URL(`fixtures/${commit}/histories.json`, import.meta.url), `${text}\n`);
+    writeFileSync(
+      new URL(`fixtures/${commit}/histories.json`, import.meta.url),
+      `${withoutAbsolutePaths(text)}\n`,
+    );
   },
   { start, settings: ['--dynamic-config-value', 'limit.historyCount.suggestContinueAsNew=25'] },
 );

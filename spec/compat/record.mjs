@@ -11,7 +11,7 @@ assert.ok(commit, 'usage: node spec/compat/record.mjs COMMIT');
 await prepareClone({ specs: true });
 const compiled = new URL('../../dist/spec/compat/', import.meta.url);
 /** @type {typeof import('./site.ts')} */
-const { FIXTURES, Site } = await import(`${compiled}site.js`);
+const { FIXTURES, Site, succeeded } = await import(`${compiled}site.js`);
 /** @type {typeof import('./surface.ts')} */
 const { surfaceOf, surfaceText } = await import(`${compiled}surface.js`);
 
@@ -20,6 +20,10 @@ const folder = join(FIXTURES, commit);
 const surface = await surfaceOf(release);
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, 'api.txt'), surfaceText(surface));
+cpSync(join(release, 'playbooks'), join(folder, 'playbooks'), {
+  recursive: true,
+  filter: (path) => /(playbooks|\.ts)$/.test(path),
+});
 
 if ('command ts-play plan' in surface) {
   const site = new Site();
@@ -37,10 +41,29 @@ if ('command ts-play plan' in surface) {
     assert.equal(more.code, 0, more.stdout + more.stderr);
     cpSync(site.path('more.json'), join(folder, 'stored/more.json'));
   }
+  site.resetTypes(commit);
+  succeeded(site.shell('. ./types.sh; ts_play plan types.mjs -i types.yml -o types.json', release));
+  cpSync(site.path('types.json'), join(folder, 'stored/types.json'));
   site.dispose();
   await recordFacts();
 }
+if ('command ts-play undo' in surface) recordUndo();
 if (existsSync(join(release, 'roles/domain/migration'))) await recordMigrations();
+
+/** Archives the host after a run with undo records, and during `confirmed`. Git would lose the modes and times that undo compares. */
+function recordUndo() {
+  const site = new Site();
+  const snapshot =
+    'tar --format=posix --numeric-owner --exclude=host/behind -czf snapshot.tar.gz host var system/proc';
+  site.resetSystem();
+  succeeded(site.shell(`ts_play undo.ts -i hosts.yml; ${snapshot} state`, release));
+  cpSync(site.path('snapshot.tar.gz'), join(folder, 'undo.tar.gz'));
+  site.resetSystem();
+  site.write({ 'snapshot.sh': snapshot });
+  succeeded(site.inside('confirmed.ts -i hosts.yml', release));
+  cpSync(site.path('snapshot.tar.gz'), join(folder, 'confirmed.tar.gz'));
+  site.dispose();
+}
 
 /** The release makes the text of migration.json: for each stage of blue-green, and for a migration in place. */
 async function recordMigrations() {
@@ -72,7 +95,7 @@ async function recordMigrations() {
     { stage: 'moved' },
   ]) {
     const layout = await enter(context, details);
-    store(details.stage, layout({ name: 'green1' })[0]);
+    store(details.stage, typeof layout === 'function' ? layout({ name: 'green1' })[0] : layout[1]);
   }
   const progress = {
     way: 'migrate-queues',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
 import { type CommandOutput, Workplace } from '../cli/command.ts';
@@ -24,18 +24,29 @@ const KEY = '0123456789abcdef0123456789abcdef';
 
 // With the host of more.ts, /etc/ufw is the project's. In their own list of processes, commands find no SSH session.
 const ENTER = `mount --bind . /srv; cd /srv; hostname web; umask 022
-if [ -d host/ufw ]; then
+if mkdir -p /var/lib/ts-play 2>/dev/null; then mount --bind var /var/lib/ts-play
+else mount -t tmpfs -o mode=755 none /var/lib; (cd /var/lib; mkdir ts-play apt dpkg); mount --bind var /var/lib/ts-play; fi
+if [ -d system ]; then . ./enter.sh
+elif [ -d host/ufw ]; then
   mount --rbind /etc /boot; mount -t tmpfs none /etc; ln -s /boot/* /etc; rm -f /etc/ufw /etc/default
   ln -s /srv/host/ufw /etc; mkdir /etc/default; echo DEFAULT_INPUT_POLICY=DROP >/etc/default/ufw
   mount --bind bin /usr/local/sbin; PATH=/usr/local/sbin:$PATH
 fi
-if mkdir -p /var/lib/ts-play 2>/dev/null; then mount --bind var /var/lib/ts-play; else mount --bind var /var/lib; fi
-export TS_PLAY_CACHE=/srv/cache TS_PLAY_STATE=/srv/state; exec "$@"`;
+export TS_PLAY_CACHE=/srv/cache TS_PLAY_STATE=/srv/state
+node=$1 program=$2
+ts_play() { "$node" "$program" "$@"; }`;
+
+/** The output of a command that must have succeeded. */
+export function succeeded({ code, stdout, stderr }: CommandOutput): string {
+  assert.equal(code, 0, stdout + stderr);
+  return stdout + stderr;
+}
 
 /** A project and its host. Plans hash paths and owners, so its commands see it as /srv, and themselves as root. */
 export class Site extends Workplace {
   /** Restores the project and the host. */
   reset(): void {
+    rmSync(this.path('system'), { recursive: true, force: true });
     for (const name of ['host', 'var', 'state']) {
       rmSync(this.path(name), { recursive: true, force: true });
       mkdirSync(this.path(name), { mode: 0o755 });
@@ -52,6 +63,27 @@ export class Site extends Workplace {
     execFileSync('sh', ['setup.sh'], { cwd: this.folder });
   }
 
+  /** Also gives the host its own accounts, packages, services and kernel settings. */
+  resetSystem(): void {
+    this.resetMore();
+    cpSync(join(FIXTURES, 'system'), this.folder, { recursive: true });
+    execFileSync('sh', ['system.sh'], { cwd: this.folder });
+  }
+
+  /** Also tells types.mjs which task types the release has. */
+  resetTypes(release: string): void {
+    this.resetSystem();
+    cpSync(join(FIXTURES, release, 'api.txt'), this.path('api.txt'));
+  }
+
+  /** Restores the host as a run of a release has left it. */
+  restore(release: string, snapshot: 'undo' | 'confirmed'): void {
+    this.resetSystem();
+    rmSync(this.path('host'), { recursive: true });
+    const archive = join(FIXTURES, release, `${snapshot}.tar.gz`);
+    execFileSync('tar', ['--no-same-owner', '-xpzf', archive], { cwd: this.folder });
+  }
+
   read(name: string): string {
     return readFileSync(this.path(name), 'utf8');
   }
@@ -64,12 +96,22 @@ export class Site extends Workplace {
 
   /** Runs a command line of the package in `root`. */
   inside(line: string, root = packageRoot): CommandOutput {
+    return this.shell(`ts_play ${line}`, root);
+  }
+
+  /** Runs shell code, in which `ts_play` is the command line of the package in `root`. */
+  shell(script: string, root = packageRoot): CommandOutput {
+    // A playbook in JavaScript imports the installed library, not the command line's copy.
+    rmSync(this.path('node_modules'), { recursive: true, force: true });
+    mkdirSync(this.path('node_modules'));
+    symlinkSync(root, this.path('node_modules/ts-play'));
+    const namespaces = ['--mount', '--uts', '--net', '--pid', '--fork', '--mount-proc'];
     const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
-    const program = [process.execPath, join(root, 'lib/bin.mjs'), ...line.split(' ')];
+    const program = [process.execPath, join(root, 'lib/bin.mjs')];
     const { cwd, env } = this.commandLine().options;
     const { status, stdout, stderr } = spawnSync(
       'unshare',
-      [...user, '--mount', '--uts', '--pid', '--fork', '--mount-proc', 'sh', '-euc', ENTER, 'sh', ...program],
+      [...user, ...namespaces, 'sh', '-euc', `${ENTER}\n${script}`, 'sh', ...program],
       { cwd, env: { ...env, SSH_CONNECTION: undefined, TS_PLAY_HASH_KEY: KEY }, encoding: 'utf8' },
     );
     return { code: status, stdout, stderr };

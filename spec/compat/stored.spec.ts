@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { leftOut } from '../support/left-out.ts';
+import { releasesSince } from './releases.ts';
 import { FIXTURES, HOST_FILES, Site } from './site.ts';
 
-for (const release of ['53eb2831', 'b3a84e82'])
+for (const release of releasesSince('53eb2831'))
   describe(`what the release ${release} has stored`, function () {
     this.timeout(180_000);
     const site = new Site();
@@ -25,10 +26,11 @@ for (const release of ['53eb2831', 'b3a84e82'])
     });
 
     it('a plan is applied, whatever the number of its version', () => {
-      site.edit('plan.json', '"program":"0.1.0"', '"program":"0.0.9"');
-      const [warning = ''] =
-        /warning: the plan is from an earlier ts-play.*/.exec(output('apply plan.json')) ?? [];
-      assert.match(warning, release === '53eb2831' ? /app\/new".*token"/ : /^$/);
+      site.edit('plan.json', /"program":"[^"]*"/, '"program":"0.0.9"');
+      const [warning = ''] = /warning: the plan is from .*/.exec(output('apply plan.json')) ?? [];
+      if (release === '53eb2831') assert.match(warning, /app\/new".*token"/);
+      // The argument `validate` of app/text is a function, which a plan can't store.
+      else assert.match(warning, /^$|: "file \S+app\/text"\. If/);
       assert.doesNotMatch(warning, /command|log the run|flag|reload app/);
       const wanted = {
         'app/new': 'new\n',
@@ -63,19 +65,13 @@ for (const release of ['53eb2831', 'b3a84e82'])
         'plan.json',
         /^.*"task":"log the run".*\n/m,
         '',
-        /an earlier ts-play, which made it.*planned: no change/s,
+        /ts-play, which made it.*planned: no change/s,
       ],
       ['a command', 'hosts.yml', 'word: one', 'word: two', /"command .*": .*the script/],
       ['a handler', 'hosts.yml', 'HUP', 'KILL', /"reload app": .*the script/],
       ["the script of a user's task type", 'hosts.yml', 'red', 'blue', /"flag": .*the script/],
       ['the playbook', 'site.ts', '0750', '0755', /the playbook has changed/],
-      [
-        'its format',
-        'plan.json',
-        /"}(,"basisVersion":2)?}/,
-        '"},"basisVersion":99}',
-        /made with a newer ts-play/,
-      ],
+      ['its format', 'plan.json', /},\n/, ',"basisVersion":99},\n', /made with a newer ts-play/],
     ] as const;
     for (const [what, name, from, to, reason] of CHANGES) {
       if (release === '53eb2831' && /binary source|mode of/.test(what)) {

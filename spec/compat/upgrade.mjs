@@ -53,7 +53,7 @@ function applyPlans() {
   // The roles may have new tasks. Then the hosts that need one are refused, and a new plan has all changes.
   const { status, stdout } = attempt(root, 'apply plan.json');
   if (status !== 0) {
-    assert.match(stdout, /an earlier ts-play, which made it, wanted other changes/);
+    assert.match(stdout, /ts-play, which made it, wanted other changes/);
     cli(root, plan);
     cli(root, 'apply plan.json');
   }
