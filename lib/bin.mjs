@@ -1,6 +1,8 @@
 #!/usr/bin/env node
 // Plain JavaScript, so that it starts fast and works in a fresh clone, where nothing is installed or compiled yet.
 // Here and in launch/, modules of Node.js are not imported: an import loads all their parts, also the unused ones.
+import './launch/node-version.mjs';
+
 const { readFileSync } = process.getBuiltinModule('node:fs');
 
 const args = process.argv.slice(2);

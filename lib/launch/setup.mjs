@@ -1,4 +1,6 @@
 // Prepares a clone to run: installs packages and compiles TypeScript. An installed package needs neither.
+import './node-version.mjs';
+
 const { spawnSync } = process.getBuiltinModule('node:child_process');
 const {
   existsSync,

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageRoot, version } from '../../lib/util/package.ts';
+
+/** Runs a script in a Node.js that reports this version. Like the real ones, 18 and 21 have no `getBuiltinModule`. */
+function runOn(node: string, line: string): readonly [number | null, string] {
+  const preload = `Object.defineProperty(process.versions, 'node', { value: '${node}' });
+    ${/^(18|21)\./.test(node) ? 'delete process.getBuiltinModule' : ''}`;
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    ['--import', `data:text/javascript,${encodeURIComponent(preload)}`, ...line.split(' ')],
+    { cwd: packageRoot, encoding: 'utf8' },
+  );
+  return [status, stdout + stderr];
+}
+
+describe('the version of Node.js', function () {
+  this.timeout('1m');
+  const { engines } = JSON.parse(readFileSync(join(packageRoot, 'package.json'), 'utf8'));
+  const oldest = String(/\d+\.\d+/.exec(engines.node));
+  const REFUSED = [
+    ['18.19.0', 'lib/bin.mjs demo --help', oldest],
+    ['18.19.0', 'lib/launch/setup.mjs', oldest],
+    ['18.19.0', 'spec/run.mjs no-such-part', oldest],
+    ['20.18.3', 'lib/bin.mjs --version', oldest],
+    ['21.7.3', 'lib/bin.mjs --version', '22.3'],
+  ] as const;
+
+  for (const [node, line, needed] of REFUSED)
+    it(`${node} gets one sentence from ${line}`, () => {
+      assert.deepEqual(runOn(node, line), [
+        1,
+        `ts-play needs Node.js ${needed} or later, but this is ${node}: get it from https://nodejs.org/en/download\n`,
+      ]);
+    });
+
+  for (const node of [`${oldest}.0`, '22.3.0', '24.0.0'])
+    it(`${node} is accepted`, () => {
+      assert.deepEqual(runOn(node, 'lib/bin.mjs --version'), [0, `${version()}\n`]);
+    });
+});
