@@ -56,6 +56,19 @@ describe('ts-play undo', () => {
     await assert.rejects(undo(), /5, has no records/);
   });
 
+  it('with an inventory, skips later runs of other inventories', async () => {
+    const production = join(world().top, 'production.yml');
+    writeFileSync(production, 'all: { hosts: { here: { ansible_connection: local } } }');
+    const tasks = [file({ path: world().at('production'), content: 'deployed' })];
+    await write('new');
+    await runRequest(
+      { playbook: 'site', inventory: production, journal: journal(), undo: world().store },
+      { playbook: definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }) },
+    );
+    command('-i', inventory(), '--yes');
+    assert.equal(world().sh('grep -r . | sort'), 'f:old\nproduction:deployed');
+  });
+
   it('needs no journal', async () => {
     await write('new', { journal: false });
     const changes = { inventory: inventory(), journal: false, undo: world().store } as const;

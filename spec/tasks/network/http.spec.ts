@@ -16,6 +16,7 @@ describe('http and waitForPort', function () {
   const REDIRECTS: Readonly<Record<string, string>> = {
     '/near': '/far',
     '/far': 'http://localhost:PORT/',
+    '/same-prefix': 'http://127.0.0.1:PORT@localhost:PORT/',
     '/loop': '/loop',
     '/file': 'file:///dev/null',
   };
@@ -29,7 +30,7 @@ describe('http and waitForPort', function () {
       if (url === '/odd') return response.writeHead(200, { 'content-encoding': 'UTF-8' }).end('fine');
       if (url === '/fake')
         return response.writeHead(200, { 'content-encoding': 'gzip' }).end('fine, and long enough');
-      const location = REDIRECTS[url ?? '']?.replace('PORT', `${port}`);
+      const location = REDIRECTS[url ?? '']?.replaceAll('PORT', `${port}`);
       if (location) return response.writeHead(302, { location }).end('moved');
       if (url === '/packed')
         return response.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync('fine'));
@@ -60,6 +61,11 @@ describe('http and waitForPort', function () {
     assert.deepEqual(await statuses(tasks), ['ok', 'changed', 'ok', 'changed']);
     assert.equal(seen.filter((each) => each.startsWith('POST')).length, 2);
     assert.match(String(await statuses([ask('/odd', { decompress: true })])), /decompress: false/);
+  });
+
+  it('keep a token from another server whose URL begins with the first origin', async () => {
+    await statuses([ask('/same-prefix', { headers: { 'X-Token': 'private', 'User-Agent': 'ours' } })]);
+    assert.deepEqual(tokens, ['private ours', 'undefined ours']);
   });
 
   describe('and download', () => {
