@@ -65,7 +65,7 @@ describe('ts-play undo', () => {
       { playbook: 'site', inventory: production, journal: journal(), undo: world().store },
       { playbook: definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }) },
     );
-    command('-i', inventory(), '--yes');
+    await undoRun(undefined, { inventory: inventory(), journal: journal() });
     assert.equal(world().sh('grep -r . | sort'), 'f:old\nproduction:deployed');
   });
 
