@@ -1,7 +1,10 @@
 // A new path inherits the SELinux label of its directory, which is often not the one that the policy has for it.
 import { lines, type Script, sh } from '../util/sh.ts';
 
-const makers = new WeakMap<Script, Script>();
+/** Shared by all copies of the library: a playbook in JavaScript does not import the command line's copy. */
+const MAKERS = Symbol.for('ts-play.script.makers.1');
+const makers: WeakMap<Script, Script> = Reflect.get(globalThis, MAKERS) ?? new WeakMap();
+Reflect.defineProperty(globalThis, MAKERS, { value: makers });
 
 /** Runs code only on a host that has SELinux and `restorecon`. */
 export function withSelinux(code: Script): Script {

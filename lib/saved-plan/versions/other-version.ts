@@ -125,6 +125,8 @@ export class OtherVersion {
     if (scriptOf(is) === scriptOf(was)) return true;
     if (this.#version < 3) {
       if (scriptHashes(change, this.#version, key).includes(scriptOf(was))) return true;
+      // The rest of the script is the same, so a secret has changed.
+      if (key !== undefined && scriptHashes(change, this.#version).includes(was.script)) return false;
       if (isScriptComparable(change, this.#version)) return false;
     } else if (is.secrets && key === undefined) {
       // The call with the key decides.

@@ -1,5 +1,6 @@
 // Plans before version 3 have only a hash of the whole script of a change. If today's script has the same hash, the change is the
-// same. If not, that says something only about code that ts-play has not changed since.
+// same. If not, that says something only about code that ts-play has not changed since: a template that has been seen
+// to produce a script of the release's own plans.
 
 import { createHash, createHmac } from 'node:crypto';
 import { Markers } from '../../model/handler-marker.ts';
@@ -8,18 +9,11 @@ import { applyOf, hashOf, type PredictedChange } from '../../run/predict/basis.t
 import { Secret } from '../../util/secrets/secret.ts';
 import { type Interpolated, quote, Script } from '../../util/sh.ts';
 import { authorsOf } from './authors.ts';
+import { RECORDED_TEMPLATES } from './recorded-templates.ts';
 import { wantOf } from './want.ts';
 
-const ONLY_FRAMED = 'action command handler';
-
-/** By the version of a plan, the task types that still write the same scripts. Remove a type when you change its script. */
-const UNCHANGED: Readonly<Record<number, string>> = {
-  1: ONLY_FRAMED,
-  2: `${ONLY_FRAMED}
-    alternative authorizedKey directory download file group hostname iniSetting line link package package-autoremove
-    package-files package-lists package-repository package-upgrade permissions pip reboot replace service sysctl textBlock
-    timezone touch tree`,
-};
+/** These task types run the user's script. */
+const SCRIPT_TYPES = ['action', 'command', 'handler'];
 
 /** The hashes that a plan of this version may have of today's script. @param key to hash the values of secrets, too */
 export function scriptHashes(change: PredictedChange, version: number, key?: string): readonly string[] {
@@ -46,8 +40,22 @@ export function isScriptComparable(change: PredictedChange, version: number): bo
   if (apply === undefined) return false;
   const { theirs, hasOurs } = authorsOf(apply.script);
   if (!hasOurs) return true;
-  const isUnchanged = UNCHANGED[version]?.split(/\s+/).includes(change.task.type) === true;
+  const isUnchanged =
+    SCRIPT_TYPES.includes(change.task.type) ||
+    (version === 2 && RECORDED_TEMPLATES.includes(templateHash(apply.script)));
   return isUnchanged && (theirs.length > 0 || wantOf(change, undefined).isComplete);
+}
+
+/** Hashes ts-play's code in a script, without the values and the user's code. Any edit of that code changes the hash. */
+export function templateHash(script: Script): string {
+  const { theirs } = authorsOf(script);
+  const templateOf = (value: Interpolated): string => {
+    const source = value instanceof Script && !theirs.includes(value) && withoutLabels(value).source;
+    if (!source) return '\0';
+    const raw = source.literals.length > 0 ? source.literals : ["'", "'"];
+    return String.raw({ raw }, ...source.values.map(templateOf));
+  };
+  return createHash('sha256').update(templateOf(script)).digest('hex').slice(0, 12);
 }
 
 /** The text of a script with each value as a word of its own, also inside of quotes, as these versions had it. */
