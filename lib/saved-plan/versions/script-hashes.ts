@@ -8,6 +8,7 @@ import { withoutLabels } from '../../model/new-path.ts';
 import { applyOf, hashOf, type PredictedChange } from '../../run/predict/basis.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { type Interpolated, quote, Script } from '../../util/sh.ts';
+import { escapeQuotes } from '../../util/text/escape-quotes.ts';
 import { authorsOf } from './authors.ts';
 import { RECORDED_TEMPLATES } from './recorded-templates.ts';
 import { wantOf } from './want.ts';
@@ -64,7 +65,8 @@ function inWords(value: Interpolated, reveals: boolean): string {
   if (value instanceof Secret) return reveals ? quote(value.reveal()) : '***';
   if (!(value instanceof Script)) return value.map((item) => inWords(item, reveals)).join(' ');
   const { source } = withoutLabels(value);
-  if (source === undefined || source.literals.length === 0) return reveals ? value.reveal() : String(value);
+  if (source === undefined) return reveals ? value.reveal() : String(value);
   const holes = source.values.map((each) => inWords(each, reveals));
+  if (source.literals.length === 0) return `'${escapeQuotes(holes.join(''))}'`;
   return source.literals.map((literal, at) => literal + (holes[at] ?? '')).join('');
 }
