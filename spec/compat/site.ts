@@ -24,6 +24,8 @@ const KEY = '0123456789abcdef0123456789abcdef';
 
 // With the host of more.ts, /etc/ufw is the project's. In their own list of processes, commands find no SSH session.
 const ENTER = `mount --bind . /srv; cd /srv; hostname web; umask 022
+# A run removes the temporary directories of processes that it can't see, so each PID namespace needs its own.
+for path in /var/tmp /dev/shm; do mount -t tmpfs none $path; done
 if mkdir -p /var/lib/ts-play 2>/dev/null; then mount --bind var /var/lib/ts-play
 else mount -t tmpfs -o mode=755 none /var/lib; (cd /var/lib; mkdir ts-play apt dpkg); mount --bind var /var/lib/ts-play; fi
 if [ -d system ]; then . ./enter.sh
