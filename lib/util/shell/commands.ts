@@ -31,6 +31,7 @@ export function commandsOf(code: string): readonly Command[] {
   let current: Command | undefined;
   let redirection: string | undefined;
   for (const { 0: token, 1: operator, 2: separator, index } of masked(code).matchAll(TOKEN)) {
+    if (token === '{' && current?.words[0] === 'function') current = undefined;
     const isFirstWord = !current?.words.length && redirection === undefined;
     if (separator || (isFirstWord && (OPENS_GROUP.test(token) || CLOSES_GROUP.test(token)))) {
       if (OPENS_GROUP.test(token)) groups.push(commands.length);

@@ -59,7 +59,7 @@ const filter = (syntax: Syntax): Program => ({
   },
 });
 
-export const SHELL: Program = {
+const SHELL: Program = {
   valued: '-o -O --rcfile --init-file',
   leading: 0,
   runs({ values, operands: [first = '-'] }) {
@@ -68,13 +68,27 @@ export const SHELL: Program = {
   },
 };
 
+export const isShell = (word: string | undefined): boolean => PROGRAMS.get(programName(word)) === SHELL;
+
+/** The operands of ssh after the host. A leading variable holds options if `user@host` follows, or a host and a shell, su or sudo. */
+function remoteCommand([first = '', ...rest]: readonly string[]): readonly string[] {
+  const [second = '', third = ''] = rest;
+  if (!/^\$\w+$/.test(first) || !/^[\w\0$.@-]+$/.test(second) || PROGRAMS.has(second)) return rest;
+  const [command = ''] = third.split(' ');
+  const isHost = /[^$]@/.test(second) || PROGRAMS.get(command) === SHELL || /^su(?:do)?$/.test(command);
+  return isHost ? rest.slice(1) : rest;
+}
+
 const LAUNCHERS: Readonly<Record<string, Program>> = {
   'sh|ash|bash|dash|ksh|zsh|$SHELL': SHELL,
   'su|runuser': {
     valued: '-c --command --session-command -u --user -g --group -G -s --shell -w',
     runs({ values, operands }) {
       if (values('-u --user').length > 0) return { commands: [operands] };
-      return scriptsOrInput(values('-c --command --session-command'));
+      const scripts = values('-c --command --session-command');
+      if (scripts.length > 0 || !operands.includes('-c')) return scriptsOrInput(scripts);
+      // In `su app -- -c SCRIPT`, the shell gets the option.
+      return { commands: [['sh', ...operands.slice(operands.indexOf('-c'))]] };
     },
   },
   sg: { runs: ({ operands }) => scriptsOrInput(operands.filter((word) => word !== '-').slice(1, 2)) },
@@ -87,7 +101,7 @@ const LAUNCHERS: Readonly<Record<string, Program>> = {
   ssh: {
     valued: '-B -b -c -D -E -e -F -I -i -J -L -l -m -O -o -P -p -Q -R -S -W -w',
     leading: 1,
-    runs: ({ operands }) => scriptsOrInput([operands.slice(1).join(' ')]),
+    runs: ({ operands }) => scriptsOrInput([remoteCommand(operands).join(' ')]),
   },
   eval: { runs: (_, words) => ({ scripts: [words.join(' ')] }) },
   trap: { leading: 0, runs: ({ operands }) => ({ scripts: operands.slice(0, 1) }) },
@@ -106,8 +120,15 @@ const LAUNCHERS: Readonly<Record<string, Program>> = {
   'at|batch|crontab': { runs: () => ({ input: 'script' }) },
 };
 
+const SUDO = wrapper('-u --user -g --group -C -D --chdir -h -p --prompt -R -r -T -t -U');
+
 const WRAPPERS: Readonly<Record<string, Program>> = {
-  'sudo|doas': wrapper('-u --user -g --group -C -D --chdir -h -p --prompt -R -r -T -t -U'),
+  'sudo|doas|$SUDO': {
+    ...SUDO,
+    // These options run nothing, so the input is a password.
+    runs: (parsed, words) =>
+      parsed.values('-v --validate -l --list').length > 0 ? {} : SUDO.runs(parsed, words),
+  },
   env: wrapper('-u --unset -C --chdir'),
   'command|nohup|setsid|busybox|unshare|bundle exec': wrapper(),
   exec: wrapper('-a'),
@@ -145,12 +166,16 @@ const WRAPPERS: Readonly<Record<string, Program>> = {
     flags:
       '-d --detach -i --interactive -t --tty -T --no-TTY -P --publish-all -q --quiet --rm --init --privileged --read-only --no-deps --build --service-ports --remove-orphans --replace',
     leading: 0,
-    runs: ({ values, operands }) => ({
-      commands: [[...values('--entrypoint').filter(Boolean), ...operands.slice(1)]],
-    }),
+    runs({ values, operands }) {
+      const command = [...values('--entrypoint').filter(Boolean), ...operands.slice(1)];
+      // No command begins with an option: an unlisted flag has taken the image as its value.
+      return { commands: [command[0]?.startsWith('-') && isShell(operands[0]) ? operands : command] };
+    },
   },
   'kubectl|lxc|incus': {
-    runs: (_, words) => (words.includes('--') ? { commands: [words.slice(words.indexOf('--') + 1)] } : {}),
+    runs: (_, words) => ({
+      commands: [words.includes('--') ? words.slice(words.indexOf('--') + 1) : ['_', ...words]],
+    }),
   },
 };
 

@@ -1,7 +1,7 @@
 // Decides from the command word and the position of a value whether a second shell or an interpreter reads it as code.
 import { parseArguments } from './arguments.ts';
 import { type Command, commandsOf, MARK } from './commands.ts';
-import { PROGRAMS, programName, type Runs, SHELL } from './programs.ts';
+import { isShell, PROGRAMS, programName, type Runs } from './programs.ts';
 
 /** Code that contains a value. */
 export interface Embedded {
@@ -70,8 +70,6 @@ function runsOf([command, ...words]: readonly string[]): Runs {
   const program = PROGRAMS.get(programName(command));
   if (program) return program.runs(parseArguments(words, program), words);
   // Any function or script can wrap `sh -c`. Directly after an option, the shell is a value: `useradd -s /bin/sh -c`.
-  const start = words.findIndex(
-    (word, at) => PROGRAMS.get(programName(word)) === SHELL && !/^--?\w[\w-]*$/.test(words[at - 1] ?? ''),
-  );
+  const start = words.findIndex((word, at) => isShell(word) && !/^--?\w[\w-]*$/.test(words[at - 1] ?? ''));
   return start < 0 ? {} : { scripts: runsOf(words.slice(start)).scripts ?? [] };
 }

@@ -16,6 +16,7 @@ options() {
   done
 }
 case "$name $1 $2" in
+  'sudo -S -v') ;;
   sudo\ * | sshpass\ * | systemd-run\ * | 'runuser -u '*) options '-u -p' "$@"; shift "$count"; exec "$@" ;;
   chroot\ * | retry\ * | bundle\ *) shift; exec "$@" ;;
   ssh\ *)
