@@ -350,6 +350,11 @@ inFolder('the order of handlers', () => {
     assert.equal(shown(lines), 'changed new, changed restart, rescued fail, changed old, changed restart');
   });
 
+  it('shows a restart before a later failure outside of a block', async () => {
+    const { lines } = await play({ tasks: [conf(), flushHandlers(), fail('unhealthy'), table()] });
+    assert.equal(shown(lines), 'changed conf, changed restart, failed fail');
+  });
+
   it('gives each reported run of a handler its own id', async () => {
     await play(deployment(sh`:`));
     const ids = events.flatMap((event) =>

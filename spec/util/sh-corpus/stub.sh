@@ -35,6 +35,7 @@ case "$name $1 $2" in
     exec $entrypoint "$@"; exit ;;
   'kubectl exec '*) shift 2; options -c "$@"; shift "$count"; exec "$@" ;;
   'find /srv -exec') shift 2; exec "$@" ;;
+  'watch -x '*) shift; exec "$@" ;;
   watch\ *) shift 2; exec sh -c "$*" ;;
   tmux\ *) shift; options -s "$@"; shift "$count"; exec sh -c "$1" ;;
   at\ *) exec sh ;;
