@@ -6,6 +6,7 @@ import { specName } from './runner/files.mjs';
 /**
  * @typedef {object} HostSpec
  * @property {'ci' | 'rare' | 'long'} part `long` specs take very long, or need packages that change, such as Debian testing
+ * @property {boolean} [isLight] it has no brokers and mostly waits, so it runs beside the specs without hosts
  * @property {readonly string[]} [playbooks] shipped playbooks that the spec runs to a successful end; the runner verifies this
  */
 

@@ -7,9 +7,9 @@ import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { prepareClone } from '../lib/launch/setup.mjs';
 import { NODE_LINES, nodeLine } from './node-line.mjs';
-import { chosenHostSpecs, isCore, isQuick, NOT_DEFAULT, partsOf } from './parts.mjs';
+import { chosenHostSpecs, HOST_SPECS, isCore, isQuick, NOT_DEFAULT, partsOf } from './parts.mjs';
 import { CHECKS, check, tool } from './runner/checks.mjs';
-import { needsHosts, root, specFiles } from './runner/files.mjs';
+import { needsHosts, root, specFiles, specName } from './runner/files.mjs';
 import { runOnLabs, whyNoHosts } from './runner/labs.mjs';
 import { runMocha } from './runner/mocha.mjs';
 import { Progress } from './runner/progress.mjs';
@@ -29,6 +29,7 @@ const args = process.argv.slice(2);
 const files = specFiles();
 const named = args.filter((word) => word.endsWith('.spec.ts')).map((file) => relative(root, file));
 const parts = chosenParts();
+const hostSpecs = chosenHostSpecs(parts, files.filter(needsHosts));
 const progress = parts.includes('rest') ? new Progress(join(root, '.ts-play/tests/rest.json')) : undefined;
 const commit = spawnSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' }).stdout?.trim();
 if (parts.includes('afresh')) progress?.clear();
@@ -36,11 +37,11 @@ const results = progress?.read() ?? [];
 
 if (named.length > 0) results.push(...(await runMocha(named)));
 for (const [part, run] of Object.entries(CHECKS)) if (parts.includes(part)) results.push(...run());
-if (parts.includes('coverage')) await runWithCoverage();
+if (parts.includes('coverage')) await Promise.all([runWithCoverage(), runLightOnHosts()]);
 else if (parts.includes('specs')) await runWithoutHosts('specs');
 if (parts.includes('core')) await runWithoutHosts('core specs', isCore);
 if (parts.includes('quick')) await runWithoutHosts(`quick specs on Node.js ${process.version}`, isQuick);
-await runOnHosts(chosenHostSpecs(parts, files.filter(needsHosts)).filter(isOpen));
+await runOnHosts(hostSpecs.filter(isOpen));
 if (parts.includes('node')) runOnOtherNodes();
 
 const hasPassed = results.every(({ failures }) => failures.length === 0);
@@ -63,7 +64,7 @@ function chosenParts() {
   }
 }
 
-/** Whether a spec or check has no result from the run that this run continues. @param {string} name */
+/** Whether a spec or check has no result yet, in this run or in the run that it continues. @param {string} name */
 function isOpen(name) {
   return results.every((result) => result.name !== name);
 }
@@ -91,6 +92,11 @@ async function runWithCoverage() {
   await runWithoutHosts('specs');
   delete process.env['NODE_V8_COVERAGE'];
   results.push(tool('coverage', 'c8/bin/c8.js', 'report', '--check-coverage'));
+}
+
+async function runLightOnHosts() {
+  const light = hostSpecs.filter((file) => HOST_SPECS[specName(file)]?.isLight);
+  if (light.length > 0 && whyNoHosts() === undefined) await runOnLabs(light, record, 1);
 }
 
 /** @param {readonly string[]} chosen */

@@ -34,9 +34,7 @@ describe('npm run new', function () {
   after(() => rmSync(clone, { recursive: true, force: true }));
 
   function node(...args: readonly string[]) {
-    // The lease of another run on this machine must not refuse the new role's spec.
-    const lease = { TS_PLAY_APPLY_NAME: `tsn${process.pid}` };
-    const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], ...lease };
+    const env = { PATH: process.env['PATH'], HOME: process.env['HOME'] };
     const { status, stdout, stderr } = spawnSync(process.execPath, args, {
       cwd: clone,
       encoding: 'utf8',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freshLab, scriptsAtWork } from './support/cluster.ts';
+import { labWithoutBrokers, scriptsAtWork } from './support/cluster.ts';
 import { lab, on, type Played, play, troubles, until } from './support/lab.ts';
 
 const HOST = 'hadoop001';
@@ -13,7 +13,7 @@ describe('applies that outlive their run on a real host', function () {
 
   let folder: string;
   before(async () => {
-    await freshLab([HOST]);
+    await labWithoutBrokers([HOST]);
     folder = await mkdtemp(join(tmpdir(), 'ts-play-apply-'));
   });
   after(async () => {

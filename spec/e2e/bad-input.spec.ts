@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fingerprint, freshLab } from './support/cluster.ts';
+import { fingerprint, labWithoutBrokers } from './support/cluster.ts';
 import { INVENTORY, LAB, lab, type Played, play, SITE } from './support/lab.ts';
 
 /**
@@ -16,7 +16,7 @@ describe('bad input with real hosts', function () {
   let untouched: string;
 
   before(async () => {
-    await freshLab();
+    await labWithoutBrokers();
     folder = await mkdtemp(join(tmpdir(), 'ts-play-bad-'));
     untouched = await fingerprint('hadoop001');
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { scriptsEnded } from './support/cluster.ts';
+import { labWithoutBrokers, scriptsEnded } from './support/cluster.ts';
 import { lab, on, type Played, play, tasksWith, troubles, until } from './support/lab.ts';
 
 /** A service that listens on the port in its configuration. A change restarts it, and a task waits for the port. */
@@ -51,8 +51,7 @@ describe('a handler followed by a wait, on a real host', function () {
   let folder: string;
   let file: string;
   before(async () => {
-    await lab('down');
-    await lab('up', '--hosts', '1');
+    await labWithoutBrokers(['hadoop001']);
     folder = await mkdtemp(join(tmpdir(), 'ts-play-handlers-'));
     file = join(folder, 'play.ts');
     await writeFile(file, PLAYBOOK);

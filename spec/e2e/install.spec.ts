@@ -3,7 +3,9 @@ import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot, version } from '../../lib/util/package.ts';
+import { labWithoutBrokers } from './support/cluster.ts';
 import { command, LAB, lab, on } from './support/lab.ts';
+import { NPM } from './support/project.ts';
 
 const HOST = 'hadoop001';
 const PLAYBOOK = `import { definePlaybook, file } from 'ts-play';
@@ -21,14 +23,6 @@ const result = await run(playbook, { inventory: await loadInventory('hosts.yml')
 console.log(JSON.stringify({ exitCode: result.exitCode, changed: result.hosts.${HOST}.changed, recap: types.has('recap'), shipped: site.name }));
 `;
 const PLAY = ['node_modules/.bin/ts-play', 'mine.ts', '-i', 'hosts.yml'];
-const env = {
-  // The proof in the other lab has a lease on this machine.
-  TS_PLAY_APPLY_NAME: `tsp${process.pid}`,
-  npm_config_prefer_offline: 'true',
-  npm_config_audit: 'false',
-  // ssh2 then does without its optional native code, which takes long to compile.
-  MAKE: 'false',
-};
 
 describe('an installation outside the checkout', function () {
   this.timeout('10m');
@@ -36,8 +30,7 @@ describe('an installation outside the checkout', function () {
   let home: string;
   before(async () => {
     home = await mkdtemp(join(tmpdir(), 'ts-play-user-'));
-    await lab('down');
-    await lab('up', '--hosts', '1');
+    await labWithoutBrokers([HOST]);
   });
   after(async () => {
     await rm(home, { recursive: true, force: true });
@@ -45,7 +38,7 @@ describe('an installation outside the checkout', function () {
   });
 
   async function ok(folder: string, ...argv: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await command(argv, { cwd: join(home, folder), env });
+    const { code, stdout, stderr } = await command(argv, { cwd: join(home, folder), env: NPM });
     assert.equal(code, 0, `${argv.join(' ')}\n${stdout}${stderr}`);
     return stdout;
   }

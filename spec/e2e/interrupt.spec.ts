@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HostFacts } from '../../lib/model/vars/fact-types.ts';
-import { freshLab, scriptsEnded } from './support/cluster.ts';
+import { labWithoutBrokers, scriptsEnded } from './support/cluster.ts';
 import { INVENTORY, LAB, lab, on, play, tasksWith, troubles, tsPlay } from './support/lab.ts';
 
 /** Interrupted runs report the tasks that were running, and the next run completes them. */
@@ -12,7 +12,7 @@ describe('a run on real hosts', function () {
 
   let folder: string;
   before(async () => {
-    await freshLab();
+    await labWithoutBrokers();
     folder = await mkdtemp(join(tmpdir(), 'ts-play-interrupt-'));
   });
   after(async () => {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { encodings, leaks } from '../support/encodings.ts';
 import {
   BROKERS,
@@ -18,7 +20,7 @@ import {
   vipHolders,
 } from './support/cluster.ts';
 import { itWorksInOperation } from './support/in-operation.ts';
-import { lab, on, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
+import { CACHE, lab, on, ownCache, type Played, site, tasksWith, troubles, until } from './support/lab.ts';
 import { ProcessWatch } from './support/process-watch.ts';
 import { countedSite, type RunCost } from './support/run-cost.ts';
 
@@ -31,12 +33,14 @@ describe('site.ts on real hosts', function () {
   before(() => freshLab());
   after(() => lab('down'));
 
+  /** The first run must compile, whatever other specs have built. */
+  const env = { TS_PLAY_CACHE: ownCache() };
   let predicted: Played;
   let first: Played;
 
   it('changes nothing on fresh hosts with --check', async () => {
     const before = await Promise.all(BROKERS.map(fingerprint));
-    predicted = await site(['--check', '--diff']);
+    predicted = await site(['--check', '--diff'], { env });
     assert.equal(predicted.code, 0, troubles(predicted));
     const after = await Promise.all(BROKERS.map(fingerprint));
     BROKERS.forEach((host, i) => {
@@ -62,9 +66,10 @@ describe('site.ts on real hosts', function () {
 
   it('builds the cluster, with the secrets in no output, argument or environment', async () => {
     const watch = new ProcessWatch(secrets.flatMap((secret) => Object.values(encodings(secret))));
-    first = await site(['-vvv']);
+    first = await site(['-vvv'], { env });
     const { found, rounds } = await watch.end();
     assert.equal(first.code, 0, troubles(first));
+    cpSync(join(env.TS_PLAY_CACHE, 'builds'), join(CACHE, 'builds'), { recursive: true });
     assert.deepEqual(leaks(first.stdout + first.stderr, secrets), []);
     assert.deepEqual(found, []);
     assert.ok(rounds > 100, `${rounds} rounds`);

@@ -1,20 +1,14 @@
-import assert from 'node:assert/strict';
-import { describeBackups, describeReboots } from '../e2e/support/chores.ts';
-import { freshLab } from '../e2e/support/cluster.ts';
-import { lab, site, troubles } from '../e2e/support/lab.ts';
+import { describeRebootsOfProxies } from '../e2e/support/chores.ts';
+import { lab } from '../e2e/support/lab.ts';
 import { describeLeftovers } from '../e2e/support/leftovers.ts';
+import { clusterLab } from '../e2e/support/snapshot.ts';
 
 describe('the chores of a cluster on real hosts', function () {
   this.timeout('15m');
 
-  before(async () => {
-    await freshLab();
-    const built = await site();
-    assert.equal(built.code, 0, troubles(built));
-  });
+  before(clusterLab);
   after(() => lab('down'));
 
   describeLeftovers();
-  describeBackups();
-  describeReboots();
+  describeRebootsOfProxies();
 });

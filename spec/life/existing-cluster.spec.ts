@@ -12,8 +12,8 @@ import {
   PROXIES,
   rabbit,
 } from '../e2e/support/cluster.ts';
+import { copyPackages } from '../e2e/support/debian-packages.ts';
 import {
-  command,
   LAB,
   lab,
   on,
@@ -212,7 +212,7 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
 
   it('is not changed by site.ts with the inventory of adopt.ts, nor are the HAProxy and Keepalived of others', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'ts-play-adopt-'));
-    await installPackages(folder);
+    await installPackages();
     const working = join(folder, 'working');
     writeFileSync(working, '');
     const script = new URL('../e2e/support/held-connections.js', import.meta.url).pathname;
@@ -264,20 +264,10 @@ for i in 1 2 3; do ${api('exchanges/%2F/amq.default/publish', `-d '${JSON.string
     rmSync(folder, { recursive: true });
   });
 
-  /** HAProxy and Keepalived from Debian's packages, configured by hand. The hosts themselves reach no mirror. */
-  async function installPackages(folder: string): Promise<void> {
-    const byHand = join(packageRoot, 'spec', 'life', 'by-hand');
-    const [installed, debs] = [join(folder, 'status'), join(folder, 'debs')];
-    writeFileSync(installed, await on(LAST, 'cat /var/lib/dpkg/status'));
-    const fetched = await command(['sh', join(byHand, 'fetch.sh'), 'bookworm', installed, debs]);
-    assert.equal(fetched.code, 0, fetched.stderr);
-    const ssh = `/var/lib/ts-play/labs/${LAB}/ssh_config`;
-    const install = readFileSync(join(byHand, 'packages.sh'), 'utf8');
-    await Promise.all(
-      PROXIES.map(async (host) => {
-        await lab('enter', '--', 'scp', '-q', '-r', '-F', ssh, debs, `${host}:/tmp/`);
-        await on(host, install);
-      }),
-    );
+  /** HAProxy and Keepalived from Debian's packages, configured by hand. */
+  async function installPackages(): Promise<void> {
+    await copyPackages(PROXIES, ['haproxy', 'keepalived']);
+    const install = readFileSync(join(packageRoot, 'spec/life/by-hand/packages.sh'), 'utf8');
+    await Promise.all(PROXIES.map((host) => on(host, install)));
   }
 });

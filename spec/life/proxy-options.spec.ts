@@ -11,7 +11,6 @@ import {
   BROKERS,
   backends,
   FRONT_PORT,
-  freshLab,
   mainPids,
   PROXIES,
   underLoad,
@@ -30,6 +29,7 @@ import {
   until,
 } from '../e2e/support/lab.ts';
 import { describeFailedSettings, describeOneSide } from '../e2e/support/shared-settings.ts';
+import { clusterLab } from '../e2e/support/snapshot.ts';
 import { brokers, haproxyWith } from '../roles/haproxy-build/hosts.ts';
 import { pem } from '../roles/haproxy-build/pem.ts';
 
@@ -72,9 +72,7 @@ describe('options of the proxies on real hosts', function () {
   before(async () => {
     writeFileSync(pemFile, pem().reveal(), { mode: 0o600 });
     writeFileSync(drain, DRAIN);
-    await freshLab();
-    const first = await site();
-    assert.equal(first.code, 0, troubles(first));
+    await clusterLab();
   });
   after(async () => {
     rmSync(folder, { recursive: true, force: true });

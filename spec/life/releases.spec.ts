@@ -9,7 +9,7 @@ import {
   type ClusterStatus,
   client,
   declared,
-  freshLab,
+  labWithoutBrokers,
   rabbit,
 } from '../e2e/support/cluster.ts';
 import { lab, on, play, tasksWith, troubles } from '../e2e/support/lab.ts';
@@ -26,7 +26,7 @@ describe('one inventory through four release series of RabbitMQ', function () {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-releases-'));
   const sources = new Map<string, object>();
   before(async () => {
-    await freshLab();
+    await labWithoutBrokers();
     await onlyErlang(ERLANG, BROKERS, folder);
   });
   after(async () => {

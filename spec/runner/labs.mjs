@@ -25,8 +25,9 @@ export function whyNoHosts() {
  * Each file has its own process, whose output appears when it has ended. The files share compiled programs and snapshots of labs.
  * @param {readonly string[]} files in the order in which they start
  * @param {(result: Result) => void} onResult
+ * @param {1 | 2} count how many labs run at the same time
  */
-export async function runOnLabs(files, onResult) {
+export async function runOnLabs(files, onResult, count = 2) {
   mkdirSync(LOGS, { recursive: true });
   console.log(`The output of running specs is in ${LOGS}`);
   const waiting = [...files];
@@ -36,7 +37,7 @@ export async function runOnLabs(files, onResult) {
       onResult(await runOnLab(file, lab, shared));
   };
   const lab = process.env['TS_PLAY_TEST_LAB'] ?? 'e2e';
-  await Promise.all([work(lab), work(`${lab}1`)]);
+  await Promise.all([lab, `${lab}1`].slice(0, count).map(work));
   rmSync(shared, { recursive: true, force: true });
 }
 
@@ -54,6 +55,8 @@ async function runOnLab(file, lab, shared) {
     env: {
       TS_PLAY_TEST_CACHE: shared,
       ...process.env,
+      // Only specs without hosts count for coverage.
+      NODE_V8_COVERAGE: '',
       TS_PLAY_TEST_LAB: lab,
       TS_PLAY_TEST_PLAYBOOK_LOG: playbookLog,
     },

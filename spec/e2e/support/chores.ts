@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { BROKERS, backends, PROXIES, scriptsEnded, underLoad, vipHolders } from './cluster.ts';
 import { api, CLASSIC, QUORUM } from './dead-letters.ts';
+import { offerPackages } from './debian-packages.ts';
 import { type Options, on, play, tasksWith, troubles, until } from './lab.ts';
 import { erlang } from './sabotages.ts';
 
@@ -29,6 +30,7 @@ export function describeBackups(): void {
     after(async () => {
       rmSync(folder, { recursive: true, force: true });
       await api(FIRST, 'DELETE', 'queues', 'saved').catch(String);
+      await api(FIRST, 'DELETE', 'operator-policies', 'limit').catch(String);
     });
 
     it('has what the cluster had last, and puts it back', async () => {
@@ -39,6 +41,16 @@ export function describeBackups(): void {
       await api(FIRST, 'DELETE', 'queues', 'saved');
       await succeeds('restore.ts', '--from', folder);
       assert.match(await api(FIRST, 'GET', 'queues', 'saved'), /"x-queue-type":"quorum"/);
+    });
+
+    it('restores an operator policy', async () => {
+      const policy = { pattern: '^saved$', 'apply-to': 'queues', definition: { 'max-length': 9 } };
+      await api(FIRST, 'PUT', 'operator-policies', 'limit', policy);
+      await succeeds('backup.ts', '--to', folder);
+      await api(FIRST, 'DELETE', 'operator-policies', 'limit');
+      await succeeds('restore.ts', '--from', folder);
+      const restored = JSON.parse(await api(FIRST, 'GET', 'operator-policies', 'limit'));
+      assert.deepEqual(restored.definition, policy.definition);
     });
   });
 }
@@ -53,10 +65,7 @@ deb() {
   dpkg-deb -Znone -b b "$1_$2.deb"
 }
 for n in zzlib erlang-zz; do deb $n 1; deb $n 2; dpkg -i $n"_1.deb"; done
-for f in *_2.deb; do
-  dpkg-deb -f $f; printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' $f $(wc -c <$f) $(sha256sum <$f | cut -c1-64)
-done >Packages
-echo 'deb [trusted=yes] file:/srv/zz ./' >/etc/apt/sources.list.d/zz.list`;
+${offerPackages('zz', '*_2.deb')}`;
 
 const OWN_TASKS = `import { action, defineParametricPlaybook, sh } from 'ts-play';
 import { rabbitReboot, rebootRolling } from 'ts-play/operations/rabbit-reboot';
@@ -88,25 +97,30 @@ async function assertBalanced(): Promise<void> {
   assert.ok(Math.min(...counts) > 0 && Math.max(...counts) - Math.min(...counts) < 2, counts.join());
 }
 
-/** Adds tests of reboot-rolling.ts, for a lab on which site.ts has built the cluster. They reboot each host once. */
-export function describeReboots(): void {
-  describe('a rolling reboot', () => {
-    before(async () => {
-      for (const [i, name] of QUEUES.entries()) {
-        await api(FIRST, 'PUT', 'queues', name, { durable: true, arguments: i % 2 ? QUORUM : CLASSIC });
-        const message = {
-          routing_key: name,
-          payload: name,
-          payload_encoding: 'string',
-          properties: { delivery_mode: 2 },
-        };
-        await api(FIRST, 'POST', 'exchanges', 'amq.default/publish', message);
-      }
-    });
-    after(async () => {
-      for (const name of QUEUES) await api(FIRST, 'DELETE', 'queues', name);
-      await on(THIRD, 'dpkg -P zzlib erlang-zz; rm -rf /srv/zz /etc/apt/sources.list.d/zz.list');
-    });
+/** Gives the current suite replicated queues with one message each. */
+function useQueues(): void {
+  before(async () => {
+    for (const [i, name] of QUEUES.entries()) {
+      await api(FIRST, 'PUT', 'queues', name, { durable: true, arguments: i % 2 ? QUORUM : CLASSIC });
+      const message = {
+        routing_key: name,
+        payload: name,
+        payload_encoding: 'string',
+        properties: { delivery_mode: 2 },
+      };
+      await api(FIRST, 'POST', 'exchanges', 'amq.default/publish', message);
+    }
+  });
+  after(async () => {
+    for (const name of QUEUES) await api(FIRST, 'DELETE', 'queues', name);
+  });
+}
+
+/** Adds tests of reboot-rolling.ts that reboot one broker, for a lab on which site.ts has built the cluster. */
+export function describeRebootsForUpdates(): void {
+  describe('a rolling reboot for updates', () => {
+    useQueues();
+    after(() => on(THIRD, 'dpkg -P zzlib erlang-zz; rm -rf /srv/zz /etc/apt/sources.list.d/zz.list'));
 
     it('changes nothing while no host needs it', async () => {
       assert.deepEqual(tasksWith('changed', await succeeds('reboot-rolling.ts')), []);
@@ -127,6 +141,13 @@ export function describeReboots(): void {
       await assertInService();
       await assertBalanced();
     });
+  });
+}
+
+/** Adds tests of reboot-rolling.ts that reboot both proxies, for a lab on which site.ts has built the cluster. */
+export function describeRebootsOfProxies(): void {
+  describe('a rolling reboot of proxies', () => {
+    useQueues();
 
     it('reboots the proxies as predicted, also if the run is killed, and loses no message', async () => {
       const args = ['--always', '--limit', PROXIES.join()];

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { LAB, lab, on, tsPlay, until } from './lab.ts';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { labPaths } from '../../../lib/connection/lab/paths.ts';
+import { command, LAB, lab, on, tsPlay, until } from './lab.ts';
 
 export const BROKERS = ['hadoop001', 'hadoop002', 'hadoop003'] as const;
 export const PROXIES = ['hadoop001', 'hadoop002'] as const;
@@ -175,13 +178,30 @@ export async function scriptsEnded(hosts: readonly string[]): Promise<void> {
   }
 }
 
-/**
- * Creates new hosts, and waits until they have finished booting, so that starting units don't affect the test. Nor do timers, which
- * would write files and rotate logs at midnight.
- */
+/** Creates new hosts, and waits until they have finished booting. */
 export async function freshLab(hosts: readonly string[] = BROKERS): Promise<void> {
   await lab('down');
   await lab('up', '--hosts', String(hosts.length));
+  await waitForBoot(hosts);
+}
+
+/** Creates new hosts whose brokers are installed but disabled. The start of a broker takes most of a boot's time. */
+export async function labWithoutBrokers(hosts: readonly string[] = BROKERS): Promise<void> {
+  await lab('down');
+  await mkdir(labPaths(LAB).hostsFolder, { recursive: true, mode: 0o700 });
+  // In the upper layer of an overlay, this device file hides the image's link.
+  const disable = 'umask 022; mkdir -p "$0"; mknod "$0/rabbitmq-server.service" c 0 0';
+  for (const host of hosts) {
+    const wanted = join(labPaths(LAB).host(host).upper, 'etc/systemd/system/multi-user.target.wants');
+    const { code, stderr } = await command(['sh', '-ec', disable, wanted]);
+    assert.equal(code, 0, stderr);
+  }
+  await lab('up', '--hosts', String(hosts.length));
+  await waitForBoot(hosts);
+}
+
+/** Afterwards, starting units don't affect a test. Nor do timers, which would write files and rotate logs at midnight. */
+export async function waitForBoot(hosts: readonly string[]): Promise<void> {
   const settle = "timeout 280 systemctl is-system-running --wait || exit; systemctl stop '*.timer' || :";
   await Promise.all(hosts.map((host) => on(host, settle)));
 }

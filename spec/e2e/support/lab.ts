@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { hostCommand } from '../../../lib/lab/inside.ts';
 import type { RunEvent } from '../../../lib/model/results/events.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
@@ -15,10 +15,11 @@ export const PROFILE = join(packageRoot, 'inventory', 'lab.profile.yml');
 /** The packages of the bare hosts in specs. One list, so that only one image is built. */
 export const CONTAINER_PACKAGES = 'systemd-container,dbus,podman,runc';
 export const INVENTORY = join(packageRoot, 'inventory', 'lab.yml');
-/** A separate cache for the tests, so that earlier builds on this machine don't affect them. `npm test -- all` shares one. */
+/** A separate cache for the tests, so that earlier builds on this machine don't affect them. A run of several specs shares one. */
 export const CACHE = process.env.TS_PLAY_TEST_CACHE ?? ownCache();
+export const IS_CACHE_SHARED = CACHE === process.env.TS_PLAY_TEST_CACHE;
 
-function ownCache(): string {
+export function ownCache(): string {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-e2e-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
   return folder;
@@ -67,9 +68,17 @@ export function command(argv: readonly string[], options: Options = {}): Promise
     child.on('error', reject);
     child.on('close', (code) => {
       clearTimeout(timer);
+      if (code === 0) logPlaybook(argv);
       resolve({ code, stdout, stderr });
     });
   });
+}
+
+/** Tells the runner which playbook a successful command has run, for its comparison with spec/host-specs.json. */
+function logPlaybook(argv: readonly string[]): void {
+  const log = process.env.TS_PLAY_TEST_PLAYBOOK_LOG;
+  const playbook = argv.find((word) => word.endsWith('.ts'));
+  if (log && playbook && !argv.includes('--check')) appendFileSync(log, `${basename(playbook)}\n`);
 }
 
 /** Runs ts-play from the command line. */
@@ -82,7 +91,7 @@ export async function lab(verb: string, ...args: readonly string[]): Promise<str
   const profile = verb === 'up' ? ['--profile', PROFILE] : [];
   const { code, stdout, stderr } = await tsPlay(['lab', verb, '--name', LAB, ...profile, ...args]);
   if (code !== 0) throw new Error(`lab ${verb} ${args.join(' ')}: exit ${code}\n${stdout}${stderr}`);
-  if (verb === 'up' && process.env.TS_PLAY_TEST_CACHE)
+  if (verb === 'up' && IS_CACHE_SHARED)
     await Promise.all([...new Set(stdout.match(/hadoop\d+/g))].map((host) => on(host, NO_OPTIMISER)));
   return stdout.trim();
 }

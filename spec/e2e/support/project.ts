@@ -7,13 +7,19 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { controllerAddress } from '../../../lib/connection/lab/names.ts';
 import { labPaths, sourcesFolder } from '../../../lib/connection/lab/paths.ts';
-import { packageRoot } from '../../../lib/util/package.ts';
+import { packageRoot, version } from '../../../lib/util/package.ts';
 import { CACHE, command, type Ended, LAB, type Options, type Played, playedOf } from './lab.ts';
 
-const IN_LAB = ['ip', 'netns', 'exec', labPaths(LAB).controllerNamespace];
+export const IN_LAB = ['ip', 'netns', 'exec', labPaths(LAB).controllerNamespace];
 const AS_USER = ['setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups'];
 // Without make, ssh2 does without its optional native code, which takes long to compile.
-const NPM = { npm_config_prefer_offline: 'true', npm_config_audit: 'false', MAKE: 'false' };
+export const NPM = {
+  npm_config_yes: 'true',
+  npm_config_update_notifier: 'false',
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  MAKE: 'false',
+};
 
 const SERVER = `const server = http.createServer(({ url }, response) => {
   console.log(url);
@@ -21,7 +27,7 @@ const SERVER = `const server = http.createServer(({ url }, response) => {
 }).listen(0, '${controllerAddress}', () => console.log(server.address().port));`;
 
 /**
- * A project outside the checkout, with ts-play from a git URL. An ordinary user runs it on the lab's network, with plain SSH and
+ * A project outside the checkout, with ts-play from a package. An ordinary user runs it on the lab's network, with plain SSH and
  * the key in ~/.ssh. The PATH has only Node.js: nothing on the controller may need GNU tools, which a Mac lacks.
  */
 export class UserProject {
@@ -33,21 +39,10 @@ export class UserProject {
 
   /** Runs `ts-play init` with these options, and `npm install`. */
   async create(options: readonly string[]): Promise<void> {
-    const git = [
-      'git',
-      '--git-dir=repo',
-      `--work-tree=${packageRoot}`,
-      '-c',
-      'user.name=spec',
-      '-c',
-      'user.email=spec@example.com',
-    ];
-    await this.#ok(['git', 'init', '--bare', 'repo']);
-    await this.#ok([...git, 'add', '--all']);
-    await this.#ok([...git, 'commit', '-qm', 'All']);
-    await this.#ok(['npm', 'install', '--prefix', 'tool', `git+file://${this.#home}/repo`]);
-    await this.#ok(['tool/node_modules/.bin/ts-play', 'init', 'cluster', ...options]);
-    await rm(join(this.#home, 'tool'), { recursive: true });
+    const tarball = join(this.#home, `ts-play-${version()}.tgz`);
+    await this.#ok(['npm', 'pack', '--ignore-scripts', packageRoot]);
+    await this.#ok(['npx', `--package=${tarball}`, 'ts-play', 'init', 'cluster', ...options]);
+    await rm(tarball);
     await this.#ok(['npm', 'install'], this.folder);
   }
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../../lib/util/package.ts';
-import { freshLab } from '../../e2e/support/cluster.ts';
-import { lab, on } from '../../e2e/support/lab.ts';
+import { labWithoutBrokers } from '../../e2e/support/cluster.ts';
+import { lab } from '../../e2e/support/lab.ts';
 import { seeded } from '../../oracle/random.ts';
 import { type Case, printed } from './case.ts';
 import { type Deviation, deviations } from './compare.ts';
@@ -31,10 +31,7 @@ describe('check mode on real hosts', function () {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-check-mode-'));
   let lanes: readonly Lane[] = [];
   before(async () => {
-    await freshLab(HOSTS);
-    await Promise.all(
-      HOSTS.map((host) => on(host, 'systemctl disable --now rabbitmq-server epmd.socket epmd')),
-    );
+    await labWithoutBrokers(HOSTS);
     makeFiles(folder);
     lanes = await Promise.all(HOSTS.map((host) => Lane.open(host, folder)));
   });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { progressStored } from '../../../roles/domain/migration/progress/progress.ts';
-import { BROKERS, brokerVersions, freshLab } from '../../e2e/support/cluster.ts';
+import { BROKERS, brokerVersions, labWithoutBrokers } from '../../e2e/support/cluster.ts';
 import { INVENTORY, lab, on, tasksWith, troubles, until } from '../../e2e/support/lab.ts';
 import { brokerRelease, onlyErlang } from '../../e2e/support/releases.ts';
 import { leftOut } from '../../support/left-out.ts';
@@ -70,19 +70,16 @@ describe('migrate-queues.ts on real brokers', function () {
     writeFileSync(inventory, stringify({ all: { ...all, children: { brokers, proxies: {} } } }));
   }
 
-  /** Only the large runs have clients. */
-  async function upgrade(): Promise<void> {
-    const work = async () => void (await succeeds('upgrade-rolling'));
-    if (SCALE === LARGE) {
-      const workload = { ...WORKLOAD, withoutTtl: true };
-      const ledger = await underWorkload(workload, work);
-      console.log(`      ${summary(ledger)}`);
-      assertNothingLost(ledger, workload);
-    } else await work();
+  async function upgradeWithClients(): Promise<void> {
+    const vhosts = SCALE === LARGE ? SCALE.vhosts : ['/'];
+    const workload = { ...WORKLOAD, vhosts, withoutTtl: true };
+    const ledger = await underWorkload(workload, async () => void (await succeeds('upgrade-rolling')));
+    console.log(`      ${summary(ledger)}`);
+    assertNothingLost(ledger, workload);
   }
 
   before(async () => {
-    await freshLab();
+    await labWithoutBrokers();
     await Promise.all([onlyErlang('26.2.5', BROKERS, folder), describeCluster(OLD)]);
     await succeeds('site');
   });
@@ -209,9 +206,9 @@ describe('migrate-queues.ts on real brokers', function () {
 
   // A suite, because those above run after all single tests.
   describe('afterwards', () => {
-    it('lets upgrade-rolling.ts reach 4.x, where it migrates too', async () => {
+    it('lets upgrade-rolling.ts reach 4.x while clients work, and migrates there too', async () => {
       await describeCluster(NEW);
-      await upgrade();
+      await upgradeWithClients();
       assert.deepEqual(await brokerVersions(BROKERS), [NEW, NEW, NEW]);
       await namesOldClient(8192);
       const scale = { vhosts: ['new'], queues: 2, backlog: 200, withoutTtl: true };

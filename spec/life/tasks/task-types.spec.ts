@@ -3,7 +3,7 @@ import { action, sh } from '../../../lib/index.ts';
 import { taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';
 import { lab, on } from '../../e2e/support/lab.ts';
-import { locksOut, sshd } from '../undo/host.ts';
+import { describeCommandLine } from './command-line.ts';
 import { applications, resetApplications } from './everyday/applications.ts';
 import { resetSettings, settings } from './everyday/settings.ts';
 import { describeWebSite } from './everyday/web-site.ts';
@@ -29,9 +29,6 @@ describe('task types on a host with a history', function () {
     await on(HOST, PREPARE.reveal());
   });
   after(() => lab('down'));
-
-  it('are reverted by their host if they lock the run out', () =>
-    locksOut({ tasks: [sshd('AllowUsers nobody')] }));
 
   for (const [cases, reset] of [
     [files, sh`:`],
@@ -66,6 +63,8 @@ describe('task types on a host with a history', function () {
       actual: [`owner ${ROOT}`, `mode ${ROOT}`, `xattrs ${ROOT}`, 'group zzextra'],
     });
   });
+
+  describeCommandLine();
 
   compareWithAnsible();
 

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { BROKERS, type ClusterStatus, rabbit, vipHolder } from './support/cluster.ts';
+import { command, LAB, lab, play, SITE, tasksWith, troubles, tsPlay } from './support/lab.ts';
+import { saveCluster } from './support/snapshot.ts';
+
+// Later specs start from a copy of this cluster, so these tests must not change it.
+describe('npm run demo', function () {
+  this.timeout('20m');
+  this.bail(true);
+
+  const directory = mkdtempSync(join(tmpdir(), 'ts-play-demo-'));
+  let isBuilt = false;
+  before(() => lab('down'));
+  after(async () => {
+    rmSync(directory, { recursive: true });
+    if (isBuilt) await saveCluster();
+    await lab('down');
+  });
+
+  it('boots a lab and builds the cluster', async () => {
+    const { code, stdout, stderr } = await command(['npm', 'run', 'demo', '--', '--name', LAB]);
+    assert.equal(code, 0, stdout + stderr);
+    assert.equal((await rabbit<ClusterStatus>('hadoop003', 'cluster_status')).running_nodes.length, 3);
+    await vipHolder();
+    isBuilt = true;
+  });
+
+  it('leaves a cluster whose inventory from adopt.ts would change nothing', async () => {
+    const connection = ['-e', 'ansible_connection=lab', '-e', `lab_name=${LAB}`];
+    const { code, stdout, stderr } = await tsPlay([
+      'playbooks/adopt.ts',
+      '-i',
+      BROKERS.join(),
+      ...connection,
+    ]);
+    assert.equal(code, 0, stderr);
+    assert.equal(parse(stdout).all.children.brokers.hosts.hadoop002.rabbit_node_type, 'ram');
+    const inventory = join(directory, 'inventory.yml');
+    const filledIn = stdout
+      .replace('rabbit_admin_password: ', '$&lab-admin-password ')
+      .replace('haproxy_stats_password: ', '$&lab-stats-password ')
+      .replace('keepalived_auth_pass: ', '$&lab-vrrp ');
+    writeFileSync(inventory, filledIn);
+    const checked = await play(SITE, [...connection, '--check'], { inventory });
+    assert.equal(checked.code, 0, troubles(checked) + stdout);
+    assert.deepEqual([...tasksWith('changed', checked), ...tasksWith('unknown', checked)], []);
+  });
+});

@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { packageRoot } from '../../../lib/util/package.ts';
+import type { Ledger } from '../../../roles/proof/ledger/ledger.ts';
+import { BROKERS, PROXIES, rabbit, vipHolders } from './cluster.ts';
+import { INVENTORY, LAB, lab, on, type Played, play, troubles } from './lab.ts';
+import { clusterLab } from './snapshot.ts';
+
+const PROVE = join(packageRoot, 'playbooks', 'prove.ts');
+
+/** Adds a short proof: the control and these scenarios, which must include `kill-haproxy`. */
+export function describeProof(...scenarios: readonly string[]): void {
+  describe(`prove.ts on real hosts with ${scenarios.join(', ')}`, function () {
+    this.timeout('10m');
+
+    let folder: string;
+    let proof: Played;
+    let ledger: Ledger;
+
+    before(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'ts-play-proof-'));
+      await clusterLab();
+    });
+    after(async () => {
+      await rm(folder, { recursive: true, force: true });
+      await lab('down');
+    });
+
+    /**
+     * The inventory with the name of the test lab. An extra variable would be too late: the playbook reads the inventory
+     * first.
+     */
+    async function inventory(change = (text: string) => text): Promise<string> {
+      const file = join(folder, 'inventory.yml');
+      await writeFile(
+        file,
+        change((await readFile(INVENTORY, 'utf8')).replace('lab_name: lab', `lab_name: ${LAB}`)),
+      );
+      return file;
+    }
+
+    it('refuses a cluster that is not a lab, before it contacts any host', async () => {
+      const real = await inventory((text) =>
+        text.replace('ansible_connection: lab', 'ansible_connection: ssh'),
+      );
+      const played = await play(PROVE, [], { inventory: real });
+      assert.equal(played.code, 1);
+      assert.match(played.stderr, /really=yes/);
+      assert.ok(!played.events.some(({ type }) => type === 'connecting'));
+    });
+
+    it('reports no lost message, and a control that fails', async () => {
+      const args = [`scenarios=${scenarios.join()}`, 'repeats=1', 'seconds=10', `ledger=${folder}/proof`];
+      proof = await play(
+        PROVE,
+        args.flatMap((arg) => ['-e', arg]),
+        { inventory: await inventory() },
+      );
+      assert.equal(proof.code, 0, troubles(proof));
+      ledger = JSON.parse(await readFile(join(folder, 'proof', 'ledger.json'), 'utf8')) as Ledger;
+      assert.deepEqual(ledger.against, []);
+      assert.deepEqual(
+        ledger.rows.map(({ scenario, lost, unexpected }) => ({ scenario, lost, unexpected })),
+        ['control', ...scenarios].map((scenario) => ({
+          scenario,
+          lost: 0,
+          unexpected: 0,
+        })),
+      );
+    });
+
+    it('runs real clients on quorum and mirrored queues, and injects real faults', () => {
+      for (const { scenario, figures, faults } of ledger.runs) {
+        const replicated = figures.queues.filter(({ control }) => !control);
+        assert.deepEqual(
+          replicated.map(({ kind }) => kind),
+          ['quorum', 'mirrored'],
+        );
+        for (const { confirmed } of replicated) assert.ok(confirmed > 300, `${scenario}: ${confirmed}`);
+        const [fault] = faults;
+        assert.ok(fault && fault.to - fault.from > 9000, scenario);
+      }
+    });
+
+    it('detects lost messages and outages of the unreplicated queues', () => {
+      const lost = ledger.control.find(({ kind }) => kind === 'control-transient')?.lost ?? 0;
+      assert.ok(lost > 0, JSON.stringify(ledger.control));
+      assert.ok(
+        ledger.control.every(({ failed }) => failed),
+        JSON.stringify(ledger.control),
+      );
+    });
+
+    it('detects that the virtual address moves when HAProxy dies', () => {
+      const moved = ledger.runs.find(({ scenario }) => scenario === 'kill-haproxy');
+      const holders = new Set(moved?.vip.holdings.flatMap((each) => each.holders));
+      assert.deepEqual([...holders].sort(), [...PROXIES]);
+    });
+
+    it('writes a page, and shows no password', async () => {
+      const page = await readFile(join(folder, 'proof', 'index.html'), 'utf8');
+      assert.match(page, /Proven:/);
+      assert.doesNotMatch(proof.stdout + proof.stderr + page, /lab-admin-password/);
+    });
+
+    it('leaves nothing behind on the hosts', async () => {
+      for (const host of BROKERS) {
+        assert.equal(await on(host, 'ls -d /run/ts-play-prove 2>/dev/null || echo gone'), 'gone');
+        assert.equal(await on(host, 'systemctl list-units --all --no-legend "ts-play-prove*" | wc -l'), '0');
+        assert.equal(await on(host, 'systemctl is-enabled rabbitmq-server'), 'enabled');
+      }
+      assert.deepEqual(await rabbit('hadoop001', 'list_vhosts'), [{ name: '/' }]);
+      assert.deepEqual(await rabbit('hadoop001', 'list_queues name'), []);
+      assert.equal((await vipHolders()).length, 1);
+    });
+  });
+}

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { packageRoot } from '../../../lib/util/package.ts';
+import { BROKERS, backends, mainPids, PROXIES, rabbit, underLoad, vipHolder } from './cluster.ts';
+import { type Options, on, type Played, play, site, tasksWith, troubles, until } from './lab.ts';
+
+/** Runs a shipped playbook. */
+export const run = (name: string, args: readonly string[] = [], options?: Options) =>
+  play(join(packageRoot, 'playbooks', `${name}.ts`), args, options);
+
+export const gateReasons = ({ events }: Played) =>
+  events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join();
+
+/** Checks that a rolling run left nothing drained, in maintenance mode, stopped, or marked as such. */
+export async function assertAllInService(): Promise<void> {
+  for (const proxy of PROXIES) {
+    const words = await until(
+      () => backends(proxy),
+      (status) => Object.values(status).every((word) => word === 'UP'),
+      120,
+    );
+    assert.deepEqual(words, { hadoop001: 'UP', hadoop002: 'UP', hadoop003: 'UP' }, proxy);
+    assert.equal(await on(proxy, 'systemctl is-active keepalived'), 'active');
+  }
+  const { maintenance_status: states } = await rabbit<{
+    readonly maintenance_status: Readonly<Record<string, string>>;
+  }>('hadoop001', 'cluster_status');
+  assert.deepEqual(
+    Object.values(states),
+    BROKERS.map(() => 'not under maintenance'),
+  );
+  await vipHolder();
+  for (const host of BROKERS)
+    assert.match(await on(host, 'ls /var/lib/ts-play/rabbitmq/out 2>/dev/null || :'), /^(rolled)?$/, host);
+}
+
+/** Requires that restart-rolling.ts restarts each broker, keeps other runs out, and loses no message of a client. */
+export async function restartsUnderLoad(): Promise<void> {
+  const before = await mainPids('rabbitmq-server', BROKERS);
+  let other: Promise<Played> | undefined;
+  const report = await underLoad(async () => {
+    const rolled = await run('restart-rolling', [], {
+      onLine(line) {
+        if (other === undefined && line.includes('"applying"')) other = site();
+      },
+    });
+    assert.equal(rolled.code, 0, troubles(rolled));
+  });
+  const refused = await other;
+  assert.equal(refused?.code, 2, 'nobody else may work on the cluster meanwhile');
+  assert.match(gateReasons(refused), /runs \S+restart-rolling\.ts \(process \d+\), since 20/);
+  assert.deepEqual(tasksWith('changed', refused), []);
+  const after = await mainPids('rabbitmq-server', BROKERS);
+  for (const [i, host] of BROKERS.entries()) assert.notEqual(after[i], before[i], host);
+  await assertAllInService();
+  assert.ok(report.confirmed > 100, JSON.stringify(report));
+  assert.equal(report.lost, 0, JSON.stringify(report));
+}

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { packageRoot } from '../../lib/util/package.ts';
+
+/** Runs a copy of the runner on two small specs, which boot no lab. */
+describe('npm test -- rest', () => {
+  let clone = '';
+
+  function write(path: string, text: string): void {
+    mkdirSync(dirname(join(clone, path)), { recursive: true });
+    writeFileSync(join(clone, path), text);
+  }
+
+  function writeSpec(name: string, body = ''): void {
+    const record = `process.getBuiltinModule('fs').appendFileSync('ran', '${name} ')`;
+    write(`dist/spec/life/${name}.spec.js`, `it('works', function () { ${record}; ${body} });`);
+  }
+
+  function rest(...words: readonly string[]) {
+    write('ran', '');
+    const options = { cwd: clone, encoding: 'utf8', env: { PATH: process.env['PATH'] } } as const;
+    const { status, stdout } = spawnSync(process.execPath, ['spec/run.mjs', 'rest', ...words], options);
+    const ran = readFileSync(join(clone, 'ran'), 'utf8').trim().split(' ').sort();
+    return { status, stdout, ran, totals: stdout.trimEnd().split('\n').at(-1) };
+  }
+
+  before(function () {
+    // Without root, the runner starts no spec on real hosts.
+    if (process.getuid?.() !== 0) this.skip();
+  });
+  beforeEach(() => {
+    clone = mkdtempSync(join(tmpdir(), 'ts-play-runner-'));
+    const scripts = readdirSync(join(packageRoot, 'spec')).filter((name) => name.endsWith('.mjs'));
+    for (const path of [
+      'package.json',
+      'lib/launch',
+      'spec/runner',
+      ...scripts.map((name) => `spec/${name}`),
+    ])
+      cpSync(join(packageRoot, path), join(clone, path), { recursive: true });
+    symlinkSync(join(packageRoot, 'node_modules'), join(clone, 'node_modules'));
+    write('spec/node-line.mjs', 'export const NODE_LINES = [], nodeLine = String;');
+    write('spec/host-specs.json', '{ "one": { "part": "rare" }, "two": { "part": "long" } }');
+    writeSpec('one');
+    writeSpec('two');
+  });
+  afterEach(() => rmSync(clone, { recursive: true }));
+
+  for (const [how, body] of [
+    ['fails', "throw new Error('planted')"],
+    ['ends its process', 'process.exit(0)'],
+  ]) {
+    it(`fails if a spec ${how}`, () => {
+      writeSpec('two', body);
+      const { status, totals } = rest();
+      assert.deepEqual([status, totals], [1, '1 passed, 1 failed']);
+    });
+  }
+
+  it('repeats only what has not passed, and counts the earlier results', () => {
+    writeSpec('two', "throw new Error('planted')");
+    rest();
+    writeSpec('two');
+    const { status, ran, totals } = rest();
+    assert.deepEqual([status, ran, totals], [0, ['two'], '2 passed, 0 failed']);
+  });
+
+  it('repeats everything with afresh', () => {
+    writeSpec('two', "throw new Error('planted')");
+    rest();
+    assert.deepEqual(rest('afresh').ran, ['one', 'two']);
+  });
+
+  it('repeats everything after a run that has passed', () => {
+    rest();
+    assert.deepEqual(rest().ran, ['one', 'two']);
+  });
+
+  it('fails a spec that does not run a playbook which is listed for it', () => {
+    write('spec/host-specs.json', '{ "one": { "part": "rare", "playbooks": ["site.ts"] } }');
+    assert.match(rest().stdout, /FAILED: spec\/life\/one\.spec\.ts: no run of site\.ts succeeded/);
+  });
+});
