@@ -1,4 +1,4 @@
-// Runs only on request: node spec/run.mjs proxy-sources. It builds the versions that init writes, or the archives in SOURCES=FOLDER.
+// Not part of CI: node spec/run.mjs proxy-sources. It builds the versions that init writes, or the archives in SOURCES=FOLDER.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// Runs only on request: node spec/run.mjs rust-tools
+// Not part of CI: node spec/run.mjs rust-tools
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Runs only on request, because it compiles a policy twice: node spec/run.mjs selinux-policy
+// Not part of CI, because it compiles a policy twice: node spec/run.mjs selinux-policy
 import { sh } from '../../../lib/index.ts';
 import { type TaskCase, taskContract } from '../../../lib/testing/index.ts';
 import { packageRoot } from '../../../lib/util/package.ts';

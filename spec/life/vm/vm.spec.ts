@@ -1,4 +1,4 @@
-// Runs only on request, because emulation is slow: node spec/run.mjs vm
+// Not part of CI, because emulation is slow: node spec/run.mjs vm
 import assert from 'node:assert/strict';
 import { sh } from '../../../lib/index.ts';
 import * as exported from '../../../lib/tasks/index.ts';
