@@ -2,21 +2,27 @@ import { createHash, createHmac } from 'node:crypto';
 import type { Apply } from './task.ts';
 
 /** What a change does on its host. */
-export interface Effect extends Pick<Apply, 'script' | 'uploads'> {
+export interface Effect extends Pick<Apply, 'script' | 'uploads' | 'hasPlainSecrets'> {
   /** Who runs the script: the task's `as`, or else the play's user. Undefined for the login user. */
   readonly user: string | undefined;
+}
+
+/** Whether a hash of the change would let somebody test guesses of a secret. */
+export function needsKey({ script, hasPlainSecrets = false }: Omit<Effect, 'user'>): boolean {
+  return hasPlainSecrets || script.secrets.length > 0;
 }
 
 /**
  * Identifies a change: equal scripts that one user runs with equal uploads have the same 32 hex digits.
  * @param key With it, the values of secrets count. Whoever has both the key and the result can test guesses of a secret, so
- * keep them apart, or both private. Without it, only the places of secrets count. A script without secrets has the same
- * identity with every key.
+ * keep them apart, or both private. Without it, only the places of secrets count, and nothing of a script with
+ * `hasPlainSecrets`. A script without secrets has the same identity with every key.
  */
-export function identifyChange({ script, user, uploads = [] }: Effect, key?: string | Uint8Array): string {
-  const hasSecrets = key !== undefined && script.secrets.length > 0;
+export function identifyChange(effect: Effect, key?: string | Uint8Array): string {
+  const { script, user, uploads = [], hasPlainSecrets } = effect;
+  const hasSecrets = key !== undefined && needsKey(effect);
   const secrets = hasSecrets ? createHmac('sha256', key).update(script.reveal()).digest('hex') : null;
   const files = [...new Set(uploads.map(({ sha256 }) => sha256))].sort();
-  const all = JSON.stringify([String(script), user ?? null, files, secrets]);
+  const all = JSON.stringify([hasPlainSecrets ? null : String(script), user ?? null, files, secrets]);
   return createHash('sha256').update(all).digest('hex').slice(0, 32);
 }

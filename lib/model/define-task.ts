@@ -6,6 +6,7 @@ import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
 import { callerFolder } from '../util/stack.ts';
 import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
+import { containsPlainSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
@@ -39,6 +40,7 @@ export function defineTask<Want, State>(
     const warnings = [...args.warnings, ...checkedOptions.warnings];
     const want = checked(type, args, options, make, warnings);
     const written = asWritten(given, args.value, want);
+    const hasPlainSecrets = containsPlainSecrets(args);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
     const own = type.resources?.(want) ?? [];
@@ -95,7 +97,8 @@ export function defineTask<Want, State>(
           ],
           apply() {
             const made = type.apply(want, changes, state);
-            return 'script' in made ? made : { script: made };
+            const apply = 'script' in made ? made : { script: made };
+            return hasPlainSecrets ? { ...apply, hasPlainSecrets } : apply;
           },
         });
         return assessment(possible(type.diff(state, want, pending)));

@@ -56,6 +56,8 @@ export interface Upload {
 
 /** The script that makes a change, and the files that it needs. */
 export interface Apply {
+  /** @internal The script may contain secrets as ordinary text, so stored hashes of it need a key. */
+  readonly hasPlainSecrets?: boolean | undefined;
   readonly script: Script;
   /** When the script starts, each file is on the host at its {@link uploadedPath}, and its checksum was verified. */
   readonly uploads?: readonly Upload[];

@@ -1,5 +1,5 @@
 // Converts a value to its shape. A value that needs no conversion keeps its identity, and no input is modified.
-import { Secret } from '../../util/secrets/secret.ts';
+import { announce, Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { isPlainObject } from '../slips/unknown-keys.ts';
 import { SCALARS } from './scalars.ts';
@@ -64,7 +64,11 @@ function hasFields(value: unknown): value is Fields {
 
 function convertScalar(given: unknown, shape: Shape, path: string, findings: Findings): unknown {
   const value = given instanceof Secret ? given.reveal() : given;
-  if (given instanceof Secret) findings.revealed.push(given);
+  if (given instanceof Secret) {
+    findings.revealed.push(given);
+    // `reveal` does not hide a text of several lines.
+    announce(String(value));
+  }
   for (const member of shape)
     if (typeof member === 'object' && 'literal' in member && member.synonyms?.includes(value))
       return member.literal;

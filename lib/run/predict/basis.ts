@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { identifyChange } from '../../model/change-identity.ts';
+import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import type { Basis } from '../../model/results/events.ts';
 import type { Apply, Assessment, Task } from '../../model/task.ts';
 
@@ -42,7 +42,7 @@ export function basisOfChange(
   const apply = applyOf(assessment);
   const script = apply ? identifyChange({ ...apply, user }) : hashOf(user);
   const state = hashOf(assessment.state);
-  if (!apply?.script.secrets.length) return { address, state, script };
+  if (!apply || !needsKey(apply)) return { address, state, script };
   const open = { address, state: hashOf(undefined), script };
   const key = hashKey?.();
   if (key === undefined) return { ...open, secrets: {} };

@@ -1,4 +1,4 @@
-import { identifyChange } from '../../model/change-identity.ts';
+import { identifyChange, needsKey } from '../../model/change-identity.ts';
 import { isRescue } from '../../model/flow/block.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Apply, Task } from '../../model/task.ts';
@@ -52,9 +52,12 @@ export class MadeChanges {
       if (typeof answer !== 'object') return false;
       const assessment = task.assess(answer, []);
       if (assessment.changes.length === 0) return true;
-      const identity = this.#identify(of, task, assessment.apply());
+      const apply = assessment.apply();
+      const identity = this.#identify(of, task, apply);
       if (!isRecorded && task.always) this.#of(of).add(identity);
-      return this.#of(of).has(identity);
+      // Journals of earlier releases identify a change without regard to its plain secrets.
+      const earlier = this.#identify(of, task, { ...apply, hasPlainSecrets: false });
+      return this.#of(of).has(identity) || this.#of(of).has(earlier);
     } catch (thrown) {
       if (asPlayError(thrown, 'failed').kind === 'aborted') throw thrown;
       // The earlier run could read this state.
@@ -70,7 +73,7 @@ export class MadeChanges {
   }
 
   #identify({ host }: RoleOnHost, task: Task, apply: Apply): string {
-    const key = apply.script.secrets.length > 0 ? this.#running.options.hashKey?.() : undefined;
+    const key = needsKey(apply) ? this.#running.options.hashKey?.() : undefined;
     return identifyChange({ ...apply, user: this.#shells.targetOf(host, task).user }, key);
   }
 }

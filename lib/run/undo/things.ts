@@ -4,6 +4,7 @@ import type { Care } from '../../host/records/look.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Undo } from '../../model/resources/undo.ts';
+import { containsPlainValue } from '../../util/secrets/plain-values.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
 import type { Sent } from '../converge/outcome.ts';
 
@@ -49,8 +50,12 @@ function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<st
   const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));
   const fit = all.filter(({ id }) => /^\/[^\n]+$/.test(id) && !hasSecret(id));
   const paths = new Map<string, KeptPath>();
+  const withSecret = apply.hasPlainSecrets
+    ? fit.filter(({ state }) => containsPlainValue(textIn(state)))
+    : [];
   for (const file of fit) {
-    const kept = pathOf(file, isSecret || file.isSecret === true || secretPaths.has(file.id));
+    const getsSecret = withSecret.some(({ id }) => id === file.id);
+    const kept = pathOf(file, isSecret || getsSecret || file.isSecret === true || secretPaths.has(file.id));
     const known = paths.get(file.id);
     if (known === undefined || rank(kept.care) > rank(known.care)) paths.set(file.id, kept);
   }

@@ -5,7 +5,7 @@ import type { RecordedRun } from '../../model/results/recorded-run.ts';
 import type { Change } from '../../model/task.ts';
 import type { TaskEvent } from '../../report/state.ts';
 import type { RunOptions } from '../../run/options.ts';
-import { hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { applyOf, basisOfChange, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
 import { IN_DOUBT } from '../../run/predict/prediction.ts';
 import { isMaskOf } from '../../util/secrets/masked-diff.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
@@ -63,7 +63,7 @@ export class OtherVersion {
     return (change) => {
       const { play, role, host, task, basis } = change;
       const was = take({ play, role, host: host.name, task: task.title })?.basis;
-      return was ? this.#comparable(change, was) : basis;
+      return was ? this.#comparable(was.secrets ? change : this.#withoutPlainSecrets(change), was) : basis;
     };
   }
 
@@ -79,8 +79,9 @@ export class OtherVersion {
       // The plan allows any change here, and this ts-play may predict more.
       if (event.status === 'unknown' && today?.status !== 'failed') return today ?? [];
       if (today === undefined) return event;
-      // Today's diffs may hide more secrets.
-      const diff = isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
+      // Today's diffs may hide more secrets. Before 0.2.0, an edit with a string of an encrypted file had no diff.
+      const wasHidden = event.diff === undefined && Boolean(event.basis?.secrets && today.basis?.secrets);
+      const diff = wasHidden || isMaskOf(event.diff ?? '', today.diff ?? '') ? today.diff : event.diff;
       const changes = event.changes.map((was, at) => asNamedToday(was, today.changes[at]));
       // What a change removes or reaches on its way follows from the host's state, too.
       const removed = today.changes
@@ -88,6 +89,14 @@ export class OtherVersion {
         .filter(({ what, to }) => to === 'removed' || what === 'contents');
       return { ...event, task: today.task, diff, changes: [...changes, ...removed] };
     });
+  }
+
+  /** Before 0.2.0, a change was hashed without a key if its only secrets were ordinary strings. */
+  #withoutPlainSecrets(change: PredictedChange): PredictedChange {
+    const apply = applyOf(change.assessment);
+    if (!apply?.hasPlainSecrets) return change;
+    const assessment = { ...change.assessment, apply: () => ({ ...apply, hasPlainSecrets: false }) };
+    return { ...change, assessment, basis: basisOfChange(assessment, change, () => this.#key) };
   }
 
   #comparable(change: PredictedChange, was: Basis): Basis {
@@ -133,7 +142,7 @@ export class OtherVersion {
       if (is.secrets.key !== undefined && is.secrets.key === was.secrets?.key) return true;
     } else {
       const { hash, isComplete } = wantOf(change, key);
-      if (hash !== was.want) return false;
+      if (hash !== was.want && wantOf(change, key, true).hash !== was.want) return false;
       if (isComplete) return true;
     }
     if (this.#hasOtherVariables) return false;
@@ -149,7 +158,7 @@ function isDoubted({ status, reason = '' }: TaskEvent): boolean {
 
 /** Today's change may name what it replaces, where the plan does not. That follows from the host's state, which is compared. */
 function asNamedToday(was: Change, is: Change | undefined): Change {
-  const isVague = was.from === undefined || was.from === 'present';
+  const isVague = was.from === undefined || /^(?:present|number \d+)$/.test(was.from);
   return isVague && is?.what === was.what && is.to === was.to ? { ...was, from: is.from } : was;
 }
 

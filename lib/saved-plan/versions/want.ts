@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { localSources } from '../../model/define-task.ts';
 import { isPlainObject } from '../../model/slips/unknown-keys.ts';
 import { applyOf, hashOf, keyedHash, type PredictedChange } from '../../run/predict/basis.ts';
+import { isUntypedValue } from '../../util/secrets/plain-values.ts';
 import { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { authorsOf } from './authors.ts';
@@ -19,8 +20,15 @@ export interface Want {
   readonly isComplete: boolean;
 }
 
-/** Hashes the arguments of a change, its user, the files that it sends, and all code in its script that is not ts-play's. */
-export function wantOf({ task, assessment, user }: PredictedChange, key: string | undefined): Want {
+/**
+ * Hashes the arguments of a change, its user, the files that it sends, and all code in its script that is not ts-play's.
+ * @param asSecrets hash the untyped strings of encrypted files as the `Secret`s that they were before 0.2.0
+ */
+export function wantOf(
+  { task, assessment, user }: PredictedChange,
+  key: string | undefined,
+  asSecrets = false,
+): Want {
   const apply = applyOf(assessment);
   const secrets = apply?.script.secrets ?? [];
   const files = new Set(apply?.uploads?.map(({ sha256 }) => sha256));
@@ -28,6 +36,7 @@ export function wantOf({ task, assessment, user }: PredictedChange, key: string 
   let isComplete = true;
 
   function plain(value: unknown): unknown {
+    if (asSecrets && isUntypedValue(value)) return { secret: value };
     if (typeof value === 'string') return localSources().has(value) ? sourceOf(value) : value;
     if (typeof value === 'function') isComplete = false;
     if (typeof value !== 'object' || value === null) return typeof value === 'function' ? null : value;
@@ -71,7 +80,7 @@ export function wantOf({ task, assessment, user }: PredictedChange, key: string 
   isComplete &&= assessment.want !== undefined || theirs.length > 0;
   const hidden = isComplete ? [] : [...new Set(secrets.map((secret) => secret.reveal()))].sort();
   const hash = hashOf([task.type, user, args, code, [...files].sort(), hidden]);
-  if (secrets.length === 0) return { hash, isComplete };
+  if (secrets.length === 0 && !apply?.hasPlainSecrets) return { hash, isComplete };
   return { hash: key === undefined ? undefined : keyedHash(key, hash), isComplete };
 }
 

@@ -1,4 +1,5 @@
 import { perRun } from '../run-scope.ts';
+import { sharedValue } from '../shared.ts';
 import { escapeRegex } from '../text/glob.ts';
 import { spellings } from './spellings.ts';
 
@@ -93,8 +94,8 @@ function hash(text: string, at: number): number {
   );
 }
 
-/** Knows all secrets that the current run has revealed. */
-export const runRedactor: () => Redactor = perRun(() => new Redactor());
+/** Knows all secrets that the current run has revealed, also in the copy of the library that a JavaScript playbook imports. */
+export const runRedactor: () => Redactor = sharedValue('run-redactor.1', () => perRun(() => new Redactor()));
 
 /** The text without the secrets of the current run. */
 export function withoutSecrets(text: string): string {
