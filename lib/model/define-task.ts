@@ -6,7 +6,7 @@ import { withoutWaiting } from '../util/secrets/slow-secrets.ts';
 import { callerFolder } from '../util/stack.ts';
 import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
-import { containsPlainSecrets } from './arguments/plain-secrets.ts';
+import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
 import { localPath } from './local-path.ts';
@@ -41,6 +41,7 @@ export function defineTask<Want, State>(
     const want = checked(type, args, options, make, warnings);
     const written = asWritten(given, args.value, want);
     const hasPlainSecrets = containsPlainSecrets(args);
+    recordRevealedSecrets(args);
     const fact = type.fact(want);
     const expects = type.expects?.(want);
     const own = type.resources?.(want) ?? [];

@@ -46,6 +46,10 @@ printf '[%s]' ${v}`,
     'the first word for another shell': (v) => sh`eval "a=${v}"; printf '[%s]' "$a"`,
     'a later argument of eval': (v) => sh`eval printf '[%s]' "${v}"`,
     'the command of ssh': (v) => sh`ssh() { shift 4; sh -c "$*"; }; ssh -q -p 22 host printf [%s] "${v}"`,
+    'a quoted list as the command of ssh': (v) =>
+      sh`ssh() { shift; sh -c "$*"; }; ssh host ${sh`${['printf', '[%s]']} ${v}`.quoted()}`,
+    'a shell after an option of screen': (v) =>
+      sh`screen() { shift 3; "$@"; }; screen -S app -dm sh -c "printf [%s] ${v}"`,
     'an option of ssh': (v) => sh`ssh() { printf '[%s]' "$2"; }; ssh -i "${v}" host`,
     'a sentence that is only shown': (v) => sh`printf %.0s%s "a ${v}" "[${v}]"`,
     'a sentence for a text file': (v) => sh`{ printf %.0s%s "a ${v}" "[${v}]" >/dev/stdout; } | cat`,

@@ -1,6 +1,16 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { encryptVault, line, type RunEvent } from '../../lib/index.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import {
+  defineRole,
+  encryptVault,
+  iniSetting,
+  line,
+  loadInventory,
+  type Play,
+  type RunEvent,
+  secret,
+  template,
+} from '../../lib/index.ts';
 import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
 import { Workplace } from '../cli/command.ts';
 import { eachWorld } from '../undo/world.ts';
@@ -69,4 +79,73 @@ describe('undo of an edit with a string of an encrypted file', function () {
     await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] });
     assert.match((await world().undo()).said, /f: no copy was kept/);
   });
+});
+
+describe('a file that gets a secret as an ordinary string', function () {
+  this.timeout(60_000);
+  const world = eachWorld();
+  const path = () => world().at('f');
+  const modeAndText = () => world().sh('stat -c %a f; cat f');
+
+  /** Runs a play on a host whose variable `app_key` is in an encrypted file. */
+  async function deploy(play: Pick<Play, 'tasks' | 'roles'>) {
+    const vault = { passwords: ['example'] };
+    const hosts = 'all: { hosts: { here: { ansible_connection: local } } }';
+    world().sh(`mkdir group_vars; echo '${hosts}' >hosts.yml`);
+    writeFileSync(world().at('group_vars/all.yml'), await encryptVault('app_key: hunter-1', vault));
+    const inventory = await loadInventory(world().at('hosts.yml'), { vault });
+    return world().run({ plays: [{ name: 'p', hosts: 'all', ...play }] }, { inventory, diff: true });
+  }
+
+  function rendering(text: string, vars: object = {}) {
+    writeFileSync(world().at('f.j2'), text);
+    return [template({ path: path(), source: world().at('f.j2'), vars })];
+  }
+
+  it('stays secret after a filter on the vars of a template', async () => {
+    const { events } = await deploy({
+      tasks: ({ vars }) =>
+        rendering('{{ all[0].key | upper }}', { all: [{ key: `${vars['app_key']} {{ a }}` }] }),
+    });
+    assert.equal(modeAndText(), '600\nHUNTER-1 {{ A }}');
+    assert.doesNotMatch(JSON.stringify(events), /hunter/i);
+  });
+
+  it('stays secret after a filter on a string variable of a role', async () => {
+    const app = defineRole({
+      name: 'app',
+      defaults: { app_key: '' },
+      tasks: () => rendering('{{ app_key | upper }}'),
+    });
+    const { events } = await deploy({ roles: [app()] });
+    assert.equal(modeAndText(), '600\nHUNTER-1');
+    assert.doesNotMatch(JSON.stringify(events), /hunter/i);
+  });
+
+  const untyped = secret('hunter-2') as unknown as string;
+  const EDITS = {
+    key: () => iniSetting({ path: path(), key: untyped, value: 1 }),
+    section: () => iniSetting({ path: path(), section: untyped, key: 'a', value: 1 }),
+  };
+  for (const [name, edit] of Object.entries(EDITS))
+    it(`is created private for a Secret as the ${name} of a setting`, async () => {
+      await world().change([edit()]);
+      assert.match(modeAndText(), /^600\n.*hunter-2/);
+    });
+
+  const WARNINGS = [
+    ['an encrypted value to a public file', '644', (key: string) => ({ line: `p=${key}` }), true],
+    ['a Secret to a public file', '644', () => ({ line: secret('hunter-2') }), true],
+    ['a secret to a private file', '640', (key: string) => ({ line: key }), false],
+    ['a secret and sets the mode', '644', (key: string) => ({ line: key, mode: '0644' }), false],
+    ['an ordinary line', '644', () => ({ line: 'port=1' }), false],
+  ] as const;
+  for (const [title, mode, args, warns] of WARNINGS)
+    it(`gets ${warns ? 'a' : 'no'} warning if an edit adds ${title}`, async () => {
+      world().sh(`echo old=hunter-1 >f; chmod ${mode} f`);
+      const { said } = await deploy({
+        tasks: ({ vars }) => [line({ path: path(), ...args(String(vars['app_key'])) })],
+      });
+      assert.match(said, warns ? /all users can read \S+f, which gets a secret/ : /^$/);
+    });
 });

@@ -1,7 +1,25 @@
 import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
+import { Redactor } from '../../util/secrets/redact.ts';
+import type { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { isPlainObject } from '../slips/unknown-keys.ts';
 import type { Checked } from './check.ts';
+
+const revealedSecrets = new WeakMap<object, readonly Secret[]>();
+
+/** Records the secrets that the check of a task's arguments has converted to strings. */
+export function recordRevealedSecrets({ value, revealed }: Checked<unknown>): void {
+  if (revealed.length > 0) revealedSecrets.set(Object(value), revealed);
+}
+
+/** Whether a text contains a secret that {@link recordRevealedSecrets} has recorded for these arguments. */
+export function containsRevealedSecret(text: string, args: unknown): boolean {
+  const secrets = revealedSecrets.get(Object(args));
+  if (secrets === undefined) return false;
+  const search = new Redactor();
+  search.add(...secrets);
+  return search.clean(text) !== text;
+}
 
 /** Whether arguments have a secret as an ordinary string: a converted `Secret`, or a value from an encrypted file. */
 export function containsPlainSecrets({ value: root, revealed }: Checked<unknown>): boolean {

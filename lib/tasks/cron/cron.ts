@@ -120,6 +120,8 @@ const editedFile = editType<CronWant>(common, (want) => ({
 
 const cronFileType: TaskType<CronWant, HostText> = {
   ...editedFile,
+  // The warning of an edit asks for `mode`, which this type does not have.
+  warnings: () => [],
   undo: () => ({}),
   // A removal may take the file with it.
   expects: (want) => (want.state === 'absent' ? undefined : editedFile.expects?.(want)),

@@ -1,3 +1,4 @@
+import { containsRevealedSecret } from '../../model/arguments/plain-secrets.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { Change, Pending, TaskType } from '../../model/task.ts';
 import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
@@ -75,11 +76,12 @@ export function editType<Want>(
 ): EditType<Want> {
   // The edits of shipped roles contain no secrets, but may contain a word that an encrypted file has, too.
   const ofUser = new WeakSet<object>();
+  const hasPlainSecret = (want: Want, text: string): boolean =>
+    containsRevealedSecret(text, want) || (ofUser.has(Object(want)) && containsPlainValue(text));
   /** The edit, with a private mode if it creates a file with a secret that code has got as a string. */
   const editOn = (want: Want, { entry, text }: HostText): FileEdit => {
     const edit = editOf(want);
-    if (exists(entry) || !ofUser.has(Object(want)) || isHidden(edit) || !containsPlainValue(edit.edit(text)))
-      return edit;
+    if (exists(entry) || isHidden(edit) || !hasPlainSecret(want, edit.edit(text))) return edit;
     return { ...edit, file: { ...edit.file, mode: privateMode(edit.file.mode) } };
   };
   return {
@@ -104,6 +106,15 @@ export function editType<Want>(
     },
     accounts: (want) => accountsOf(editOf(want).file),
     diff: (state, want, pending) => diff(state, editOf(want), pending),
+    warnings({ entry, text }, want) {
+      const edit = editOf(want);
+      if (!exists(entry) || (entry.mode & 0o004) === 0 || edit.file.mode !== undefined) return [];
+      const added = addedLines(text, edit.edit(text));
+      if (added === '' || !(edit.hasSecret || hasPlainSecret(want, added))) return [];
+      return [
+        `all users can read ${edit.file.path}, which gets a secret: set mode, such as '0640', or '0644' to allow it`,
+      ];
+    },
     resources(want) {
       const edit = editOf(want);
       const { file, part, wish } = edit;
@@ -161,6 +172,15 @@ function apply(edit: FileEdit, changes: readonly Change[], state: HostText): Scr
     backup,
     isSecret: isHidden(edit),
   });
+}
+
+function addedLines(before: string, after: string): string {
+  if (before === after) return '';
+  const old = new Set(before.split('\n'));
+  return after
+    .split('\n')
+    .filter((line) => !old.has(line))
+    .join('\n');
 }
 
 function isHidden({ file, hasSecret }: FileEdit): boolean {

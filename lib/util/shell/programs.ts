@@ -143,6 +143,11 @@ const WRAPPERS: Readonly<Record<string, Program>> = {
   'systemd-run': wrapper(
     '-u --unit -p --property -E --setenv -M -H --description --slice --uid --gid --working-directory --on-active --on-calendar',
   ),
+  screen: {
+    valued: '-c -e -h -Logfile -p -S -s -T -t',
+    leading: 0,
+    runs: ({ operands }) => ({ commands: [operands] }),
+  },
   bundle: subcommands('bundle', ''),
   xargs: {
     valued: '-a -d -E -I -L -n -P -s --max-args --max-procs',

@@ -109,6 +109,10 @@ describe('every argument and option of every task type', function () {
     assert.match(outcome(argument, -1), rejection(argument));
   });
 
+  forAll('rejects a port outside of 1 to 65535', /^Port/, (argument) => {
+    for (const value of [0, 65536]) assert.match(outcome(argument, value), rejection(argument));
+  });
+
   forAll('rejects a fraction for a whole number', /Integer|Port/, (argument) => {
     assert.match(outcome(argument, '1.5'), rejection(argument));
   });

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { factBook } from '../../../inventory/facts/book.ts';
-import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
+import type { InventoryHost, Value, Vars } from '../../../inventory/inventory.ts';
+import { withDecryptedStrings } from '../../../inventory/vars/decrypted-strings.ts';
 import { asRefusal } from '../../../inventory/vars/evaluation.ts';
 import { renderTemplate } from '../../../inventory/vars/template-file.ts';
 import type { HostScope } from '../../../inventory/vars/template-scope.ts';
@@ -10,6 +11,7 @@ import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { containsPlainValue, hasPlainValues } from '../../../util/secrets/plain-values.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 
@@ -53,7 +55,7 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
     template_destpath: path,
     template_host: hostname(),
   };
-  const own = Object.entries({ ...about, ...template.vars }).filter(
+  const own = Object.entries({ ...about, ...withRestoredSecrets(template.vars) }).filter(
     ([name, value]) => value !== undefined && !Object.hasOwn(extra, name),
   );
   try {
@@ -74,6 +76,20 @@ function rendered(task: TemplatedTask, vars: Vars, { host, inventory, extra }: R
   } catch (thrown) {
     throw asPlayError(thrown, 'input', { host: host.name, task: title });
   }
+}
+
+/** Code and schemas turn secrets into ordinary strings. A template needs the secrets, because a filter can change their text. */
+export function withRestoredSecrets<T extends object>(vars: T): T {
+  if (!hasPlainValues()) return vars;
+  const restore = (value: Value) => withDecryptedStrings(value, (text) => !containsPlainValue(text));
+  const slots: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(vars);
+  for (const slot of Object.values(slots)) {
+    const { get, value } = slot;
+    // A getter may need facts, so it must not run yet.
+    if (get) slot.get = () => restore(get.call(vars));
+    else slot.value = restore(value);
+  }
+  return Object.defineProperties({}, slots) as T;
 }
 
 /** The variables by which Ansible describes a play and its run. */

@@ -22,7 +22,7 @@ import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
 import { taskHost, taskVars, withHostFacts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
-import { renderTasks, runVars } from './render-tasks.ts';
+import { renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
 import type { TagBook } from './tag-book.ts';
 
 /** How the function of a host's tasks reads the host. */
@@ -183,7 +183,7 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
       extra: extra.vars,
       layers: () => [
         planned.views.scope(host, planned.play.roles, use).vars,
-        declaredVars(rest.vars(host)),
+        use ? withRestoredSecrets(declaredVars(rest.vars(host))) : declaredVars(rest.vars(host)),
         runVars(planned, host, options),
       ],
       selected: rest.selected,
