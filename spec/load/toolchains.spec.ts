@@ -54,7 +54,7 @@ const RUNNERS: Readonly<Record<string, string>> = {
   'Jest with ES modules': `--experimental-vm-modules ${JEST} --config jest.esm.json`,
   Vitest: 'node_modules/vitest/vitest.mjs run --globals --testTimeout 100000 src/role.spec.ts',
   Mocha:
-    'node_modules/ts-play/node_modules/mocha/bin/mocha.js --require tsx --timeout 100000 src/role.spec.ts',
+    'node_modules/ts-play/node_modules/mocha/bin/mocha.js --require ./node_modules/tsx/dist/loader.mjs --timeout 100000 src/role.spec.ts',
   'node:test': '--import tsx --test src/node-test.ts',
 };
 
