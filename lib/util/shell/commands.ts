@@ -4,21 +4,31 @@ import { stepsOf } from './place.ts';
 /** Marks the position of a value in shell code. */
 export const MARK = '\0';
 
-export interface Command {
+export class Command {
   /** The index behind its last word or redirection. */
-  end: number;
-  /** The command word and the arguments, without quotes. Leading assignments and redirections are left out. */
-  readonly words: string[];
+  end = 0;
+  /** The command word and the arguments as they are written. Leading assignments and redirections are left out. */
+  readonly rawWords: string[] = [];
   /** The word after `<<<`. */
   hereString?: string;
   /** The command that reads its output through a pipe. */
   pipe?: Command;
+
+  /** The words without quotes. Only the few commands around a value need them. */
+  get words(): readonly string[] {
+    return this.rawWords.map(unquoted);
+  }
 }
 
 const TOKEN = /(\d*(?:<<<|<<-?|[<>][&|>]?)|&>>?)|(\|[|&]?|[;&()\n])|[^ \t\n;&|()<>]+/g;
 const OPENS_GROUP = /^(?:[({]|if|do)$/;
 const CLOSES_GROUP = /^(?:[)}]|fi|done)$/;
 const BEFORE_COMMAND = /^(?:!|then|else|elif|while|until)$|^[\w\0]+\+?=/;
+
+/** Whether a new command begins after this code, which must end outside of quotes. The first word of a command is never embedded code. */
+export function isAtCommandStart(code: string): boolean {
+  return /(?:^|(?<!\\)(?:[\n;]|&&|\|\|))[ \t]*$/.test(code);
+}
 
 /** The commands outside of substitutions, in order. */
 export function commandsOf(code: string): readonly Command[] {
@@ -31,8 +41,8 @@ export function commandsOf(code: string): readonly Command[] {
   let current: Command | undefined;
   let redirection: string | undefined;
   for (const { 0: token, 1: operator, 2: separator, index } of masked(code).matchAll(TOKEN)) {
-    if (token === '{' && current?.words[0] === 'function') current = undefined;
-    const isFirstWord = !current?.words.length && redirection === undefined;
+    if (token === '{' && current?.rawWords[0] === 'function') current = undefined;
+    const isFirstWord = !current?.rawWords.length && redirection === undefined;
     if (separator || (isFirstWord && (OPENS_GROUP.test(token) || CLOSES_GROUP.test(token)))) {
       if (OPENS_GROUP.test(token)) groups.push(commands.length);
       if (CLOSES_GROUP.test(token)) first = groups.pop() ?? commands.length;
@@ -41,15 +51,16 @@ export function commandsOf(code: string): readonly Command[] {
       continue;
     }
     if (current === undefined) {
-      current = { end: index, words: [] };
+      current = new Command();
       first = commands.push(current) - 1;
       for (const writer of writers) writer.pipe ??= current;
       writers = [];
     }
     current.end = index + token.length;
-    const word = unquoted(code.slice(index, current.end));
-    if (redirection === '<<<') current.hereString = word;
-    if (!operator && !redirection && !(isFirstWord && BEFORE_COMMAND.test(token))) current.words.push(word);
+    const word = code.slice(index, current.end);
+    if (redirection === '<<<') current.hereString = unquoted(word);
+    if (!operator && !redirection && !(isFirstWord && BEFORE_COMMAND.test(token)))
+      current.rawWords.push(word);
     redirection = operator;
   }
   return commands;
@@ -68,6 +79,7 @@ function masked(code: string): string {
 
 /** A word after quote removal. `$name` stays, and any other expansion becomes `_`. */
 function unquoted(word: string): string {
+  if (!/['"\\$`#]/.test(word)) return word;
   const steps = stepsOf(word.replace(/^("?)\$\{SHELL\b[^}\0]*\}/, '$1$$SHELL'));
   const parts = steps.map(({ text, outermost, isDelimiter, depth }) => {
     if (outermost === undefined) return text.replace(/^\\/, '');

@@ -1,4 +1,4 @@
-import { commandsOf, MARK } from './commands.ts';
+import { type Command, commandsOf, isAtCommandStart, MARK } from './commands.ts';
 import { openedAt } from './place.ts';
 import { PROGRAMS, programName } from './programs.ts';
 import { asWord, type Hole, isEmbedded, keptApart, type Quoting, quotingAt, Unquotable } from './quoting.ts';
@@ -34,6 +34,7 @@ export class Holes {
   readonly #fixed: (Parsed | false)[] = [];
   readonly #variants = new Map<string, Parsed[]>();
   readonly #inlined: WeakMap<Holes, Holes>[] = [];
+  #commands: readonly Command[] | undefined;
   /** For each hole, whether a plain value may merge with the code around it. */
   readonly canMerge: readonly boolean[];
 
@@ -105,11 +106,13 @@ export class Holes {
     return variant[at];
   }
 
-  /** Whether no other value can matter: the hole is outside of quotes, and has the only value of its command and pipeline. */
+  /** Whether no other value can matter: the hole is outside of quotes, and begins a command or has the only value of its pipeline. */
   #isFixed(at: number): boolean {
     const before = this.literals.slice(0, at + 1).join(MARK);
     if (openedAt(before).length > 0) return false;
-    const command = commandsOf(this.literals.join(MARK)).find(({ end }) => end > before.length);
+    if (isAtCommandStart(before)) return true;
+    this.#commands ??= commandsOf(this.literals.join(MARK));
+    const command = this.#commands.find(({ end }) => end > before.length);
     if (command === undefined || command.pipe || command.hereString) return false;
     return command.words.join().split(MARK).length <= 2;
   }

@@ -30,6 +30,13 @@ const HERE = /<<-?[ \t]*(?!\d)((?:'[^']*'|"[^"]*"|\\.|[^\s;&|<>()'"\\])+)/y;
 /** Both are keywords only at the start of a command. The `in` may come behind the end of the code. */
 const CASE = /(?<=(?:^|[;&|(){!\n]|\b(?:then|do|else|if|elif|while|until|in))\s*)(?:case(?=\s)|esac\b)/y;
 const PLAIN = /[\w=/.-]+/y;
+/** Characters that open and close nothing are read in one step. The mark of a value (NUL) is always a separate step. */
+const ORDINARY: Partial<Record<Opened['kind'], RegExp>> = {
+  code: /(?:(?!case|esac)[^\n<#()'"\\$`\0])+/y,
+  'single quotes': /[^'\0]+/y,
+  'double quotes': /[^"\\$`\0]+/y,
+  'a comment': /[^\n\0]+/y,
+};
 const STARTS: readonly (readonly [string, Opened['kind']])[] = [
   ['$((', 'arithmetic'],
   ['$(', 'code'],
@@ -89,6 +96,11 @@ class Reader {
   /** Reads what begins at this index, and returns the index behind it. */
   read(at: number): number {
     const top = this.stack.at(-1) ?? { kind: 'code', from: 0 };
+    const ordinary = ORDINARY[top.kind];
+    if (ordinary) {
+      ordinary.lastIndex = at;
+      if (ordinary.test(this.#code)) return ordinary.lastIndex;
+    }
     const char = this.#code[at];
     switch (top.kind) {
       case 'single quotes':

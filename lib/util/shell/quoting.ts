@@ -1,6 +1,6 @@
 // How a value is written so that the shell reads exactly that value, wherever it stands in a script.
 import { escapeQuotes } from '../text/escape-quotes.ts';
-import { MARK } from './commands.ts';
+import { isAtCommandStart, MARK } from './commands.ts';
 import { isPattern, type Opened, openedAt } from './place.ts';
 import { type Embedded, embeddedInDocument, embeddedInWord } from './reader.ts';
 
@@ -173,6 +173,7 @@ function inBackticks({ from }: Opened, outer: Opened | undefined, hole: Hole): H
 
 /** The code for a second shell or an interpreter that contains the hole. Undefined if the value is data. */
 function embeddedAt({ before, after, isInScript }: Hole, opened: readonly Opened[]): Embedded | undefined {
+  if (opened.length === 0 && isAtCommandStart(before)) return undefined;
   const substitution = opened.findLastIndex(({ kind }) => kind === 'code');
   const start = opened[substitution]?.from ?? 0;
   const script = before.slice(start) + MARK + after;

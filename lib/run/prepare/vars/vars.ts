@@ -289,7 +289,7 @@ function writtenName(
   name: string,
   schema: { readonly formerly?: readonly string[] },
 ): string | undefined {
-  return [name, ...formerNames(schema)].find((each) => Object.hasOwn(vars, each));
+  return Object.hasOwn(vars, name) ? name : schema.formerly?.find((each) => Object.hasOwn(vars, each));
 }
 
 function variableError(reading: Reading, problem: ValueProblem): PlayError {
