@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import {
+  command,
   defineRole,
   encryptVault,
+  file,
   iniSetting,
   line,
   loadInventory,
   type Play,
   type RunEvent,
   secret,
+  sh,
   template,
 } from '../../lib/index.ts';
 import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
@@ -42,8 +45,8 @@ describe('a plan with secrets that are ordinary strings', function () {
     });
     for (const name of ['old', 'new']) {
       place.write({ 'vars.yml': await encryptVault(`password: hunter-${name}`, { passwords: ['example'] }) });
-      const command = `plan site.mjs -i hosts.yml -e @vars.yml --vault-password-file key -o ${name}.json`;
-      const { code, stdout, stderr } = await place.run(...command.split(' '));
+      const words = `plan site.mjs -i hosts.yml -e @vars.yml --vault-password-file key -o ${name}.json`;
+      const { code, stdout, stderr } = await place.run(...words.split(' '));
       assert.equal(code, 0, stdout + stderr);
     }
   });
@@ -88,11 +91,11 @@ describe('a file that gets a secret as an ordinary string', function () {
   const modeAndText = () => world().sh('stat -c %a f; cat f');
 
   /** Runs a play on a host whose variable `app_key` is in an encrypted file. */
-  async function deploy(play: Pick<Play, 'tasks' | 'roles'>) {
+  async function deploy(play: Pick<Play, 'tasks' | 'roles'>, key = 'hunter-1') {
     const vault = { passwords: ['example'] };
     const hosts = 'all: { hosts: { here: { ansible_connection: local } } }';
     world().sh(`mkdir group_vars; echo '${hosts}' >hosts.yml`);
-    writeFileSync(world().at('group_vars/all.yml'), await encryptVault('app_key: hunter-1', vault));
+    writeFileSync(world().at('group_vars/all.yml'), await encryptVault(`app_key: ${key}`, vault));
     const inventory = await loadInventory(world().at('hosts.yml'), { vault });
     return world().run({ plays: [{ name: 'p', hosts: 'all', ...play }] }, { inventory, diff: true });
   }
@@ -121,6 +124,17 @@ describe('a file that gets a secret as an ordinary string', function () {
     assert.equal(modeAndText(), '600\nHUNTER-1');
     assert.doesNotMatch(JSON.stringify(events), /hunter/i);
   });
+
+  const ESCAPED_TWICE = {
+    'sh -c': (text: string) => command({ run: sh`sh -c "echo ${text}" >${path()}`, creates: path() }),
+    'nested JSON': (text: string) => file({ path: path(), content: JSON.stringify([JSON.stringify(text)]) }),
+  };
+  for (const [name, task] of Object.entries(ESCAPED_TWICE))
+    it(`does not show a value with quotes in ${name}`, async () => {
+      const { events } = await deploy({ tasks: ({ vars }) => [task(`p=${vars['app_key']}`)] }, `hunter'"1`);
+      assert.match(modeAndText(), /p=hunter/);
+      assert.doesNotMatch(JSON.stringify(events), /hunter/);
+    });
 
   const untyped = secret('hunter-2') as unknown as string;
   const EDITS = {

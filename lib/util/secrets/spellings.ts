@@ -34,6 +34,9 @@ function escaped(line: string): readonly string[] {
   ];
   return [
     escapeQuotes(line),
+    // As in the script of a launcher, and in JSON inside of a JSON string.
+    escapeQuotes(escapeQuotes(line)),
+    JSON.stringify(json).slice(1, -1),
     line.replaceAll(/[ !"#$&'()*;<>?[\\\]^`{|}~]/g, '\\$&'),
     json,
     json.replaceAll(/[\u007f-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`),

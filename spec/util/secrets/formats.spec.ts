@@ -29,6 +29,10 @@ describe('texts with several secrets', () => {
       assert.deepEqual(execFileSync(shell, { input, encoding: 'utf8' }).split('\0').slice(0, -1), values);
     });
 
+  it('are joined with the separator', () => {
+    assert.equal(secretJoin(['ann', secret('hunter-1'), 5], ':').reveal(), 'ann:hunter-1:5');
+  });
+
   it('read no secret before they are used', () => {
     const unread = new DeferredSecret({
       read: () => assert.fail('read'),
