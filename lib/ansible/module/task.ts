@@ -6,6 +6,7 @@ import type { Retry } from '../../model/flow/retry.ts';
 import type { Task, WrittenTaskOptions } from '../../model/task.ts';
 import { validateContext } from '../../tasks/commands/script-context.ts';
 import { SHAPES } from '../../tasks/support/argument-shapes.ts';
+import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
 import { callerFile } from '../../util/stack.ts';
@@ -124,5 +125,5 @@ function subjectOf(args: Want['args']): string {
   const text = values.find((each) => each.length > 0)?.join(', ') ?? '';
   // A URL can have a password.
   const [line = ''] = text.includes('://') ? [] : text.split('\n');
-  return line.length > 100 ? `${line.slice(0, 99)}…` : line;
+  return shortenedTitle(line, 100);
 }

@@ -2,8 +2,7 @@ import { checkTaskArguments } from '../../model/arguments/task-arguments.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact, type Reply } from '../../model/fact.ts';
 import type { Change, Pending, Task, TaskType, WrittenTaskOptions } from '../../model/task.ts';
-import { containsPlainValue } from '../../util/secrets/plain-values.ts';
-import { withoutSecrets } from '../../util/secrets/redact.ts';
+import { shortenedTitle } from '../../util/secrets/plain-values.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { hostPath } from '../support/paths.ts';
@@ -137,7 +136,5 @@ ${unless}
 /** The first line of a script, shortened, with secrets as `***`. */
 function firstLine(script: Script): string {
   const [first = ''] = script.toString().trim().split('\n');
-  // Output would not hide the first half of a secret.
-  const shown = first.length > 60 && containsPlainValue(first) ? withoutSecrets(first) : first;
-  return shown.length > 60 ? `${shown.slice(0, 59)}…` : shown;
+  return shortenedTitle(first, 60);
 }

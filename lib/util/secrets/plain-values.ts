@@ -32,6 +32,12 @@ export function containsPlainValue(text: string): boolean {
   return (plainValues().search?.clean(text) ?? text) !== text;
 }
 
+/** Shortens a title. It hides recorded values first, because output would not recognize a part of one. */
+export function shortenedTitle(text: string, maxLength: number): string {
+  const shown = text.length > maxLength && containsPlainValue(text) ? runRedactor().clean(text) : text;
+  return shown.length > maxLength ? `${shown.slice(0, maxLength - 1)}…` : shown;
+}
+
 /** Whether {@link recordUntypedValue} has recorded this value in the current run. */
 export function isUntypedValue(value: unknown): value is string {
   return typeof value === 'string' && plainValues().untyped.has(value);
