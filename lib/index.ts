@@ -112,6 +112,7 @@ export {
   type Role,
   type RoleDefinition,
   type RoleInput,
+  type RoleOptions,
   type RoleTaskHost,
   type RoleUse,
   type ValidateContext,

@@ -25,17 +25,21 @@ export function inventoryPlay(edit: InventoryEdit, { write }: { readonly write: 
 }
 
 function unwritten({ file: path, patch, byHand }: InventoryEdit, write: boolean): RoleUse {
-  return playSteps('inventory-patch', [
-    ({ report, warn, check }) => {
-      if (!write && patch !== '')
-        report({ title: `not written to ${path}`, text: patch, data: { path, patch } });
-      if (byHand !== undefined) {
-        const when = check ? 'after the real run' : 'now, or the next run will undo this one';
-        warn(`ts-play can't make this change to ${path}; make it ${when}: ${byHand.join(', and ')}`);
-      }
-      return () => [];
-    },
-  ]);
+  return playSteps(
+    'inventory-patch',
+    [
+      ({ report, warn, check }) => {
+        if (!write && patch !== '')
+          report({ title: `not written to ${path}`, text: patch, data: { path, patch } });
+        if (byHand !== undefined) {
+          const when = check ? 'after the real run' : 'now, or the next run will undo this one';
+          warn(`ts-play can't make this change to ${path}; make it ${when}: ${byHand.join(', and ')}`);
+        }
+        return () => [];
+      },
+    ],
+    { selfContained: true },
+  );
 }
 
 function written({ file: given, text: after }: InventoryEdit): InProcessTask {

@@ -1,11 +1,18 @@
-import { callerPlace, traceCaller } from '../util/caller.ts';
+import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { Mistakes } from '../util/mistakes.ts';
 import { didYouMean } from '../util/text/nearest.ts';
 import type { Gate } from './flow/gate.ts';
 import type { HostView } from './host-view.ts';
 import { keysOf } from './keys.ts';
-import { asRoleUse, checkUseOptions, type RoleUse, type ValidateContext } from './role.ts';
+import {
+  asRoleUse,
+  checkUseOptions,
+  isSelfContained,
+  type RoleOptions,
+  type RoleUse,
+  type ValidateContext,
+} from './role.ts';
 import { checkKeys } from './slips/unknown-keys.ts';
 import type { Step, StepBody } from './step.ts';
 import type { GivenParams, VarsOf, VarsSchema } from './vars/schema.ts';
@@ -17,7 +24,7 @@ export type NoVars = Readonly<Record<never, never>>;
 const NO_VARS = { type: 'object', additionalProperties: false, properties: {} } as const satisfies VarsSchema;
 
 /** The definition of an operation. */
-export interface OperationDefinition<S extends VarsSchema, T = Step<NoVars>> {
+export interface OperationDefinition<S extends VarsSchema, T = Step<NoVars>> extends RoleOptions {
   /** For example `rabbit-grow`; `--role NAME` selects it. */
   readonly name: string;
   readonly description: string;
@@ -38,6 +45,7 @@ const KEYS = keysOf<OperationDefinition<VarsSchema>>({
   validate: true,
   gates: true,
   steps: true,
+  selfContained: true,
 });
 
 type Options = { readonly tags?: readonly string[] };
@@ -65,7 +73,7 @@ export function defineOperation<const S extends VarsSchema>(
 ): Operation<S> {
   const { name, params: schema } = definition;
   const warnings = checkKeys(definition, { keys: KEYS, subject: `operation ${name}` });
-  const definedAt = traceCaller(defineOperation);
+  const selfContained = isSelfContained(definition, `operation ${name}`);
   const use = (...given: Given<S>): RoleUse => {
     const [values = {}, givenOptions] = given as readonly [NoVars?, Options?];
     const options = checkUseOptions(givenOptions, name);
@@ -95,7 +103,7 @@ export function defineOperation<const S extends VarsSchema>(
     const params = checked as VarsOf<S>;
     return partOf(name, definition.steps(params), {
       params: schema,
-      definedAt,
+      selfContained,
       tags: options.tags,
       warnings: [...warnings, ...options.warnings],
       gates: definition.gates?.(params) ?? [],
@@ -106,14 +114,20 @@ export function defineOperation<const S extends VarsSchema>(
 }
 
 /** A part of a play that has only steps, no variables or parameters: `roles: [playSteps('greeting', [step])]`. */
-export function playSteps(name: string, steps: readonly StepBody<NoVars>[]): RoleUse {
-  return partOf(name, steps, { tags: [], validate: () => {}, definedAt: traceCaller(playSteps) });
+export function playSteps(
+  name: string,
+  steps: readonly StepBody<NoVars>[],
+  options: RoleOptions = {},
+): RoleUse {
+  const warnings = checkKeys(options, { keys: keysOf<RoleOptions>({ selfContained: true }), subject: name });
+  const selfContained = isSelfContained(options, name);
+  return partOf(name, steps, { tags: [], validate: () => {}, warnings, selfContained });
 }
 
 function partOf(
   name: string,
   bodies: readonly StepBody<NoVars>[],
-  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'definedAt'>,
+  rest: Pick<RoleUse, 'tags' | 'validate' | 'params' | 'gates' | 'warnings' | 'selfContained'>,
 ): RoleUse {
   const steps = bodies as readonly Step<NoVars>[];
   return asRoleUse({ kind: 'operation', name, prefix: '', schema: NO_VARS, given: {}, steps, ...rest });

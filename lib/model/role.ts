@@ -1,5 +1,5 @@
 import { brand, isBranded } from '../util/brand.ts';
-import { callerPlace, type Traced, traceCaller } from '../util/caller.ts';
+import { callerPlace } from '../util/caller.ts';
 import { inputError } from '../util/errors.ts';
 import { isMap } from '../util/kinds.ts';
 import { checkShape } from './arguments/check.ts';
@@ -49,8 +49,26 @@ export interface LintContext {
   uses(role: string): readonly LintUse<CheckedVars>[];
 }
 
+/** Options of roles, operations and `playSteps`. */
+export interface RoleOptions {
+  /**
+   * Declares that the role accounts for all effects of its changes. Check mode then assumes that its scripts affect no other task,
+   * and that its packages affect no self-contained role. `ts-play undo --force` cannot skip the gates or the lock of a playbook
+   * with such a role. Default: false.
+   */
+  readonly selfContained?: boolean;
+}
+
+/** @throws PlayError `input` if the option is not a boolean */
+export function isSelfContained({ selfContained = false }: RoleOptions, subject: string): boolean {
+  if (typeof selfContained === 'boolean') return selfContained;
+  throw inputError(`selfContained of ${subject} must be true or false`);
+}
+
 /** A role in its full form: the name, the variables, the checks and the steps. */
-export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>> extends RoleSettings<S> {
+export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>>
+  extends RoleSettings<S>,
+    RoleOptions {
   readonly description: string;
   /**
    * Whether the role does anything on a host. Otherwise the host needs no variables of the role, and gets no tasks.
@@ -73,7 +91,7 @@ export interface RoleTaskHost<V> extends RoleHost<V> {
 }
 
 /** The parts of a role that use its variables, which have the type `V`. */
-interface RoleBehaviour<V> {
+interface RoleBehaviour<V> extends RoleOptions {
   /** Whether the role does anything on a host. Otherwise the host needs no variables of the role. Default: always. */
   appliesTo?(host: HostView): boolean;
   /** Checks variables that depend on each other, before any host is contacted. Throws an Error for a mistake. */
@@ -109,7 +127,7 @@ export interface RoleInput<S extends VarsSchema, Z, D, F, N extends string>
 }
 
 /** A role or an operation, as one play uses it. */
-export interface RoleUse {
+export interface RoleUse extends RoleOptions {
   /** The word for it in errors. Default `role`. */
   readonly kind?: 'role' | 'operation' | 'play';
   readonly name: string;
@@ -124,8 +142,6 @@ export interface RoleUse {
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
-  /** @internal The call that has defined it. */
-  readonly definedAt?: Traced;
   /** @internal The program that runs it in place of the engine. */
   readonly foreign?: Foreign;
   /** Warnings about unknown keys. */
@@ -175,6 +191,7 @@ const KEYS = keysOf<AnyRole>({
   tasks: true,
   varsFiles: true,
   source: true,
+  selfContained: true,
 });
 
 /** Checks the second argument of a role or an operation. @throws PlayError `input` for a wrong value or a misspelt key */
@@ -210,12 +227,12 @@ export function defineRole<
   const warnings = checkKeys(written, { keys: KEYS, subject: `role ${written.name}` });
   const definition = fullForm(written, callerPlace(defineRole));
   const { name, prefix, otherPrefixes = [], vars: schema, source, validate, gates = [], steps } = definition;
-  const definedAt = traceCaller(defineRole);
+  const selfContained = isSelfContained(written, `role ${name}`);
   const use = (given: CheckedVars = {}, options: { readonly tags?: readonly string[] } = {}): RoleUse => {
     const checked = checkUseOptions(options, name);
     return asRoleUse({
       name,
-      definedAt,
+      selfContained,
       prefix,
       otherPrefixes,
       schema,

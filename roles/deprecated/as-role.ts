@@ -103,6 +103,7 @@ function build(
   return (define as (definition: object) => Role<VarsSchema>)({
     ...settings,
     description,
+    selfContained: true,
     validate,
     gates,
     steps,

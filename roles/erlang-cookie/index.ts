@@ -18,6 +18,7 @@ import { sharedCookie } from './shared.ts';
 /** Sets the same Erlang cookie on every node. */
 export const erlangCookie = defineRole({
   ...cookieSettings,
+  selfContained: true,
   description: 'Sets the same Erlang cookie on all nodes of the cluster.',
   validate(hosts, { playHosts }) {
     for (const host of hosts) validateInstallation(host, host.vars.erlang_packages);

@@ -16,6 +16,7 @@ export { policiesAfterMigration } from './migrated.ts';
 /** Replicates queues by policy, so that they survive the loss of nodes. */
 export const haPolicy = defineRole({
   ...policySettings,
+  selfContained: true,
   description:
     'Makes queues survive the loss of nodes: mirrored queues before RabbitMQ 4.0, quorum queues since 4.0.',
   validate(hosts, { playHosts }) {

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { playSteps, type RoleUse, type Step, step } from '../../lib/index.ts';
+import { type RoleUse, type Step, step } from '../../lib/index.ts';
 import { relaxedChecks } from '../domain/migration/move/relaxed-checks.ts';
 import { ownedPolicies } from '../domain/migration/progress/owned-policies.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import { policySettings, type Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { selfContainedSteps } from '../domain/self-contained-steps.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { asMigrated, compile, copyOf, forQuorumQueues } from './definition.ts';
 import { keepsAll } from './intent.ts';
@@ -36,7 +37,7 @@ function ownedAfter(vars: Vars, nodes: number, live: Live): readonly Policy[] {
  * @deprecated An inner part of `ts-play/playbooks/migrate-queues`: use that.
  */
 export function policiesAfterMigration(): RoleUse {
-  return playSteps('policies of the inventory', [
+  return selfContainedSteps('policies of the inventory', [
     step('read the policies', async (context) => {
       const hosts = context.hosts.map((host) => ({ vars: varsOf<Vars>(host, policySettings) }));
       const live = [...(await brokersOf(context)).values()].find((node) => node.live?.running)?.live;

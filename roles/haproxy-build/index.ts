@@ -34,6 +34,7 @@ const available = packagesAvailable(haproxySettings, haproxyOrigin, managesHapro
 /** Installs and configures HAProxy in front of the brokers. A new configuration or version needs only a reload. */
 export const haproxyBuild = defineRole({
   ...haproxySettings,
+  selfContained: true,
   description: 'Installs HAProxy in front of the brokers, built from source or as a package.',
   appliesTo: managesHaproxy,
   validate: validateHaproxy,
@@ -62,6 +63,7 @@ export const haproxyBuild = defineRole({
  */
 export const haproxySource = defineRole({
   ...haproxySettings,
+  selfContained: true,
   description: 'Compiles HAProxy for the role haproxy-build.',
   appliesTo: managesHaproxy,
   steps: [step('download and compile', build.make)],
@@ -70,6 +72,7 @@ export const haproxySource = defineRole({
 /** The same role for playbooks that change only the brokers: it installs HAProxy on no further host. */
 export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
+  selfContained: true,
   description: 'Updates the proxies that have HAProxy already.',
   gates: haproxyBuild.definition.gates?.filter((gate) => gate !== available) ?? [],
   steps: haproxyBuild.definition.steps.map(onExisting),
@@ -82,6 +85,7 @@ export const haproxyUpdate = defineRole({
  */
 export const haproxySwitch = defineRole({
   ...haproxySettings,
+  selfContained: true,
   description: 'Writes the configuration for another cluster.',
   appliesTo: managesHaproxy,
   steps: [

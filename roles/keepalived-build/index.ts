@@ -14,6 +14,7 @@ import { validateKeepalived } from './validate.ts';
 /** Installs and configures Keepalived, which keeps the virtual addresses on a host whose HAProxy works. */
 export const keepalivedBuild = defineRole({
   ...keepalivedSettings,
+  selfContained: true,
   description: 'Installs Keepalived for the virtual IPs of the proxies, built from source or as a package.',
   appliesTo: managesKeepalived,
   validate: validateKeepalived,
@@ -38,6 +39,7 @@ export const keepalivedBuild = defineRole({
  */
 export const keepalivedSource = defineRole({
   ...keepalivedSettings,
+  selfContained: true,
   description: 'Compiles Keepalived for the role keepalived-build.',
   appliesTo: managesKeepalived,
   steps: [step('download and compile', build.make)],

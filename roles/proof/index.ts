@@ -18,6 +18,7 @@ export { proofVerdict } from './verdict.ts';
 /** One run of a scenario. It is played on `localhost`. */
 export const proofRun = defineOperation({
   name: 'rabbit-prove',
+  selfContained: true,
   description:
     'Runs clients under load, injects a fault, and records confirmed messages, lost messages and outages.',
   params: runParams,

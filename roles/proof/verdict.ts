@@ -9,6 +9,7 @@ import { verdictParams } from './params.ts';
 /** Writes the ledger of all runs, and checks that no message was lost. */
 export const proofVerdict = defineOperation({
   name: 'rabbit-prove-verdict',
+  selfContained: true,
   description:
     'Writes the ledger of the proof as a report, as JSON and as a web page. Fails when a message was lost.',
   params: verdictParams,

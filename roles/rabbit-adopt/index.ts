@@ -13,6 +13,7 @@ import { render } from './render.ts';
 /** Reads an existing cluster and reports an inventory with which `site.ts` changes nothing. Changes nothing itself. */
 export const rabbitAdopt = defineRole({
   name: 'rabbit-adopt',
+  selfContained: true,
   description: 'Writes the inventory of a cluster that ts-play did not build. Changes nothing.',
   prefix: 'rabbit_adopt_',
   vars: { type: 'object', additionalProperties: false, properties: {} },

@@ -9,6 +9,7 @@ const ALWAYS = { tags: ['always'] };
 /** After a change, logs in through each virtual address and at each port. Belongs in the last play, on brokers and proxies. */
 export const rabbitClients = defineRole({
   ...clientsSettings,
+  selfContained: true,
   description: 'After a change, logs in through each virtual IP and at each port, as a client does.',
   validate(hosts) {
     for (const { vars } of hosts)

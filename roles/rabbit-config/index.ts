@@ -81,6 +81,7 @@ function withFreed(
 /** Configures brokers: rabbitmq.conf, TLS, and cluster formation by peer discovery. */
 export const rabbitConfig = defineRole({
   ...configSettings,
+  selfContained: true,
   description:
     'Configures brokers: rabbitmq.conf, TLS for clients and between nodes, cluster formation by peer discovery.',
   validate,
@@ -145,6 +146,7 @@ export const rabbitConfig = defineRole({
 /** Only the partition handling of the brokers: for a playbook that changes their number. */
 export const rabbitPartitions = defineRole({
   ...configSettings,
+  selfContained: true,
   name: 'rabbit-partitions',
   description: 'Sets how brokers handle network partitions, depending on their number.',
   steps: [
@@ -167,6 +169,7 @@ export const rabbitPartitions = defineRole({
  */
 export const rabbitRestarts = defineRole({
   ...configSettings,
+  selfContained: true,
   name: 'rabbit-restarts',
   description: 'Restarts brokers for changed settings, if that had to wait until the cluster was complete.',
   steps: [...postponedRestarts<Vars>(), ...balanceSteps<Vars>(false)],
@@ -178,6 +181,7 @@ export const rabbitRestarts = defineRole({
  */
 export const rabbitLastRestarts = defineRole({
   ...configSettings,
+  selfContained: true,
   name: 'rabbit-last-restarts',
   description: 'Restarts brokers for changed settings, if that had to wait until the proxies had changed.',
   steps: [...lastRestarts<Vars>(), ...balanceSteps<Vars>(false)],

@@ -34,6 +34,7 @@ import { administrators, type Circumstances, hasEntities, wantedEntities, wanted
 /** Everything in a cluster except its messages: virtual hosts, users, queues and so on. */
 export const rabbitEntities = defineRole({
   ...entitiesSettings,
+  selfContained: true,
   description:
     'Manages virtual hosts, users, permissions, limits, parameters, exchanges, queues, bindings, plugins, feature flags.',
   validate,
@@ -52,6 +53,7 @@ export const rabbitEntities = defineRole({
  */
 export const rabbitVhosts = defineRole({
   ...entitiesSettings,
+  selfContained: true,
   name: 'rabbit-vhosts',
   description: 'Creates the virtual hosts of rabbit_entities_vhosts, without anything in them.',
   validate,

@@ -21,6 +21,7 @@ import { validate } from './validate.ts';
 /** Starts brokers and joins them to one cluster. */
 export const rabbitJoin = defineRole({
   ...joinSettings,
+  selfContained: true,
   description:
     'Installs and starts brokers and joins them to one cluster, with an administrator and without guest.',
   validate,
@@ -48,6 +49,7 @@ export const rabbitJoin = defineRole({
 /** Only the firewall rules and port labels of the brokers: for a playbook that changes their number. */
 export const rabbitPorts = defineRole({
   ...joinSettings,
+  selfContained: true,
   name: 'rabbit-ports',
   description: 'Opens the ports of the brokers to their current peers.',
   appliesTo: managesFirewall,

@@ -31,6 +31,7 @@ function unlessKept(body: StepBody<Vars>): StepBody<Vars> {
  */
 export const rabbitLeftovers = defineRole({
   ...leftoversSettings,
+  selfContained: true,
   description: 'Removes what ts-play made and the inventory no longer lists, and names what stays.',
   validate([first], { group }) {
     if (first === undefined) return;

@@ -33,6 +33,7 @@ import { vars } from './vars.ts';
 /** Shows the cluster, its proxies and its virtual addresses on one screen. Changes nothing. */
 export const rabbitStatus = defineRole({
   name: 'rabbit-status',
+  selfContained: true,
   description: 'Shows the cluster on one screen: nodes, alarms, queues, proxies, virtual addresses.',
   prefix: 'rabbit_status_',
   vars,

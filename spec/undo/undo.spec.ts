@@ -14,7 +14,6 @@ import {
   secret,
   sh,
 } from '../../lib/index.ts';
-import { packageRoot } from '../../lib/util/package.ts';
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -135,10 +134,9 @@ describe('undo', () => {
     }
   });
 
-  it('does without gates or a lock with force, unless the playbook has a role of ts-play', async () => {
+  it('does without gates or a lock with force, unless the playbook has a self-contained role', async () => {
     const gates: readonly Gate[] = [{ name: 'well', check: () => [] }];
-    const definedAt = { stack: `    at ${packageRoot}/dist/roles/r/index.js:1:1` };
-    const roles = [Object.assign(defineRole({ name: 'r', tasks: [] })(), { definedAt })];
+    const roles = [defineRole({ name: 'r', selfContained: true, tasks: [] })()];
     for (const [name, more, code] of [
       ['own', {}, 0],
       ['shipped', { roles }, 2],

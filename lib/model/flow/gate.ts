@@ -20,7 +20,7 @@ export interface GateContext
   readonly roles: readonly string[];
   /** @internal The controller's cache. */
   readonly cacheDir?: string | undefined;
-  /** @internal In a preflight: whether tasks or roles of the user may change the hosts before the play's shipped roles. */
+  /** @internal In a preflight: whether other tasks or roles may change the hosts before the play's self-contained roles. */
   readonly followsOwnTasks?: (() => boolean) | undefined;
 }
 

@@ -66,7 +66,7 @@ class Convergence {
     this.#options = options;
     this.#tasks = tasks;
     this.#markers = new StepMarkers(tasks, options.turns.steps, (text) => progress.warn(text));
-    this.#prediction = new Prediction(options.pendingChanges, options.isShipped);
+    this.#prediction = new Prediction(options.pendingChanges, options.isSelfContained);
     this.#results = new Results(tasks.length, progress);
     this.#blocks = new Blocks(tasks, {
       selected,

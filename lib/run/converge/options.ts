@@ -15,7 +15,7 @@ export interface ConvergeOptions extends TaskHosts {
   /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
   pendingChanges(on: string | undefined): PendingChanges;
   /** Whether the tasks are those of a role of ts-play. */
-  readonly isShipped?: boolean;
+  readonly isSelfContained?: boolean;
   /** False for a task that the tags exclude, or that is omitted. */
   readonly selected: (task: Task) => boolean;
   /** Why a task is omitted, if it is not because of tags. */

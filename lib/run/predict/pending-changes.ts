@@ -8,7 +8,7 @@ import { type Cause, causeOfDoubt, filledBy } from './side-effects.ts';
 export interface Recorded extends Pick<Task, 'type' | 'title' | 'claims' | 'resources' | 'sideEffects'> {
   /** Undefined if they are not known. */
   readonly changes?: readonly Change[];
-  readonly isShipped: boolean;
+  readonly isSelfContained: boolean;
 }
 
 /** The changes that check mode predicted for one host, in all plays and roles of the run. */
@@ -50,8 +50,8 @@ export class PendingChanges {
   }
 
   /** The earlier package or script that may change the answer of a task that finds no difference now. */
-  doubt(task: Task, assessment: Pick<Assessment, 'leaves'>, isShipped: boolean): string | undefined {
-    const causes = this.#causes.filter((cause) => !(isShipped && cause.isShipped));
+  doubt(task: Task, assessment: Pick<Assessment, 'leaves'>, isSelfContained: boolean): string | undefined {
+    const causes = this.#causes.filter((cause) => !(isSelfContained && cause.isSelfContained));
     return causeOfDoubt(causes, this.#pending, task, assessment)?.title;
   }
 
@@ -62,13 +62,13 @@ export class PendingChanges {
   }
 
   /** Records a task that might change something. */
-  unknown({ type, title, claims, resources, sideEffects, changes, isShipped }: Recorded): void {
+  unknown({ type, title, claims, resources, sideEffects, changes, isSelfContained }: Recorded): void {
     const effects = sideEffects?.(changes);
-    // The scripts of the shipped roles concern only their own programs.
-    if (effects && !(isShipped && effects === 'anything'))
-      this.#causes.push({ title, at: this.#pending.length, effects, isShipped });
+    // The scripts of self-contained roles concern only their own programs.
+    if (effects && !(isSelfContained && effects === 'anything'))
+      this.#causes.push({ title, at: this.#pending.length, effects, isSelfContained });
     for (const filled of filledBy({ claims, resources }))
-      this.#causes.push({ title, at: this.#pending.length, effects: filled, isShipped });
+      this.#causes.push({ title, at: this.#pending.length, effects: filled, isSelfContained });
     this.#pending.push({ task: title, type, claims, resources });
     this.#last = title;
   }

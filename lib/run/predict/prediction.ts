@@ -18,15 +18,15 @@ export class Prediction {
   /** Handlers of tasks that could not be predicted, with the title of the task. */
   readonly #mayNotify = new Map<string, string>();
 
-  readonly #isShipped: boolean;
+  readonly #isSelfContained: boolean;
 
   /**
    * @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names
-   * @param isShipped whether the tasks are those of a role of ts-play
+   * @param isSelfContained whether the tasks are those of a role of ts-play
    */
-  constructor(pendingChanges: (on: string | undefined) => PendingChanges, isShipped = false) {
+  constructor(pendingChanges: (on: string | undefined) => PendingChanges, isSelfContained = false) {
     this.#pendingChanges = pendingChanges;
-    this.#isShipped = isShipped;
+    this.#isSelfContained = isSelfContained;
   }
 
   /** The earlier tasks that would or might change the task's host. */
@@ -72,7 +72,9 @@ export class Prediction {
   /** Later tasks are compared with the host as it is, so the task is not recorded. */
   #unchanged(task: Task, assessment: Pick<Assessment, 'leaves'>): Outcome {
     // Nobody knows what a call reads.
-    const cause = task.call ? this.awaited(task) : this.#of(task).doubt(task, assessment, this.#isShipped);
+    const cause = task.call
+      ? this.awaited(task)
+      : this.#of(task).doubt(task, assessment, this.#isSelfContained);
     if (cause === undefined) return { status: 'ok', changes: [] };
     return this.#mayChange(task, `${IN_DOUBT}; it may depend on "${cause}"`);
   }
@@ -93,7 +95,7 @@ export class Prediction {
   }
 
   #record(what: 'changed' | 'unknown', task: Task, changes?: readonly Change[]): void {
-    this.#of(task)[what]({ ...task, ...(changes && { changes }), isShipped: this.#isShipped });
+    this.#of(task)[what]({ ...task, ...(changes && { changes }), isSelfContained: this.#isSelfContained });
     if (task.options.on !== undefined) this.#pendingChanges(undefined).elsewhere(task);
   }
 }

@@ -10,8 +10,8 @@ export interface Cause {
   readonly at: number;
   /** `fills` is a directory whose new contents are not known. */
   readonly effects: SideEffects | { readonly fills: string };
-  /** Whether a role of ts-play has the task. These roles predict what their own packages and scripts do. */
-  readonly isShipped: boolean;
+  /** Whether a self-contained role has the task. These roles predict what their own packages and scripts do. */
+  readonly isSelfContained: boolean;
 }
 
 /** A package replaces what is there. In `/etc`, it keeps existing files. */

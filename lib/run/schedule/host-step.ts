@@ -76,7 +76,7 @@ export async function runHostStep(
     check: options.check ?? false,
     turns: running.turns,
     pendingChanges: (on) => layouts.pendingChangesOf(on ?? host.name),
-    isShipped: stage.isShipped ?? false,
+    isSelfContained: stage.isSelfContained ?? false,
     selected: isSelected,
     whyOmitted: (task) => whyOmitted(host.name, task),
     basis: options.basis ? basis : undefined,

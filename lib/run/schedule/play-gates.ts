@@ -1,7 +1,6 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
-import { isEngineError } from '../../util/stack.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { checkGates } from './gates.ts';
@@ -37,9 +36,7 @@ export async function checkPlayGates(
     cacheDir: running.options.cacheDir ?? defaultCacheDir(),
     followsOwnTasks: () =>
       earlier.some(({ play }) => play.tasks !== undefined && !isInProcessPlay(play)) ||
-      [...earlier, planned].some((each) =>
-        each.roles.some(({ use }) => !(use.definedAt && isEngineError(use.definedAt))),
-      ),
+      [...earlier, planned].some((each) => each.roles.some(({ use }) => !use.selfContained)),
     playHosts: allHosts,
     group: (group: string) => views.group(group),
   };

@@ -5,9 +5,7 @@ import { FORMAT } from '../../host/records/store.ts';
 import type { Recording } from '../../host/session-options.ts';
 import { handlersOf, notified } from '../../model/handler.ts';
 import { isUnreported } from '../../model/resources/reversible.ts';
-import type { RoleUse } from '../../model/role.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
-import { isEngineError } from '../../util/stack.ts';
 import type { Sent } from '../converge/outcome.ts';
 import type { Running } from '../schedule/running.ts';
 import { hasSecret, type Things } from './things.ts';
@@ -41,7 +39,6 @@ function runOf({ author, playbook: { lock, plays } }: Running): StoredRun {
   const { run: id, playbook, who, since } = author;
   const hasGates = plays.flatMap((play) => [play, ...(play.roles ?? [])]).some(({ gates }) => gates?.length);
   const guard = hasGates ? 'gates' : lock && `the lock ${lock.name}`;
-  const isShipped = ({ definedAt }: RoleUse) => definedAt !== undefined && isEngineError(definedAt);
   return {
     version: FORMAT,
     id,
@@ -49,7 +46,8 @@ function runOf({ author, playbook: { lock, plays } }: Running): StoredRun {
     who,
     since,
     guard,
-    isOwnGuard: guard === undefined ? undefined : !plays.some(({ roles }) => roles?.some(isShipped)),
+    isOwnGuard:
+      guard === undefined ? undefined : !plays.some(({ roles }) => roles?.some((role) => role.selfContained)),
     isRolling: plays.some(({ serial, throttle }) => (serial ?? throttle) !== undefined) || undefined,
   };
 }

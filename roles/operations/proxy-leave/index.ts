@@ -22,6 +22,7 @@ import { params } from './params.ts';
 /** Moves the virtual addresses of a proxy to another one, then stops it. For a play on the proxies that stay. */
 export const proxyLeave = defineOperation({
   name: 'proxy-leave',
+  selfContained: true,
   description: 'Moves the virtual addresses of a proxy to the remaining ones, then stops it.',
   params,
   validate: ({ host }, _hosts, { playHosts }) => refuseInPlay(playHosts, host),

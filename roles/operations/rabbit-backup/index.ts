@@ -9,6 +9,7 @@ import { sourceOf } from './source.ts';
 /** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
 export const rabbitBackup = defineOperation({
   name: 'rabbit-backup',
+  selfContained: true,
   description: 'Saves the definitions of the cluster in a new file on the controller.',
   params: {
     type: 'object',

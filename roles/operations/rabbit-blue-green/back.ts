@@ -1,4 +1,4 @@
-import { type HostView, type Play, PlayError, playSteps, type RoleUse } from '../../../lib/index.ts';
+import { type HostView, type Play, PlayError, type RoleUse } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
@@ -8,6 +8,7 @@ import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms } from '../../domain/migration/terms/terms.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import { destinationOf, inletsAdded, moveMessages, moverAdded, moverRemoved, stopMoves } from './mover.ts';
 import { sidesOf } from './proxies.ts';
@@ -184,14 +185,14 @@ export function backPlays(isAsked: boolean, configure: readonly RoleUse[]): read
   const play = (
     part: string,
     hosts: string,
-    steps: Parameters<typeof playSteps>[1],
+    steps: Parameters<typeof selfContainedSteps>[1],
     ...more: readonly RoleUse[]
   ): Play => ({
     name: `if it has failed: ${part}`,
     hosts,
     become: true,
     always: true,
-    roles: [playSteps('migration-back', steps), ...more],
+    roles: [selfContainedSteps('migration-back', steps), ...more],
   });
   return [
     play('proxies', PROXIES, [choose], ...configure),

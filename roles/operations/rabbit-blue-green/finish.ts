@@ -1,4 +1,4 @@
-import { type InventoryEdit, inventoryPlay, type Play, PlayError, playSteps } from '../../../lib/index.ts';
+import { type InventoryEdit, inventoryPlay, type Play, PlayError } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { askResults, tally } from '../../domain/migration/move/messages.ts';
 import { progressStored } from '../../domain/migration/progress/progress.ts';
@@ -8,6 +8,7 @@ import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import { parameter, parameterAbsent } from '../../domain/rabbitmq/entities/parameter.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { imported, isLink } from './definitions.ts';
 import { NEW, OLD } from './inventory.ts';
 import { movable, moverRemoved } from './mover.ts';
@@ -83,7 +84,7 @@ export function restPlay(params: Params): Play {
       return [await enter(context, { stage: 'moved' })];
     }),
   ];
-  return { name: 'rest', ...everywhere, roles: [playSteps('migration-rest', steps)] };
+  return { name: 'rest', ...everywhere, roles: [selfContainedSteps('migration-rest', steps)] };
 }
 
 async function verify(context: Context, { shortest_pause }: Params): Promise<void> {
@@ -157,7 +158,7 @@ export function finishPlays(edit: InventoryEdit, write: boolean): readonly Play[
     context.check ? [] : [[[actorOf(context, NEW)], ...moverRemoved()]],
   );
   return [
-    { ...forgotten('end', NEW), roles: [playSteps('migration-end', [tidy])] },
+    { ...forgotten('end', NEW), roles: [selfContainedSteps('migration-end', [tidy])] },
     { ...inventoryPlay(edit, { write }), anyErrorsFatal: true },
     ...(write && edit.byHand === undefined ? [lastPlay()] : []),
   ];

@@ -1,7 +1,8 @@
-import { defineOperation, type Play, playSteps, type RoleUse, step } from '../../../lib/index.ts';
+import { defineOperation, type Play, type RoleUse, step } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { askAdmission, clientsAdmitted, switchedTo } from '../../domain/haproxy/tasks/held.ts';
 import { SWITCH_OPERATION } from '../../domain/migration/progress/switch.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { backPlays } from './back.ts';
 import { admittedAt, finishPlays, restPlay } from './finish.ts';
 import { NEW, PROXIES, type Replacement } from './inventory.ts';
@@ -18,6 +19,7 @@ export { definitionsCopied } from './prepare.ts';
 /** Ends the pause: each proxy loads its configuration for the new cluster. {@link blueGreenPlays} puts it in its place. */
 export const rabbitBlueGreen = defineOperation({
   name: SWITCH_OPERATION,
+  selfContained: true,
   description: 'Moves clients and messages to a new cluster with quorum queues, behind the same proxies.',
   params,
   validate(_params, hosts, { playHosts }) {
@@ -36,7 +38,7 @@ export const rabbitBlueGreen = defineOperation({
   ],
 });
 
-const toNew = playSteps('migration-switch', [
+const toNew = selfContainedSteps('migration-switch', [
   step('choose the new cluster', ({ handOff }) => handOff(switchedTo, NEW)),
 ]);
 

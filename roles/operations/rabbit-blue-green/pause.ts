@@ -1,9 +1,10 @@
-import { type Play, playSteps } from '../../../lib/index.ts';
+import type { Play } from '../../../lib/index.ts';
 import { hasReached } from '../../domain/migration/progress/switch.ts';
 import { judge } from '../../domain/migration/report/judge.ts';
 import { blockersOf } from '../../domain/migration/report/render.ts';
 import { askTopology, type Survey } from '../../domain/migration/report/survey.ts';
 import { termsDeclared } from '../../domain/migration/terms/declared.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { imported, settingsOf } from './definitions.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import { refuseStalePolicies } from './leftovers.ts';
@@ -106,5 +107,5 @@ export function pausePlay({ shortest_pause }: Params): Play {
       await enter(context, { stage: 'switching' }),
     ]),
   ];
-  return { name: 'pause', ...everywhere, roles: [playSteps('migration-pause', steps)] };
+  return { name: 'pause', ...everywhere, roles: [selfContainedSteps('migration-pause', steps)] };
 }

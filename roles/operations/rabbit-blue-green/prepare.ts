@@ -1,4 +1,4 @@
-import { type HostView, type Play, PlayError, playSteps, type RoleUse } from '../../../lib/index.ts';
+import { type HostView, type Play, PlayError, type RoleUse } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { answerOf, answersOf } from '../../domain/migration/answer.ts';
 import { shovelReady } from '../../domain/migration/move/messages.ts';
@@ -12,6 +12,7 @@ import { termsDeclared } from '../../domain/migration/terms/declared.ts';
 import { askTerms, type Term } from '../../domain/migration/terms/terms.ts';
 import { askEntities } from '../../domain/rabbitmq/entities/entity.ts';
 import { plugins } from '../../domain/rabbitmq/tasks/plugins.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { type Defined, imported, type Old, policyEntity, settingsOf } from './definitions.ts';
 import { NEW, OLD } from './inventory.ts';
 import { leftovers, refuseStalePolicies } from './leftovers.ts';
@@ -69,7 +70,7 @@ export function beginPlay({ classic }: Params): Play {
     name: 'begin',
     ...everywhere,
     gates: [noBlockers],
-    roles: [playSteps('migration-begin', [begin])],
+    roles: [selfContainedSteps('migration-begin', [begin])],
   };
 }
 
@@ -78,7 +79,7 @@ export function beginPlay({ classic }: Params): Play {
  * @deprecated An inner part of `ts-play/playbooks/blue-green`: use that.
  */
 export function definitionsCopied(params: Params): RoleUse {
-  return playSteps('migration-definitions', [
+  return selfContainedSteps('migration-definitions', [
     stepBefore('switching', 'enable the plugins of the old cluster', async (context) => {
       const [first] = context.group(OLD);
       if (first === undefined) return;
@@ -146,5 +147,5 @@ export function linksPlay(): Play {
       return [[[actorOf(context, OLD)], ...linksTried(to, vhosts)]];
     }),
   ];
-  return { name: 'shovels', ...everywhere, roles: [playSteps('migration-shovels', steps)] };
+  return { name: 'shovels', ...everywhere, roles: [selfContainedSteps('migration-shovels', steps)] };
 }

@@ -1,4 +1,4 @@
-import { defineFact, type Gate, type HostView, type Play, playSteps, sh } from '../../../lib/index.ts';
+import { defineFact, type Gate, type HostView, type Play, sh } from '../../../lib/index.ts';
 import { few } from '../../domain/few.ts';
 import { frontsOf, servicesOf } from '../../domain/haproxy/fronts.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
@@ -16,6 +16,7 @@ import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
 import { configSettings } from '../../domain/rabbitmq/settings/config.ts';
 import { policySettings, type Vars } from '../../domain/rabbitmq/settings/policy.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { varsOf } from '../../domain/vars-of.ts';
 import { NEW, OLD, PROXIES } from './inventory.ts';
 import type { Params } from './params.ts';
@@ -50,7 +51,7 @@ export function reportPlay(params: Params): Play {
     become: true,
     anyErrorsFatal: true,
     gates: [canBegin],
-    roles: [playSteps('migration-report', [show])],
+    roles: [selfContainedSteps('migration-report', [show])],
   };
 }
 

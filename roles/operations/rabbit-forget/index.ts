@@ -13,6 +13,7 @@ import { params } from './params.ts';
 /** Removes a lost node from its cluster, through the remaining nodes. */
 export const rabbitForget = defineOperation({
   name: 'rabbit-forget',
+  selfContained: true,
   description: 'Removes a lost node from its cluster, also while the whole cluster is down.',
   params,
   steps: ({ node: name, offline, queues: withQueues }) => [

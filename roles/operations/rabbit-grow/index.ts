@@ -23,6 +23,7 @@ export { readyToGrow } from './gates.ts';
 /** Gives a new member of the cluster its share of the queues. */
 export const rabbitGrow = defineOperation({
   name: 'rabbit-grow',
+  selfContained: true,
   description: 'Gives a new member of the cluster its share of the queues, and waits until they are in sync.',
   params,
   validate({ node }, _hosts, { playHosts }) {

@@ -2,7 +2,6 @@ import {
   defineHandoff,
   defineOperation,
   type NoVars,
-  playSteps,
   type RoleUse,
   type StepContext,
   service,
@@ -25,6 +24,7 @@ import { forgotten } from '../../domain/rabbitmq/tasks/forgotten.ts';
 import { maintenance } from '../../domain/rabbitmq/tasks/maintenance.ts';
 import { membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { leavesDeadLetters, readLeavingNode } from './gates.ts';
 import { isOurs, type LeavingNode } from './leaver.ts';
@@ -40,7 +40,7 @@ export { queueTable } from './queue-table.ts';
 
 /** The proxies send no new clients to a broker. For a play on the proxies. */
 export function noNewClients(node: string): RoleUse {
-  return playSteps('clients', [
+  return selfContainedSteps('clients', [
     step('drain the server', (context) => {
       const drained = serverDrained(brokerNamed(context, node));
       return () => [drained];
@@ -61,6 +61,7 @@ const actingHost = defineHandoff<string | undefined>({
 /** Removes a running or lost node from its cluster. For a play on the brokers that stay. */
 export const rabbitLeave = defineOperation({
   name: 'rabbit-leave',
+  selfContained: true,
   description: 'Removes a running or lost node from its cluster, through the remaining nodes.',
   params,
   gates: ({ node, proxy_group }) => [

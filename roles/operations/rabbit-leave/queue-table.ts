@@ -1,5 +1,6 @@
-import { defineHandoff, playSteps, type RoleUse, type StepContext, step } from '../../../lib/index.ts';
+import { defineHandoff, type RoleUse, type StepContext, step } from '../../../lib/index.ts';
 import { askHealth, type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 
 /** The queues of a cluster by title, without exclusive ones, which are deleted with their connection. */
 type Queues = ReadonlyMap<string, QueueHealth>;
@@ -16,12 +17,12 @@ const queuesBefore = defineHandoff<Queues | undefined>({
  */
 export function queueTable(): { readonly before: RoleUse; readonly after: RoleUse } {
   return {
-    before: playSteps('queues-before', [
+    before: selfContainedSteps('queues-before', [
       step('note the queues', async (context) => {
         context.handOff(queuesBefore, await queuesOf(context));
       }),
     ]),
-    after: playSteps('queues-after', [
+    after: selfContainedSteps('queues-after', [
       step('compare the queues', async (context) => {
         const first = await context.received(queuesBefore, () => undefined);
         const now = await queuesOf(context);

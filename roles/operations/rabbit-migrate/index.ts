@@ -1,6 +1,7 @@
-import { defineOperation, type Play, playSteps, type RoleUse, type VarsOf } from '../../../lib/index.ts';
+import { defineOperation, type Play, type RoleUse, type VarsOf } from '../../../lib/index.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { healthy } from '../../domain/rabbitmq/gates/cluster.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { canMigrate } from './gates.ts';
 import { params } from './params.ts';
 import { finish, finishEarlier, migrate, prepare, report } from './steps.ts';
@@ -8,6 +9,7 @@ import { finish, finishEarlier, migrate, prepare, report } from './steps.ts';
 /** Replaces durable classic queues with quorum queues, after the report of {@link migrationPlays}. */
 export const rabbitMigrate = defineOperation({
   name: 'rabbit-migrate',
+  selfContained: true,
   description: 'Replaces durable classic queues with quorum queues, one virtual host at a time.',
   params,
   steps: (given) => (given.open ? [finish(given)] : [prepare, migrate, finish(given)]),
@@ -27,14 +29,14 @@ export function migrationPlays(
     ...brokers,
     name: 'report',
     gates: [{ ...healthy, at: ['before'], within: 20 }],
-    roles: [...beforeReport, playSteps('report', [report(given)])],
+    roles: [...beforeReport, selfContainedSteps('report', [report(given)])],
   };
   return [
     {
       ...brokers,
       name: 'unfinished work',
       gates: [canMigrate],
-      roles: [playSteps('continue', [finishEarlier(given)])],
+      roles: [selfContainedSteps('continue', [finishEarlier(given)])],
     },
     ...(given.open ? [] : [reporting]),
     { ...brokers, name: 'migrate', gates: given.open ? [] : [noBlockers], roles: [rabbitMigrate(given)] },

@@ -19,6 +19,7 @@ import { type Job, rebootSteps } from './steps.ts';
 const operationWith = (own: Pick<Job, 'tasks' | 'reboot'>) =>
   defineOperation({
     name: 'rabbit-reboot',
+    selfContained: true,
     description:
       'Updates and reboots brokers and proxies one at a time, each without virtual IP and clients.',
     params,

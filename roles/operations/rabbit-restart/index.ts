@@ -14,6 +14,7 @@ export { type Roll, rollOver } from '../support/roll.ts';
  */
 export const rabbitRestart = defineOperation({
   name: 'rabbit-restart',
+  selfContained: true,
   description: 'Restarts brokers one at a time, each without virtual IP and clients during its restart.',
   params,
   steps: ({ proxy_group }) => [
@@ -38,6 +39,7 @@ export const rabbitRestart = defineOperation({
 /** Ends a rolling restart: when all hosts are done, or at once with `anew`. */
 export const rabbitRolled = defineOperation({
   name: 'rabbit-rolled',
+  selfContained: true,
   description: 'Removes the records of a rolling restart from the hosts when it is complete.',
   params: {
     type: 'object',

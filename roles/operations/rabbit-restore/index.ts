@@ -22,6 +22,7 @@ import { onController, onHosts } from './source.ts';
 /** Puts back virtual hosts, users, permissions, policies, queues and so on from saved definitions. */
 export const rabbitRestore = defineOperation({
   name: 'rabbit-restore',
+  selfContained: true,
   description:
     'Puts back what is missing in the cluster, from a backup or from definitions that were saved before a change.',
   params,

@@ -17,6 +17,7 @@ const forgottenHosts = defineHandoff<readonly string[]>({
 /** Starts a stopped cluster: checks the disks of its nodes, then starts all at once. */
 export const rabbitStart = defineOperation({
   name: 'rabbit-start',
+  selfContained: true,
   description: 'Starts all nodes of a stopped cluster at once, after a check of their disks.',
   params,
   steps: ({ within, rejoin }) => [

@@ -20,6 +20,7 @@ import { params } from './params.ts';
 /** Stops a whole cluster, one node at a time, and records the order. */
 export const rabbitStop = defineOperation({
   name: 'rabbit-stop',
+  selfContained: true,
   description: 'Stops a whole cluster, one node at a time, and records the order.',
   params,
   gates: () => [restartable()],

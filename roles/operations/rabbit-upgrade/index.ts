@@ -31,6 +31,7 @@ const areSaved = defineHandoff<boolean>({
  */
 export const rabbitUpgrade = defineOperation({
   name: 'rabbit-upgrade',
+  selfContained: true,
   description: 'Upgrades brokers one at a time, each without virtual IP and clients during its upgrade.',
   params,
   steps({ packages, version, proxy_group }) {

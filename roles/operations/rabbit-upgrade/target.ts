@@ -4,7 +4,6 @@ import {
   download,
   type HostView,
   packageRepository,
-  playSteps,
   type RoleUse,
   type Script,
   type StepContext,
@@ -15,6 +14,7 @@ import {
 import { CURRENT, versionFolder } from '../../domain/rabbitmq/install/paths.ts';
 import { onHost, type Source, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { unpackTasks } from '../../domain/rabbitmq/install/tarball.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { choose } from './offer.ts';
 import { brokerPackage, downloadPackages, install } from './packages.ts';
 
@@ -92,7 +92,7 @@ export function repositoryTasks(host: Pick<HostView, 'name' | 'setting'>): reado
  * @param version the broker's next version, if not that of the host's variables
  */
 export function upstreamRepositories(version?: string): RoleUse {
-  return playSteps('rabbit-repositories', [
+  return selfContainedSteps('rabbit-repositories', [
     step("add RabbitMQ's repositories", async (context) => {
       const all = context.hosts.map(async (host) => {
         const wanted = wantedBroker(host, 'rabbitmq-server');

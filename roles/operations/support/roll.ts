@@ -4,7 +4,6 @@ import {
   type Lock,
   type Play,
   type PlayHost,
-  playSteps,
   type RoleUse,
   step,
   type Task,
@@ -14,6 +13,7 @@ import { balanceSteps } from '../../domain/rabbitmq/leaders/steps.ts';
 import { putBackAll } from '../../domain/rabbitmq/rolling/components.ts';
 import { proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
 import { noHalfSwitch } from '../../domain/rabbitmq/rolling/switching.ts';
+import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { rollGates } from './roll-gates.ts';
 
 /** The specific parts of one rolling operation, such as a restart or an upgrade. */
@@ -63,7 +63,7 @@ export function rollOver(
         name: 'end',
         ...all,
         ...last,
-        roles: [playSteps('rabbit-balance', balanceSteps(true)), ...(last.roles ?? [])],
+        roles: [selfContainedSteps('rabbit-balance', balanceSteps(true)), ...(last.roles ?? [])],
       },
     ],
   };
@@ -71,7 +71,7 @@ export function rollOver(
 
 /** Puts back into service what an interrupted run left out of it. */
 export function rabbitMend(proxyGroup: string): RoleUse {
-  return playSteps('rabbit-mend', [
+  return selfContainedSteps('rabbit-mend', [
     step('put back into service', async (context) => {
       const seen = await proxyStates(context, proxyGroup);
       return (host) => putBackAll(host, [...seen.keys()]);

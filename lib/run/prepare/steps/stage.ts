@@ -14,7 +14,6 @@ import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask } from '../../../model/vars/templated-task.ts';
-import { isEngineError } from '../../../util/stack.ts';
 import type { RunOptions } from '../../options.ts';
 import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
@@ -40,8 +39,8 @@ export interface Stage {
   readonly name?: string | undefined;
   /** The branches of `parallel` that contain its role. */
   readonly branches?: readonly BranchPart[] | undefined;
-  /** In check mode: whether its role is one of ts-play. */
-  readonly isShipped?: boolean | undefined;
+  /** Whether its role has the option `selfContained`. */
+  readonly isSelfContained?: boolean | undefined;
   /** The program that runs its role. Its tasks are then only stand-ins. */
   readonly foreign?: Foreign | undefined;
   /** The tags of its play and its role. */
@@ -97,7 +96,7 @@ export function stagesOf(
         branches: use.branches,
         foreign: use.foreign,
         tags: [...(play.tags ?? []), ...use.tags],
-        isShipped: options.check && use.definedAt && isEngineError(use.definedAt),
+        isSelfContained: use.selfContained,
         ...common,
         validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,

@@ -61,7 +61,7 @@ export class ForeignTasks {
         const durationMs = Math.round(performance.now() - started);
         if (status === 'failed') trace.failed ??= at;
         if (status === 'would change' || status === 'unknown')
-          this.#place.pendingChanges(host.name).unknown({ ...task, isShipped: false });
+          this.#place.pendingChanges(host.name).unknown({ ...task, isSelfContained: false });
         if (status === 'changed' && !running.options.check && !trace.changed.has(role)) {
           trace.changed.add(role);
           // A record must not fail a run. The next command reports a lost host.
