@@ -5,9 +5,9 @@ all:
     # The SSH login: root, or a user with sudo (-K asks for its password). ~/.ssh/config and the agent apply.
     ansible_user: ops
     # ansible_ssh_common_args: -J bastion.example.com
-    # Failover in seconds instead of a minute. docs/cluster.md has the price.
+    # Failover in seconds instead of a minute. docs/rabbitmq/configuration.md has the price.
     # rabbit_failover: fast
-    # Passwords from the environment. docs/secrets.md has other ways, such as a vault.
+    # Passwords from the environment. docs/guide/secrets.md has other ways, such as a vault.
     rabbit_admin_password: !secret-env RABBIT_ADMIN_PASSWORD
     haproxy_stats_password: !secret-env HAPROXY_STATS_PASSWORD
     # At most 8 characters.

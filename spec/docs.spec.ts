@@ -29,8 +29,8 @@ describe('the examples in the documentation', function () {
   function examples(document: string): readonly string[] {
     // The other examples of this page are fragments.
     const text =
-      document === 'docs/playbooks.md'
-        ? manual('playbooks.md', 'Variables', 'When a task fails')
+      document === 'docs/guide/playbooks.md'
+        ? manual('guide/playbooks.md', 'Variables', 'When a task fails')
         : readFileSync(join(packageRoot, document), 'utf8');
     return [...text.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
   }
@@ -50,25 +50,25 @@ describe('the examples in the documentation', function () {
   it('compile', async () => {
     const files = [
       'README.md',
-      'docs/playbooks.md',
-      'docs/first-role.md',
-      'docs/roles.md',
-      'docs/tasks.md',
-      'docs/getting-started.md',
-      'docs/library.md',
-      'docs/connections.md',
-      'docs/inventory.md',
-      'docs/cli.md',
-      'docs/secrets.md',
-      'docs/from-ansible.md',
-      'docs/chores.md',
+      'docs/guide/playbooks.md',
+      'docs/guide/first-role.md',
+      'docs/guide/roles.md',
+      'docs/reference/tasks.md',
+      'docs/start/install.md',
+      'docs/guide/library.md',
+      'docs/guide/connections.md',
+      'docs/guide/inventory.md',
+      'docs/reference/cli.md',
+      'docs/guide/secrets.md',
+      'docs/start/from-ansible.md',
+      'docs/rabbitmq/runbook.md',
     ].flatMap(written);
     assert.ok(files.length >= 4);
     await typeCheck(files, join(folder, 'cache'));
   });
 
   it('for people who know Ansible run as they are', async () => {
-    const text = readFileSync(join(packageRoot, 'docs/from-ansible.md'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'docs/start/from-ansible.md'), 'utf8');
     // A file begins with its name; the playbook in YAML is for Ansible.
     for (const [, name = '', code = ''] of text.matchAll(/^```\w+\n((?:#|\/\/) \S+\n)([\s\S]*?)^```/gm))
       place.write({ [name.replace(/^\S+ /, '').trim()]: code });

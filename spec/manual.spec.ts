@@ -9,6 +9,8 @@ const markdownIn = (folder: string, recursive = false) =>
   readdirSync(join(packageRoot, folder), { recursive, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => join(folder, name));
+// TypeDoc writes docs/api on request.
+const manualPages = markdownIn('docs', true).filter((page) => !page.startsWith('docs/api/'));
 const read = (page: string) => readFileSync(join(packageRoot, page), 'utf8');
 const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
 const anchorsOf = (page: string) =>
@@ -20,7 +22,7 @@ const anchorsOf = (page: string) =>
   );
 
 describe('the manual', () => {
-  const pages = [...markdownIn('.'), ...markdownIn('docs'), ...markdownIn('roles', true)];
+  const pages = [...markdownIn('.'), ...manualPages, ...markdownIn('roles', true)];
 
   it('links only to files and headings that exist', () => {
     const links = pages.flatMap((page) =>
@@ -40,7 +42,7 @@ describe('the manual', () => {
 
   it('has each page in the table of the README', () => {
     assert.deepEqual(
-      markdownIn('docs').filter((page) => !read('README.md').includes(`](${page}) |`)),
+      manualPages.filter((page) => !read('README.md').includes(`](${page}) |`)),
       [],
     );
   });
@@ -58,7 +60,7 @@ describe('the manual', () => {
     const { stdout } = await place.run('--help').finally(() => place.dispose());
     const names = [...stdout.slice(stdout.indexOf('Options:')).matchAll(/^ {2}(?:-\w, )?([\w-]+)/gm)];
     assert.ok(names.length > 40);
-    const page = manual('cli.md');
+    const page = manual('reference/cli.md');
     assert.deepEqual(
       names.map(([, name]) => name).filter((name) => !page.includes(`\`${name}`)),
       [],

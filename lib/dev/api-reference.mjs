@@ -1,5 +1,5 @@
 // @ts-check
-// The reference in docs/api.md: one line for each export of each entry point, from its declaration and doc comment.
+// The reference in docs/reference/api.md: one line for each export of each entry point, from its declaration and doc comment.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';

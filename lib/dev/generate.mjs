@@ -19,8 +19,8 @@ const OPTION_SHAPES = 'lib/model/arguments/option-shapes.ts';
 put('roles/index.ts', tidy('roles/index.ts', roleIndex(root)));
 put(SHAPES, tidy(SHAPES, argumentShapes(root)));
 put(OPTION_SHAPES, tidy(OPTION_SHAPES, optionShapes(root)));
-putTable('docs/tasks.md', 'tasks', taskReference(root));
-putTable('docs/api.md', 'api', apiReference(root));
+putTable('docs/reference/tasks.md', 'tasks', taskReference(root));
+putTable('docs/reference/api.md', 'api', apiReference(root));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
@@ -28,10 +28,10 @@ if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
     for (const { mark, table } of await variableTables(root, path))
       putTable(`${path}/README.md`, mark, table);
   }
-  putTable('docs/variables.md', 'variables', await allVariables(root));
-  putTable('docs/cluster.md', 'roles', await roleTable(root, 'roles'));
+  putTable('docs/reference/variables.md', 'variables', await allVariables(root));
+  putTable('docs/rabbitmq/configuration.md', 'roles', await roleTable(root, 'roles'));
   if (existsSync(join(root, 'roles/operations')))
-    putTable('docs/cluster.md', 'operations', await roleTable(root, 'roles/operations'));
+    putTable('docs/rabbitmq/configuration.md', 'operations', await roleTable(root, 'roles/operations'));
 }
 
 if (checkOnly && stale.length > 0) {

@@ -78,7 +78,7 @@ export async function allVariables(root) {
     const own = Object.entries(vars?.properties ?? {}).filter(([key]) => !seen.has(key) && seen.add(key));
     if (own.length === 0) continue;
     const table = unpadded(varsTable({ ...vars, properties: Object.fromEntries(own) }));
-    sections.push(`## [${name}](../${path}/README.md)\n\n${table}`);
+    sections.push(`## [${name}](../../${path}/README.md)\n\n${table}`);
   }
   return sections.join('\n\n');
 }
@@ -88,7 +88,7 @@ export async function roleTable(root, under) {
   const rows = [];
   for (const { name, path } of folders(root, under).filter(({ name }) => name !== 'proof')) {
     const own = (await definitions(root, path)).find((each) => each.name === name);
-    if (own) rows.push(`| [${name}](../${path}/README.md) | ${own.description.replaceAll('|', '\\|')} |`);
+    if (own) rows.push(`| [${name}](../../${path}/README.md) | ${own.description.replaceAll('|', '\\|')} |`);
   }
   return ['| name | what it does |', '| --- | --- |', ...rows].join('\n');
 }

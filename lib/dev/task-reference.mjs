@@ -1,5 +1,5 @@
 // @ts-check
-// The reference in docs/tasks.md, generated from the types and doc comments in lib/tasks.
+// The reference in docs/reference/tasks.md, generated from the types and doc comments in lib/tasks.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
@@ -108,7 +108,7 @@ export function table(head, rows) {
 export function prose(doc) {
   return doc
     .replace(/\s+/g, ' ')
-    .replace(/\]\((\.\.\/)+docs\//g, '](')
+    .replace(/\]\((\.\.\/)+docs\//g, '](../')
     .replace(/\{@link ([\w.]+)\}/g, '`$1`')
     .trim();
 }

@@ -49,7 +49,7 @@ const ${fn}Type: TaskType<${type}Want, string> = {
 };
 
 /**
- * One line of text in a file. Replace this sentence and the example: they are in docs/tasks.md.
+ * One line of text in a file. Replace this sentence and the example: they are in docs/reference/tasks.md.
  * @example ${fn}({ path: '/etc/${name}', text: 'hello' })
  */
 export const ${fn} = defineTask(${fn}Type);

@@ -31,7 +31,7 @@ export type InventoryFunction = () => InventoryData | Promise<InventoryData>;
 
 /**
  * Defines an inventory in TypeScript, for example from the API of a cloud. It is the default export of a file that
- * `-i` names. `docs/inventory.md` has an example.
+ * `-i` names. `docs/guide/inventory.md` has an example.
  */
 export function defineInventory(make: InventoryFunction): InventoryFunction {
   return make;

@@ -32,7 +32,7 @@ export interface InventoryHost {
   readonly name: string;
   /**
    * Group variables merged as in Ansible (depth, `ansible_group_priority`, name; later replaces), then the host's own.
-   * `docs/inventory.md` has the order, with `group_vars` and `host_vars`.
+   * `docs/guide/inventory.md` has the order, with `group_vars` and `host_vars`.
    */
   readonly vars: Vars;
   /** Names of all groups the host is in, `all` included, in merge order. */

@@ -99,7 +99,7 @@ function notCode(given: string, path: string): PlayError {
     why: 'playbooks are written in TypeScript; YAML playbooks of Ansible are unsupported',
     next: [
       ...didYouMean,
-      `to write it in TypeScript, see ${join(packageRoot, 'docs', 'from-ansible.md')}`,
+      `to write it in TypeScript, see ${join(packageRoot, 'docs', 'start/from-ansible.md')}`,
       `if it is the inventory: ts-play site.ts -i ${given}`,
     ].join('\n'),
   });

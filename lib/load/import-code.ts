@@ -125,7 +125,10 @@ function thrownBy(
   if (name !== undefined && !Object.hasOwn(library, name))
     return inputError(`ts-play has no "${name}"`, {
       where,
-      next: forModule(name) ?? didYouMean(name, Object.keys(library)) ?? 'see docs/api.md for its exports',
+      next:
+        forModule(name) ??
+        didYouMean(name, Object.keys(library)) ??
+        'see docs/reference/api.md for its exports',
       cause: thrown,
     });
   return inputError(

@@ -3,7 +3,7 @@ import { inputError } from './errors.ts';
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** Limits of input and of records. A spec compares them with the table in docs/limits.md. */
+/** Limits of input and of records. A spec compares them with the table in docs/reference/limits.md. */
 export const LIMITS = {
   /** Levels of lists, maps, brackets and blocks, and of variables that use each other. */
   nesting: 200,

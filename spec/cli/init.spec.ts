@@ -77,9 +77,9 @@ describe('a project that ts-play init creates', function () {
 
   it('works with all commands in the manual', async () => {
     const text =
-      manual('getting-started.md', 'A project of your own') +
-      manual('inventory.md', 'See the inventory') +
-      manual('cli.md', 'Completion in the shell');
+      manual('start/install.md', 'A project of your own') +
+      manual('guide/inventory.md', 'See the inventory') +
+      manual('reference/cli.md', 'Completion in the shell');
     const blocks = [...text.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, block = '']) => block);
     // `init` was the first command.
     const script = blocks.join('').replace('ts-play init site\n', '');

@@ -9,7 +9,7 @@ describe('the inventories in the documentation', () => {
   const connections = new Connections(builtinConnections);
 
   function hostsIn(...headings: string[]) {
-    const text = manual('connections.md', ...headings);
+    const text = manual('guide/connections.md', ...headings);
     const inventories = [...text.matchAll(/^```yaml\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
     return inventories.flatMap((code) => [...parseInventory(code, 'hosts.yml').hosts.values()]);
   }
@@ -39,7 +39,7 @@ describe('the inventories in the documentation', () => {
   });
 
   it('name every connection', () => {
-    const text = manual('connections.md');
+    const text = manual('guide/connections.md');
     for (const { names } of builtinConnections) assert.ok(text.includes(`\`${names[0]}\``), names[0]);
   });
 });

@@ -3,9 +3,9 @@ import { loadInventory } from '../../lib/inventory/load.ts';
 import { manual } from '../support/manual.ts';
 import { Tree } from './tree.ts';
 
-/** The examples in docs/inventory.md are the files of one inventory. */
+/** The examples in docs/guide/inventory.md are the files of one inventory. */
 describe('the examples of inventories in the documentation', () => {
-  const text = manual('inventory.md', 'Formats', 'Variables in files', 'Scripts');
+  const text = manual('guide/inventory.md', 'Formats', 'Variables in files', 'Scripts');
   const examples = [...text.matchAll(/^```(?:yaml|ini|sh)\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
   let tree: Tree;
   before(() => {

@@ -21,7 +21,7 @@ function page(text: string, row: RegExp) {
 
 describe('the page about patterns', () => {
   const { inventory, rows } = page(
-    manual('inventory.md', 'Host patterns'),
+    manual('guide/inventory.md', 'Host patterns'),
     /^\| `([^`]+)` \| ([\w:. ]+) \| [^|]*\|$/,
   );
 
@@ -34,7 +34,7 @@ describe('the page about patterns', () => {
 
 describe('the page about templates', () => {
   it('lists all filters and tests', () => {
-    const text = readFileSync(join(packageRoot, 'docs', 'templates.md'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'docs', 'guide/templates.md'), 'utf8');
     const listed = (what: string) =>
       [...(new RegExp(`^\\| ${what} \\| (.*)$`, 'm').exec(text)?.[1] ?? '').matchAll(/`(\w+)`/g)].map(
         ([, name = '']) => name,
@@ -49,7 +49,7 @@ describe('the page about templates', () => {
     );
   });
 
-  const { inventory, rows } = page(manual('templates.md'), /^\| `(\{[{%].*[%}]\})` \| `(.*)` \|$/);
+  const { inventory, rows } = page(manual('guide/templates.md'), /^\| `(\{[{%].*[%}]\})` \| `(.*)` \|$/);
 
   it('has the value of each template', () => {
     assert.ok(rows.length >= 11);

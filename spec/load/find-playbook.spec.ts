@@ -59,7 +59,7 @@ describe('findPlaybook', () => {
     assert.equal(what, 'the playbook is a YAML file: ~/old.yml');
     assert.match(
       next,
-      /^to write it in TypeScript, see .*\/docs\/from-ansible\.md\nif it is the inventory: ts-play site\.ts -i ~\/old\.yml$/,
+      /^to write it in TypeScript, see .*\/docs\/start\/from-ansible\.md\nif it is the inventory: ts-play site\.ts -i ~\/old\.yml$/,
     );
     assert.match(refused('play.yaml')[1] ?? '', /^did you mean ~\/play\.ts\?\n/);
   });

@@ -48,7 +48,7 @@ describe('the settings of a project', () => {
   }
 
   it('are all documented, with their variables', () => {
-    const text = readFileSync(join(packageRoot, 'docs/cli.md'), 'utf8');
+    const text = readFileSync(join(packageRoot, 'docs/reference/cli.md'), 'utf8');
     for (const name of settingNames)
       assert.match(text, new RegExp(`^\\| \`${name}\` \\| .*\`${variableOf(name)}\``, 'm'));
   });

@@ -1,7 +1,7 @@
 import type { Case } from './case.ts';
 import type { Difference } from './compare.ts';
 
-/** A difference from Ansible that is wanted. docs/from-ansible.md has the same list. */
+/** A difference from Ansible that is wanted. docs/start/from-ansible.md has the same list. */
 interface Deliberate {
   readonly title: string;
   readonly reason: string;

@@ -8,7 +8,7 @@ import { packageRoot } from '../../lib/util/package.ts';
 import { Workplace } from '../cli/command.ts';
 import { manual } from '../support/manual.ts';
 
-describe('the programs in docs/library.md', function () {
+describe('the programs in docs/guide/library.md', function () {
   this.timeout(120_000);
 
   const place = new Workplace();
@@ -21,7 +21,7 @@ describe('the programs in docs/library.md', function () {
     for (const folder of ['node_modules', 'group_vars', 'cluster']) mkdirSync(place.path(folder));
     symlinkSync(packageRoot, place.path('node_modules/ts-play'));
     // They have no type annotations. spec/docs.spec.ts checks their types.
-    for (const [, name, code = ''] of manual('library.md').matchAll(
+    for (const [, name, code = ''] of manual('guide/library.md').matchAll(
       /^```ts\n\/\/ (\w+)\.ts\n([\s\S]*?)^```/gm,
     ))
       place.write({ [`${name}.mjs`]: code });

@@ -43,7 +43,7 @@ export class Generated {
 
   /** The example of each task type, which the reference requires. The files that they name are made up. */
   addExamples(): void {
-    const [reference = ''] = manual('tasks.md').split('<!-- /tasks -->');
+    const [reference = ''] = manual('reference/tasks.md').split('<!-- /tasks -->');
     const content = '-----BEGIN PGP PUBLIC KEY BLOCK-----\n';
     const sha256 = createHash('sha256').update(content).digest('hex');
     const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'ts-play-examples-'))];

@@ -197,7 +197,7 @@ describe('ts-play --temporal', function () {
   });
 
   it('checks for drift with the schedule of the manual', async () => {
-    const [, line = ''] = /^temporal (schedule create.*?)\n```/ms.exec(manual('temporal.md')) ?? [];
+    const [, line = ''] = /^temporal (schedule create.*?)\n```/ms.exec(manual('guide/temporal.md')) ?? [];
     const words = [...line.replaceAll('\\\n', ' ').matchAll(/'([^']*)'|(\S+)/g)].map(
       ([, quoted, word]) => quoted ?? word ?? '',
     );
@@ -219,7 +219,7 @@ describe('ts-play --temporal', function () {
   });
 
   it('has an activity for the workflow of the manual', async () => {
-    const [, code = ''] = /^```ts\n\/\/ workflows.ts\n(.*?)^```/ms.exec(manual('temporal.md')) ?? [];
+    const [, code = ''] = /^```ts\n\/\/ workflows.ts\n(.*?)^```/ms.exec(manual('guide/temporal.md')) ?? [];
     const folder = join(fleet().folder, 'own');
     fleet().write({ 'workflows.ts': code.replace("'site.ts'", "'who.ts', junit: 'run.xml'") }, folder);
     symlinkSync(join(packageRoot, 'node_modules'), join(folder, 'node_modules'));

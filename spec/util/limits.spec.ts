@@ -50,9 +50,9 @@ const ROWS: Readonly<Record<keyof typeof ALL, string>> = {
   journalsSize: 'size of all journals',
 };
 
-describe('docs/limits.md', () => {
+describe('docs/reference/limits.md', () => {
   it('has each limit with the value that the code uses, and no other', () => {
-    const page = readFileSync(join(packageRoot, 'docs/limits.md'), 'utf8');
+    const page = readFileSync(join(packageRoot, 'docs/reference/limits.md'), 'utf8');
     const stated = [...page.matchAll(/^\| (.+) \| ([\d,]+) ?(\w*) \|/gm)].map(
       ([, what = '', digits = '', unit = '']) => [
         Object.entries(ROWS).find(([, start]) => what.startsWith(start))?.[0] ?? what,

@@ -11,7 +11,7 @@ import { type FileOptions, file, fileType } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
- * A file with the text that a Jinja template gives for the host: see [template files](../../../docs/templates.md#template-files).
+ * A file with the text that a Jinja template gives for the host: see [template files](../../../docs/guide/templates.md#template-files).
  * It is secret if the template uses a secret.
  */
 export interface TemplateWant extends FileOptions {

@@ -11,7 +11,7 @@ describe('the role of ts-play init', () => {
   it('is the one that the manual teaches', () => {
     const files = Object.entries(greetingProject(true).files).filter(([path]) => path.startsWith('roles/'));
     assert.equal(files.length, 3);
-    for (const [path, text] of files) assert.ok(manual('first-role.md').includes(text), path);
+    for (const [path, text] of files) assert.ok(manual('guide/first-role.md').includes(text), path);
   });
 });
 

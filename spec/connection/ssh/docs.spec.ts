@@ -10,7 +10,7 @@ import { parseInventory } from '../../../lib/inventory/load.ts';
 import { manual } from '../../support/manual.ts';
 
 describe('the examples of SSH in the manual', () => {
-  const text = manual('connections.md', 'SSH');
+  const text = manual('guide/connections.md', 'SSH');
   const example = (language: string) => {
     const [, code] = new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, 'm').exec(text) ?? [];
     assert.ok(code);

@@ -1,4 +1,4 @@
-// The task types as docs/tasks.md lists them. Specs take their expectations from there, not from the generated shapes.
+// The task types as docs/reference/tasks.md lists them. Specs take their expectations from there, not from the generated shapes.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as library from '../../../lib/index.ts';
@@ -15,7 +15,7 @@ export interface Argument {
   make(value: unknown): library.Task;
 }
 
-const sections = readFileSync(join(packageRoot, 'docs/tasks.md'), 'utf8')
+const sections = readFileSync(join(packageRoot, 'docs/reference/tasks.md'), 'utf8')
   .replace(/<!-- \/tasks -->.*/s, '')
   .split('\n## ');
 
