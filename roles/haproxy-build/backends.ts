@@ -87,7 +87,7 @@ function severalClusters(name: string, rivals: readonly Cluster[]): PlayError {
     kind: 'failed',
     what: `the hosts of the group ${name} are not one cluster: ${each.join('; ')}`,
     why: 'a client would find its queues with one connection and miss them with the next',
-    next: 'run ts-play playbooks/site.ts to see the options; rabbit_seed: HOST selects the cluster that gets the clients',
+    next: 'run ts-play site.ts to see the options; rabbit_seed: HOST selects the cluster that gets the clients',
   });
 }
 
@@ -96,6 +96,6 @@ function noCluster(name: string, why: string): PlayError {
     kind: 'failed',
     what: `the group ${name} has no cluster to send clients to`,
     why,
-    next: 'first start the brokers (ts-play playbooks/start-cluster.ts) or build the cluster (playbooks/site.ts); haproxy_backend_hosts: all makes every host of the group a backend without a check',
+    next: 'first start the brokers (ts-play start-cluster.ts) or build the cluster (site.ts); haproxy_backend_hosts: all makes every host of the group a backend without a check',
   });
 }

@@ -213,7 +213,7 @@ function target(host: string | undefined, condition: string): string {
   throw new PlayError({
     kind: 'failed',
     what: `no host ${condition}`,
-    next: 'ts-play playbooks/status.ts -i …',
+    next: 'ts-play status.ts -i …',
   });
 }
 

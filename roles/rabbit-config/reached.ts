@@ -76,7 +76,7 @@ async function leftOut(routes: readonly Route[], context: GateContext): Promise<
 function mismatch({ proxy, broker, link, wanted }: Route, now: Running | undefined): string | undefined {
   const { ports, tlsPorts, proxyProtocol } = wantedListeners(broker);
   if (proxyProtocol !== link.proxyProtocol && proxyProtocol !== wanted.proxyProtocol)
-    return `rabbit_config_proxy_protocol is ${proxyProtocol}, but haproxy_proxy_protocol is not: set both to the same value, and run ts-play playbooks/site.ts`;
+    return `rabbit_config_proxy_protocol is ${proxyProtocol}, but haproxy_proxy_protocol is not: set both to the same value, and run ts-play site.ts`;
   const hasTls = tlsPorts.includes(wanted.port);
   if (!now?.ports.includes(link.port) || !ports.includes(wanted.port)) return undefined;
   if (now.tlsPorts.includes(link.port) === hasTls) return undefined;

@@ -127,7 +127,7 @@ function healthCheck({ wrong }: Status, next: string | undefined): Task {
     // All facts were read before.
     probe: sh`:`,
     holds: () => wrong.length === 0 || wrong.join('\n'),
-    next: next ?? 'run ts-play playbooks/site.ts, which repairs what it can and reports the rest',
+    next: next ?? 'run ts-play site.ts, which repairs what it can and reports the rest',
   });
 }
 

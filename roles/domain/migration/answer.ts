@@ -4,7 +4,7 @@ import type { Reader } from '../rabbitmq/erlang/reader.ts';
 type Asking = Pick<StepContext<unknown>, 'query'>;
 type Host = { readonly name: string };
 
-const next = 'see ts-play playbooks/status.ts';
+const next = 'see ts-play status.ts';
 
 /**
  * The results of those brokers that have one. It is empty only if they don't run.

@@ -100,6 +100,6 @@ function noneRuns(): PlayError {
   return new PlayError({
     kind: 'failed',
     what: 'no member of the cluster runs on the hosts of this run, so nothing is saved',
-    next: 'ts-play playbooks/start-cluster.ts -i INVENTORY',
+    next: 'ts-play start-cluster.ts -i INVENTORY',
   });
 }

@@ -32,7 +32,7 @@ export const everywhere = { hosts: `${OLD},${NEW},${PROXIES}`, become: true, max
 
 export const handoff = <T>(name: string) => defineHandoff<T>({ name, from: 'blue-green.ts', scope: 'run' });
 
-const COMMAND = 'ts-play playbooks/blue-green.ts -i INVENTORY';
+const COMMAND = 'ts-play blue-green.ts -i INVENTORY';
 export const CONTINUE = `continue with the same command, ${COMMAND}`;
 export const CONTINUE_OR_BACK = `${CONTINUE}; or add --back to return clients and messages to the old cluster`;
 

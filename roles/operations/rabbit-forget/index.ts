@@ -92,7 +92,7 @@ function refuseRunning(node: string, running: readonly string[]): void {
   throw new PlayError({
     kind: 'failed',
     what: `${node} runs, and only a stopped node can be forgotten`,
-    next: 'remove it with playbooks/scale-in.ts',
+    next: 'remove it with scale-in.ts',
   });
 }
 
@@ -112,7 +112,7 @@ function noneRuns(node: string): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `no other member than ${node} runs, so no node can forget it`,
-    next: "start the cluster with playbooks/start-cluster.ts; if it reports that it can't start without that node: -e offline=true",
+    next: "start the cluster with start-cluster.ts; if it reports that it can't start without that node: -e offline=true",
   });
 }
 
@@ -128,6 +128,6 @@ function withoutMajority(node: string): PlayError {
   return new PlayError({
     kind: 'failed',
     what: `${node} can't be forgotten now, also not offline: this cluster keeps its metadata in Khepri, which needs a majority of running nodes`,
-    next: 'start a majority of the nodes, then run this again without --offline; if that is impossible, playbooks/start-cluster.ts shows the options',
+    next: 'start a majority of the nodes, then run this again without --offline; if that is impossible, start-cluster.ts shows the options',
   });
 }

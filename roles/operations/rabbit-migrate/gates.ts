@@ -10,10 +10,10 @@ const SINCE = '3.12';
 /** Why brokers of these versions can't migrate in place; none if they can. */
 function versionProblems(versions: readonly string[]): readonly string[] {
   const [oldest, ...others] = [...new Set(versions)].sort(compareVersions);
-  if (oldest === undefined) return ['no broker runs: ts-play playbooks/start-cluster.ts -i INVENTORY'];
+  if (oldest === undefined) return ['no broker runs: ts-play start-cluster.ts -i INVENTORY'];
   if (compareVersions(oldest, SINCE) < 0) {
     return [
-      `RabbitMQ ${oldest} can't migrate in place, which needs ${SINCE} or later: its clients could not declare their queues any more. Move to a new cluster with playbooks/blue-green.ts, or upgrade first`,
+      `RabbitMQ ${oldest} can't migrate in place, which needs ${SINCE} or later: its clients could not declare their queues any more. Move to a new cluster with blue-green.ts, or upgrade first`,
     ];
   }
   return others.length === 0

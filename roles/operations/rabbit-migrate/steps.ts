@@ -41,7 +41,7 @@ async function actorOf(context: Context): Promise<string> {
   throw new PlayError({
     kind: 'failed',
     what: 'no member of the cluster runs',
-    next: 'ts-play playbooks/start-cluster.ts -i INVENTORY',
+    next: 'ts-play start-cluster.ts -i INVENTORY',
   });
 }
 

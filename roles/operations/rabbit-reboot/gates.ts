@@ -43,7 +43,7 @@ export function proxyGates(proxyGroup: string): readonly Gate[] {
           if (!seen.has(name)) return `${name} can't be reached`;
           return seen.get(name)?.haproxy ? (faults.get(name) ?? []) : `HAProxy of ${name} does not run`;
         });
-        return reasons.length < others.length ? [] : [...reasons, 'repair it with ts-play playbooks/site.ts'];
+        return reasons.length < others.length ? [] : [...reasons, 'repair it with ts-play site.ts'];
       },
     },
   ];

@@ -26,7 +26,7 @@ export function readBackup(from: string, file: string | undefined): Chosen {
       next:
         others.length > 0
           ? `name one of its other files with --file: ${others.join(', ')}`
-          : `make one with ts-play playbooks/backup.ts -i INVENTORY --to ${from}`,
+          : `make one with ts-play backup.ts -i INVENTORY --to ${from}`,
     });
   }
   const path = newest?.path ?? given;

@@ -98,6 +98,6 @@ function noneRuns(): PlayError {
   return new PlayError({
     kind: 'failed',
     what: 'no member of the cluster runs, so nothing can be restored',
-    next: 'ts-play playbooks/start-cluster.ts -i INVENTORY',
+    next: 'ts-play start-cluster.ts -i INVENTORY',
   });
 }

@@ -30,7 +30,7 @@ function mnesia(host: string, lost: readonly string[]): readonly string[] {
   return [
     'if it is lost permanently, with the data that only it had:',
     ...lost.flatMap((node) => [
-      `  ts-play playbooks/forget-node.ts -i INVENTORY -e node=${node} -e offline=true`,
+      `  ts-play forget-node.ts -i INVENTORY -e node=${node} -e offline=true`,
       `  or manually, as root on ${host}, with its broker stopped:`,
       `    systemctl stop ${BROKER_SERVICE}`,
       `    ${byHand(`rabbitmqctl forget_cluster_node --offline ${node}`)}`,
@@ -46,6 +46,6 @@ function khepri(host: string): readonly string[] {
     `if that is impossible, and what only the lost nodes had may be lost: as root on ${host}, which becomes a cluster of one that the others join again:`,
     `    systemctl start --no-block ${BROKER_SERVICE}`,
     `    ${byHand('rabbitmqctl force_standalone_khepri_boot')}`,
-    '  if the lost nodes come back together, they may form a second cluster: playbooks/site.ts then changes nothing until you decide which one to keep',
+    '  if the lost nodes come back together, they may form a second cluster: site.ts then changes nothing until you decide which one to keep',
   ];
 }

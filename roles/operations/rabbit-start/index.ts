@@ -40,9 +40,7 @@ export const rabbitStart = defineOperation({
         const missing = members.filter((node) => !present.includes(node));
         if (missing.length > 0) warn(`the cluster starts without ${missing.join(', ')}`);
         for (const host of forgotten)
-          warn(
-            `${host} is not started: the cluster has forgotten its node; playbooks/site.ts joins it again`,
-          );
+          warn(`${host} is not started: the cluster has forgotten its node; site.ts joins it again`);
       }
       const later = hosts.flatMap(({ name }) =>
         forgotten.includes(name) || startsLater(disks.get(name)) ? [name] : [],

@@ -90,16 +90,16 @@ export function unready(
         ]
       : []),
     ...(into4 && khepri
-      ? [`${from} with Khepri can't be upgraded to ${to}: move to a new cluster with playbooks/blue-green.ts`]
+      ? [`${from} with Khepri can't be upgraded to ${to}: move to a new cluster with blue-green.ts`]
       : []),
     ...(into4 && mirrored.length > 0
       ? [
-          `${to} has no mirrored queues, and these would be on one node only: ${mirrored.join(', ')}; make them quorum queues with playbooks/migrate-queues.ts first, or move to a new cluster with playbooks/blue-green.ts`,
+          `${to} has no mirrored queues, and these would be on one node only: ${mirrored.join(', ')}; make them quorum queues with migrate-queues.ts first, or move to a new cluster with blue-green.ts`,
         ]
       : []),
     ...(into4 && mirroring.length > 0
       ? [
-          `${to} does not start while a policy has ha-mode, even if it matches no queue; playbooks/migrate-queues.ts rewrites it; or, when no queue needs mirrors any more, remove the key or the policy: ${mirroring.map(({ kind, vhost, name }) => sh`rabbitmqctl ${`clear_${kind}`} -p ${vhost} ${name}`).join(' && ')}`,
+          `${to} does not start while a policy has ha-mode, even if it matches no queue; migrate-queues.ts rewrites it; or, when no queue needs mirrors any more, remove the key or the policy: ${mirroring.map(({ kind, vhost, name }) => sh`rabbitmqctl ${`clear_${kind}`} -p ${vhost} ${name}`).join(' && ')}`,
         ]
       : []),
   ];

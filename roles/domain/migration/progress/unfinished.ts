@@ -23,7 +23,7 @@ export interface Underway {
 
 /** What to type for an unfinished migration in place. */
 export const CONTINUE_IN_PLACE =
-  'continue with the same command, ts-play playbooks/migrate-queues.ts -i INVENTORY; or add --open to let the clients in and stop there';
+  'continue with the same command, ts-play migrate-queues.ts -i INVENTORY; or add --open to let the clients in and stop there';
 
 /**
  * For people: it leaves out the virtual hosts if no broker answers.

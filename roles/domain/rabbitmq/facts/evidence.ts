@@ -75,7 +75,7 @@ export function refuseSilent(disks: ReadonlyMap<string, Evidence>): void {
       kind: 'failed',
       what: `${node} runs, but does not answer, so it can't be taken for stopped`,
       why: silent,
-      next: `look at it with playbooks/status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
+      next: `look at it with status.ts, or stop it: systemctl stop ${BROKER_SERVICE}`,
     });
   }
 }

@@ -99,7 +99,7 @@ export function otherBroker(
   wanted: Wanted,
 ): string | undefined {
   if ((from === 'tarball') !== (wanted.source.kind === 'tarball'))
-    return `RabbitMQ ${plainVersion(version)} is installed from a ${from}, but rabbit_source has another kind of source: change rabbit_source; or move to a new host, with playbooks/scale-out.ts and scale-in.ts`;
+    return `RabbitMQ ${plainVersion(version)} is installed from a ${from}, but rabbit_source has another kind of source: change rabbit_source; or move to a new host, with scale-out.ts and scale-in.ts`;
   if (wanted.version === undefined || compareVersions(version, wanted.version) === 0) return undefined;
   const keep =
     wanted.source.kind === 'repositories'
@@ -108,5 +108,5 @@ export function otherBroker(
   const what = `RabbitMQ ${plainVersion(version)} is installed, but the variables of this host want ${wanted.version}`;
   return compareVersions(version, wanted.version) > 0
     ? `${what}; a downgrade is not possible: ${keep}`
-    : `${what}; upgrade the cluster: ts-play playbooks/upgrade-rolling.ts -i INVENTORY -e version=${wanted.version}; or ${keep}`;
+    : `${what}; upgrade the cluster: ts-play upgrade-rolling.ts -i INVENTORY -e version=${wanted.version}; or ${keep}`;
 }

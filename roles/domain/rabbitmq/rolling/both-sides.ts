@@ -40,5 +40,5 @@ export async function configured(
 
 /** How to change a setting that both sides share. */
 export function runBoth(hosts: readonly string[]): string {
-  return `both sides must change in one run: run ts-play playbooks/site.ts without --role and --tags, and with ${hosts.join(', ')} in any --limit`;
+  return `both sides must change in one run: run ts-play site.ts without --role and --tags, and with ${hosts.join(', ')} in any --limit`;
 }

@@ -74,13 +74,13 @@ function memberReason(
     ];
   return [
     runs
-      ? `the cluster lists ${node} as a member, but the node itself does not: ts-play playbooks/site.ts -i INVENTORY joins it again`
-      : `${node} is a member but does not run: ts-play playbooks/start-cluster.ts -i INVENTORY starts it`,
+      ? `the cluster lists ${node} as a member, but the node itself does not: ts-play site.ts -i INVENTORY joins it again`
+      : `${node} is a member but does not run: ts-play start-cluster.ts -i INVENTORY starts it`,
   ];
 }
 
 function unlistedReason(node: string): string {
-  return `${node} is a member, but it is down and not in the inventory. If it is lost for good: ts-play playbooks/forget-node.ts -i INVENTORY --node ${node}`;
+  return `${node} is a member, but it is down and not in the inventory. If it is lost for good: ts-play forget-node.ts -i INVENTORY --node ${node}`;
 }
 
 function restart(nodes: readonly string[], hosts: ReadonlyMap<string, string>): string {

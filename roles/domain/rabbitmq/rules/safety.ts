@@ -76,6 +76,6 @@ function lossOfQueue(queue: QueueHealth, leaving: readonly string[], nodes: numb
   if (left >= needed) return undefined;
   const reason = `${title} would have ${left} of ${members.length} members left, and needs ${needed}`;
   return isTooSmall(queue, nodes)
-    ? `${reason}; it should have ${targetSize(queue, nodes)} members: ts-play playbooks/site.ts adds them`
+    ? `${reason}; it should have ${targetSize(queue, nodes)} members: ts-play site.ts adds them`
     : reason;
 }

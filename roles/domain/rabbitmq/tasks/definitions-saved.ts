@@ -76,7 +76,7 @@ export function definitionsFirst(
   if (!check) {
     report({
       title: 'saved definitions',
-      text: `${path} on ${hosts.join(' and ')}\nIf something is missing afterwards: ts-play playbooks/restore.ts -i INVENTORY ${options}`,
+      text: `${path} on ${hosts.join(' and ')}\nIf something is missing afterwards: ts-play restore.ts -i INVENTORY ${options}`,
       data: { path, hosts },
     });
   }

@@ -180,7 +180,7 @@ describe('the gates for a complete cluster', () => {
     const { context } = contextOf(() => stopped);
     assert.deepEqual(await now.check(context), []);
     assert.deepEqual(await now.check({ ...context, roles: ['ha-policy'] }), [
-      'rabbit@c is a member but does not run: ts-play playbooks/start-cluster.ts -i INVENTORY starts it',
+      'rabbit@c is a member but does not run: ts-play start-cluster.ts -i INVENTORY starts it',
     ]);
   });
 

@@ -65,7 +65,7 @@ describe('the faults of a cluster', () => {
       c: down('c', [a, b, c]),
     };
     assert.deepEqual(reasons(stopped), [
-      'rabbit@c is a member but does not run: ts-play playbooks/start-cluster.ts -i INVENTORY starts it',
+      'rabbit@c is a member but does not run: ts-play start-cluster.ts -i INVENTORY starts it',
     ]);
     assert.equal(reasons({ ...stopped, c: appStopped('c', [a, b, c]) }).length, 1);
     assert.deepEqual(reasons(stopped, { repaired: ['c'] }), []);
@@ -87,7 +87,7 @@ describe('the faults of a cluster', () => {
     assert.deepEqual(reasons(rest, { silent: ['c'] }), []);
     assert.deepEqual(reasons(rest, { silent: ['mq3'] }), [], 'its node may have another name than the host');
     assert.deepEqual(reasons(rest), [
-      'rabbit@c is a member, but it is down and not in the inventory. If it is lost for good: ts-play playbooks/forget-node.ts -i INVENTORY --node rabbit@c',
+      'rabbit@c is a member, but it is down and not in the inventory. If it is lost for good: ts-play forget-node.ts -i INVENTORY --node rabbit@c',
     ]);
     const foreign = { members: [a, b, c, x] };
     const guest = { a: running('a', foreign), b: running('b', foreign), c: running('c', foreign) };

@@ -90,7 +90,7 @@ describe('the reasons not to continue', () => {
   it('include the fix for a queue with fewer members than it should have', () => {
     const two = queue({ members: [a, b], online: [a, b], target: 3 });
     assert.deepEqual(lossOf(health({ queues: [two] }), [a]), [
-      'quorum queue q would have 1 of 2 members left, and needs 2; it should have 3 members: ts-play playbooks/site.ts adds them',
+      'quorum queue q would have 1 of 2 members left, and needs 2; it should have 3 members: ts-play site.ts adds them',
     ]);
   });
 

@@ -67,10 +67,7 @@ describe('saving the definitions', () => {
       tasks.map(({ options }) => options.on),
       ['a', 'b'],
     );
-    assert.match(
-      reports[0]?.text ?? '',
-      /definitions\/\d{8}-\d{6}\.json on a and b\n.*playbooks\/restore\.ts/,
-    );
+    assert.match(reports[0]?.text ?? '', /definitions\/\d{8}-\d{6}\.json on a and b\n.*restore\.ts/);
     assert.deepEqual(definitionsFirst({ check: false, report: () => assert.fail() }, []), []);
   });
 });
