@@ -13,13 +13,12 @@ import { rabbitConfig, rabbitRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitEntities, rabbitVhosts } from 'ts-play/roles/rabbit-entities';
 import { rabbitJoin } from 'ts-play/roles/rabbit-join';
 
-/**
- * Moves clients and messages from the cluster in the group `brokers` to a new one with RabbitMQ 4 in the group `green`, behind the
- * same proxies. `--check` prints what applications will notice. An interrupted run can be repeated: it continues. The inventory
- * file is changed last.
- */
+/** Moves clients and messages to a new cluster. */
 export default defineParametricPlaybook({
   name: 'blue-green',
+  description:
+    'Moves clients and messages from the group `brokers` to a new RabbitMQ 4 cluster in the group `green`, behind the same proxies, and then updates the inventory file. --check prints what applications will notice. If the run is interrupted, run it again to continue.',
+  examples: ['-i inventory.yml --check', '-i inventory.yml'],
   params: rabbitBlueGreen.params,
   make({ params, inventory, write }) {
     const lock = { name: 'rabbitmq', hosts: 'blue,brokers' };

@@ -3,12 +3,12 @@ import { migrationPlays, rabbitMigrate } from 'ts-play/operations/rabbit-migrate
 import { featureFlags } from 'ts-play/operations/rabbit-upgrade';
 import { policiesAfterMigration } from 'ts-play/roles/ha-policy';
 
-/**
- * Replaces durable classic queues with quorum queues, one virtual host at a time. `--check` only prints the report. An interrupted
- * run can be repeated: it continues.
- */
+/** Replaces classic queues with quorum queues. */
 export default defineParametricPlaybook({
   name: 'migrate-queues',
+  description:
+    'Replaces durable classic queues with quorum queues, one virtual host at a time. --check only prints the report. If the run is interrupted, run it again to continue.',
+  examples: ['-i inventory.yml --check', '-i inventory.yml --vhost shop'],
   params: rabbitMigrate.params,
   make: ({ params }) => ({
     lock: { name: 'rabbitmq', hosts: 'brokers' },

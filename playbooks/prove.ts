@@ -2,12 +2,12 @@ import { resolve } from 'node:path';
 import { defineParametricPlaybook, PlayError } from 'ts-play';
 import { proofParams, proofRun, proofRuns, proofVerdict, undoRun, withController } from 'ts-play/proof';
 
-/**
- * Tests that no confirmed message is lost: it injects one fault after the other while clients publish and consume.
- * `ts-play playbooks/prove.ts -i INVENTORY [--scenarios kill-leader,cut-link] [--repeats 3] [--ledger DIR]`
- */
+/** Injects faults, and checks for lost messages. */
 export default defineParametricPlaybook({
   name: 'prove',
+  description:
+    'Injects faults into the cluster while clients publish and consume, and verifies that no confirmed message is lost.',
+  examples: ['-i inventory.yml --scenarios kill-leader,cut-link'],
   params: {
     type: 'object',
     additionalProperties: false,

@@ -1,12 +1,12 @@
 import { defineParametricPlaybook } from 'ts-play';
 import { rabbitRestart, rabbitRolled, rollOver } from 'ts-play/operations/rabbit-restart';
 
-/**
- * Restarts the brokers one at a time. Each broker first loses the virtual IP and its clients. An interrupted run can be
- * repeated: it continues with the remaining brokers.
- */
+/** Restarts the brokers one at a time. */
 export default defineParametricPlaybook({
   name: 'restart-rolling',
+  description:
+    'Restarts the brokers one at a time. Each broker is drained first. If the run is interrupted, run it again to continue.',
+  examples: ['-i inventory.yml'],
   params: {
     type: 'object',
     additionalProperties: false,

@@ -13,13 +13,12 @@ import { keepalivedBuild } from 'ts-play/roles/keepalived-build';
 import { rabbitPartitions } from 'ts-play/roles/rabbit-config';
 import { rabbitPorts } from 'ts-play/roles/rabbit-join';
 
-/**
- * Removes a host, alive or dead: `ts-play scale-in.ts -i INVENTORY --node HOST`. Refuses, with reasons, if it
- * could lose data. An interrupted run can be repeated: it continues from the state of the hosts. The inventory file is
- * changed last.
- */
+/** Removes a broker or proxy. */
 export default defineParametricPlaybook({
   name: 'scale-in',
+  description:
+    'Removes a host from the cluster, whether or not the host still runs, and then updates the inventory file. It fails before the first change if data could be lost. If the run is interrupted, run it again to continue.',
+  examples: ['-i inventory.yml --node mq4'],
   params: {
     type: 'object',
     additionalProperties: false,

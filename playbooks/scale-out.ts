@@ -6,12 +6,12 @@ import { rabbitClients } from 'ts-play/roles/rabbit-clients';
 import { rabbitLastRestarts } from 'ts-play/roles/rabbit-config';
 import { rabbitLeftovers } from 'ts-play/roles/rabbit-leftovers';
 
-/**
- * Adds a spare host as a broker: `ts-play playbooks/scale-out.ts -i INVENTORY --node HOST`. Changes the inventory file
- * after it has checked that the cluster is healthy. An interrupted run can be repeated: it continues from there.
- */
+/** Adds a broker. */
 export default defineParametricPlaybook({
   name: 'scale-out',
+  description:
+    'Adds a spare host as a broker. It checks that the cluster is healthy, and then updates the inventory file. If the run is interrupted, run it again to continue.',
+  examples: ['-i inventory.yml --node mq4'],
   params: rabbitGrow.params,
   make({ params, inventory, write }) {
     const { node } = params;

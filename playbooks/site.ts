@@ -25,12 +25,12 @@ export function brokerRoles({ allowPartial = false } = {}): readonly RoleUse[] {
   ];
 }
 
-/**
- * A highly available RabbitMQ: brokers in one cluster, proxies in front, and a virtual IP. All brokers are checked before anything
- * is changed on any host.
- */
+/** Builds or updates a highly available RabbitMQ cluster. */
 export default defineParametricPlaybook({
   name: 'site',
+  description:
+    'Builds or updates a highly available RabbitMQ cluster behind HAProxy and Keepalived. All brokers are checked before any host is changed.',
+  examples: ['-i inventory.yml --check --diff', '-i inventory.yml', '-i inventory.yml --role ha-policy'],
   params: {
     type: 'object',
     additionalProperties: false,

@@ -1,9 +1,12 @@
 import { defineParametricPlaybook } from 'ts-play';
 import { rabbitStart } from 'ts-play/operations/rabbit-start';
 
-/** Starts a stopped cluster, all nodes at once. Starts none if their disks show that they would wait for a lost node. */
+/** Starts a stopped cluster. */
 export default defineParametricPlaybook({
   name: 'start-cluster',
+  description:
+    'Starts all nodes of a stopped cluster. It starts no node if the nodes would wait for a lost node.',
+  examples: ['-i inventory.yml'],
   params: rabbitStart.params,
   make: ({ params }) => ({
     lock: { name: 'rabbitmq', hosts: 'brokers' },

@@ -1,9 +1,11 @@
 import { defineParametricPlaybook, type Gate } from 'ts-play';
 import { noPartition, rabbitStop } from 'ts-play/operations/rabbit-stop';
 
-/** Stops the whole cluster, one node after the other; start-cluster.ts starts it again. */
+/** Stops the whole cluster. */
 export default defineParametricPlaybook({
   name: 'stop-cluster',
+  description: 'Stops the whole cluster, one node at a time. start-cluster.ts starts it again.',
+  examples: ['-i inventory.yml'],
   params: {
     type: 'object',
     additionalProperties: false,

@@ -10,12 +10,12 @@ import {
   upstreamRepositories,
 } from 'ts-play/operations/rabbit-upgrade';
 
-/**
- * Upgrades the brokers one at a time. Each broker first loses the virtual IP and its clients. An interrupted run can be
- * repeated: it continues with the remaining brokers.
- */
+/** Upgrades the brokers one at a time. */
 export default defineParametricPlaybook({
   name: 'upgrade-rolling',
+  description:
+    'Upgrades the brokers one at a time. Each broker is drained first. If the run is interrupted, run it again to continue.',
+  examples: ['-i inventory.yml --check', '-i inventory.yml --version 4.1.8'],
   params: {
     type: 'object',
     additionalProperties: false,

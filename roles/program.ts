@@ -10,6 +10,24 @@ export { hasRun } from '../lib/cli/main.ts';
 /** Everything that is shipped with the engine. Each part is imported on first use, so that the other commands start fast. */
 export const shipped: Shipped = {
   ...lazyModules,
+  playbooks: {
+    'site.ts': 'builds or updates a highly available RabbitMQ cluster',
+    'status.ts': 'shows the state of the cluster and its problems',
+    'scale-out.ts': 'adds a broker',
+    'scale-in.ts': 'removes a broker or proxy',
+    'restart-rolling.ts': 'restarts the brokers one at a time',
+    'reboot-rolling.ts': 'reboots the hosts one at a time',
+    'upgrade-rolling.ts': 'upgrades the brokers one at a time',
+    'stop-cluster.ts': 'stops the whole cluster',
+    'start-cluster.ts': 'starts a stopped cluster',
+    'forget-node.ts': 'removes a permanently lost node',
+    'backup.ts': 'saves the definitions on the controller',
+    'restore.ts': 'restores saved definitions',
+    'adopt.ts': 'prints an inventory for an existing cluster',
+    'migrate-queues.ts': 'replaces classic queues with quorum queues',
+    'blue-green.ts': 'moves clients and messages to a new cluster',
+    'prove.ts': 'injects faults, and checks for lost messages',
+  },
   fileLinters: [
     {
       option: 'keepalived',

@@ -58,7 +58,11 @@ describe('the manual', () => {
   it('names each command and option of --help', async () => {
     const place = new Workplace();
     const { stdout } = await place.run('--help').finally(() => place.dispose());
-    const names = [...stdout.slice(stdout.indexOf('Options:')).matchAll(/^ {2}(?:-\w, )?([\w-]+)/gm)];
+    const names = [
+      ...stdout
+        .slice(stdout.indexOf('Options:'), stdout.indexOf('Shipped playbooks:'))
+        .matchAll(/^ {2}(?:-\w, )?([\w-]+)/gm),
+    ];
     assert.ok(names.length > 40);
     const page = manual('reference/cli.md');
     assert.deepEqual(

@@ -32,18 +32,17 @@ export const COMMANDS: readonly CommandEntry[] = [
   },
   {
     name: 'copy',
-    description: () => 'copies a file or a folder to hosts',
+    description: () => 'copies a file or a directory to hosts',
     load: async () => (await import('./commands/ad-hoc/copy.ts')).copyCommand,
   },
   {
     name: 'fetch',
-    description: () => 'copies a file of each host to this machine',
+    description: () => 'copies a file from each host to this machine',
     load: async () => (await import('./commands/ad-hoc/fetch.ts')).fetchCommand,
   },
   {
     name: 'drift',
-    description: () =>
-      'lists the hosts that are not in the state of a playbook; exit code 2 if there are any',
+    description: () => 'lists the hosts that differ from the desired state; exit code 2 if there are any',
     load: async () => (await import('./commands/drift.ts')).driftCommand,
   },
   {
@@ -83,7 +82,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   },
   {
     name: 'undo',
-    description: () => 'puts back what a run has changed: ts-play undo 42',
+    description: () => 'rolls back the changes of a run: ts-play undo 42',
     load: async () => (await import('./commands/journal/undo.ts')).undoCommand,
   },
   {
@@ -142,7 +141,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   },
   {
     name: 'lab',
-    description: () => 'real systemd hosts on this machine for experiments: ts-play lab --help',
+    description: () => 'boots real systemd hosts on this machine, for experiments',
     load: async () => (await import('./commands/lab.ts')).labCommand,
   },
   {

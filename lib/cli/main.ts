@@ -8,13 +8,14 @@ import type { PlayError } from '../util/errors.ts';
 import { inProcessScope } from '../util/run-scope.ts';
 import { addCommands } from './commands.ts';
 import type { RunFlags } from './context.ts';
-import { withFoldedHelp } from './options/help.ts';
+import { helpFooter, withFoldedHelp } from './options/help.ts';
 import { runProgram } from './options/program.ts';
 import { failedCommand, showStacksFor } from './process/failed.ts';
 import { guarded, whileLoading } from './process/guard.ts';
 import { redactConsole } from './process/redacted-console.ts';
 import { writeErr } from './process/terminal.ts';
 import type { Shipped } from './shipped.ts';
+import { rejectUnknownCommand } from './unknown-command.ts';
 
 let ran = false;
 
@@ -33,10 +34,12 @@ export function main(args: readonly string[], shipped: Shipped): Promise<number>
 }
 
 async function runMain(args: readonly string[], shipped: Shipped): Promise<number> {
+  if (args[0] === 'help') return runMain([...args.slice(1), '--help'], shipped);
   let exitCode = 0;
   // An unknown option may be a parameter of the playbook: hold all output back until that is known.
   const held: (readonly [NodeJS.WriteStream, string])[] = [];
   const program = runProgram(args)
+    .addHelpText('after', () => `\n${helpFooter(shipped)}`)
     .configureOutput({
       writeOut: (text) => held.push([process.stdout, text]),
       writeErr: (text) => held.push([process.stderr, text]),
@@ -66,6 +69,7 @@ async function runMain(args: readonly string[], shipped: Shipped): Promise<numbe
     run: (words) => runMain(words, shipped),
   });
   try {
+    rejectUnknownCommand(args[0] ?? '');
     await program.parseAsync([...args], { from: 'user' });
   } catch (thrown) {
     const playbook = playbookBefore(thrown, program);
@@ -95,6 +99,7 @@ async function runWithParams(given: string, args: readonly string[]): Promise<nu
   const { openPlaybook } = await import('../load/load-playbook.ts');
   const { runCommand } = await import('./run-command.ts');
   const { addParams, paramsIn } = await import('./options/params.ts');
+  const { usePlaybookHelp } = await import('./options/playbook-help.ts');
   let exitCode = 0;
   try {
     if (args.includes('--no-type-check')) useTypeCheck(false);
@@ -103,7 +108,7 @@ async function runWithParams(given: string, args: readonly string[]): Promise<nu
     const program = withFoldedHelp(
       runProgram(args, hasParams ? Object.keys(playbook.params.properties) : []),
     );
-    if (hasParams) addParams(program, playbook);
+    usePlaybookHelp(program, given, playbook, hasParams ? addParams(program, playbook) : undefined);
     program.action(async (path: string, flags: RunFlags) => {
       const params = hasParams && { vars: paramsIn(program, playbook) };
       exitCode = await runCommand(path, { ...flags, ...params }, { playbook, args });

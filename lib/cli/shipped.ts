@@ -73,4 +73,6 @@ export interface Shipped extends ShippedModules {
   readonly fileLinters: readonly FileLinter[];
   readonly templates?: readonly ProjectTemplate[];
   readonly demo?: Demo;
+  /** One line about each shipped playbook, by file name, for `ts-play --help`. */
+  readonly playbooks?: Readonly<Record<string, string>>;
 }

@@ -103,6 +103,10 @@ export interface Lock {
 /** Plays that run one after the other. */
 export interface Playbook<P = Play> {
   readonly name?: string;
+  /** What the playbook does. `ts-play PLAYBOOK --help` begins with it. */
+  readonly description?: string;
+  /** Example arguments for `ts-play PLAYBOOK --help`, such as `-i inventory.yml --node mq3`. */
+  readonly examples?: readonly string[];
   readonly plays: readonly P[];
   readonly lock?: Lock;
   /**
@@ -126,12 +130,13 @@ export interface PlaybookInput<P> {
 }
 
 /** What it returns: plays, and an inventory if they need a different one. */
-export interface PlaybookMade<P = Play> extends Omit<Playbook<P>, 'printsReports'> {
+export interface PlaybookMade<P = Play>
+  extends Omit<Playbook<P>, 'printsReports' | 'description' | 'examples'> {
   readonly inventory?: Inventory;
 }
 
 /** A playbook whose plays depend on parameters. They are set with options of their own on the command line, or with `-e`. */
-export interface ParametricPlaybook {
+export interface ParametricPlaybook extends Pick<Playbook, 'description' | 'examples'> {
   readonly name: string;
   readonly params: VarsSchema;
   /** As in {@link Playbook}. */
@@ -171,6 +176,8 @@ export function definePlay<const S extends VarsSchema | undefined = undefined>(
 /** Defines a playbook whose plays depend on parameters: the default export of a playbook file. */
 export function defineParametricPlaybook<const S extends VarsSchema>(playbook: {
   readonly name: string;
+  readonly description?: string;
+  readonly examples?: readonly string[];
   readonly params: S;
   readonly printsReports?: boolean;
   make(input: PlaybookInput<VarsOf<S>>): PlaybookMade<WrittenPlay> | Promise<PlaybookMade<WrittenPlay>>;

@@ -134,7 +134,7 @@ describe('the command line', () => {
       );
       const lines = `${stdout}${(await place.run('apply', '--help')).stdout}`.split('\n');
       assert.deepEqual(
-        lines.filter(({ length }) => length > 80),
+        lines.filter((line) => line.length > 80 && !line.endsWith('README.md')),
         [],
       );
     });

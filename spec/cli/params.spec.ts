@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Command, Option } from 'commander';
 import { addParams, paramsIn } from '../../lib/cli/options/params.ts';
+import { usePlaybookHelp } from '../../lib/cli/options/playbook-help.ts';
 import type { ExtraVars } from '../../lib/inventory/vars/extra-vars.ts';
 import { defineParametricPlaybook } from '../../lib/model/play.ts';
 import { withVars } from '../../lib/request/sources.ts';
@@ -161,7 +162,8 @@ describe('parameters as options', () => {
   it('are listed by --help after the playbook', async () => {
     const { code, stdout, stderr } = await place.run('tell.ts', '--help');
     assert.deepEqual([code, stderr], [0, '']);
-    const [general = '', own = ''] = stdout.split('Parameters of tell, also available as -e name=value:');
+    const [own = '', general = ''] = stdout.split('\nOptions:');
+    assert.match(own, /^Parameters of tell, also available as -e name=value:$/m);
     assert.match(general, /--skip-tags/);
     assert.match(own, /^ {2}--node <value> +Which node\. \(required\)$/m);
     assert.match(own, /^ {2}--offline \[true\|false\] +While nothing runs\. \(default: false\)$/m);
@@ -211,7 +213,7 @@ describe('the options that parameters become', () => {
     const program = new Command('ts-play').addOption(new Option('--limit <pattern>')).exitOverride();
     program.configureOutput({ writeErr: () => {} });
     program.configureHelp({ helpWidth: 200 });
-    addParams(program, given);
+    usePlaybookHelp(program, 'tell.ts', given, addParams(program, given));
     return program;
   };
   const read = (args: readonly string[], extra = none) => {
@@ -266,7 +268,7 @@ describe('the options that parameters become', () => {
         },
       })
       .outputHelp();
-    const [, own = ''] = help.split('Parameters of tell, also available as -e name=value:\n');
+    const [, own = ''] = help.split(/^(?:Parameters of tell, also available as -e name=value|Options):$/m);
     assert.deepEqual(
       own
         .split('\n')

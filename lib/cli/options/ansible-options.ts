@@ -2,7 +2,7 @@ const SETTING = (name: string) => `write it as a variable: -e ${name}=…`;
 const MODULE =
   'to run a command on hosts: ts-play exec PATTERN -i hosts.yml -- uptime\ninstead of modules: ts-play ping, facts, copy and fetch';
 
-/** What replaces the options of Ansible that ts-play does not have. */
+/** What replaces the options of Ansible and other tools that ts-play does not have. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   '-m': MODULE,
   '--module-name': MODULE,
@@ -14,11 +14,13 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   '--timeout': SETTING('ansible_timeout'),
   '--ssh-common-args': SETTING('ansible_ssh_common_args'),
   '--ssh-extra-args': SETTING('ansible_ssh_extra_args'),
-  '--detach': 'only runs on Temporal can be left: add --temporal ADDRESS',
-  '--playbook-dir': 'start ts-play in that folder',
+  '--dry-run': 'for a dry run, use --check',
+  '--rollback': 'to roll back the last run: ts-play undo',
+  '--detach': 'only runs on Temporal can be detached: add --temporal ADDRESS',
+  '--playbook-dir': 'start ts-play in that directory',
 };
 
-/** The advice for an option that people know from Ansible. */
+/** The advice for an option that people know from another tool. */
 export function replacementOf(option: string): string | undefined {
   return Object.hasOwn(REPLACEMENTS, option) ? REPLACEMENTS[option] : undefined;
 }

@@ -1,6 +1,9 @@
-import { type Command, Help } from 'commander';
+import { join } from 'node:path';
+import { type Command, Help, type Option } from 'commander';
 import { EXIT } from '../../model/results/exit-code.ts';
 import { COLUMNS, fold } from '../../report/text/fold.ts';
+import { packageRoot } from '../../util/package.ts';
+import type { Shipped } from '../shipped.ts';
 
 /** The options of a run by their heading. The others are below `Options:`. */
 const OPTION_GROUPS = {
@@ -21,23 +24,40 @@ const COMMAND_GROUPS = {
   'Experiments:': 'lab demo',
 };
 
-const END = `
-Examples:
+const EXAMPLES = `Examples:
   ts-play init                                create a project
-  ts-play site.ts -i hosts.yml -C -D          predict the changes, with diffs
-  ts-play site.ts -i hosts.yml                make them
+  ts-play site.ts -i hosts.yml -C -D          dry run, with diffs
+  ts-play site.ts -i hosts.yml                make the changes
   ts-play site.ts -i hosts.yml -l web1 -b     only on web1, as root
-  ts-play site.ts -i hosts.yml -e port=8080   with another value
-  ts-play plan --help                         the options of a command
+  ts-play site.ts -i hosts.yml -e port=8080   override a variable
+  ts-play help plan                           help for a command or playbook`;
 
-Exit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable,
+/** The last paragraph in the help of `ts-play` and of each playbook. */
+export const EXIT_CODES = `Exit codes: ${EXIT.ok} ok, ${EXIT.input} usage or input error, ${EXIT.failed} hosts failed, ${EXIT.unreachable} hosts unreachable,
 ${EXIT.aborted} interrupted, ${EXIT.unexpected} unexpected error.`;
 
-/** Groups the help of `ts-play` itself, and adds examples. Commands that take over its options get their groups, too. */
+/** The end of `ts-play --help`: the shipped playbooks, examples, the manual's location and the exit codes. */
+export function helpFooter({ playbooks = {} }: Shipped): string {
+  const rows = Object.entries(playbooks).map(([file, summary]) => `  ${file.padEnd(20)}${summary}`);
+  return [
+    ...(rows.length > 0 ? [`Shipped playbooks:\n${rows.join('\n')}`] : []),
+    EXAMPLES,
+    `Manual:\n  ${join(packageRoot, 'README.md')}`,
+    EXIT_CODES,
+  ].join('\n\n');
+}
+
+/** Commander prints `(default: [])` for each repeatable option, which tells the reader nothing. */
+function optionDescription(this: Help, option: Option): string {
+  return Help.prototype.optionDescription.call(this, option).replace(' (default: [])', '');
+}
+
+/** Groups the help of `ts-play` itself. Commands that take over its options get their groups, too. */
 export function withGroupedHelp(program: Command): Command {
   for (const option of program.options)
     option.helpGroup(headingOf(option.name(), OPTION_GROUPS) ?? 'Options:');
-  return program.addHelpText('after', END).configureHelp({
+  return program.configureHelp({
+    optionDescription,
     // The groups of commands are the parts of one list.
     formatHelp: (command, helper) =>
       Help.prototype.formatHelp
@@ -55,6 +75,7 @@ export function groupOfCommand(name: string): string {
 /** Makes the help of a command and of its subcommands fit the terminal, with the texts that they add. */
 export function withFoldedHelp(command: Command): Command {
   for (const each of command.commands) withFoldedHelp(each);
+  command.configureHelp({ ...command.configureHelp(), optionDescription });
   return command.configureOutput({
     writeOut(text) {
       const columns = process.stdout.columns || COLUMNS;

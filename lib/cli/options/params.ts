@@ -21,34 +21,37 @@ class ParamOption extends Option {
   }
 }
 
+/** A playbook's parameters, as its help lists them. */
+export interface AddedParams {
+  readonly options: readonly Option[];
+  /** One line for each parameter that is available only with `-e`. */
+  readonly variableLines: readonly string[];
+}
+
 /**
  * Adds the parameters of a playbook to a program as options. If an option of that name exists, the parameter is
- * available only with `-e`; the program's help lists it.
+ * available only with `-e`.
  */
-export function addParams(program: Command, { name, params }: ParametricPlaybook): void {
-  const heading = `Parameters of ${name}, also available as -e name=value:`;
-  const left: string[] = [];
+export function addParams(program: Command, { params }: ParametricPlaybook): AddedParams {
+  const options: Option[] = [];
+  const variableLines: string[] = [];
   for (const [param, schema] of Object.entries(params.properties)) {
     const required = params.required?.includes(param) ?? false;
     const [shown, ...others] = [...new Set([param.replaceAll('_', '-'), param])].filter((flag) =>
       isFree(program, flag),
     );
     if (shown === undefined) {
-      left.push(`  -e ${param}=${placeholder(schema)}  ${described(schema, required)}`);
+      variableLines.push(`  -e ${param}=${placeholder(schema)}  ${described(schema, required)}`);
       continue;
     }
     addParam(program, param, shown, schema, (option) => {
       option.description = described(schema, required);
-      return option.helpGroup(heading);
+      options.push(option);
+      return option;
     });
     for (const other of others) addParam(program, param, other, schema, (option) => option.hideHelp());
   }
-  if (left.length > 0) {
-    program.addHelpText(
-      'after',
-      `\nParameters of ${name} that are available only with -e:\n${left.join('\n')}`,
-    );
-  }
+  return { options, variableLines };
 }
 
 /** The parameters that were given as options. */
@@ -107,7 +110,10 @@ function described(schema: Param, required: boolean): string {
   const notes = [
     ...(required ? ['required'] : []),
     ...(schema.type === 'array' ? ['repeatable'] : []),
-    ...(!('default' in schema) || schema.default === undefined || isSecret
+    ...(!('default' in schema) ||
+    schema.default === undefined ||
+    isSecret ||
+    JSON.stringify(schema.default) === '[]'
       ? []
       : [`default: ${JSON.stringify(schema.default)}`]),
   ];

@@ -20,14 +20,14 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
     .argument('[playbook]', 'a TypeScript file whose default export is definePlaybook({ … })')
     .option(
       '-i, --inventory <source>',
-      'inventory: a file, a script, a folder, or hosts: web1,web2; repeatable',
+      'inventory: a file, a script, a directory, or hosts: web1,web2; repeatable',
       oneInventory,
     )
     .option('-l, --limit <pattern>', 'only these hosts', oneLimit)
     .option('--role <name>', 'only this role; repeatable', several, [])
     .option('-t, --tags <tags>', 'only tasks with these tags, separated by commas', someTags, [])
     .option('--skip-tags <tags>', 'skip tasks with these tags', collectList, [])
-    .option('-C, --check', 'predict the changes without making them')
+    .option('-C, --check', 'dry run: predict the changes without making them')
     .option('--start-at-task <title>', 'skip all tasks before this one; * is a wildcard', named)
     .option('--step', 'ask before each change')
     .option('--resume <run>', 'skip the roles that this earlier run finished', named)
@@ -39,11 +39,15 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
       [],
     );
   addVaultOptions(program)
-    .option('-f, --forks <n>', 'number of hosts to work on at the same time', positive)
+    .option(
+      '-f, --forks <n>',
+      'number of hosts to work on in parallel (default: 20; without a playbook: 100)',
+      positive,
+    )
     .option('-u, --user <name>', 'login user for hosts that have none in the inventory', named)
     .option('--private-key <file>', 'login key for hosts that have none in the inventory', named)
     .option('-k, --ask-pass', 'ask for the password of the login user')
-    .option('-b, --become', 'become another user')
+    .option('-b, --become', 'privilege escalation: run tasks as another user')
     .option('--become-user <name>', 'the user to become (default: root); needs -b', named)
     .addOption(
       new Option('--become-method <method>', 'how hosts become another user (default: sudo)').choices(
@@ -51,7 +55,7 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
       ),
     )
     .option('-K, --ask-become-pass', 'ask for the password of sudo, su or doas')
-    .option('--wait', 'wait for other runs that are changing the same hosts, instead of refusing to start')
+    .option('--wait', 'wait for other runs that are changing the same hosts, instead of failing')
     .option('--follow', 'like --wait, and show the output of their changes')
     .option('--no-write', 'show changes of the inventory file instead of writing them')
     .option('--accept-new', 'accept and save the host keys of new hosts')

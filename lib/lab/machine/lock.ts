@@ -27,7 +27,7 @@ export async function withLock<T>(
   holder.stdin.on('error', () => {});
   const ended = once(holder, 'close');
   const notice = setTimeout(
-    () => say?.(`waiting at most ${seconds} s for another ts-play lab command, which holds ${file}`),
+    () => say?.(`waiting at most ${seconds} s for another lab command, which holds ${file}`),
     NOTICE_MS,
   );
   const locked = await Promise.race([
@@ -37,7 +37,7 @@ export async function withLock<T>(
   if (!locked) {
     throw new PlayError({
       kind: 'input',
-      what: `another ts-play lab command has held ${file} for ${seconds} s`,
+      what: `another lab command has held ${file} for ${seconds} s`,
       next: 'wait until it has ended, or stop it, then try again',
     });
   }

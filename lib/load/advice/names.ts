@@ -28,7 +28,7 @@ const unknownExport: Rule = ({ said }) => {
   const next =
     forModule(name) ??
     suggestion(said) ??
-    'see the tasks in docs/reference/tasks.md, or write command({ run: sh`…`, creates })';
+    `see the tasks in docs/reference/tasks.md; to run an Ansible module, write ansibleModule('${name}', { … }) from 'ts-play/ansible'; or write command({ run: sh\`…\`, creates })`;
   return { what: `ts-play has no "${name}"`, next };
 };
 

@@ -103,6 +103,8 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
   Playbook: {
     fields: {
       name: ['string'],
+      description: ['string'],
+      examples: [{ items: ['string'] }],
       plays: ['unknown'],
       lock: [{ fields: { name: ['string'], hosts: ['string'] }, required: ['name', 'hosts'] }],
       printsReports: ['boolean'],

@@ -24,7 +24,7 @@ describe('lab lock', () => {
         }),
     );
     await second;
-    assert.equal(said, `waiting at most 50 s for another ts-play lab command, which holds ${file}`);
+    assert.equal(said, `waiting at most 50 s for another lab command, which holds ${file}`);
   });
 
   it('allows one holder at a time', async () => {
@@ -56,7 +56,7 @@ describe('lab lock', () => {
     await withLock(file, 1, async () => {
       await assert.rejects(
         withLock(file, 0, async () => 'never'),
-        { name: 'PlayError', message: /another ts-play lab command/ },
+        { name: 'PlayError', message: /another lab command/ },
       );
     });
   });

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseSync, Visitor } from 'oxc-parser';
+import { COMMANDS } from '../../lib/cli/commands.ts';
+import { packageRoot } from '../../lib/util/package.ts';
+import { Workplace } from './command.ts';
+
+/** The demo runs in a clone of the repository, and its advice is for that directory. */
+const DEMO = 'roles/program.ts';
+const TARGET = `[\\w/-]+\\.ts|(?:lab|vault|ansible) [a-z][a-z-]+|${COMMANDS.map(({ name }) => name).join('|')}`;
+/** A playbook or command, followed by options with at most one value each, and by placeholders. */
+const COMMAND = new RegExp(
+  `ts-play (${TARGET})\\b((?: --?\\w[\\w-]*(?: [^\\s;,-][^\\s;,]*)?| [A-Z\\d]+\\b)*)`,
+  'g',
+);
+
+/** The string and template literals of a source file. An interpolated value becomes `VALUE`. */
+function stringsIn(file: string): string[] {
+  const source = readFileSync(join(packageRoot, file), 'utf8');
+  if (!source.includes('ts-play ')) return [];
+  const strings: string[] = [];
+  new Visitor({
+    Literal: ({ value }) => strings.push(String(value)),
+    TemplateLiteral: ({ quasis }) => strings.push(quasis.map(({ value }) => value.cooked).join('VALUE')),
+  }).visit(parseSync(file, source).program);
+  return strings;
+}
+
+function commandsIn(text: string) {
+  return [...text.matchAll(COMMAND)].map(([line, target = '', rest = '']) => ({
+    line,
+    target,
+    options: rest.match(/(?<= )--?\w[\w-]*/g)?.filter((option) => !option.includes('VALUE')) ?? [],
+  }));
+}
+
+describe('the commands that messages advise, in a project from init', function () {
+  this.timeout(300_000);
+  let place: Workplace;
+  const helps = new Map<string, string>();
+  before(async () => {
+    place = new Workplace();
+    const init = 'init --template rabbitmq --brokers a,b,c --proxies a,b --vip 192.0.2.200/24 --no-host-keys';
+    const { code, stderr } = await place.run(...init.split(' '));
+    assert.equal(code, 0, stderr);
+  });
+  after(() => place.dispose());
+
+  async function helpOf(target: string): Promise<string> {
+    const help = helps.get(target) ?? (await place.run(...target.split(' '), '--help')).stdout;
+    helps.set(target, help);
+    return help;
+  }
+
+  /** The commands in a text whose playbook, command or options the real program does not know. */
+  async function invalidIn(text: string): Promise<string[]> {
+    const invalid: string[] = [];
+    for (const { line, target, options } of commandsIn(text)) {
+      const help = await helpOf(target);
+      const isKnown = (option: string) =>
+        new RegExp(`^ {2}(-\\w, )?${option.replace(/^-v+$/, '-v')}[ ,]`, 'm').test(help);
+      if (!help.startsWith(`Usage: ts-play ${target}`) || !options.every(isKnown)) invalid.push(line);
+    }
+    return invalid;
+  }
+
+  it('are recognized as invalid if a path, subcommand or option is wrong', async () => {
+    const wrong = ['ts-play playbooks/site.ts', 'ts-play vault show', 'ts-play status.ts -i FILE --node a'];
+    assert.deepEqual(await invalidIn(wrong.join('; or ')), wrong);
+  });
+
+  it('are valid', async () => {
+    const text = ['lib', 'roles', 'playbooks']
+      .flatMap((top) =>
+        readdirSync(join(packageRoot, top), { recursive: true }).map((file) => `${top}/${file}`),
+      )
+      .filter((file) => file.endsWith('.ts') && file !== DEMO)
+      .flatMap(stringsIn)
+      .join('\n');
+    assert.ok(commandsIn(text).length > 100);
+    assert.deepEqual(await invalidIn(text), []);
+  });
+
+  for (const playbook of readdirSync(join(packageRoot, 'playbooks'))) {
+    it(`are valid in the description and examples of ${playbook}`, async () => {
+      const help = await helpOf(playbook);
+      assert.match(help, /^Usage: .*\n\n(?!Runs the playbook)/, 'the playbook needs a description');
+      assert.deepEqual(await invalidIn(help), []);
+    });
+  }
+});
