@@ -3,6 +3,7 @@
 import type { Playbook } from '../model/play.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
 import { defaultCacheDir } from '../run/options.ts';
+import { type UndoOptions, undoPlays } from '../undo/restore/playbook.ts';
 import { quote, Script } from '../util/sh.ts';
 import { commandScript } from './command-script.ts';
 import { execWork } from './exec.ts';
@@ -11,10 +12,9 @@ import { factsCache } from './facts-cache.ts';
 import { fetchWork } from './fetch.ts';
 import { pingWork } from './ping.ts';
 import { workPlaybook } from './play.ts';
-import { type UndoOptions, undoPlays } from './undo/playbook.ts';
 
+export type { UndoOptions, UndoProposal } from '../undo/restore/playbook.ts';
 export { type Copy, copyPlaybook } from './copy.ts';
-export type { UndoOptions, UndoProposal } from './undo/playbook.ts';
 
 /**
  * Runs a command. Its lines are `output` events, and its exit code is the `code` of each host's task.

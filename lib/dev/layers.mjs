@@ -22,17 +22,18 @@ const ALLOWED = {
   tasks: 'model',
   report: 'model',
   journal: 'model',
-  run: 'template facts vault inventory connection model host journal',
+  undo: 'model host tasks journal run',
+  run: 'template facts vault inventory connection model host journal undo',
   lint: 'inventory model report run',
-  adhoc: 'facts inventory model host tasks run',
+  adhoc: 'facts inventory model host tasks run undo',
   index: 'facts vault inventory connection model deprecated host tasks run lint adhoc',
   ansible: 'template vault inventory connection model host tasks run',
   testing: 'inventory connection model host run index',
   load: 'vault inventory model tasks run ansible index',
   'saved-plan': 'model report journal run load',
-  request: 'vault inventory connection model host report journal run load saved-plan adhoc',
+  request: 'vault inventory connection model host report journal run load saved-plan adhoc undo',
   temporal: 'vault inventory connection model host journal run load request',
-  cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index',
+  cli: 'temporal request load saved-plan vault inventory lab connection model host report journal run lint adhoc ansible index undo',
 };
 
 /** @param {string} file */

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import type { UndoOptions } from '../adhoc/undo/playbook.ts';
 import type { RunSummary } from '../journal/list.ts';
 import { listRuns as listJournals } from '../journal/list.ts';
 import { readRun as readJournal } from '../journal/read.ts';
@@ -8,6 +7,7 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
+import type { UndoOptions } from '../undo/restore/playbook.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';
 import type { RequestContext } from './check-request.ts';

@@ -1,9 +1,9 @@
-import { type Target, type UndoOptions, undoPlays } from '../adhoc/undo/playbook.ts';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { projectSettings } from '../load/configuration.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
+import { type Target, type UndoOptions, undoPlays } from '../undo/restore/playbook.ts';
 import { inputError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';

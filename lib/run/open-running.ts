@@ -38,8 +38,8 @@ export function runEvent(prepared: PreparedRun): RunEvent {
 /** Ends the connections of a run. Before that, it warns if the run has locked the user out. */
 export async function closeRunning(running: Running): Promise<void> {
   try {
-    if (running.waysIn.size > 0 && !running.options.signal?.aborted)
-      await (await import('./undo/lock-outs.ts')).warnOfLockOuts(running);
+    if (running.loginRisks.size > 0 && !running.options.signal?.aborted)
+      await (await import('./schedule/hosts/lock-outs.ts')).warnOfLockOuts(running);
   } finally {
     await running.pool.close();
   }
@@ -95,7 +95,7 @@ export function openRunning(
     stop: (error) => stopping.abort(error),
     pendingChanges: new Map(),
     branch: '',
-    waysIn: new Map(),
+    loginRisks: new Map(),
     lookedAhead: new Map(),
     handoffs: new Handoffs(),
     ids: { last: 0 },

@@ -1,8 +1,8 @@
 import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Assessment, Change, Task } from '../../model/task.ts';
+import type { StepRecords } from '../../undo/record/step-records.ts';
 import { withConsequences } from '../predict/consequences.ts';
 import type { Shell } from '../schedule/hosts/shells.ts';
-import type { StepRecords } from '../undo/step-records.ts';
 import type { Assessor, StepParts } from './assessor.ts';
 import { exitFailure, failed, interruptedApply, lastLines } from './failures.ts';
 import { describeChange } from './outcome.ts';

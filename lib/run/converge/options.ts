@@ -1,8 +1,8 @@
 import type { CallHost } from '../../model/call.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
+import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
-import type { StepRecords } from '../undo/step-records.ts';
 import type { TaskHosts } from './answers.ts';
 import type { AroundTask } from './outcome.ts';
 import type { Progress } from './progress.ts';

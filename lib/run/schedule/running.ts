@@ -18,7 +18,7 @@ import type { Pool } from './hosts/pool.ts';
 import type { SecretFiles } from './hosts/secret-files.ts';
 
 /** A host, and the `become` of the play that changes it. */
-export interface Door {
+export interface LoginTarget {
   readonly host: InventoryHost;
   readonly become: boolean | string | undefined;
 }
@@ -80,7 +80,7 @@ export interface Running {
   /** For each play that has looked ahead before the run's first change: the pool's epoch at that time. */
   readonly lookedAhead: Map<Play, number>;
   /** The hosts on which a task has changed a way in, with the title of the last one. */
-  readonly waysIn: Map<string, Door & { readonly task: string }>;
+  readonly loginRisks: Map<string, LoginTarget & { readonly task: string }>;
   /** The branch of `parallel` that runs. It has its own shells, unless this is empty. */
   readonly branch: string;
   /** For executors: what surrounds a batch of a play. */

@@ -1,9 +1,9 @@
 import { Command } from 'commander';
-import type { UndoProposal } from '../../../adhoc/undo/playbook.ts';
 import { adHocReporter } from '../../../report/ad-hoc.ts';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
 import { describeChange } from '../../../run/converge/outcome.ts';
+import type { UndoProposal } from '../../../undo/restore/playbook.ts';
 import { inputError } from '../../../util/errors.ts';
 import { type AdHocFlags, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';

@@ -3,11 +3,11 @@ import type { HostSession, Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import type { Task } from '../../../model/task.ts';
+import type { StepRecords } from '../../../undo/record/step-records.ts';
 import type { Target } from '../../predict/basis.ts';
 import { becomeUser, canBecome } from '../../prepare/become.ts';
 import { namedHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
-import type { StepRecords } from '../../undo/step-records.ts';
 import type { Running } from '../running.ts';
 
 export type { Shell };
@@ -81,9 +81,9 @@ export class Shells {
     tasks: readonly Task[],
     shell: (on: string | undefined) => Shell,
   ): Promise<StepRecords> {
-    const { StepRecords } = await import('../../undo/step-records.ts');
-    const door = (on = name) => ({ host: this.#host(on), become: this.#planned.play.become });
-    return new StepRecords({ tasks, shell, door, running: this.#running });
+    const { StepRecords } = await import('../../../undo/record/step-records.ts');
+    const target = (on = name) => ({ host: this.#host(on), become: this.#planned.play.become });
+    return new StepRecords({ tasks, shell, target, running: this.#running });
   }
 
   /** Where a host's task runs, and as whom. */

@@ -1,5 +1,5 @@
-import type { StoredHandler } from '../../host/records/entry.ts';
 import { sh } from '../../util/sh.ts';
+import type { StoredHandler } from '../store/format.ts';
 import { type Action, PathPlan } from './paths.ts';
 import type { Now, Recorded, RecordedEntry } from './read.ts';
 import { type Held, handlersOf, heldBy } from './together.ts';

@@ -1,22 +1,22 @@
 import { resolve } from 'node:path';
-import { NAMES } from '../../connection/known-vars.ts';
-import type { HostSession } from '../../host/session.ts';
-import type { Value } from '../../inventory/inventory.ts';
-import { overlay } from '../../inventory/vars/templates.ts';
-import type { Login } from '../../model/flow/confirmation.ts';
-import { asPlayError, PlayError } from '../../util/errors.ts';
-import { sh } from '../../util/sh.ts';
-import { becomeUser } from '../prepare/become.ts';
-import type { Door, Running } from '../schedule/running.ts';
+import { NAMES } from '../../../connection/known-vars.ts';
+import type { HostSession } from '../../../host/session.ts';
+import type { Value } from '../../../inventory/inventory.ts';
+import { overlay } from '../../../inventory/vars/templates.ts';
+import type { Login } from '../../../model/flow/confirmation.ts';
+import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { sh } from '../../../util/sh.ts';
+import { becomeUser } from '../../prepare/become.ts';
+import type { LoginTarget, Running } from '../running.ts';
 
 /** The user whom a play's scripts run as. */
-export function userOf({ host, become }: Door, { options, connections }: Running): string {
+export function userOf({ host, become }: LoginTarget, { options, connections }: Running): string {
   return becomeUser(host, become, options.become, connections, options)?.user ?? connections.route(host).user;
 }
 
-/** The door with another login. If the run is root, that login must be able to become root. */
-export function withLogin(door: Door, login: Login | undefined, running: Running): Door {
-  if (login === undefined) return door;
+/** The target with another login. If the run is root, that login must be able to become root. */
+export function withLogin(target: LoginTarget, login: Login | undefined, running: Running): LoginTarget {
+  if (login === undefined) return target;
   const { user, address, port, password, becomePassword, privateKeyFile } = login;
   const keyFile =
     privateKeyFile && (privateKeyFile.startsWith('~') ? privateKeyFile : resolve(privateKeyFile));
@@ -26,16 +26,20 @@ export function withLogin(door: Door, login: Login | undefined, running: Running
     const value = given.find(([name]) => name === setting)?.[1];
     if (value !== undefined) for (const name of names) vars[name] = value;
   }
-  const become = userOf(door, running) === 'root' ? 'root' : door.become;
-  return { host: { ...door.host, vars: overlay(door.host.vars, vars) }, become };
+  const become = userOf(target, running) === 'root' ? 'root' : target.become;
+  return { host: { ...target.host, vars: overlay(target.host.vars, vars) }, become };
 }
 
 /** Logs in over a new connection, becomes the user, and runs a script. @returns the session, or why that has failed */
-export async function logIn(door: Door, seconds: number, running: Running): Promise<HostSession | PlayError> {
+export async function logIn(
+  target: LoginTarget,
+  seconds: number,
+  running: Running,
+): Promise<HostSession | PlayError> {
   const { options, connections, pool } = running;
   try {
-    const become = becomeUser(door.host, door.become, options.become, connections, options);
-    const session = await pool.anew(door.host, become, seconds);
+    const become = becomeUser(target.host, target.become, options.become, connections, options);
+    const session = await pool.anew(target.host, become, seconds);
     const [answer] = await session.ask([{ script: sh`:` }], { seconds });
     if (typeof answer === 'object') return session;
     return new PlayError({ kind: 'failed', what: 'the shell does not answer' });

@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askOthers, beforeChange, decide, forget, type Trial as Terms } from '../../host/records/revert.ts';
 import type { HostSession, Shell } from '../../host/session.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { notified } from '../../model/handler.ts';
 import { mergeOrders } from '../../model/handler-order.ts';
+import type { Sent } from '../../run/converge/outcome.ts';
+import { isRefusal, logIn, userOf, withLogin } from '../../run/schedule/hosts/login.ts';
+import type { LoginTarget, Running } from '../../run/schedule/running.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { Script } from '../../util/sh.ts';
-import type { Sent } from '../converge/outcome.ts';
-import type { Door, Running } from '../schedule/running.ts';
-import { isRefusal, logIn, userOf, withLogin } from './login.ts';
-import { entryOf } from './recording.ts';
-import { keyOf, type Things } from './things.ts';
+import { type Footprint, keyOf } from '../record/footprint.ts';
+import { entryOf } from '../record/recording.ts';
+import { askOthers, beforeChange, decide, forget, type Timer } from './timer.ts';
 
 /** The most seconds of one login, and of the host's work after a verdict. */
 const [LOGIN_SECONDS, VERDICT_SECONDS] = [20, 600];
@@ -19,28 +19,28 @@ const [LOGIN_SECONDS, VERDICT_SECONDS] = [20, 600];
 const LATE_SECONDS = 90;
 const MAX_REFUSALS = 2;
 
-export interface TrialOptions {
-  readonly door: Door;
+export interface TransactionOptions {
+  readonly target: LoginTarget;
   readonly shell: Shell;
   readonly store: string | undefined;
   readonly running: Running;
 }
 
 /** The changes of one `confirmed` on one host, from the first one to the verdict. */
-export class Trial {
-  readonly #terms: Terms;
-  readonly #options: TrialOptions;
+export class Transaction {
+  readonly #timer: Timer;
+  readonly #options: TransactionOptions;
   /** The login that must work afterwards. */
-  readonly #next: Door;
+  readonly #next: LoginTarget;
   /** When the first change was sent, plus `within`. The host's timer starts a little later. */
   #deadline: number | undefined;
   /** For each change so far, the scripts that a revert runs, with their keys. */
   readonly #lists: (readonly [key: string, script: Script])[][] = [];
 
-  constructor({ within, login }: Confirmation, options: TrialOptions) {
-    this.#terms = { id: randomBytes(6).toString('hex'), within, store: options.store };
+  constructor({ within, login }: Confirmation, options: TransactionOptions) {
+    this.#timer = { id: randomBytes(6).toString('hex'), within, store: options.store };
     this.#options = options;
-    this.#next = withLogin(options.door, login, options.running);
+    this.#next = withLogin(options.target, login, options.running);
   }
 
   get isBegun(): boolean {
@@ -48,18 +48,18 @@ export class Trial {
   }
 
   /** The script that must succeed before these changes. */
-  before(sent: readonly Sent[], things: readonly Things[]): Script {
-    const { door, running } = this.#options;
-    const loginOf = ({ host }: Door) => running.connections.route(host).user;
+  before(sent: readonly Sent[], things: readonly Footprint[]): Script {
+    const { target, running } = this.#options;
+    const loginOf = ({ host }: LoginTarget) => running.connections.route(host).user;
     // If the changes move the host, the run follows it.
-    if (this.#next !== door && loginOf(this.#next) === loginOf(door)) running.pool.alsoVia(this.#next.host);
-    this.#deadline ??= performance.now() + this.#terms.within * 1000;
+    if (this.#next !== target && loginOf(this.#next) === loginOf(target)) running.pool.alsoVia(this.#next.host);
+    this.#deadline ??= performance.now() + this.#timer.within * 1000;
     const lists = sent.map(({ task }) => notified(task).map((each) => each.afterUndo ?? each.script));
     lists.push(things.flatMap(({ repeat }) => repeat?.script ?? []));
     for (const list of lists) this.#lists.push(list.map((script) => [keyOf(script.reveal()), script]));
     const { names } = mergeOrders(this.#lists.map((list) => list.map(([key]) => key)));
     const handlers = new Map(this.#lists.flat().sort(([a], [b]) => names.indexOf(a) - names.indexOf(b)));
-    return beforeChange(this.#terms, entryOf(things), handlers);
+    return beforeChange(this.#timer, entryOf(things), handlers);
   }
 
   /**
@@ -68,21 +68,21 @@ export class Trial {
    * @throws PlayError `failed` unless the host keeps them, `unreachable` if its verdict is not known
    */
   async decide(isComplete: boolean): Promise<void> {
-    const { shell, running, door } = this.#options;
+    const { shell, running, target } = this.#options;
     if (!this.isBegun) {
-      const [answer] = await shell.ask([{ script: askOthers(this.#terms) }]);
+      const [answer] = await shell.ask([{ script: askOthers(this.#timer) }]);
       if (typeof answer !== 'object' || answer.code !== 1) return;
       throw new PlayError({ kind: 'failed', what: answer.stderr });
     }
     const login = isComplete ? await this.#logIn() : undefined;
     const isIn = login !== undefined && !(login instanceof PlayError);
-    const isOwner = isIn && userOf(this.#next, running) === userOf(door, running);
+    const isOwner = isIn && userOf(this.#next, running) === userOf(target, running);
     const [verdict, ...rest] = await this.#verdict(isOwner ? login : shell, isIn ? 'confirmed' : 'reverted');
     shell.outdate();
     if (rest.includes('unguarded'))
       running.emit({
         type: 'warning',
-        host: door.host.name,
+        host: target.host.name,
         text: 'confirmed needs root and systemd to revert after a reboot; here only a process has guarded the changes',
       });
     if (verdict === 'confirmed' || (verdict === 'none' && !isComplete)) return;
@@ -119,22 +119,22 @@ export class Trial {
 
   /** Asks through this shell. If that is cut off, through a new login as soon as the host allows one. */
   async #verdict(first: Pick<Shell, 'ask'>, proposed: 'confirmed' | 'reverted'): Promise<readonly string[]> {
-    const { door, running } = this.#options;
+    const { target, running } = this.#options;
     const { signal } = running.options;
-    const script = decide(this.#terms, proposed);
+    const script = decide(this.#timer, proposed);
     const end = Math.min(this.#left(), 0) - LATE_SECONDS;
     for (let shell: Pick<Shell, 'ask'> | PlayError = first; this.#left() > end; ) {
       if (!(shell instanceof PlayError)) {
         const asked = shell.ask([{ script }], { fresh: true, seconds: VERDICT_SECONDS });
         const [answer] = await asked.catch(() => []);
         if (typeof answer === 'object' && answer.code === 0) {
-          await shell.ask([{ script: forget(this.#terms) }], { fresh: true }).catch(() => {});
+          await shell.ask([{ script: forget(this.#timer) }], { fresh: true }).catch(() => {});
           return answer.stdout.split('\n');
         }
       }
       signal?.throwIfAborted();
       await sleep(3000, undefined, { signal });
-      shell = await logIn(door, LOGIN_SECONDS, running);
+      shell = await logIn(target, LOGIN_SECONDS, running);
       if (shell instanceof PlayError && isRefusal(shell) && this.#left() > 0)
         await sleep(this.#left() * 1000, undefined, { signal });
     }
@@ -143,9 +143,9 @@ export class Trial {
       what:
         proposed === 'confirmed'
           ? "a new login has worked, but the host's verdict did not arrive"
-          : `the changes were not confirmed, so the host reverts them after ${this.#terms.within} s; it could not be asked whether it has`,
+          : `the changes were not confirmed, so the host reverts them after ${this.#timer.within} s; it could not be asked whether it has`,
       next: 'when the host is back, run with --check',
-      where: { host: door.host.name },
+      where: { host: target.host.name },
     });
   }
 
@@ -153,7 +153,7 @@ export class Trial {
     const at = lines.indexOf('log');
     const isWhole = !lines.slice(0, at).includes('failed');
     const isRefused = login instanceof PlayError;
-    const late = `they were not confirmed within ${this.#terms.within} s`;
+    const late = `they were not confirmed within ${this.#timer.within} s`;
     const cause = isRefused
       ? 'a new login failed'
       : login || this.#left() < 0

@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto';
-import type { About, Entry, StoredHandler, StoredRun } from '../../host/records/entry.ts';
-import { keepAfter, keepBefore } from '../../host/records/keep.ts';
-import { FORMAT } from '../../host/records/store.ts';
 import type { Recording } from '../../host/session-options.ts';
 import { handlersOf, notified } from '../../model/handler.ts';
 import { isUnreported } from '../../model/resources/reversible.ts';
+import type { Sent } from '../../run/converge/outcome.ts';
+import type { Running } from '../../run/schedule/running.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
-import type { Sent } from '../converge/outcome.ts';
-import type { Running } from '../schedule/running.ts';
-import { hasSecret, type Things } from './things.ts';
+import type { About, Entry, StoredHandler, StoredRun } from '../store/format.ts';
+import { FORMAT } from '../store/store.ts';
+import { type Footprint, hasSecret } from './footprint.ts';
+import { keepAfter, keepBefore } from './scripts.ts';
 
 /** One entry for the changes of a batch. */
-export function entryOf(things: readonly Things[]): Entry {
+export function entryOf(things: readonly Footprint[]): Entry {
   return {
     name: randomBytes(6).toString('hex'),
     paths: things.flatMap(({ paths }) => paths),
@@ -22,7 +22,7 @@ export function entryOf(things: readonly Things[]): Entry {
 /** The scripts that record the changes of a batch for `ts-play undo`. @param things by the index of the change */
 export function recordingOf(
   sent: readonly Sent[],
-  things: readonly Things[],
+  things: readonly Footprint[],
   running: Running,
   store: string | undefined,
 ): Recording {
@@ -52,7 +52,7 @@ function runOf({ author, playbook: { lock, plays } }: Running): StoredRun {
   };
 }
 
-function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
+function aboutOf(sent: readonly Sent[], things: readonly Footprint[]): About {
   const lost = sent.flatMap(({ task }, i) => {
     if (isUnreported(task)) return `"${task.title}": if it restarts or reloads a service, run it again`;
     return things[i]?.isComplete ? [] : `"${task.title}"`;
@@ -101,7 +101,7 @@ function aboutOf(sent: readonly Sent[], things: readonly Things[]): About {
   };
 }
 
-function namesOf(things: readonly Things[]): readonly string[] {
+function namesOf(things: readonly Footprint[]): readonly string[] {
   return things.flatMap(({ paths, values }) => [
     ...paths.map(({ path }) => path),
     ...values.map(({ name }) => withoutSecrets(name)),

@@ -1,5 +1,5 @@
 // The things that notify one handler belong together, like a certificate and its key. If one has no copy, all of them stay.
-import type { StoredHandler } from '../../host/records/entry.ts';
+import type { StoredHandler } from '../store/format.ts';
 import type { RecordedEntry } from './read.ts';
 
 /** Why a path or a value of an entry stays; undefined if nothing holds it. */

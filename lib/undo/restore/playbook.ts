@@ -1,10 +1,10 @@
-import type { StoredRun } from '../../host/records/entry.ts';
 import type { Fact } from '../../model/fact.ts';
 import { playSteps } from '../../model/operation.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { StepContext } from '../../model/step.ts';
 import type { Change } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
+import type { StoredRun } from '../store/format.ts';
 import { type Plan, planOf } from './plan.ts';
 import { nowFact, type Recorded, recordedFact, type Store, storeFact } from './read.ts';
 import { tasksOf } from './tasks.ts';

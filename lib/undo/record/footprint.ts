@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
-import type { KeptPath, KeptValue } from '../../host/records/entry.ts';
-import type { Care } from '../../host/records/look.ts';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
 import type { Undo } from '../../model/resources/undo.ts';
+import type { Sent } from '../../run/converge/outcome.ts';
 import { containsPlainValue } from '../../util/secrets/plain-values.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
-import type { Sent } from '../converge/outcome.ts';
+import type { KeptPath, KeptValue } from '../store/format.ts';
+import type { Care } from '../store/snapshot.ts';
 
 /** What a change touches. */
-export interface Things {
+export interface Footprint {
   readonly paths: readonly KeptPath[];
   readonly values: readonly KeptValue[];
   readonly repeat?: Undo['repeat'];
@@ -18,7 +18,7 @@ export interface Things {
 }
 
 /** For a change that can't be recorded. */
-export const NOTHING: Things = { paths: [], values: [], isComplete: false };
+export const NOTHING: Footprint = { paths: [], values: [], isComplete: false };
 
 /** ts-play's own state must not go back in time, and the kernel's files are no files. */
 const NOT_RECORDED = /^\/(?:var\/(?:lib|cache)\/ts-play|proc|sys)(?:\/|$)/;
@@ -34,7 +34,7 @@ export function hasSecret(text: string): boolean {
 }
 
 /** @param secretPaths the files to which tasks write a secret */
-export function thingsOf(sent: Sent, secretPaths: ReadonlySet<string>): Things {
+export function footprintOf(sent: Sent, secretPaths: ReadonlySet<string>): Footprint {
   try {
     return declared(sent, secretPaths);
   } catch (thrown) {
@@ -44,7 +44,7 @@ export function thingsOf(sent: Sent, secretPaths: ReadonlySet<string>): Things {
   }
 }
 
-function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<string>): Things {
+function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<string>): Footprint {
   const { files = assessment.leaves?.() ?? [], values = [], repeat } = assessment.undo?.() ?? {};
   const isSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
   const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));

@@ -1,5 +1,5 @@
 import type { Script } from '../../util/sh.ts';
-import type { Care } from './look.ts';
+import type { Care } from './snapshot.ts';
 
 export interface KeptPath {
   readonly path: string;

@@ -1,25 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PlayError } from '../../util/errors.ts';
-import type { Running } from '../schedule/running.ts';
+import { PlayError } from '../../../util/errors.ts';
+import type { Running } from '../running.ts';
 import { isRefusal, logIn } from './login.ts';
 
 const LOGIN_SECONDS = 15;
 
 /** Tries a new login on each host on which the run has changed a way in, and warns if it fails. */
 export async function warnOfLockOuts(running: Running): Promise<void> {
-  const work = [...running.waysIn.values()].map((door) =>
+  const work = [...running.loginRisks.values()].map((target) =>
     running.forks.add(async () => {
-      let login = await logIn(door, LOGIN_SECONDS, running);
+      let login = await logIn(target, LOGIN_SECONDS, running);
       if (login instanceof PlayError && !isRefusal(login)) {
         // sshd may be restarting.
         await sleep(1000);
-        login = await logIn(door, LOGIN_SECONDS, running);
+        login = await logIn(target, LOGIN_SECONDS, running);
       }
       if (!(login instanceof PlayError)) return;
       running.emit({
         type: 'warning',
-        host: door.host.name,
-        text: `you may be locked out: a new login fails after "${door.task}": ${login.what}; keep any open session, and repair the host there. In confirmed({ tasks }), the host reverts such a change by itself`,
+        host: target.host.name,
+        text: `you may be locked out: a new login fails after "${target.task}": ${login.what}; keep any open session, and repair the host there. In confirmed({ tasks }), the host reverts such a change by itself`,
       });
     }),
   );

@@ -4,22 +4,22 @@ import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { isReadOnly, isRepeatable, isUnreported } from '../../model/resources/reversible.ts';
 import type { RecordPlace } from '../../model/resources/undo.ts';
 import type { Task } from '../../model/task.ts';
+import { UNDO } from '../../run/check-options.ts';
+import type { Sent } from '../../run/converge/outcome.ts';
+import { userOf } from '../../run/schedule/hosts/login.ts';
+import type { LoginTarget, Running } from '../../run/schedule/running.ts';
 import { inputError } from '../../util/errors.ts';
 import { perRun } from '../../util/run-scope.ts';
 import { lines, sh } from '../../util/sh.ts';
-import { UNDO } from '../check-options.ts';
-import type { Sent } from '../converge/outcome.ts';
-import type { Door, Running } from '../schedule/running.ts';
-import { userOf } from './login.ts';
+import { touchesWayIn } from '../confirmed/login-risk.ts';
+import { Transaction } from '../confirmed/transaction.ts';
+import { type Footprint, footprintOf, NOTHING } from './footprint.ts';
 import { recordingOf } from './recording.ts';
-import { NOTHING, type Things, thingsOf } from './things.ts';
-import { Trial } from './trial.ts';
-import { touchesWayIn } from './ways-in.ts';
 
 /** One step on one host. */
 export interface RecordedStep {
   readonly tasks: readonly Task[];
-  door(on: string | undefined): Door;
+  target(on: string | undefined): LoginTarget;
   shell(on: string | undefined): Shell;
   readonly running: Running;
 }
@@ -32,7 +32,7 @@ export class StepRecords {
   readonly #secretPaths: ReadonlySet<string>;
   readonly #told = new Set<string | undefined>();
   /** The `confirmed` whose tasks are running. */
-  #trial: Trial | undefined;
+  #transaction: Transaction | undefined;
   #isComplete = false;
 
   constructor(step: RecordedStep) {
@@ -50,10 +50,10 @@ export class StepRecords {
     if (!this.#isOn || !isRecorded(task) || this.#told.has(task.options.on)) return undefined;
     this.#told.add(task.options.on);
     const { running } = this.#step;
-    const door = this.#step.door(task.options.on);
-    const user = userOf(door, running);
-    const become = user === running.connections.route(door.host).user ? {} : { become: user };
-    return { id: running.author.run, host: door.host.name, ...become };
+    const target = this.#step.target(task.options.on);
+    const user = userOf(target, running);
+    const become = user === running.connections.route(target.host).user ? {} : { become: user };
+    return { id: running.author.run, host: target.host.name, ...become };
   }
 
   /** The options of a batch with these changes, and with their records. */
@@ -61,33 +61,36 @@ export class StepRecords {
     const { running } = this.#step;
     const sent = all.filter(({ task }) => isRecorded(task));
     const on = all[0]?.task.options.on;
-    const door = this.#step.door(on);
+    const target = this.#step.target(on);
     // Only root can read and restore what another user has changed.
-    const owner = userOf(door, running);
+    const owner = userOf(target, running);
     const things = sent.map((each) =>
       owner === 'root' || (each.task.options.as ?? owner) === owner
-        ? thingsOf(each, this.#secretPaths)
+        ? footprintOf(each, this.#secretPaths)
         : NOTHING,
     );
-    // A handler also belongs to the changes that are on trial.
-    const trial = on === undefined && (sent.length > 0 || this.#trial?.isBegun) ? this.#trial : undefined;
-    const unfit = trial && sent.find((_, i) => !things[i]?.isComplete);
+    // A handler also belongs to the changes that are on transaction.
+    const transaction =
+      on === undefined && (sent.length > 0 || this.#transaction?.isBegun) ? this.#transaction : undefined;
+    const unfit = transaction && sent.find((_, i) => !things[i]?.isComplete);
     if (unfit) throw new Error(`confirmed can't revert "${unfit.task.title}": move it out`);
-    const { user } = running.connections.route(door.host);
+    const { user } = running.connections.route(target.host);
     const risky = sent.find((each, i) => things[i] && touchesWayIn(each, things[i], user));
-    if (risky && !trial) running.waysIn.set(door.host.name, { ...door, task: risky.task.title });
+    if (risky && !transaction) running.loginRisks.set(target.host.name, { ...target, task: risky.task.title });
     const whole = things.map((each) => ({
       ...each,
       paths: each.paths.map((path) => ({ ...path, care: WITH_COPY[path.care] })),
     }));
     const unreported = all.filter(({ task }) => isUnreported(task));
     const repeated = unreported.filter(({ task }) => isRepeatable(task)).map(asRepeated);
-    const place = `${owner}@${door.host.name}`;
+    const place = `${owner}@${target.host.name}`;
     if (things.some(({ paths }) => paths.length > 0)) withChangedFiles().add(place);
     const listed = withChangedFiles().has(place) ? [...sent, ...unreported] : sent;
     return {
       ...options,
-      before: trial ? lines(trial.before(sent, [...whole, ...repeated]), options.before) : options.before,
+      before: transaction
+        ? lines(transaction.before(sent, [...whole, ...repeated]), options.before)
+        : options.before,
       recording:
         this.#isOn && listed.length > 0 ? recordingOf(listed, things, running, this.#store) : undefined,
     };
@@ -95,9 +98,9 @@ export class StepRecords {
 
   /** Call it when the turn of a task of `confirmed` has come. */
   enter(terms: Confirmation, isLast: boolean): void {
-    const { door, shell, running } = this.#step;
-    this.#trial ??= new Trial(terms, {
-      door: door(undefined),
+    const { target, shell, running } = this.#step;
+    this.#transaction ??= new Transaction(terms, {
+      target: target(undefined),
       shell: shell(undefined),
       store: this.#store,
       running,
@@ -105,18 +108,18 @@ export class StepRecords {
     this.#isComplete ||= isLast;
   }
 
-  /** Ends a `confirmed`; see {@link Trial.decide}. */
+  /** Ends a `confirmed`; see {@link Transaction.decide}. */
   async decide(): Promise<void> {
-    const [trial, isComplete] = [this.#trial, this.#isComplete];
-    this.#trial = undefined;
+    const [transaction, isComplete] = [this.#transaction, this.#isComplete];
+    this.#transaction = undefined;
     this.#isComplete = false;
-    await trial?.decide(isComplete);
+    await transaction?.decide(isComplete);
   }
 
   /** For a step that has ended in the middle of a `confirmed`. @returns what becomes of its changes */
   async abandon(): Promise<string | undefined> {
-    if (!this.#trial?.isBegun) return undefined;
-    if (!this.#step.running.options.signal?.aborted) return this.#trial.afterLoss();
+    if (!this.#transaction?.isBegun) return undefined;
+    if (!this.#step.running.options.signal?.aborted) return this.#transaction.afterLoss();
     return 'the changes were not confirmed, so the host reverts them when their time is over';
   }
 }
@@ -125,7 +128,7 @@ export class StepRecords {
 const withChangedFiles = perRun(() => new Set<string>());
 
 /** The host can't evaluate `failedWhen`, so the exit code of such a task is ignored. */
-function asRepeated({ task, apply }: Sent): Things {
+function asRepeated({ task, apply }: Sent): Footprint {
   const script = task.judge?.failure ? lines(sh`trap 'exit 0' EXIT`, apply.script) : apply.script;
   return { ...NOTHING, repeat: { name: task.title, script } };
 }

@@ -1,14 +1,14 @@
 // Changes that wait for their confirmation have a folder `confirm-ID` in the store, with entries as in a run, and the script
 // `revert`. A service runs that script, also after a boot. Whoever first creates the link `verdict` decides.
 import { lines, type Script, sh } from '../../util/sh.ts';
-import type { Entry } from './entry.ts';
-import { keepAll } from './keep.ts';
-import { defineLook, LISTS } from './look.ts';
-import { definePutBack, reloadUnits } from './put-back.ts';
-import { defineErase, FORMAT, findStore, openStore } from './store.ts';
+import { keepAll } from '../record/scripts.ts';
+import { definePutBack, reloadUnits } from '../restore/scripts.ts';
+import type { Entry } from '../store/format.ts';
+import { defineLook, LISTS } from '../store/snapshot.ts';
+import { defineErase, FORMAT, findStore, openStore } from '../store/store.ts';
 
 /** The changes of one `confirmed` on a host. */
-export interface Trial {
+export interface Timer {
   readonly store: string | undefined;
   readonly id: string;
   /** In seconds. */
@@ -19,9 +19,9 @@ export interface Trial {
 const [LATE_SECONDS, SCRIPT_SECONDS] = [15, 120];
 const UNITS = '/etc/systemd/system';
 
-const unitOf = ({ id }: Trial) => `ts-play-revert-${id}.service`;
-const enter = (trial: Trial) => sh`${findStore(trial.store)}
-run=$store/confirm-${trial.id}`;
+const unitOf = ({ id }: Timer) => `ts-play-revert-${id}.service`;
+const enter = (timer: Timer) => sh`${findStore(timer.store)}
+run=$store/confirm-${timer.id}`;
 
 /** Defines `back ENTRY`, which puts all of its paths back. What is new below a directory that has only got attributes is not the run's. */
 const defineBack = sh`back() {
@@ -41,14 +41,14 @@ const defineBack = sh`back() {
 }`;
 
 /** Removes the service and all copies. The verdict and the log stay for the run. */
-function disarm(trial: Trial): Script {
+function disarm(timer: Timer): Script {
   return sh`${defineErase}
-rm -f ${`${UNITS}/${unitOf(trial)}`} ${`${UNITS}/multi-user.target.wants/${unitOf(trial)}`} 2>/dev/null
+rm -f ${`${UNITS}/${unitOf(timer)}`} ${`${UNITS}/multi-user.target.wants/${unitOf(timer)}`} 2>/dev/null
 set +f; erase "$run"/*.* "$run/revert"; true >"$run/done"`;
 }
 
 /** The script `revert`. It waits only when it is started for the first time: a second start follows a boot. */
-function revertScript(trial: Trial): Script {
+function revertScript(timer: Timer): Script {
   return sh`# Reverts changes of ts-play that were not confirmed. Format ${FORMAT}.
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 run=\${0%/*} secrets= failed=
@@ -56,7 +56,7 @@ exec </dev/null >>"$run/log" 2>&1
 ${lines(LISTS, defineLook, definePutBack, defineBack)}
 clock() { read -r now </proc/uptime; now=\${now%%.*}; }
 is_busy() { read -r pid <"$run/busy" && read -r name <"/proc/$pid/comm" && [ "$name" = "ts-play-$pid" ]; } 2>/dev/null
-clock; deadline=$((now + ${trial.within}))
+clock; deadline=$((now + ${timer.within}))
 [ ! -e "$run/pid" ] || deadline=0
 echo $$ >"$run/pid"
 while [ ! -L "$run/verdict" ] && [ "$now" -lt "$deadline" ]; do [ -d "$run" ] || exit 0; sleep 1; clock; done
@@ -78,22 +78,22 @@ if [ "$(readlink "$run/verdict")" = reverted ]; then
   [ -z "$failed" ] || true >"$run/failed"
   logger -t ts-play "reverted changes that were not confirmed\${failed:+, with errors: see $run/log}" 2>/dev/null
 fi
-${disarm(trial)}`;
+${disarm(timer)}`;
 }
 
 /** Starts `revert`. Prints `unguarded` if it will not be started again after a boot. */
-function arm(trial: Trial): Script {
-  const unit = unitOf(trial);
+function arm(timer: Timer): Script {
+  const unit = unitOf(timer);
   return sh`${refuseOthers}
 mkdir "$run" && true >"$run/index" && true >"$run/handlers" || exit
-printf '%s\n' ${revertScript(trial).quoted()} >"$run/revert" || exit
+printf '%s\n' ${revertScript(timer).quoted()} >"$run/revert" || exit
 if [ -d /run/systemd/system ] && [ -w ${UNITS} ]; then
   ( umask 022; mkdir -p ${UNITS}/multi-user.target.wants
   printf '%s\n' '[Unit]' 'Description=Revert changes of ts-play unless they are confirmed' \
     'After=network.target firewalld.service ufw.service' "RequiresMountsFor=$run" \
     '[Service]' 'KillMode=process' "ExecStart=/bin/sh \"$run/revert\"" >${`${UNITS}/${unit}`} ) &&
     ln -s ${`../${unit}`} ${UNITS}/multi-user.target.wants/ &&
-    systemctl start --job-mode=ignore-dependencies ${unit} || { ${disarm(trial)}; erase "$run"; exit 1; }
+    systemctl start --job-mode=ignore-dependencies ${unit} || { ${disarm(timer)}; erase "$run"; exit 1; }
   sync ${`${UNITS}/${unit}`} ${UNITS} ${UNITS}/multi-user.target.wants 2>/dev/null
 else
   true >"$run/unguarded"
@@ -101,7 +101,7 @@ else
 fi
 n=0
 until [ -e "$run/pid" ]; do
-  [ $((n += 1)) -lt 300 ] || { echo 'the timer has not started' >&2; ${disarm(trial)}; erase "$run"; exit 1; }
+  [ $((n += 1)) -lt 300 ] || { echo 'the timer has not started' >&2; ${disarm(timer)}; erase "$run"; exit 1; }
   sleep 0.1
 done`;
 }
@@ -114,8 +114,8 @@ const refuseOthers = sh`for other in "$store"/confirm-*; do
 done`;
 
 /** Fails if the host is about to revert the changes of another run. */
-export function askOthers(trial: Trial): Script {
-  return lines(enter(trial), refuseOthers);
+export function askOthers(timer: Timer): Script {
+  return lines(enter(timer), refuseOthers);
 }
 
 /** Defines `is_back KEY` for a script of values. When it runs `again`, a value that is as before the first change needs no steps back. */
@@ -131,15 +131,15 @@ is_back() {
  * the time is over, so does this script.
  * @param handlers the scripts of all changes so far, in order, by a key of letters and digits
  */
-export function beforeChange(trial: Trial, entry: Entry, handlers: ReadonlyMap<string, Script>): Script {
+export function beforeChange(timer: Timer, entry: Entry, handlers: ReadonlyMap<string, Script>): Script {
   const values = entry.values.map(
     ({ key, read, restore }) => sh`old=\${0%.*}.${key} now=$( ${lines(sh`(`, read, sh`) 2>/dev/null`)})
 [ "$now" = "$(cat "$old")" ] || is_back ${key} || sh -euc ${restore.quoted()} <"$old" || code=1`,
   );
   return sh`( set +eu
-${openStore(trial.store)}
-run=$store/confirm-${trial.id}
-if [ ! -d "$run" ]; then ${arm(trial)}; fi
+${openStore(timer.store)}
+run=$store/confirm-${timer.id}
+if [ ! -d "$run" ]; then ${arm(timer)}; fi
 echo $$ >"$run/busy"
 [ -d "$run" ] && [ ! -L "$run/verdict" ] || { echo 'the time is over: the host reverts the changes' >&2; exit 1; }
 ( ${keepAll(entry)}
@@ -162,16 +162,16 @@ exit 0 )`;
  * Proposes a verdict, and waits until the host has acted on the one that counts. Prints it, then `failed` and `unguarded` if they
  * apply, then `log` and its end. Prints `none` if no change has begun. The folder stays until {@link forget}: the answer may be lost.
  */
-export function decide(trial: Trial, verdict: 'confirmed' | 'reverted'): Script {
-  return sh`${enter(trial)}
+export function decide(timer: Timer, verdict: 'confirmed' | 'reverted'): Script {
+  return sh`${enter(timer)}
 [ -n "$store" ] && [ -d "$run" ] || { echo none; exit 0; }
 ln -s ${verdict} "$run/verdict" 2>/dev/null
 sync "$run" 2>/dev/null
 verdict=$(readlink "$run/verdict")
-if [ "$verdict" = confirmed ]; then ${disarm(trial)}; fi
+if [ "$verdict" = confirmed ]; then ${disarm(timer)}; fi
 until [ -e "$run/done" ]; do
   pid=; read -r pid <"$run/pid"
-  if grep -qsF "$run/revert" "/proc/$pid/cmdline" || systemctl -q is-active ${unitOf(trial)} 2>/dev/null; then sleep 0.2
+  if grep -qsF "$run/revert" "/proc/$pid/cmdline" || systemctl -q is-active ${unitOf(timer)} 2>/dev/null; then sleep 0.2
   else [ -e "$run/done" ] || sh "$run/revert" || exit; fi
 done
 echo "$verdict"
@@ -180,7 +180,7 @@ echo log; tail -n 10 "$run/log" 2>/dev/null; :`;
 }
 
 /** Removes the folder, after its verdict has arrived. */
-export function forget(trial: Trial): Script {
-  return sh`${enter(trial)}
+export function forget(timer: Timer): Script {
+  return sh`${enter(timer)}
 [ -z "$store" ] || [ ! -e "$run/done" ] || rm -rf "$run"`;
 }

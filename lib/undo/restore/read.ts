@@ -1,9 +1,10 @@
 // The facts that read the records of a host, and the state that it has now.
-import type { About, StoredRun } from '../../host/records/entry.ts';
-import { defineLook, defineValue, LISTS, readSecrets } from '../../host/records/look.ts';
-import { FORMAT, findStore, STORE, UNSAFE } from '../../host/records/store.ts';
+
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
 import { lines, sh } from '../../util/sh.ts';
+import type { About, StoredRun } from '../store/format.ts';
+import { defineLook, defineValue, LISTS, readSecrets } from '../store/snapshot.ts';
+import { FORMAT, findStore, STORE, UNSAFE } from '../store/store.ts';
 import { parseStates, type States, typeOf } from './states.ts';
 
 /** The records of one user on a host. */

@@ -1,8 +1,8 @@
 // The scripts that write an entry. They run without `set -e`.
 import { lines, type Script, sh } from '../../util/sh.ts';
-import type { About, Entry, KeptPath, StoredRun } from './entry.ts';
-import { defineLook, defineValue, LISTS, readSecrets } from './look.ts';
-import { BOUNDS, defineErase, findStore, openStore, prune } from './store.ts';
+import type { About, Entry, KeptPath, StoredRun } from '../store/format.ts';
+import { defineLook, defineValue, LISTS, readSecrets } from '../store/snapshot.ts';
+import { BOUNDS, defineErase, findStore, openStore, prune } from '../store/store.ts';
 
 /** What an entry takes apart from its copies, in KiB. */
 const ENTRY_SIZE = 24;

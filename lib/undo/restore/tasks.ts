@@ -1,4 +1,3 @@
-import { definePutBack, reloadUnits } from '../../host/records/put-back.ts';
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
 import type { Task } from '../../model/task.ts';
@@ -7,6 +6,7 @@ import { PlayError } from '../../util/errors.ts';
 import { lines, sh } from '../../util/sh.ts';
 import { type Part, type Plan, planOf } from './plan.ts';
 import { type Now, nowFact, type Recorded } from './read.ts';
+import { definePutBack, reloadUnits } from './scripts.ts';
 
 const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
 
