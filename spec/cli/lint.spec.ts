@@ -32,7 +32,7 @@ describe('ts-play lint', function () {
     }),
   );
   after(() => place.dispose());
-  const seed = (name: string) => join(packageRoot, 'spec/lint/fixtures/tutorial', name);
+  const seed = (name: string) => join(packageRoot, 'spec/lint/fixtures/hand-built', name);
 
   it('ends with 0 without findings and with only warnings', async () => {
     const good = await place.run('lint', 'site.ts', '-i', 'good.yml');
@@ -71,7 +71,7 @@ describe('ts-play lint', function () {
     assert.equal(limited.code, 2, 'a finding of the whole cluster applies to each of its hosts');
   });
 
-  it("finds in the tutorial's files that the VIP never moves when HAProxy dies", async () => {
+  it('finds in hand-written files that the VIP never moves when HAProxy dies', async () => {
     const { code, stdout, stderr } = await place.run(
       ...['lint', '--keepalived', seed('hadoop001.conf'), '--keepalived', seed('hadoop002.conf')],
     );

@@ -1,9 +1,9 @@
-// Builds a cluster as a person types it from the tutorial, with its mistakes, and adopts it: playbooks/adopt.ts, then
+// Builds a cluster manually, with common mistakes, and adopts it: playbooks/adopt.ts, then
 // playbooks/site.ts in check mode and in earnest. Both must change nothing. `node spec/life/by-hand.mjs --image trixie`
 //   --image NAME  Debian release of the hosts: bullseye, bookworm, trixie, forky (bookworm)
 //   --start HOW   how the brokers are started: hand, service (hand)
-//   --front WHAT  HAProxy and Keepalived: tutorial, packages, none (tutorial)
-//   --unusual A,B what the tutorial does not have: names, data, config (none); by-hand/unusual.sh explains them
+//   --front WHAT  HAProxy and Keepalived: source, packages, none (source)
+//   --unusual A,B non-default broker settings: names, data, config (none); by-hand/unusual.sh explains them
 //   --manage      then let site.ts manage HAProxy and Keepalived, with the variables that adopt.ts found
 //   --name LAB    name of the lab, which must not exist yet (by-hand)
 //   --keep        leave the lab up
@@ -19,7 +19,7 @@ const { values } = parseArgs({
   options: {
     image: { type: 'string', default: 'bookworm' },
     start: { type: 'string', default: 'hand' },
-    front: { type: 'string', default: 'tutorial' },
+    front: { type: 'string', default: 'source' },
     unusual: { type: 'string', default: '' },
     manage: { type: 'boolean', default: false },
     name: { type: 'string', default: 'by-hand' },
@@ -28,7 +28,7 @@ const { values } = parseArgs({
 });
 const PROXIES = names.slice(0, 2);
 const PASSWORD = 'ops-password';
-const FRONTS = { tutorial: 'proxy.sh', packages: 'packages.sh' };
+const FRONTS = { source: 'proxy.sh', packages: 'packages.sh' };
 
 const lab = (verb, ...args) => tsPlay(['lab', verb, '--name', values.name, ...args], { seconds: 900 });
 const typed = (file) => readFile(join(root, 'spec', 'life', 'by-hand', file), 'utf8');

@@ -1,5 +1,5 @@
-# Sections 2.1 to 2.5 of the tutorial, as a person types them, with their mistakes. On each host, hadoop001 first.
-# $COOKIE is the cookie of hadoop001. $START is `hand` for section 2.2 as written, `service` for systemd. $DOMAIN is empty, or the
+# Builds a cluster manually, with common mistakes. On each host, hadoop001 first.
+# $COOKIE is the cookie of hadoop001. $START is `hand` for a manual start, `service` for systemd. $DOMAIN is empty, or the
 # end of long node names, as in `.lan`.
 set -e
 first=hadoop001$DOMAIN
@@ -24,7 +24,7 @@ if [ -n "$joins" ]; then
 else
   rabbitmqctl set_policy ha-all '^' '{"ha-mode":"all"}' || :
   rabbitmqctl set_policy ha-two '^' '{"ha-mode":"exactly","ha-params":2,"ha-sync-mode":"automatic"}' || :
-  # Not in the tutorial: an administrator, and an application with its queue.
+  # An administrator, and an application with its queue.
   rabbitmqctl add_user ops ops-password
   rabbitmqctl set_user_tags ops administrator
   rabbitmqctl set_permissions ops '.*' '.*' '.*'

@@ -1,4 +1,4 @@
-# Sections 3.3 to 3.5 and 4.3 to 4.5 of the tutorial on hadoop001 and hadoop002, as written: no runtime socket, servers with
+# Sets up HAProxy and Keepalived manually on hadoop001 and hadoop002: no runtime socket, servers with
 # names of their own, HAProxy started by hand, a check script that never works, and `weight 10`. The programs come from the
 # packages in /tmp/debs, because a compilation takes minutes.
 set -e

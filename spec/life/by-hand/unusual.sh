@@ -1,4 +1,4 @@
-# Configures a broker in ways that the tutorial does not have, before broker.sh. On each host. $UNUSUAL lists them:
+# Configures a broker in unusual ways, before broker.sh. On each host. $UNUSUAL lists them:
 #   names   full host names in the names of the nodes
 #   data    the data in a folder of its own
 #   config  the old rabbitmq.config instead of rabbitmq.conf

@@ -31,7 +31,7 @@ describe('the linter of ha-policy', () => {
   });
 
   it('reports policies that match the same queues with the same priority', async () => {
-    // Like ha-all and ha-two in the tutorial.
+    // Two overlapping policies, as in a hand-built cluster.
     assert.deepEqual(await rules(all, { ...all, ha_policy_name: 'ha-two' }), ['error policy-overlap']);
     assert.deepEqual(await rules(orders, all), ['error policy-overlap']);
     assert.deepEqual(await rules(all, { ...orders, ha_policy_apply_to: 'all' }), ['error policy-overlap']);

@@ -24,7 +24,7 @@ const haproxy = (config: string) =>
   expressHaproxy(sent(showHaproxy, config), (address) => /^(mq\d|192\.0\.2\.1\d)$/.test(address));
 
 describe('the variables of a HAProxy that others built', () => {
-  const tutorial = `
+  const handWritten = `
 global
     log 127.0.0.1 local0 info
     maxconn 4096
@@ -50,8 +50,8 @@ listen monitor
     stats auth admin:do-not-show
 `;
 
-  it('say how the tutorial configures it', () => {
-    const { vars, rest, servers } = haproxy(tutorial);
+  it('describe a hand-written configuration', () => {
+    const { vars, rest, servers } = haproxy(handWritten);
     assert.deepEqual(variables(vars, haproxyVars), {
       haproxy_front_port: 5671,
       haproxy_balance: 'roundrobin',

@@ -22,7 +22,7 @@ import { holder, keepalivedWith, proxies } from '../keepalived-build/hosts.ts';
 const MEMBERS = ['rabbit@a', 'rabbit@b', 'rabbit@c'];
 const all = { configure: '.*', write: '.*', read: '.*' };
 
-/** A cluster as the tutorial builds it, with an application. */
+/** A hand-built cluster, with an application. */
 const cluster: Partial<Live> = {
   members: MEMBERS,
   ram: ['rabbit@b'],

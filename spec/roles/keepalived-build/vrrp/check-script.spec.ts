@@ -7,7 +7,7 @@ import { lintKeepalivedFiles } from '../../../../roles/keepalived-build/lint-fil
 import { lintCheckScript } from '../../../../roles/keepalived-build/vrrp/check-script.ts';
 import { config, site, type Written } from './configs.ts';
 
-const tutorial = readFileSync(join(packageRoot, 'spec/lint/fixtures/tutorial/haproxy_check.sh'), 'utf8');
+const handWritten = readFileSync(join(packageRoot, 'spec/lint/fixtures/hand-built/haproxy_check.sh'), 'utf8');
 
 function lint(text: string, check = 'interval 5') {
   const watch = site('a', { check }).instances[0]?.watches[0];
@@ -19,17 +19,19 @@ const brief = (text: string, check?: string) =>
   lint(text, check).map(({ severity, rule, where }) => `${severity} ${rule} ${where.line}`);
 
 describe('the linter of check scripts', () => {
-  it("finds the mistakes in the tutorial's script", () => {
-    assert.deepEqual(brief(tutorial), [
+  it('finds the mistakes in a hand-written script', () => {
+    assert.deepEqual(brief(handWritten), [
       'error check-script-broken 4',
       'hint check-script-starts-proxy 6',
       'warning check-script-stops-keepalived 14',
     ]);
   });
 
-  it("is right about the tutorial's script: bash runs neither of its commands", () => {
+  it('is right about a hand-written script: bash runs neither of its commands', () => {
     const stand = 'haproxy() { echo started; }; systemctl() { echo stopped; }; sleep() { :; }\n';
-    const { status, stdout, stderr } = spawnSync('bash', ['-c', `${stand}${tutorial}`], { encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync('bash', ['-c', `${stand}${handWritten}`], {
+      encoding: 'utf8',
+    });
     assert.match(stderr, /bad substitution/);
     assert.equal(stdout, '');
     assert.notEqual(status, 0);
