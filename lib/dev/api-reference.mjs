@@ -1,9 +1,9 @@
 // @ts-check
-// The reference in docs/reference/api.md: one line for each export of each entry point, from its declaration and doc comment.
+// The reference in docs/reference/api.md: the functions and type names of each entry point.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Declarations } from './declarations.mjs';
-import { prose, table } from './task-reference.mjs';
+import { prose, table, taskTypes } from './task-reference.mjs';
 
 /** @typedef {ReturnType<Declarations['find']>} Found */
 
@@ -11,45 +11,51 @@ import { prose, table } from './task-reference.mjs';
 export function apiReference(root) {
   /** @type {Record<string, { types?: string }>} */
   const entries = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).exports;
+  const tasks = new Set(taskTypes(root).map(({ name }) => name));
   const sections = Object.entries(entries).flatMap(([specifier, { types }]) => {
     if (types === undefined || types.includes('/deprecated/')) return [];
     const source = join(root, types.replace(/^\.\/dist\/(.*)\.d\.ts$/, '$1.ts'));
     const [folder = '', rest] = source.split('*');
     const names = rest === undefined ? [''] : readdirSync(folder).map((name) => name.replace(/\.ts$/, ''));
-    const rows = names.sort().flatMap((name) => {
-      const path = source.replace('*', name);
-      // A folder can have an entry point of its own.
-      if (!existsSync(path) || (name && `./${name}` in entries)) return [];
-      return rowsOf(path).map((row) => (name ? [`\`${name}\``, ...row] : row));
+    const exports = names.sort().flatMap((module) => {
+      const path = source.replace('*', module);
+      // A directory can have a dedicated entry point.
+      if (!existsSync(path) || (module && `./${module}` in entries)) return [];
+      return exportsOf(path).map((each) => ({ ...each, module }));
     });
-    const head = [...(rest === undefined ? [] : ['NAME']), 'export', 'description'];
-    return [`## ts-play${specifier.slice(1).replace('*', 'NAME')}`, table(head, rows)];
+    const rows = exports
+      .filter(({ name, isType }) => !isType && name !== 'default' && !tasks.has(name))
+      .map(({ module, heading, summary }) => [
+        ...(module ? [`\`${module}\``] : []),
+        `\`${heading}\``,
+        summary,
+      ]);
+    const typeNames = exports.filter(({ isType }) => isType).map(({ name }) => `\`${name}\``);
+    return [
+      `## ts-play${specifier.slice(1).replace('*', 'NAME')}`,
+      table([...(rest === undefined ? [] : ['NAME']), 'export', 'description'], rows),
+      ...(typeNames.length > 0 ? [`Types: ${typeNames.join(', ')}.`] : []),
+    ];
   });
   return sections.join('\n\n');
 }
 
-/** The values and then the types of a module, without the deprecated ones. @param {string} path */
-function rowsOf(path) {
-  const exports = [...new Declarations(path).exports].filter(([, { doc }]) => !isHidden(doc));
-  const key = (/** @type {[string, Found]} */ [name, { node }]) =>
-    `${node.type.startsWith('TS') ? 'type' : ''} ${name.toLowerCase()}`;
-  return exports
-    .sort((a, b) => (key(a) < key(b) ? -1 : 1))
+/** The public exports of a module, each with the first sentence of its doc comment. @param {string} path */
+function exportsOf(path) {
+  return [...new Declarations(path).exports]
+    .filter(([, { doc }]) => !/@(deprecated|internal)\b/.test(doc))
+    .sort(([a], [b]) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1))
     .map(([name, found]) => {
       const text = prose(found.doc.split(/(?:^|\s)@[a-z]\w*(?=\s)/)[0] ?? '');
       if (text === '') throw new Error(`${path}: the export ${name} needs a doc comment`);
-      return [`\`${headingOf(name, found)}\``, `${text}${fieldsOf(found)}`];
+      const [summary = text] = text.split(/(?<=\.) (?=[A-Z`])/);
+      const isType = ['TSInterfaceDeclaration', 'TSTypeAliasDeclaration'].includes(found.node.type);
+      return { name, heading: headingOf(name, found), summary, isType };
     });
-}
-
-/** @param {string} doc */
-function isHidden(doc) {
-  return /@(deprecated|internal)\b/.test(doc);
 }
 
 /** @param {string} name @param {Found} found */
 function headingOf(name, { node }) {
-  if (node.type.startsWith('TS')) return `type ${name}`;
   if (node.type === 'ClassDeclaration') return `class ${name}`;
   if (node.type !== 'FunctionDeclaration') return name;
   const parameters = node.params.map((given) => {
@@ -59,13 +65,4 @@ function headingOf(name, { node }) {
     return `${given.type === 'RestElement' ? '...' : ''}${'name' in each ? each.name : '{…}'}${isOptional ? '?' : ''}`;
   });
   return `${name}(${parameters.join(', ')})`;
-}
-
-/** @param {Found} found */
-function fieldsOf({ file, node }) {
-  if (node.type !== 'TSInterfaceDeclaration') return '';
-  const { bases, members } = file.membersOf(node);
-  const names = new Set(members.filter(({ doc }) => !isHidden(doc)).map(({ name }) => `\`${name}\``));
-  const all = [...names, ...bases.map((base) => `those of \`${base}\``)];
-  return all.length === 0 ? '' : ` Fields: ${all.join(', ')}.`;
 }

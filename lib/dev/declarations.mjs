@@ -64,18 +64,6 @@ export class Declarations {
     return found;
   }
 
-  /** @param {import('oxc-parser').TSInterfaceDeclaration} node */
-  membersOf({ body, extends: bases }) {
-    return {
-      bases: bases.map((base) => this.#code(base).replace(/\s+/g, ' ')),
-      members: body.body.flatMap((each) =>
-        'key' in each
-          ? { name: this.#code(each.key) + (each.optional ? '?' : ''), doc: this.#doc(each) }
-          : [],
-      ),
-    };
-  }
-
   /**
    * A declaration of this file, or of the one from which it is imported.
    * @param {string} name

@@ -16,17 +16,22 @@ const DEFAULT = / ?\bDefault:? (.*?)\.(?= |$)/;
  * @param {string} root
  */
 export function taskReference(root) {
-  const tasks = taskFiles(root)
-    .flatMap(({ path, types }) => tasksIn(path, types))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const tasks = taskTypes(root);
   const rows = tasks.map(({ name, summary }) => [`[\`${name}\`](#${name.toLowerCase()})`, summary]);
   return [
     table(['task', 'description'], rows),
     ...tasks.map(({ section }) => section),
     '## Options of every task',
-    "They are the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
+    "Pass these options as the second argument: `file({ path, content }, { notify: restart('nginx') })`.",
     argumentTable(new Declarations(join(root, 'lib/model/task.ts')).forms('TaskOptions')),
   ].join('\n\n');
+}
+
+/** All task types, sorted by name. @param {string} root */
+export function taskTypes(root) {
+  return taskFiles(root)
+    .flatMap(({ path, types }) => tasksIn(path, types))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** The files of the task types, each with the types of its arguments. @param {string} root */

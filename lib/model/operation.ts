@@ -56,7 +56,7 @@ type Given<S extends VarsSchema> =
     ? readonly [params?: GivenParams<S>, options?: Options]
     : readonly [params: GivenParams<S>, options?: Options];
 
-/** An operation that a play can use: `roles: [grow({ node: 'hadoop004' })]`. */
+/** An operation that a play can use: `roles: [grow({ node: 'mq4' })]`. */
 export interface Operation<S extends VarsSchema> {
   /** @throws PlayError `input` with the place of the call if the parameters don't match the schema */
   (...given: Given<S>): RoleUse;

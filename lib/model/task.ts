@@ -236,7 +236,7 @@ export interface TaskOptions {
    * on one host, the others continue. Use a handler if they must not.
    */
   readonly oneAtATime?: string;
-  /** The time limit of an apply, in seconds. Default 600. */
+  /** The timeout for the change, in seconds. Default 600. */
   readonly timeLimit?: PositiveNumber;
   /** If the task fails, try again. Check mode tries once. */
   readonly retry?: Retry;

@@ -19,7 +19,7 @@ export function liveReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, (all) => forTerminal(canRedraw(all) ? live(all) : plain(all)));
 }
 
-/** Lines for logs. */
+/** Prints plain lines, suitable for log files. */
 export function plainReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, (all) => forTerminal(plain(all)));
 }
@@ -29,12 +29,12 @@ export function jsonReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, json);
 }
 
-/** What differs on each host, like `ts-play drift`. */
+/** Prints the drift of each host, like `ts-play drift`. */
 export function driftReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, (all) => forTerminal(drift(all)));
 }
 
-/** The output of each host, like `ts-play exec`. */
+/** Prints the output of each host, like `ts-play exec`. */
 export function adHocReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, (all) => forTerminal(adHoc(all, false)));
 }

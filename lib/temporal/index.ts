@@ -37,7 +37,10 @@ export function runOnTemporal(
   });
 }
 
-/** Like `--detach`. @returns the id of the run, when the workers have accepted it @throws PlayError `input` */
+/**
+ * Starts a run without waiting for it, like `--detach`. @returns the id of the run, when the workers have accepted it
+ * @throws PlayError `input`
+ */
 export function startOnTemporal(
   request: RunRequest,
   options: FleetOptions = {},

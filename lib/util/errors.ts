@@ -94,7 +94,7 @@ export class PlayError extends Error {
 
 brandClass(PlayError, 'error');
 
-/** A mistake in what the user wrote, found before any host is contacted. */
+/** Creates an error for invalid user input. */
 export function inputError(what: string, rest: Omit<Trouble, 'kind' | 'what'> = {}): PlayError {
   return new PlayError({ kind: 'input', what, ...rest });
 }
@@ -156,8 +156,8 @@ export function sourceLine({ kind, where }: PlayError): string | undefined {
 }
 
 /**
- * The error as text for people: a line for what, then labelled lines for where, why and next. For a mistake in a file, the
- * line of the file is shown with a caret. Its `others` follow, and then their number.
+ * Formats an error for display: a line for what, then labelled lines for where, why and next. For a mistake in a file,
+ * the line of the file is shown with a caret. Its `others` follow, and then their number.
  */
 export function formatError(error: PlayError): string {
   const all = errorsIn(error);

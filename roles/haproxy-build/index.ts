@@ -58,8 +58,8 @@ export const haproxyBuild = defineRole({
 });
 
 /**
- * Only makes the build of HAProxy, if no host has it. A playbook can do this side by side with other plays, and install
- * HAProxy later with {@link haproxyBuild}.
+ * Compiles HAProxy without installing it, unless a host already has the build. A playbook can do this side by side with
+ * other plays, and install HAProxy later with {@link haproxyBuild}.
  */
 export const haproxySource = defineRole({
   ...haproxySettings,
@@ -69,7 +69,7 @@ export const haproxySource = defineRole({
   steps: [step('download and compile', build.make)],
 });
 
-/** The same role for playbooks that change only the brokers: it installs HAProxy on no further host. */
+/** Like `haproxyBuild`, but only updates existing HAProxy installations. */
 export const haproxyUpdate = defineRole({
   ...haproxyBuild.definition,
   selfContained: true,

@@ -6,7 +6,7 @@ import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { checkLines } from './check.ts';
 import { frontLines, serverLines } from './cluster.ts';
 
-/** The sections for MQTT, STOMP, streams and the management page. Their servers have the names of those for AMQP. */
+/** The sections for MQTT, STOMP, streams and the management UI. Their servers have the names of those for AMQP. */
 export function serviceSections(vars: HaproxyVars, backends: readonly HostView[]): readonly string[] {
   return servicesOf(frontsIn(vars)).flatMap((service) => {
     const link = commonLink(service, backends);

@@ -34,8 +34,8 @@ export const keepalivedBuild = defineRole({
 });
 
 /**
- * Only makes the build of Keepalived, if no host has it. A playbook can do this side by side with other plays, and install
- * Keepalived later with {@link keepalivedBuild}.
+ * Compiles Keepalived without installing it, unless a host already has the build. A playbook can do this side by side
+ * with other plays, and install Keepalived later with {@link keepalivedBuild}.
  */
 export const keepalivedSource = defineRole({
   ...keepalivedSettings,

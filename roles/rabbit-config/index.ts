@@ -143,7 +143,7 @@ export const rabbitConfig = defineRole({
   ],
 });
 
-/** Only the partition handling of the brokers: for a playbook that changes their number. */
+/** Updates only the partition handling, for playbooks that add or remove brokers. */
 export const rabbitPartitions = defineRole({
   ...configSettings,
   selfContained: true,

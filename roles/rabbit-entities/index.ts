@@ -48,8 +48,8 @@ export const rabbitEntities = defineRole({
 });
 
 /**
- * Only the virtual hosts, with their limits: for a playbook in which a policy comes between them and their queues. The policy needs
- * its virtual host, and decides about the type and the members of the queues that are declared after it.
+ * Creates only the virtual hosts and their limits, so that a policy can be set before queues are declared. The policy
+ * needs its virtual host, and decides about the type and the members of the queues that are declared after it.
  */
 export const rabbitVhosts = defineRole({
   ...entitiesSettings,

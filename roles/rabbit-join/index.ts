@@ -46,7 +46,7 @@ export const rabbitJoin = defineRole({
   ],
 });
 
-/** Only the firewall rules and port labels of the brokers: for a playbook that changes their number. */
+/** Updates only firewall rules and SELinux port labels, for playbooks that add or remove brokers. */
 export const rabbitPorts = defineRole({
   ...joinSettings,
   selfContained: true,

@@ -32,7 +32,7 @@ function unlessKept(body: StepBody<Vars>): StepBody<Vars> {
 export const rabbitLeftovers = defineRole({
   ...leftoversSettings,
   selfContained: true,
-  description: 'Removes what ts-play made and the inventory no longer lists, and names what stays.',
+  description: 'Removes resources that ts-play created and the inventory no longer lists.',
   validate([first], { group }) {
     if (first === undefined) return;
     const { rabbit_leftovers_broker_group: brokers, rabbit_leftovers_proxy_group: proxies } = first.vars;

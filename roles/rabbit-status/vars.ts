@@ -27,7 +27,7 @@ export const vars = {
       items: { type: 'string', enum: ['cluster', 'queues', 'address'] },
       default: [],
       description:
-        'What the loss of one host may cost without being a problem: `cluster`, `queues`, `address`.',
+        'Single points of failure that are accepted and not reported as problems: `cluster`, `queues`, `address`.',
     },
   },
 } as const satisfies VarsSchema;

@@ -116,7 +116,7 @@ export function withoutTemplates(vars: Vars): Vars {
   return Object.fromEntries(plain.map(([name, { value }]) => [name, value]));
 }
 
-/** All variables, for code that reads every one. It leaves out those whose templates can't be evaluated. */
+/** Returns all variables whose templates can be evaluated. */
 export function readableVars(vars: Vars): Vars {
   if (!templated.has(vars)) return vars;
   return Object.fromEntries(

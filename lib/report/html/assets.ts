@@ -4,7 +4,7 @@ import type { RecordedRun } from '../../model/results/recorded-run.ts';
 import { packageRoot, refuseBundled } from '../../util/package.ts';
 import { reportPage } from './page.ts';
 
-/** A run as one HTML page, with the script and the style that are built from `client/`. */
+/** Renders a run as a self-contained HTML page. */
 export function htmlPage(run: RecordedRun): string {
   refuseBundled();
   const code = (name: string) => readFileSync(join(packageRoot, 'dist/bundle', name), 'utf8');

@@ -15,21 +15,22 @@ import { keyFileAfter, keyFileLeaves, refuseWholeFile } from './key-resources.ts
 import { describeKey, formatKey, isComplete, type PublicKey, parseKey } from './public-key.ts';
 
 /**
- * A key is recognised by its data, whatever its options and comment. `~/.ssh` and its file become private to the user with each
- * change, and if sshd would ignore them. Links there are followed only with the user's own rights.
+ * Keys are matched by their key data, ignoring options and comments. The task restricts the permissions of `~/.ssh` and
+ * the key file whenever it changes a key, or if sshd would reject them. Symbolic links are followed with the user's
+ * permissions only.
  */
 export interface AuthorizedKeyWant {
-  /** Who may log in with the keys. */
+  /** The account that the keys give access to. */
   readonly user: string;
   /** Public keys, one on each line, as in a `.pub` file. A key that is listed with different options gets one line for each. */
   readonly key: string | Secret | readonly (string | Secret)[];
-  /** As in `'restrict,from="192.0.2.0/24"'`. Default: those in `key`. */
+  /** As in `'restrict,from="192.0.2.0/24"'`. Default: taken from `key`. */
   readonly options?: string | undefined;
-  /** The text after each key. Default: that in `key`. */
+  /** The text after each key. Default: taken from `key`. */
   readonly comment?: string | undefined;
   /** Remove all other keys; each is reported. */
   readonly exclusive?: boolean | undefined;
-  /** Whether they must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Another file, outside the home; an existing one keeps its owner and mode. Default `~/.ssh/authorized_keys`. */
   readonly path?: string | undefined;
@@ -73,7 +74,7 @@ const authorizedKeyType: TaskType<AuthorizedKeyWant, KeyFile> = {
 };
 
 /**
- * SSH keys with which a user may log in, present or absent.
+ * Adds or removes a user's authorized SSH keys.
  * @example
  * authorizedKey({
  *   user: 'deploy',

@@ -12,13 +12,13 @@ import { accountProgram } from './account.ts';
 
 /** A group of users. */
 export interface GroupWant {
-  /** Also one of a directory, as in `domain users`. */
+  /** The group name. LDAP and Active Directory names work too. */
   readonly name: string;
-  /** Its number. Default: unchanged, or the next free one. */
+  /** The numeric id. Default: unchanged, or the next free one. */
   readonly gid?: NonNegativeInteger | undefined;
   /** For a new group: take a gid from the system's range. */
   readonly system?: boolean | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
 }
 
@@ -63,7 +63,7 @@ export const groupType: TaskType<GroupWant, GroupState> = {
 };
 
 /**
- * A group, present or absent.
+ * Creates or removes a group.
  * @example
  * group({ name: 'app', system: true })
  */

@@ -3,15 +3,15 @@ import type { Secret } from '../../util/secrets/secret.ts';
 
 /** A user of the host. Properties that are not given stay as they are; for a new user, the host's defaults apply. */
 export interface UserWant {
-  /** Also one of a directory, as in `ann@example.org`. */
+  /** The user name. LDAP and Active Directory names work too. */
   readonly name: string;
-  /** Its number. Default: unchanged. */
+  /** The numeric id. Default: unchanged. */
   readonly uid?: NonNegativeInteger | undefined;
   /** Name or number of the primary group, which must exist. Default: unchanged. */
   readonly group?: string | undefined;
   /** Supplementary groups. The user stays a member of other groups unless `onlyGroups`. Default: unchanged. */
   readonly groups?: readonly string[] | undefined;
-  /** Leave the supplementary groups that are not in `groups`. */
+  /** Remove the user from supplementary groups that are not in `groups`. */
   readonly onlyGroups?: boolean | undefined;
   /** Absolute path. The files of an old home are not moved. Default: unchanged. */
   readonly home?: string | undefined;
@@ -25,7 +25,7 @@ export interface UserWant {
   readonly passwordHash?: string | Secret | undefined;
   /** For a new user: take a uid from the system's range, without password aging. */
   readonly system?: boolean | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** With `state: 'absent'`: also remove the home directory. */
   readonly removeHome?: boolean | undefined;

@@ -38,7 +38,7 @@ export const userType: TaskType<UserWant, UserState> = {
 };
 
 /**
- * A user, present or absent.
+ * Creates, modifies or removes a user.
  * @example
  * user({ name: 'deploy', groups: ['adm'], shell: '/bin/bash' })
  */

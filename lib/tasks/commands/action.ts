@@ -6,11 +6,11 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { type Judged, judgeOf } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
-/** A task without a state of its own: it runs in every run. */
+/** An action has no desired state, so it is not idempotent. */
 export interface ActionWant extends ScriptContext, Judged {
-  /** What it does, for the report. */
+  /** The name of the task in the output. */
   readonly title: string;
-  /** Runs with `set -eu`. */
+  /** The script, which runs with `set -eu`. */
   readonly run: Script;
 }
 
@@ -34,7 +34,7 @@ export const actionType: TaskType<ActionWant, null> = {
 };
 
 /**
- * A script that runs every time and counts as changed, unless `changedWhen` says otherwise. Prefer `command` with a guard.
+ * Runs a script on every run and reports a change, unless `changedWhen` says otherwise. Prefer `command` with a guard.
  * @example
  * action({ title: 'empty the cache', run: sh`bin/console cache:clear`, cwd: '/srv/app' })
  */

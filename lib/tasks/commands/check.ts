@@ -13,7 +13,7 @@ export interface CheckWant {
   readonly probe: Script;
   /** Checks the output: returns true, or the reason why the condition is false. */
   readonly holds: (reply: Reply) => true | string;
-  /** What the user can do about it. */
+  /** Advice to show in the error. */
   readonly next?: string | undefined;
 }
 
@@ -33,7 +33,7 @@ export const requirementType: TaskType<CheckWant, Reply> = {
 };
 
 /**
- * A condition that must hold. If it does not, the task fails with the reason; it never changes anything.
+ * Asserts a condition on the host, and fails if it is false.
  * @example
  * check({
  *   that: 'the data volume is mounted',

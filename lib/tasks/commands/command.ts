@@ -11,22 +11,22 @@ import { type Judged, judgeOf } from './judged.ts';
 import { inContext, type ScriptContext, validateContext } from './script-context.ts';
 
 interface CommandBase extends ScriptContext, Judged {
-  /** Runs with `set -eu`. */
+  /** The script, which runs with `set -eu`. */
   readonly run: Script;
 }
 
 interface Guards {
-  /** Already done if this read-only script succeeds. It has `cwd` and `env`, too. */
+  /** Skip the command if this read-only script succeeds. `cwd` and `env` apply to it too. */
   readonly unless: Script;
-  /** Already done if this path exists. */
+  /** Skip the command if this path exists. */
   readonly creates: string;
-  /** Already done if this path does not exist. */
+  /** Skip the command if this path does not exist. */
   readonly removes: string;
 }
 
 /**
- * A command with guards that tell when it is already done; all guards must hold. If one does not hold after the command
- * ran, the task fails. With `changedWhen` or `failedWhen` it needs no guard, and then runs every time.
+ * The command is skipped if all its guards are satisfied. If a guard is still unsatisfied after the command has run,
+ * the task fails. With `changedWhen` or `failedWhen` it needs no guard, and then runs every time.
  */
 export type CommandWant = CommandBase &
   (
@@ -99,7 +99,7 @@ const guarded = defineTask(commandType);
 const unguarded = defineTask({ ...commandType, always: true, diff: () => [{ what: 'run' }] });
 
 /**
- * A script with a guard (`unless`, `creates` or `removes`) that tells when it is already done, or with `changedWhen`.
+ * Runs a script. A guard (`unless`, `creates` or `removes`) makes it idempotent.
  * @example
  * command({ run: sh`make install`, cwd: '/usr/src/app', env: { PREFIX: '/opt/app' }, creates: '/opt/app' })
  */

@@ -4,8 +4,8 @@ import type { Judge } from '../../model/task.ts';
 /** How the result of a user's script counts. */
 export interface Judged {
   /**
-   * Whether the script has changed something; if not, the task is `ok` and notifies nothing. Check mode does not run the script:
-   * the task is `unknown`, or with `false` skipped. Default `true`.
+   * Whether the script has changed something; if not, the task is `ok` and notifies nothing. Check mode does not run
+   * the script: the task is reported as `unknown`, or skipped if this is `false`. Default `true`.
    */
   readonly changedWhen?: boolean | ((reply: Reply) => boolean) | undefined;
   /** Whether the script has failed. Default: its exit code is not 0. */

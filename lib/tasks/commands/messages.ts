@@ -5,7 +5,7 @@ import { isError, PlayError } from '../../util/errors.ts';
 import { sh } from '../../util/sh.ts';
 
 /**
- * Fails the host with a message, also in check mode. A condition goes before it: `isFull && fail('…')`.
+ * Fails the host with a message, even in check mode. To make it conditional, write `isFull && fail('…')`.
  * @example
  * fail('the release does not answer, so it was rolled back')
  */
@@ -20,7 +20,7 @@ export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {})
 }
 
 /**
- * Shows a text, or any other value as JSON, also in check mode. Secrets are shown as `***`. It changes nothing.
+ * Prints a string, or any other value as JSON. Secrets are masked.
  * @example
  * debug({ port: 8080, users: ['ann'] }, { title: 'the settings' })
  */

@@ -7,7 +7,7 @@ import { hostPath } from '../support/paths.ts';
 export interface ScriptContext {
   /** The working directory, an absolute path. Default `/`. */
   readonly cwd?: string | undefined;
-  /** More environment variables. Values are text: `$PATH` in one is not expanded. */
+  /** Additional environment variables. Values are literal, so `$PATH` is not expanded. */
   readonly env?: Readonly<Record<string, string | number | Secret>> | undefined;
   /** The input of `run`; no newline is added. Default: empty. */
   readonly stdin?: string | Secret | undefined;

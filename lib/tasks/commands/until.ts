@@ -5,7 +5,7 @@ import type { TaskType } from '../../model/task.ts';
 import type { Script } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 
-/** A condition that becomes true without our help. */
+/** The task polls the condition until it is true or the timeout expires. */
 export interface UntilWant {
   /** The condition, as in `the queue is synchronised`. */
   readonly that: string;
@@ -13,7 +13,7 @@ export interface UntilWant {
   readonly probe: Script;
   /** Checks the output: returns true, or what is still missing. */
   readonly holds: (reply: Reply) => true | string;
-  /** Time limit in seconds. */
+  /** The timeout in seconds. */
   readonly within: PositiveNumber;
   /** Seconds between two checks. Default 1. */
   readonly every?: PositiveNumber | undefined;
@@ -37,7 +37,7 @@ export const untilType: TaskType<UntilWant, Reply> = {
 };
 
 /**
- * Waits for a condition, up to a time limit. Runs the pending handlers first; never changes anything.
+ * Waits until a condition is true. Runs the pending handlers first; never changes anything.
  * @example
  * until({
  *   that: 'port 8080 is open',

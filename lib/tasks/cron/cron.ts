@@ -22,29 +22,29 @@ import { checkedSchedule } from './schedule.ts';
 interface CronEntry {
   /** Identifies the job. With `value`, the name of the variable. */
   readonly name: string;
-  /** Whose job it is. Default: the task's user, or root with `file`. */
+  /** The user that runs the job. Default: the task's user, or root with `file`. */
   readonly user?: string | undefined;
   /** A name in `/etc/cron.d`, or an absolute path; it is removed with its last line. Default: the user's crontab. */
   readonly file?: string | undefined;
   /** Keep the job as a comment. */
   readonly disabled?: boolean | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
 }
 
 interface CronLine {
   /** Five fields as in `'30 2 * * 1-5'`, or a word such as `'@daily'` and `'@reboot'`. */
   readonly schedule: string;
-  /** One line of shell code. `%`, at which cron would end it, is escaped unless it is already. */
+  /** One line of shell code. `%` is escaped automatically, because cron treats it as the end of the command. */
   readonly run: string | Script | Secret;
   /** Makes the entry a variable of the whole table, such as `MAILTO`. To remove one, give any value. */
   readonly value: string | Secret;
 }
 
 /**
- * A job stands below the comment `#Ansible: NAME`, so Ansible and ts-play find the same one. If sorting has separated them, the comment
- * moves to the job's line, or the task fails. Where the table shows no sign of that, the job below the comment counts as the task's own.
- * A job that is replaced or removed is named, without its arguments.
+ * The comment `#Ansible: NAME` identifies the job on the next line, as in Ansible. If the task detects that sorting has
+ * separated the comment from its job, it moves the comment back or fails. The output lists replaced and removed jobs
+ * without their arguments.
  */
 export type CronWant = CronEntry &
   (Pick<CronLine, 'schedule' | 'run'> | Pick<CronLine, 'value'> | { readonly state: 'absent' }) &
@@ -137,7 +137,7 @@ const cronFileType: TaskType<CronWant, HostText> = {
 const [inCrontab, inFile] = [defineTask(crontabType), defineTask(cronFileType)];
 
 /**
- * A job or a variable in a user's crontab or in `/etc/cron.d`, present or absent.
+ * Manages a job or a variable in a user's crontab or in `/etc/cron.d`.
  * @example
  * cron({ name: 'backup', schedule: '30 2 * * *', run: '/usr/local/bin/backup', user: 'app' })
  */

@@ -6,16 +6,15 @@ import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-fi
 import { withSetting } from './ini-text.ts';
 
 /**
- * A line `key = value`. A new one takes the place of the same key in a comment, or follows the section's last setting. A line that
- * has the value stays, whatever its spacing. `key: value` and values of several lines are understood; the task refuses lines that
- * programs read in different ways.
+ * A new key replaces a commented-out line with that key, or is appended to the section. A line that already has the
+ * value keeps its spacing. `key: value` and multi-line values are supported, but ambiguous lines are rejected.
  */
 export interface IniSettingWant extends EditedFile {
-  /** Without brackets. Default: the lines above the first section. */
+  /** The section name, without brackets. Default: the lines above the first section. */
   readonly section?: string | undefined;
   /** Required, except to remove the whole section. */
   readonly key?: string | undefined;
-  /** Required unless it is absent. A list gives one line for each item, and `null` the key alone. */
+  /** Required unless `state` is `absent`. A list writes one line per item, and `null` writes the key alone. */
   readonly value?:
     | string
     | number
@@ -28,7 +27,7 @@ export interface IniSettingWant extends EditedFile {
   readonly exclusive?: boolean | undefined;
   /** What is written between key and value. Default `' = '`. */
   readonly separator?: ' = ' | '=' | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Create the file if it does not exist. Default `true`. */
   readonly create?: boolean | undefined;
@@ -46,7 +45,7 @@ const iniSettingType = editType<IniSettingWant>(
 );
 
 /**
- * One key of an INI file, present or absent; comments and the rest of the file stay as they are.
+ * Sets or removes one key in an INI file, and preserves comments.
  * @example
  * iniSetting({ path: '/etc/php/8.2/fpm/php.ini', section: 'PHP', key: 'memory_limit', value: '256M' })
  */

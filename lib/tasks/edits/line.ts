@@ -18,7 +18,7 @@ export interface LineWant extends EditedFile {
   readonly match?: string | RegExp | undefined;
   /** In `line`, `\1` and `\g<name>` stand for the groups of `match`. If no line matches, none is added. */
   readonly backrefs?: boolean | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Where to insert a new line: after the last line that matches, or at the end if none does. */
   readonly insertAfter?: string | RegExp | undefined;
@@ -42,7 +42,7 @@ export const lineType = editType<LineWant>(
 );
 
 /**
- * One line of a file, present or absent; the rest of the file stays as it is.
+ * Adds, replaces or removes a line in a file.
  * @example
  * line({ path: '/etc/ssh/sshd_config', match: /^#?PermitRootLogin/, line: 'PermitRootLogin no' })
  */

@@ -7,17 +7,20 @@ import { withGroups } from './edit.ts';
 import { type EditedFile, editType, type FileEdit } from './edited-file.ts';
 
 /**
- * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match at each line. A replacement that a second run
- * would repeat is refused before it is made.
+ * Patterns are JavaScript regular expressions that may span lines; `^` and `$` match at each line. A replacement that
+ * is not idempotent is rejected.
  */
 export interface ReplaceWant extends EditedFile {
   /** Every match is replaced. */
   readonly match: string | RegExp;
   /** The new text. As in Ansible, `\1` and `\g<name>` stand for groups, `\n` and `\t` for white space, and `\\` for a backslash. */
   readonly with: string | Secret;
-  /** Only after the first match of this, in which `.` also matches line ends. Without a match nothing is replaced. */
+  /**
+   * Replace only after the first match of this pattern, in which `.` also matches newlines. Without a match nothing is
+   * replaced.
+   */
   readonly after?: string | RegExp | undefined;
-  /** Likewise, only before the last match of this; with `after`, before the next one. */
+  /** Replace only before the last match of this pattern, or before the first match that follows `after`. */
   readonly before?: string | RegExp | undefined;
 }
 
@@ -41,7 +44,7 @@ const replaceType = editType<ReplaceWant>(
 );
 
 /**
- * Every match of a pattern in a file, replaced; the rest of the file stays as it is.
+ * Replaces every match of a pattern in a file.
  * @example
  * replace({ path: '/etc/hosts', match: /(\w+)\.old\.example$/, with: '\\1.example.org' })
  */

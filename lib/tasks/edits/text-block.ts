@@ -6,15 +6,15 @@ import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 
 /**
- * Lines between two markers. The default markers are those of Ansible's `blockinfile`, so both tools find the same block. A marker
- * without its partner is an error. Of several copies of a block, the last one stays.
+ * Lines between two markers. The default markers are those of Ansible's `blockinfile`, so both tools find the same
+ * block. A marker without its partner is an error. If the block occurs several times, only the last copy is kept.
  */
 export interface TextBlockWant extends EditedFile {
   /** The lines; required unless the block is absent. An empty text removes the block. */
   readonly content?: string | Secret | undefined;
   /** One line in which `{mark}` stands for `BEGIN` and `END`; each block of a file needs its own. Default `'# {mark} ANSIBLE MANAGED BLOCK'`. */
   readonly marker?: string | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Where to insert a new block: after the last line that matches, or at the end if none does. */
   readonly insertAfter?: string | RegExp | undefined;
@@ -38,7 +38,7 @@ const textBlockType = editType<TextBlockWant>(
 );
 
 /**
- * Several lines of a file between two markers, present or absent; the rest of the file stays as it is.
+ * Manages a block of lines between two markers in a file.
  * @example
  * textBlock({ path: '/etc/hosts', marker: '# {mark} databases', content: '192.0.2.5 db1\n192.0.2.6 db2\n' })
  */

@@ -31,9 +31,9 @@ import { parseTree, setTreeAttributes, treeChanges, treeProbe } from './support/
 export interface DirectoryWant extends Attributes {
   /** Absolute path. */
   readonly path: string;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
-  /** Owner, group and mode are also those of all contents. With `state: 'absent'`: also remove the contents. */
+  /** Apply owner, group and mode recursively. With `state: 'absent'`: also remove the contents. */
   readonly recurse?: boolean | undefined;
 }
 
@@ -92,7 +92,7 @@ export const directoryType: TaskType<DirectoryWant, DirectoryState> = {
 };
 
 /**
- * A directory and its attributes, or its absence.
+ * Creates or removes a directory, and sets its attributes.
  * @example
  * directory({ path: '/srv/app', owner: 'app', mode: 'u=rwX,go=rX', recurse: true })
  */

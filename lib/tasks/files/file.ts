@@ -34,13 +34,12 @@ export type { Backup, Validate } from './support/replace.ts';
 export interface FileOptions extends Attributes {
   /** Absolute path. If it is a symbolic link, the target is written; `absent` removes the link. */
   readonly path: string;
-  /** False: only create a missing file, and leave an existing one as it is, also its owner and mode. Default `true`. */
+  /** If false, an existing file keeps its content, owner and mode. Default `true`. */
   readonly update?: boolean | undefined;
   /** Never show the content; not needed if the content is a Secret. */
   readonly secret?: boolean | undefined;
   /**
-   * Masks a part of the text in diffs: the old text and the new one are shown as this function returns them. For a file
-   * of others that may have passwords.
+   * Filters the old and new content before a diff is shown, for example to mask passwords.
    */
   readonly shown?: ((text: string) => string) | undefined;
   /** Checks the new content before it replaces the old one: ``(candidate) => sh`visudo -cf ${candidate}` ``. */
@@ -53,8 +52,8 @@ export interface FileOptions extends Attributes {
 }
 
 /**
- * A file with exactly this content. A new file gets mode 0644 (0600 if secret) and belongs to the user who applies. An
- * existing file keeps its owner and mode unless given; a secret one loses the permissions of others.
+ * A file with exactly this content. A new file gets mode 0644 (0600 if secret) and belongs to the task's user. An
+ * existing file keeps its owner and mode unless given; if the content is secret, access for other users is removed.
  */
 export type FileWant = FileOptions &
   (
@@ -62,7 +61,7 @@ export type FileWant = FileOptions &
         /** The whole text. */
         readonly content: string | Secret;
         readonly source?: undefined;
-        /** Whether it must exist. Default `'present'`. */
+        /** The desired state. Default `'present'`. */
         readonly state?: 'present' | undefined;
       }
     | {
@@ -110,7 +109,7 @@ export const fileType: TaskType<FileWant, FileState> = {
 };
 
 /**
- * A file with exactly this content, or its absence. `validate` checks a new file before it replaces the old one.
+ * Writes or removes a file.
  * @example
  * file({
  *   path: '/etc/sudoers.d/deploy',

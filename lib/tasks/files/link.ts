@@ -15,7 +15,10 @@ export interface LinkWant {
   readonly path: string;
   /** The link's target, absolute or relative to the link's directory; it need not exist. */
   readonly to: string;
-  /** Replace an existing file or an empty directory at the path. To replace a full one, put a `directory` task that removes it before the link. */
+  /**
+   * Replace an existing file or an empty directory at the path. Remove a non-empty directory with a `directory` task
+   * first.
+   */
   readonly force?: boolean | undefined;
 }
 
@@ -62,7 +65,7 @@ else echo orphan; fi`,
 };
 
 /**
- * A symbolic link, replaced in one step.
+ * Creates a symbolic link, or replaces it atomically.
  * @example
  * link({ path: '/opt/app/current', to: 'releases/1.4' })
  */

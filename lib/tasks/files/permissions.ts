@@ -52,7 +52,7 @@ export const permissionsType: TaskType<PermissionsWant, Entry> = {
 };
 
 /**
- * Only the owner, group and mode of a path, whatever it contains.
+ * Sets the owner, group and mode of a path.
  * @example
  * permissions({ path: '/etc/crontab', owner: 'root', mode: 'go=' })
  */

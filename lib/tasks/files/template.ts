@@ -11,15 +11,15 @@ import { type FileOptions, file, fileType } from './file.ts';
 import { CONTENT_LIMIT } from './support/content.ts';
 
 /**
- * A file with the text that a Jinja template gives for the host: see [template files](../../../docs/guide/templates.md#template-files).
+ * The template is rendered for each host; see [template files](../../../docs/guide/templates.md#template-files).
  * It is secret if the template uses a secret.
  */
 export interface TemplateWant extends FileOptions {
   /** The template on the controller; a relative path is relative to the file that calls `template`. */
   readonly source: string;
-  /** More variables. They override those of the host, but not those of `-e`. Their strings are literal. */
+  /** Additional variables. They override host variables, but not `-e`. Their strings are literal. */
   readonly vars?: object | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
   /** Remove the line break after a statement. Default `true`. */
   readonly trimBlocks?: boolean | undefined;
@@ -30,7 +30,7 @@ export interface TemplateWant extends FileOptions {
 const DECLARED = { name: 'template', argumentShape: SHAPES.TemplateWant };
 
 /**
- * A file from a Jinja template, with the variables and facts of the host.
+ * Renders a Jinja template to a file.
  * @example
  * template({ source: 'templates/site.conf.j2', path: '/etc/nginx/conf.d/site.conf', vars: { port: 8080 } })
  */

@@ -61,7 +61,7 @@ const once = defineTask(touchType);
 const everyTime = defineTask<TouchWant, Entry>({ ...touchType, always: true });
 
 /**
- * A file that exists, whatever it contains.
+ * Creates an empty file if the path does not exist.
  * @example
  * touch({ path: '/var/log/app.log', owner: 'app', mode: '0640' })
  */

@@ -18,7 +18,7 @@ export interface GitSource {
   readonly keyFile?: string | undefined;
   /** Trust and remember the SSH key of a server that the host does not know yet. */
   readonly acceptHostKey?: boolean | undefined;
-  /** For https. Default `'git'`. */
+  /** The user name for HTTPS. Default `'git'`. */
   readonly user?: string | undefined;
   /** The password or token of `user`. Git gets it in its environment, and does not store it. */
   readonly password?: string | Secret | undefined;

@@ -20,20 +20,22 @@ import {
 import { localFilesFact } from './local-files.ts';
 
 /**
- * The files belong to the task's user, so give it `as`. Each run asks the remote, unless `ref` is a full commit. Local changes of
- * tracked files, and local commits that would be lost, are errors. Untracked files stay, also ignored ones: one that is in the way
- * stops the task. Existing tags stay, except the one in `ref`: it follows the remote.
+ * The files belong to the task's user, which the `as` option sets. Each run queries the remote unless `ref` is a full
+ * commit hash. Local changes of tracked files, and local commits that would be lost, are errors. Untracked and ignored
+ * files are kept, and the task fails if the checkout would overwrite one. Existing tags are kept, but the tag in `ref`
+ * is updated from the remote.
  */
 export interface GitWant extends GitSource {
   /** Discard local changes and commits, and untracked files that are in the way; each is reported. */
   readonly force?: boolean | undefined;
-  /** Fetch only this many commits. An abbreviated commit needs all. */
+  /** Fetch only this many commits. An abbreviated commit hash requires the full history. */
   readonly depth?: PositiveInteger | undefined;
   /** Also check out the submodules. Default `true`. */
   readonly submodules?: boolean | undefined;
   /**
-   * Check out only an annotated tag or a commit with a good signature by a key that the task's user has; with a list, by one of
-   * these GnuPG fingerprints. Check mode does not verify, and neither does a run that changes nothing. Default `false`.
+   * Require a valid signature on the annotated tag or commit, from a key in the user's keyring. A list restricts the
+   * accepted GnuPG fingerprints. Check mode does not verify, and neither does a run that changes nothing. Default
+   * `false`.
    */
   readonly verify?: boolean | readonly string[] | undefined;
 }
@@ -75,7 +77,7 @@ const gitType: TaskType<GitWant, Checkout> = {
 };
 
 /**
- * A clone of a git repository at a branch, a tag or a commit.
+ * Clones a git repository and checks out a branch, tag or commit.
  * @example
  * git({ repo: 'https://git.example.org/shop.git', path: '/srv/shop', ref: 'v1.4' }, { as: 'shop' })
  */

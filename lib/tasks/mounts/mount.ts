@@ -14,20 +14,21 @@ import { entriesOf, type FstabEntry, type FstabKey, formatEntry, masked, withEnt
 import { isAutomatic, isConfined, mountCommand } from './mount-command.ts';
 
 /**
- * The line is written only after the mount has worked, so a mistake can't stop the next boot. With SELinux enforcing, systemd
- * makes the mount, confined as at a boot; check mode does not foresee a denial, and what is mounted already only gets a warning.
- * New options cause a remount. Another file system at the path is an error.
+ * The fstab entry is written only after the mount has succeeded, so a mistake can't stop the next boot. With SELinux
+ * enforcing, systemd performs the mount under the same restrictions as at boot. Check mode cannot predict an SELinux
+ * denial, and an existing mount only produces a warning. New options cause a remount. Another file system at the path
+ * is an error.
  */
 export interface MountWant {
-  /** The mount point, which is created. `'none'` for swap, of which only the line is managed. */
+  /** The mount point, which is created. Use `'none'` for swap; then only the fstab entry is managed. */
   readonly path: string;
   /** A device, `UUID=…`, a share, or the directory to bind; required for `mounted` and `present`. */
   readonly source?: string | undefined;
   /** As in `ext4`, or `none` to bind; required for `mounted` and `present`. */
   readonly type?: string | undefined;
-  /** With commas, or as a list. Default `'defaults'`. */
+  /** The mount options, comma-separated or as a list. Default `'defaults'`. */
   readonly options?: string | readonly string[] | undefined;
-  /** The fifth field of the line. Default 0. */
+  /** The dump field of the fstab entry. Default 0. */
   readonly dump?: NonNegativeInteger | undefined;
   /** The order of checks at boot. Default 0. */
   readonly pass?: NonNegativeInteger | undefined;
@@ -36,7 +37,7 @@ export interface MountWant {
    * Default `'mounted'`.
    */
   readonly state?: 'mounted' | 'present' | 'unmounted' | 'absent' | undefined;
-  /** The table. Default `'/etc/fstab'`. */
+  /** The path of the fstab file. Default `'/etc/fstab'`. */
   readonly fstab?: string | undefined;
 }
 
@@ -105,7 +106,7 @@ const mountType: TaskType<MountWant, MountState> = {
 };
 
 /**
- * A file system: mounted now, and by `/etc/fstab` after a reboot.
+ * Mounts a file system and adds it to `/etc/fstab`.
  * @example
  * mount({ path: '/data', source: 'LABEL=data', type: 'ext4', options: 'noatime,nofail' })
  */

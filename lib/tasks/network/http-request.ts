@@ -19,27 +19,30 @@ import { followRedirects, hasPrivateHeaders, MOST_REDIRECTS } from '../support/r
 
 /** A request that a host sends with curl. No part of it is in a command line. */
 export interface HttpRequest {
-  /** With `http` or `https`. */
+  /** An HTTP or HTTPS URL. */
   readonly url: string | Secret;
-  /** In capitals. Default `'GET'`. */
+  /** The HTTP method, in upper case. Default `'GET'`. */
   readonly method?: string | undefined;
-  /** By name. If a GET or HEAD is redirected, another server gets only `Accept…`, `Range` and `User-Agent`; otherwise all but `Authorization` and `Cookie`. */
+  /**
+   * The request headers. If a GET or HEAD is redirected, another server gets only `Accept…`, `Range` and `User-Agent`.
+   * With other methods it gets all except `Authorization` and `Cookie`.
+   */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
-  /** Sent as it is. */
+  /** The raw request body. */
   readonly body?: string | Secret | undefined;
   /** A value that is sent as JSON; it may contain secrets. */
   readonly json?: unknown;
   /** Fields that are sent URL-encoded. */
   readonly form?: Readonly<Record<string, string | number | Secret>> | undefined;
-  /** For basic authentication. */
+  /** The user name for basic authentication. */
   readonly user?: string | undefined;
-  /** Of `user`. */
+  /** The password for `user`. */
   readonly password?: string | Secret | undefined;
-  /** The path on the host of the certificates to trust. Default: those of the system. */
+  /** The path on the host of the certificates to trust. Default: the system's CAs. */
   readonly ca?: string | undefined;
   /** The path on the host of the client's certificate. */
   readonly clientCert?: string | undefined;
-  /** The path on the host of its key. */
+  /** The path on the host of the client's key. */
   readonly clientKey?: string | undefined;
   /** Accept any certificate. */
   readonly insecure?: boolean | undefined;
@@ -47,9 +50,9 @@ export interface HttpRequest {
   readonly followRedirects?: boolean | undefined;
   /** Ask for a compressed response, and unpack it. Default: for GET and HEAD, which are repeated without it if that fails, and with the header `Accept-Encoding`. */
   readonly decompress?: boolean | undefined;
-  /** The URL of a proxy, or `false` for none. Default: that of the host's environment. */
+  /** The URL of a proxy, or `false` for none. Default: from the host's environment. */
   readonly proxy?: string | Secret | false | undefined;
-  /** Seconds for one request. Default 30. */
+  /** The request timeout in seconds. Default 30. */
   readonly timeout?: PositiveNumber | undefined;
 }
 

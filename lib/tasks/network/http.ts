@@ -18,12 +18,12 @@ import {
 } from './http-request.ts';
 
 /**
- * The host needs curl. GET and HEAD are checks: pending handlers run first, and the request may be sent several times, also ahead of
- * its turn and in check mode. Another method, or any with `changedWhen`, is sent once in each run, and never in check mode. A step reads
- * a response with `httpFact`.
+ * The host needs curl. GET and HEAD are checks: pending handlers run first, and the request may be sent several times,
+ * including before earlier tasks and in check mode. Other methods, and requests with `changedWhen`, are sent once per
+ * run and never in check mode. A step reads a response with `httpFact`.
  */
 export interface HttpWant extends HttpRequest {
-  /** What counts as success. Default: 200 to 299. */
+  /** The accepted status codes. Default: 200 to 299. */
   readonly status?: number | readonly number[] | undefined;
   /** What the body must contain. */
   readonly contains?: string | RegExp | undefined;
@@ -83,7 +83,7 @@ const sendType: TaskType<HttpWant, null> = {
 const [check, send] = [defineTask(checkType), defineTask(sendType)];
 
 /**
- * An HTTP request from the host, and what the response must be.
+ * Sends an HTTP request from the host and checks the response.
  * @example
  * http({ url: 'http://localhost:8080/health', contains: 'ok', within: 30 })
  */

@@ -16,11 +16,11 @@ export interface WaitForPortWant {
   readonly host?: string | undefined;
   /** Whether it must accept connections. Default `'open'`. */
   readonly state?: 'open' | 'closed' | undefined;
-  /** Time limit in seconds. Default 300. */
+  /** The timeout in seconds. Default 300. */
   readonly within?: PositiveNumber | undefined;
   /** Seconds between two checks. Default 1. */
   readonly every?: PositiveNumber | undefined;
-  /** Seconds for one connection. Default 5. */
+  /** The connection timeout in seconds. Default 5. */
   readonly timeout?: PositiveNumber | undefined;
 }
 

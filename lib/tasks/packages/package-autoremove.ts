@@ -3,7 +3,9 @@ import type { Task, WrittenTaskOptions } from '../../model/task.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { plannedType } from './planned-change.ts';
 
-/** The manager decides which ones are not needed. Those that `packages` has installed stay, and so do held ones. */
+/**
+ * The package manager decides which packages are unused. Held packages and packages installed by `packages` are kept.
+ */
 export interface PackageAutoremoveWant {
   /** apt: also delete their configuration files. */
   readonly purge?: boolean | undefined;

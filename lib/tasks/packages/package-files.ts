@@ -66,7 +66,7 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
 };
 
 /**
- * Packages from `.deb` or `.rpm` files with their sha256; all files are checked before one is installed.
+ * Installs `.deb` or `.rpm` files after verifying all their checksums.
  * @example
  * packageFiles({
  *   files: [{ path: 'app_1.4-1_amd64.deb', sha256: '0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef' }],
@@ -75,7 +75,7 @@ export const packageFilesType: TaskType<PackageFilesWant, PackageState> = {
 export const packageFiles = defineTask(packageFilesType);
 
 /**
- * What the name of a package's file says; the version is without an epoch.
+ * Parses the package name and version, without an epoch, from a file name.
  * @throws Error if the name has no version
  */
 export function packageOf({ path, url }: PackageFileWant): {

@@ -10,7 +10,7 @@ import { definePatient } from './managers/apt-get.ts';
 import type { ManagerName } from './managers/manager.ts';
 import { managerIn, withManager } from './managers/managers.ts';
 
-/** The lists are also refreshed if a file of repositories is newer, or if apt's lists were deleted. */
+/** The lists are also refreshed if a repository definition has changed, or if apt's lists were deleted. */
 export interface PackageListsWant {
   /** In seconds, at least 60; 0 refreshes them in every run. Default 3600. */
   readonly maxAge?: number | undefined;

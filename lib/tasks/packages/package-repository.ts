@@ -37,7 +37,7 @@ export interface PackageRepositoryWant {
   readonly packages?: readonly string[] | undefined;
   /** With `packages`: only their versions of this series have priority, as in `27` or `26.2`. Default: all versions. */
   readonly series?: string | undefined;
-  /** Whether it must exist. Default `'present'`. */
+  /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
 }
 
@@ -78,7 +78,7 @@ ${pinProbe(want)}`,
 };
 
 /**
- * A repository of packages with its signing key; its lists are downloaded and verified before anything is written.
+ * Adds a package repository and its signing key, after verifying the package lists.
  * @example
  * packageRepository({ name: 'app', url: 'https://example.org/deb', suite: 'bookworm', key: 'app.asc' })
  */

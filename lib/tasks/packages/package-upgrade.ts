@@ -33,7 +33,7 @@ const upgradeType = plannedType<PackageUpgradeWant>(
 const upgrade = defineTask(upgradeType);
 
 /**
- * The newest version of all installed packages; each one is reported.
+ * Upgrades all installed packages.
  * @example
  * packageUpgrade({ full: true })
  */

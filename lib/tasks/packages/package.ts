@@ -21,16 +21,16 @@ import { managerIn, managerOf, withManager } from './managers/managers.ts';
 /** Packages of the host's package manager: apt, dnf or yum. */
 export interface PackageWant {
   /**
-   * Names as the manager knows them. A name that another package provides counts as installed. dnf also takes what a package
-   * provides (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and module streams with an
+   * The package names. A name that another package provides counts as installed. dnf also takes what a package provides
+   * (`/usr/bin/dig`, `perl(File::Temp)`), groups (`@development`, `@Development Tools`), and module streams with an
    * optional profile (`@nodejs:20`, `@postgresql:16/server`). To switch a stream, make the old one `absent` first.
    */
   readonly names: string | readonly string[];
   /** `latest` is the newest version in the host's package lists. Default `present`. */
   readonly state?: 'present' | 'absent' | 'latest' | undefined;
   /**
-   * The version of all these packages: of the package, as in `1:4.1.2-1`, or without epoch and revision, as in `4.1.2`.
-   * Another installed version is replaced by it. Default: an installed version stays.
+   * The version to install, either in full (`1:4.1.2-1`) or without epoch and revision (`4.1.2`). It replaces any other
+   * installed version. Default: an installed version stays.
    */
   readonly version?: string | undefined;
   /**
@@ -118,7 +118,7 @@ export const packageType: TaskType<PackageWant, PackageState> = {
 };
 
 /**
- * Packages of apt, dnf or yum; all missing packages are installed with one command.
+ * Installs, upgrades or removes packages with apt, dnf or yum.
  * @example
  * packages({ names: ['nginx', 'curl'], recommends: false })
  */

@@ -12,8 +12,9 @@ import { printedLines, requireProgram } from '../support/programs.ts';
 import { PIP_PROBE } from './pip-probe.ts';
 
 /**
- * Needs Python 3.8, and for `latest` pip 22.2. Only `latest` asks the index when all is installed. A URL or a path is installed again
- * when its text changes, not its content. Dependencies are checked, but not named in the report.
+ * The host needs Python 3.8, and `latest` needs pip 22.2. Once everything is installed, only `latest` queries the
+ * index. A URL or path is reinstalled when the URL or path changes, but not when its content changes. Dependencies are
+ * checked, but not named in the report.
  */
 export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   /** Requirements, as in `gunicorn`, `django>=4.2,<5` and `celery[redis]`; also URLs and paths on the host. */
@@ -26,13 +27,13 @@ export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   readonly virtualenv?: string | undefined;
   /** A new virtual environment also sees the system's packages. */
   readonly systemPackages?: boolean | undefined;
-  /** What creates it: Python's own module, or the program `virtualenv`. Default `'venv'`. */
+  /** The tool that creates the virtual environment. Default `'venv'`. */
   readonly creator?: 'venv' | 'virtualenv' | undefined;
   /** The interpreter, also for a new virtual environment. Default `'python3'`. */
   readonly python?: string | undefined;
   /** More arguments of `pip install`, as in `['--index-url', url]`. Give a URL with a password as `PIP_INDEX_URL` in `env`. */
   readonly args?: readonly string[] | undefined;
-  /** Octal. Default `'022'`. */
+  /** The umask, in octal. Default `'022'`. */
   readonly umask?: string | undefined;
 }
 
@@ -76,7 +77,7 @@ const pipType: TaskType<PipWant, readonly Change[] | undefined> = {
 };
 
 /**
- * Python packages, in a virtual environment or in the system.
+ * Installs Python packages in a virtual environment or system-wide.
  * @example
  * pip({ requirements: '/srv/shop/requirements.txt', virtualenv: '/srv/venv' })
  */

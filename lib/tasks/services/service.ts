@@ -74,7 +74,8 @@ const lasting = defineTask(serviceType);
 const everyTime = defineTask<ServiceWant, UnitState>({ ...serviceType, always: true });
 
 /**
- * A systemd unit: running, enabled, masked. Reloads systemd if the unit file changed, and waits for the new state.
+ * Starts, stops, enables or masks a systemd unit. Reloads systemd if the unit file changed, and waits for the new
+ * state.
  * @example
  * service({ name: 'nginx', state: 'started', enabled: true })
  */

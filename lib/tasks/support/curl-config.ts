@@ -7,9 +7,9 @@ import { validateName } from './names.ts';
 export interface Login {
   /** Headers of the request, by name. After a redirect, another server gets only `Accept…`, `Range` and `User-Agent`. */
   readonly headers?: Readonly<Record<string, string | Secret>> | undefined;
-  /** For basic authentication. */
+  /** The user name for basic authentication. */
   readonly user?: string | undefined;
-  /** Of `user`. */
+  /** The password for `user`. */
   readonly password?: string | Secret | undefined;
 }
 

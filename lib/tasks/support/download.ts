@@ -6,7 +6,7 @@ import { followRedirects } from './redirects.ts';
 
 /** How the host reaches a URL. A login and headers need curl. After a redirect, another server does not get the login. */
 export interface DownloadOptions extends Login {
-  /** The path on the host of the certificates to trust for a URL. Default: those of the system. */
+  /** The path on the host of the certificates to trust for a URL. Default: the system's CAs. */
   readonly ca?: string | undefined;
   /** Accept any certificate. Then only `sha256` protects the content. */
   readonly insecure?: boolean | undefined;

@@ -11,17 +11,17 @@ import { hostPath } from '../support/paths.ts';
 import { willExist } from '../support/pending.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
-/** For the `update-alternatives` of Debian and Ubuntu. The links that follow a choice, such as its manual pages, stay. */
+/** This task supports Debian and Ubuntu. It preserves secondary links, such as manual pages. */
 export interface AlternativeWant {
-  /** The group of choices, as in `editor`. */
+  /** The link group, such as `editor`. */
   readonly name: string;
-  /** The absolute path of the choice. */
+  /** The absolute path of the program. */
   readonly path: string;
-  /** The link that leads to the chosen one, as in `/usr/bin/editor`; required for a new group. Default: unchanged. */
+  /** The generic link, such as `/usr/bin/editor`; required for a new group. Default: unchanged. */
   readonly link?: string | undefined;
-  /** The highest one wins while none is selected. Default: unchanged, or 50. */
+  /** In automatic mode, the highest priority wins. Default: unchanged, or 50. */
   readonly priority?: Integer | undefined;
-  /** `selected` also holds when a package adds a higher priority. `present` only offers the choice. Default `'selected'`. */
+  /** `selected` pins the program, regardless of priorities. `present` only registers it. Default `'selected'`. */
   readonly state?: 'selected' | 'present' | 'absent' | undefined;
 }
 
@@ -65,7 +65,7 @@ const alternativeType: TaskType<AlternativeWant, AlternativeState> = {
 };
 
 /**
- * A choice among programs for one command, offered or selected with `update-alternatives`.
+ * Registers or selects a program with `update-alternatives`.
  * @example
  * alternative({ name: 'editor', path: '/usr/bin/vim.basic' })
  */

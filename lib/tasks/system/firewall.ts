@@ -42,7 +42,7 @@ export const firewallType: TaskType<FirewallWant, readonly Firewall[]> = {
 };
 
 /**
- * Open or closed ports and services in firewalld or ufw. A change that would close the SSH port of the run is refused.
+ * Opens or closes ports in firewalld or ufw. It rejects a change that would close the run's SSH port.
  * @example
  * firewall({ port: [22, 80, 443], enabled: true })
  */

@@ -63,7 +63,7 @@ const hostnameType: TaskType<HostnameWant, HostText & { readonly running: string
 };
 
 /**
- * The name of the host, in the running kernel and after a reboot.
+ * Sets the hostname persistently.
  * @example
  * hostname({ name: 'web1.example.org' })
  */

@@ -16,7 +16,7 @@ import { type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { newerKernel } from './kernels.ts';
 
-/** When a host restarts, and how long that may take. */
+/** Pending handlers of earlier tasks run before the reboot. */
 export interface RebootWant {
   /**
    * `needed`: only if the host runs an older kernel than the newest one of its flavour, or if `/run/reboot-required`
@@ -26,7 +26,7 @@ export interface RebootWant {
   readonly when?: 'needed' | 'always';
   /** How long the host may take until it accepts connections again, in seconds. Default 600. */
   readonly within?: PositiveNumber;
-  /** What restarts the host, as in ``sh`systemctl kexec` ``. Default: `systemctl reboot`, or `reboot`. */
+  /** The reboot command, such as ``sh`systemctl kexec` ``. Default: `systemctl reboot`, or `reboot`. */
   readonly run?: Script;
 }
 
@@ -96,7 +96,7 @@ const needed = defineTask(whenNeeded);
 const always = defineTask(inEveryRun);
 
 /**
- * Restarts the host if it needs that, or always, and waits until it accepts commands again.
+ * Reboots the host, by default only if required, and waits until it accepts commands again.
  * @example
  * reboot({ within: 900 })
  */

@@ -34,11 +34,11 @@ export interface SysctlWant {
   /** False: set it only in the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;
   /**
-   * A file for several settings, in `/etc/sysctl.d`; its other lines stay. Not every host reads `/etc/sysctl.conf` at boot.
-   * Default: a file of its own.
+   * A file for several settings, in `/etc/sysctl.d`; its other lines stay. Not every host reads `/etc/sysctl.conf` at
+   * boot. Default: a dedicated file.
    */
   readonly file?: string | undefined;
-  /** If the kernel has no such setting, as before its module is loaded, only persist it. */
+  /** Only persist the setting if the kernel lacks it, for example because a module is not loaded yet. */
   readonly optional?: boolean | undefined;
 }
 
@@ -103,7 +103,7 @@ ${lines(file !== undefined && sh`[ ! ${file} -ef ${MAIN_FILE} ] || echo ${IS_MAI
 };
 
 /**
- * A kernel setting, in the running kernel and after a reboot.
+ * Sets a kernel parameter persistently.
  * @example
  * sysctl({ name: 'vm.swappiness', value: 10 })
  */

@@ -10,7 +10,10 @@ import { validateName } from '../support/names.ts';
 import { contentId, pathResource } from '../support/path-resource.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
-/** `/etc/localtime`, and `/etc/timezone` where it exists. Running services such as cron may keep the old zone until they restart. */
+/**
+ * The task updates `/etc/localtime`, and `/etc/timezone` if it exists. Running services such as cron may keep the old
+ * zone until they restart.
+ */
 export interface TimezoneWant {
   /** As in `Europe/Berlin` or `UTC`. */
   readonly name: string;
@@ -57,7 +60,7 @@ if [ -f ${FILE} ]; then read -r zone <${FILE}; printf '%s\n' "\${zone:-unknown}"
 };
 
 /**
- * The time zone of the host.
+ * Sets the time zone.
  * @example
  * timezone({ name: 'Europe/Berlin' })
  */

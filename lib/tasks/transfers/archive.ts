@@ -41,20 +41,24 @@ import {
 import { tarArguments, type Unpacking, unpack, validateUnpacking } from './unpack.ts';
 
 /**
- * The host needs `tar`, and `gzip`, `bzip2`, `xz`, `zstd` or `unzip` for these formats. A URL without `sha256` is downloaded
- * again when the URL changes. A directory with a mount below it is not replaced. Set-user-id bits stay only if all
- * members that have one belong to the user who applies, and no other `owner` is given; so do the set-group-id bits of files with the group.
+ * The host needs `tar`, and `gzip`, `bzip2`, `xz`, `zstd` or `unzip` for these formats. A URL without `sha256` is
+ * downloaded again when the URL changes. A directory with a mount below it is not replaced. Setuid bits are kept only
+ * if all setuid files in the archive belong to the task's user and no other `owner` is given. The same rule applies to
+ * setgid bits and the group.
  */
 export interface ArchiveWant extends Sourced, Unpacking {
   /** Absolute path; missing parents are created. A different archive replaces the whole directory. */
   readonly to: string;
-  /** The owner of everything that is unpacked. Default: the user who applies. */
+  /** The owner of everything that is unpacked. Default: the task's user. */
   readonly owner?: string | undefined;
-  /** Its group. Default: that of the user who applies. */
+  /** The group of the extracted files. Default: the group of the task's user. */
   readonly group?: string | undefined;
   /** Mode of the directory itself. Default: unchanged, or 0755. */
   readonly mode?: Mode | undefined;
-  /** Also replace a directory with files that no archive has brought, or that have changed since; each is reported. Files that other tasks of the step write need no `force`. */
+  /**
+   * Replace the directory even if files were added or modified since the last extraction. Each such file is reported.
+   * Files that other tasks of the step write need no `force`.
+   */
   readonly force?: boolean | undefined;
 }
 
@@ -125,7 +129,7 @@ fi`,
 };
 
 /**
- * A tar or zip archive from a URL, the controller or the host, unpacked into a directory of its own.
+ * Extracts a tar or zip archive into a dedicated directory.
  * @example
  * archive({ source: { url: 'https://example.org/app-1.4.tar.gz' }, to: '/opt/app', strip: 1 })
  */

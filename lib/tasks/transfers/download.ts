@@ -34,15 +34,15 @@ import {
 } from './source.ts';
 
 /**
- * A new file gets mode 0644, or that of a source on the host. A URL without `sha256` is downloaded only if `to` does not
- * exist, so put the version in that name, or set `update`.
+ * A new file gets mode 0644, or the source's mode if the source is on the host. A URL without `sha256` is downloaded
+ * only if `to` does not exist, so put the version in that name, or set `update`.
  */
 export interface DownloadWant extends Sourced, Attributes {
   /** Absolute path on the host; missing parents are created. */
   readonly to: string;
   /**
-   * True: a URL without `sha256` is downloaded in each run and in check mode, and replaces a file that differs. False: an existing
-   * file stays as it is, also its owner and mode. Default: the file is compared if that needs no download.
+   * True: a URL without `sha256` is downloaded in each run and in check mode, and replaces a file that differs. False:
+   * an existing file keeps its content, owner and mode. Default: the file is compared if that needs no download.
    */
   readonly update?: boolean | undefined;
 }
@@ -107,7 +107,7 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
 };
 
 /**
- * A copy of a file from a URL, the controller or the host; for large files, whose content is not shown.
+ * Copies a file from a URL, the controller or the host, without showing a diff.
  * @example
  * download({ source: { url: 'https://example.org/tool-1.4' }, to: '/opt/tool-1.4', mode: '0755' })
  */

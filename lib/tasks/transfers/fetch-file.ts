@@ -14,7 +14,10 @@ import { printedLines } from '../support/programs.ts';
 export interface FetchFileWant {
   /** Absolute path on the host; a symbolic link is followed. */
   readonly path: string;
-  /** The file on the controller; missing folders are created. A second host with the same path fails, so put the host's name into it. */
+  /**
+   * The file on the controller; missing directories are created. Include the host name, because two hosts cannot write
+   * to the same path.
+   */
   readonly to: string;
   /** Do nothing if the host has no such file. */
   readonly optional?: boolean | undefined;
@@ -49,7 +52,7 @@ const fetchFileType: TaskType<FetchFileWant, string | undefined> = {
 const make = defineTask(fetchFileType);
 
 /**
- * A copy on the controller of a file of the host; it is transferred only if it differs.
+ * Copies a file from the host to the controller if it differs.
  * @example
  * fetchFile({ path: '/etc/ssl/certs/ca.pem', to: 'fetched/ca.pem' }, { once: true })
  */

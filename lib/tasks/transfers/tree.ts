@@ -33,7 +33,7 @@ const treeType: TaskType<TreeWant, TreeState> = {
 };
 
 /**
- * The contents of a directory of the controller. Only files that differ are sent, all in one stream.
+ * Synchronizes a directory from the controller. Only files that differ are sent.
  * @example
  * tree({ source: '.', path: '/var/www/shop', delete: true, exclude: ['*.ts', 'node_modules', '/uploads'] })
  */

@@ -8,7 +8,10 @@ export interface Unpacking {
   readonly strip?: NonNegativeInteger | undefined;
   /** Members that are left out, with the patterns of `tar --exclude`, as in `'*.md'` or `'app-1.4/docs'`. */
   readonly exclude?: string | readonly string[] | undefined;
-  /** More arguments of `tar -x`, as in `['--wildcards', '*.so']`. It gets the names of a zip archive with `./` before them. */
+  /**
+   * More arguments of `tar -x`, as in `['--wildcards', '*.so']`. Member names from a zip archive are prefixed with
+   * `./`.
+   */
   readonly args?: readonly string[] | undefined;
 }
 

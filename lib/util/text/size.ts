@@ -1,6 +1,6 @@
 const UNITS = { 1024: ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'], 1000: ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] };
 
-/** A number of bytes for people: `16 MiB`, `61.4 MiB`, `512 MiB`, `4.0 GiB`. With the base 1000: `50 MB`. */
+/** Formats a number of bytes: `16 MiB`, `61.4 MiB`, `512 MiB`, `4.0 GiB`. With the base 1000: `50 MB`. */
 export function formatSize(bytes: number, base: 1000 | 1024 = 1024): string {
   const power = UNITS[base].findLastIndex((_, at) => at === 0 || bytes >= base ** at);
   const value = bytes / base ** power;

@@ -7,7 +7,7 @@ const vars = {
     rabbit_clients_login: {
       type: 'boolean',
       default: true,
-      description: 'Whether the check of clients logs in. Otherwise it ends before the password.',
+      description: 'Whether the client check logs in. If false, it disconnects before sending a password.',
     },
     rabbit_clients_user: {
       type: 'string',

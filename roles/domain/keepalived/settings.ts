@@ -12,7 +12,7 @@ export const keepalivedVars = {
       enum: ['source', 'package', 'keep'],
       default: 'source',
       description:
-        "`source` builds keepalived_version; `package` installs the distribution's package, with the same configuration and unit; `keep` leaves the Keepalived of others as it is, with its configuration and service",
+        "`source` builds keepalived_version; `package` installs the distribution's package, with the same configuration and unit; `keep` leaves an unmanaged Keepalived untouched",
     },
     keepalived_version: {
       type: 'string',
@@ -61,7 +61,7 @@ export const keepalivedVars = {
       minimum: 1,
       maximum: 255,
       default: 51,
-      description: 'The same on all hosts that share the addresses, and not used by others in their network',
+      description: 'The VRRP router id. It must be the same on all proxies and unique in their network',
     },
     keepalived_state: {
       type: 'string',
@@ -79,7 +79,7 @@ export const keepalivedVars = {
       type: 'string',
       pattern: '^[A-Za-z0-9._@-]{1,15}$',
       description:
-        "The network interface. Default: the one with the host's address, else that of the default route",
+        "The network interface. Default: the one with the host's address, or else the interface of the default route",
     },
     keepalived_priority: {
       type: 'integer',
@@ -94,7 +94,7 @@ export const keepalivedVars = {
       minItems: 1,
       uniqueItems: true,
       description:
-        "The virtual IPv4 addresses, as `address/prefix`. Default of the prefix: that of the interface's network",
+        "The virtual IPv4 addresses, as `address/prefix`. The prefix defaults to the interface's prefix",
     },
     keepalived_vips_in_use: {
       type: 'string',
@@ -175,14 +175,14 @@ export const keepalivedVars = {
     keepalived_extra_config: {
       type: 'string',
       description:
-        'More sections for the end of keepalived.conf, such as other `vrrp_instance`, as Keepalived reads them. No secrets: diffs show them',
+        'More sections for the end of keepalived.conf, such as other `vrrp_instance`, as Keepalived reads them. Do not include secrets, because diffs show this value',
     },
     keepalived_adopt: {
       type: 'array',
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Files to replace although ts-play did not write them, such as `/etc/keepalived/keepalived.conf`. A copy stays next to each. Also files that Keepalived no longer reads then; they stay. Only needed once',
+        'Unmanaged files that ts-play may replace, such as `/etc/keepalived/keepalived.conf`. Each file is backed up. Also list files that Keepalived will no longer read; they are not deleted. Only needed once',
     },
   },
 } as const satisfies VarsSchema;

@@ -7,7 +7,8 @@ export const vars = {
     rabbit_leftovers_keep: {
       type: 'boolean',
       default: false,
-      description: 'Remove and name nothing that ts-play made for an earlier inventory. `adopt.ts` sets it.',
+      description:
+        'Do not remove or report resources that ts-play created for an earlier inventory. `adopt.ts` sets it.',
     },
     rabbit_leftovers_broker_group: {
       type: 'string',

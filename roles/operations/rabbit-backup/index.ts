@@ -19,7 +19,7 @@ export const rabbitBackup = defineOperation({
       to: {
         type: 'string',
         minLength: 1,
-        description: 'The folder on the controller. It is created if it is missing.',
+        description: 'The directory on the controller. It is created if it is missing.',
       },
     },
   },

@@ -9,7 +9,7 @@ export const params = {
     node: {
       type: 'string',
       minLength: 1,
-      description: 'The node to forget: `rabbit@hadoop003`, or only its host name.',
+      description: 'The node to forget: `rabbit@mq3`, or only its host name.',
     },
     offline: {
       type: 'boolean',

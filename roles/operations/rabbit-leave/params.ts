@@ -15,7 +15,7 @@ export const params = {
       type: 'array',
       items: { type: 'string' },
       default: [],
-      description: 'Queues that may be lost with the host, as named in a refusal.',
+      description: 'Queues that may be lost with the host, as named in the error.',
     },
     proxy_group: {
       type: 'string',

@@ -20,8 +20,7 @@ const operationWith = (own: Pick<Job, 'tasks' | 'reboot'>) =>
   defineOperation({
     name: 'rabbit-reboot',
     selfContained: true,
-    description:
-      'Updates and reboots brokers and proxies one at a time, each without virtual IP and clients.',
+    description: 'Updates and reboots brokers and proxies one at a time, draining each one first.',
     params,
     gates: ({ proxy_group }) => proxyGates(proxy_group),
     steps: (given) => rebootSteps({ ...given, ...own }),

@@ -15,7 +15,7 @@ export { type Roll, rollOver } from '../support/roll.ts';
 export const rabbitRestart = defineOperation({
   name: 'rabbit-restart',
   selfContained: true,
-  description: 'Restarts brokers one at a time, each without virtual IP and clients during its restart.',
+  description: 'Restarts brokers one at a time, draining each one first.',
   params,
   steps: ({ proxy_group }) => [
     step('look for an interrupted run', async (context) => {

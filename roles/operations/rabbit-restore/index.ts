@@ -24,7 +24,7 @@ export const rabbitRestore = defineOperation({
   name: 'rabbit-restore',
   selfContained: true,
   description:
-    'Puts back what is missing in the cluster, from a backup or from definitions that were saved before a change.',
+    'Restores missing definitions, from a backup or from definitions that were saved before a change.',
   params,
   gates: () => completeCluster,
   validate({ from, file }, _hosts, { designOnly }) {

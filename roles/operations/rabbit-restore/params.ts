@@ -7,8 +7,7 @@ export const params = {
     from: {
       type: 'string',
       minLength: 1,
-      description:
-        'A folder of `backup.ts` on the controller, whose newest backup is restored, or one file there.',
+      description: 'A backup file on the controller, or a directory whose newest backup is restored.',
     },
     file: {
       type: 'string',
@@ -19,8 +18,7 @@ export const params = {
     changed: {
       type: 'boolean',
       default: false,
-      description:
-        'Also set what exists with other values back to the state in the file, such as passwords and policies.',
+      description: 'Also restore objects that exist with different values, such as passwords and policies.',
     },
     other_cluster: {
       type: 'boolean',

@@ -32,7 +32,7 @@ const areSaved = defineHandoff<boolean>({
 export const rabbitUpgrade = defineOperation({
   name: 'rabbit-upgrade',
   selfContained: true,
-  description: 'Upgrades brokers one at a time, each without virtual IP and clients during its upgrade.',
+  description: 'Upgrades brokers one at a time, draining each one first.',
   params,
   steps({ packages, version, proxy_group }) {
     // Depends on the installed version, so that a new run continues an interrupted one.

@@ -22,7 +22,7 @@ export interface Run {
   readonly own: RunParams;
   readonly scenario: Scenario;
   readonly name: string;
-  /** The folder on the controller for the files of this run. */
+  /** The directory on the controller for the files of this run. */
   readonly work: string;
   readonly controller: HostView;
   readonly brokers: readonly HostView[];

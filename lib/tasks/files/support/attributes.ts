@@ -6,11 +6,11 @@ import { chmodWord, directoryMode, modeAfter } from './mode.ts';
 
 /** Owner, group and permissions of a file or directory. Attributes that are not given stay as they are. */
 export interface Attributes {
-  /** A name, or a numeric id as a string. Default: unchanged. */
+  /** A user name or id. Default: unchanged. */
   readonly owner?: string | undefined;
-  /** Like `owner`. Default: unchanged. */
+  /** A group name or id. Default: unchanged. */
   readonly group?: string | undefined;
-  /** Octal as in `'0644'`, or symbolic as in `'u=rwX,go-w'`. Default: unchanged. */
+  /** Octal (`'0644'`) or symbolic (`'u=rwX,go-w'`). Default: unchanged. */
   readonly mode?: Mode | undefined;
 }
 

@@ -18,8 +18,8 @@ export interface FileOrigin {
 }
 
 /**
- * Who wrote these files, by path. A file is ts-play's if it has the content that a task with `backup: 'foreign'` wrote, or
- * if one of its first three lines contains one of the `marks`.
+ * A fact that tells whether ts-play wrote each of these files. A file is ts-play's if it has the content that a task
+ * with `backup: 'foreign'` wrote, or if one of its first three lines contains one of the `marks`.
  */
 export function fileOrigins(
   paths: readonly string[],

@@ -2,8 +2,8 @@ import { parseRichRule } from './rich-rule.ts';
 import { isNetwork, rangeOf, type Traffic } from './rules.ts';
 
 /**
- * Traffic that the host's firewalld or ufw lets pass or not, now and after a reboot. The order of a step's tasks does not matter: where
- * one's traffic is a part of another's, the narrower one wins. Tasks that contradict each other are refused before a change.
+ * Rules take effect immediately and persist across reboots. If rules in one step overlap, the more specific rule wins,
+ * regardless of task order. Contradictory tasks are rejected before any change.
  */
 export interface FirewallWant {
   /** A port, a range as in `'6000-6500'`, or a list of these. */
@@ -28,20 +28,23 @@ export interface FirewallWant {
   readonly exclusive?: boolean | undefined;
   /** Only for ufw: the comment of the rules for exactly this traffic. Default: unchanged. */
   readonly comment?: string | undefined;
-  /** For traffic in this `direction` that matches no rule. Only that of ufw can be changed. Default: unchanged. */
+  /** The default policy for this `direction`. It can be changed only with ufw. Default: unchanged. */
   readonly policy?: 'open' | 'closed' | undefined;
-  /** Turn the firewall on or off, after the rules have changed. Default: it stays as it is, and only stores the rules while it is off. */
+  /**
+   * Turn the firewall on or off, after the rules have changed. Default: unchanged; a disabled firewall only stores the
+   * rules.
+   */
   readonly enabled?: boolean | undefined;
   /** Only for firewalld. Default: the zone of the sender, or else of the interface that has the route to it, or the default route. */
   readonly zone?: string | undefined;
-  /** Only for firewalld: addresses or networks whose traffic `zone` decides. */
+  /** Only for firewalld: addresses or networks to assign to `zone`. */
   readonly sources?: string | readonly string[] | undefined;
   /**
-   * Only for firewalld: a rule in its own language, as for logs, rate limits and forwarding. The check of the SSH port knows
-   * no IP sets, destinations or forwarded ports.
+   * Only for firewalld: a rich rule, for example for logging or rate limits. The SSH lockout check ignores IP sets,
+   * destinations and forwarded ports.
    */
   readonly richRule?: string | undefined;
-  /** The program that has the rules. Default: the one that runs, or else the one that is installed. */
+  /** The firewall to configure. Default: the one that runs, or else the one that is installed. */
   readonly backend?: 'firewalld' | 'ufw' | undefined;
 }
 

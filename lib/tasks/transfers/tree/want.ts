@@ -4,9 +4,9 @@ import type { Existing } from '../../files/support/entry.ts';
 import type { SourceEntry } from './source.ts';
 
 /**
- * Files are compared by checksum, and each is replaced in one step. Links are copied as links. A new file gets mode 0644, or
- * 0755 if it is a program. An existing one keeps its owner, mode and ACL, but a program becomes executable. `--diff` shows the
- * texts of the first 50 files.
+ * Files are compared by checksum, and each is replaced atomically. Links are copied as links. A new file gets mode
+ * 0644, or 0755 if its source is executable. An existing file keeps its owner, mode and ACL, but becomes executable if
+ * its source is. `--diff` covers the first 50 files.
  */
 export interface TreeWant {
   /** A directory on the controller, whose contents are copied; a relative path is relative to the file that calls `tree`. */
@@ -21,9 +21,9 @@ export interface TreeWant {
   readonly follow?: boolean | undefined;
   /** The owner of all files and directories. Default: unchanged. */
   readonly owner?: string | undefined;
-  /** Their group. Default: unchanged. */
+  /** The group of all files and directories. Default: unchanged. */
   readonly group?: string | undefined;
-  /** The mode of all files; `'preserve'` for that of each file's source. Default: unchanged. */
+  /** The mode of all files; `'preserve'` copies the mode of each source file. Default: unchanged. */
   readonly mode?: Mode | 'preserve' | undefined;
   /** The mode of all directories. Default: unchanged, or 0755. */
   readonly directoryMode?: Mode | undefined;

@@ -45,7 +45,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '5s',
-    description: 'Time limit for a connection to a broker. With `rabbit_failover: fast` the default is 1s',
+    description: 'Timeout for connecting to a broker. With `rabbit_failover: fast` the default is 1s',
   },
   haproxy_timeout_server: {
     type: 'string',
@@ -89,7 +89,7 @@ export const backendVars = {
     type: 'string',
     pattern: '^[0-9]+(us|ms|s|m|h|d)$',
     default: '5s',
-    description: 'Time limit for the answer to a check. With `rabbit_failover: fast` the default is 1s',
+    description: 'Timeout for a health check. With `rabbit_failover: fast` the default is 1s',
   },
   haproxy_check_port: {
     type: 'integer',
@@ -107,7 +107,7 @@ export const backendVars = {
   haproxy_check_user: {
     type: 'string',
     pattern: '^[^:\\u0000-\\u001f\\u007f]+$',
-    description: 'The user for these requests: a RabbitMQ user with the tag monitoring',
+    description: 'The user for management health checks: a RabbitMQ user with the tag monitoring',
   },
   haproxy_check_password: {
     type: 'string',

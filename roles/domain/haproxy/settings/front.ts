@@ -36,7 +36,7 @@ export const frontVars = {
   haproxy_tls_pem_file: {
     type: 'string',
     minLength: 1,
-    description: 'A file on the controller with the same content',
+    description: 'A PEM file on the controller, as an alternative to haproxy_tls_pem',
   },
   haproxy_tls_min_version: {
     type: 'string',
@@ -67,7 +67,7 @@ export const frontVars = {
     minimum: 1,
     default: 4096,
     description:
-      'Maximum number of client connections with AMQP; the stats page and the health check have a limit of their own',
+      'Maximum number of client connections with AMQP; the stats page and the health check have a separate limit',
   },
   haproxy_hard_stop_after: {
     type: 'string',

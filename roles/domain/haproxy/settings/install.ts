@@ -7,7 +7,7 @@ export const installVars = {
     enum: ['source', 'package', 'keep'],
     default: 'source',
     description:
-      "`source` builds haproxy_version; `package` installs the distribution's package, with the same configuration and unit; `keep` leaves the HAProxy of others as it is, with its configuration and service",
+      "`source` builds haproxy_version; `package` installs the distribution's package, with the same configuration and unit; `keep` leaves an unmanaged HAProxy untouched",
   },
   haproxy_version: {
     type: 'string',

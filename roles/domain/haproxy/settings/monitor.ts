@@ -57,6 +57,6 @@ export const monitorVars = {
   haproxy_metrics_bind: {
     type: 'string',
     default: '*',
-    description: 'The address of that port; `*` means all',
+    description: 'The bind address of the metrics port; `*` means all',
   },
 } as const satisfies VarsSchema['properties'];

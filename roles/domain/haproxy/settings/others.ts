@@ -5,13 +5,13 @@ export const othersVars = {
   haproxy_extra_config: {
     type: 'string',
     description:
-      'More sections for the end of haproxy.cfg, such as other frontends, as HAProxy reads them. They inherit the `defaults` of this role (mode tcp) unless they begin with a `defaults` section. No secrets: diffs show them',
+      'More sections for the end of haproxy.cfg, such as other frontends, as HAProxy reads them. They inherit the `defaults` of this role (mode tcp) unless they begin with a `defaults` section. Do not include secrets, because diffs show this value',
   },
   haproxy_adopt: {
     type: 'array',
     items: { type: 'string', pattern: '^/' },
     default: [],
     description:
-      'Files to replace although ts-play did not write them, such as `/etc/haproxy/haproxy.cfg`. A copy stays next to each. Also files that HAProxy no longer reads then; they stay. Only needed once',
+      'Unmanaged files that ts-play may replace, such as `/etc/haproxy/haproxy.cfg`. Each file is backed up. Also list files that HAProxy will no longer read; they are not deleted. Only needed once',
   },
 } as const satisfies VarsSchema['properties'];

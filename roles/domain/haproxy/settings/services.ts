@@ -18,7 +18,7 @@ export const serviceVars = {
   },
   haproxy_stomp_tls_port: {
     ...port,
-    description: 'A port for STOMP with that certificate, usually 61614. Default: none',
+    description: 'A port for STOMP over TLS, usually 61614. Default: none',
   },
   haproxy_stream_port: {
     ...port,
@@ -27,21 +27,21 @@ export const serviceVars = {
   },
   haproxy_stream_tls_port: {
     ...port,
-    description: 'A port for the stream protocol with that certificate, usually 5551. Default: none',
+    description: 'A port for the stream protocol over TLS, usually 5551. Default: none',
   },
   haproxy_management_port: {
     ...port,
     description:
-      'A port for the management page and its API: 15672, or 15673 on hosts that are also brokers. Default: none',
+      'A port for the management UI and its API: 15672, or 15673 on hosts that are also brokers. Default: none',
   },
   haproxy_management_tls_port: {
     ...port,
-    description: 'A port for the management page with that certificate, usually 15671. Default: none',
+    description: 'A port for the management UI over TLS, usually 15671. Default: none',
   },
   haproxy_service_maxconn: {
     type: 'integer',
     minimum: 1,
     default: 1024,
-    description: 'Maximum number of connections for each of MQTT, STOMP, streams and the management page',
+    description: 'Maximum number of connections for each of MQTT, STOMP, streams and the management UI',
   },
 } as const satisfies VarsSchema['properties'];

@@ -16,7 +16,7 @@ export const reportParams = {
     type: 'array',
     items: { type: 'string' },
     default: [],
-    description: 'Queues that stay classic, with one copy, by their names in the report.',
+    description: 'Queues that stay classic and unreplicated, by their names in the report.',
   },
 } as const satisfies VarsSchema['properties'];
 

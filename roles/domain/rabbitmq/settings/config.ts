@@ -22,7 +22,7 @@ export const vars = {
       type: 'string',
       enum: ['classic', 'quorum', 'stream'],
       description:
-        'Type of queues that are declared without one, in new virtual hosts. Those with queues keep theirs. RabbitMQ 3.13 and later.',
+        'Type of queues that are declared without one, in new virtual hosts. Virtual hosts that have queues keep their default. RabbitMQ 3.13 and later.',
     },
     rabbit_config_listeners: {
       type: 'array',
@@ -82,7 +82,7 @@ export const vars = {
       minimum: 1,
       default: 300,
       description:
-        'Seconds that a changed setting waits until a member of a cluster can restart without a loss. After that the run fails, and the next one tries again.',
+        'Seconds to wait until a broker can restart safely after a configuration change. After that the run fails, and the next one tries again.',
     },
     rabbit_config_proxy_group: {
       type: 'string',
@@ -121,14 +121,14 @@ export const vars = {
       items: { type: 'string', enum: ['/etc/rabbitmq/rabbitmq.conf', '/etc/rabbitmq/advanced.config'] },
       default: [],
       description:
-        'Files of ts-play that keep their settings although no variable has them. `adopt.ts` sets it.',
+        'Managed files to leave unchanged even if no variable defines their settings. `adopt.ts` sets it.',
     },
     rabbit_config_adopt: {
       type: 'array',
       items: { type: 'string', pattern: '^/' },
       default: [],
       description:
-        'Files to replace although ts-play did not write them, such as `/etc/rabbitmq/rabbitmq.conf`. A copy stays next to each. Only needed once.',
+        'Unmanaged files that ts-play may replace, such as `/etc/rabbitmq/rabbitmq.conf`. Each file is backed up. Only needed once.',
     },
   }),
 } as const satisfies VarsSchema;

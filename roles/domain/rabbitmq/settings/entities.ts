@@ -128,7 +128,7 @@ export const vars = {
         ['name', 'pattern', 'definition'],
       ),
       description:
-        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`. The role ha-policy has one of its own.',
+        'Policies: `name`, `vhost`, `pattern`, `apply_to`, `priority`, `definition`. The ha-policy role manages the replication policy.',
     },
     rabbit_entities_policies_absent: {
       ...list({ name, vhost }, ['name']),

@@ -36,12 +36,12 @@ export const vars = {
     rabbit_nofile: {
       type: 'integer',
       minimum: 1024,
-      description: "The broker's limit of open files. Default: that of its unit.",
+      description: "The broker's limit of open files. Default: the limit in the systemd unit.",
     },
     rabbit_seed: {
       type: 'string',
       description:
-        "The host that the others join when no broker has data yet, or when several have. Default: the play's first host.",
+        "The seed node, which the other brokers join when no broker has data yet, or when several have. Default: the play's first host.",
     },
     rabbit_node_type: {
       type: 'string',
@@ -53,7 +53,7 @@ export const vars = {
     rabbit_cluster_name: {
       type: 'string',
       minLength: 1,
-      description: "The cluster's name. A name that others have set stays if this is not set.",
+      description: "The cluster's name. If unset, a name that was set manually is kept.",
     },
     rabbit_allow_data_loss: {
       type: 'array',
@@ -66,13 +66,13 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Also change a cluster that is not complete, such as after a network partition. Nodes that are cut off miss the changes.',
+        'Allow changes to a degraded cluster, such as after a network partition. Nodes that are cut off miss the changes.',
     },
     rabbit_allow_lost_dead_letters: {
       type: 'boolean',
       default: false,
       description:
-        'Restart or remove a broker although dead letters are dropped while a queue on it is away.',
+        'Restart or remove a broker even if dead letters will be dropped while one of its queues is unavailable.',
     },
     rabbit_allow_refused_clients: {
       type: 'boolean',
@@ -84,14 +84,14 @@ export const vars = {
       type: 'array',
       items: { type: 'string' },
       default: ['rabbitmq_management'],
-      description: 'Plugins to enable on every node. Those that others have enabled stay.',
+      description: 'Plugins to enable on every node. Plugins that were enabled manually stay enabled.',
     },
     rabbit_failover: {
       type: 'string',
       enum: ['standard', 'fast'],
       default: 'standard',
       description:
-        '`fast`: brokers, HAProxy and Keepalived give up a silent host after seconds instead of a minute, also one that only stalls. Set it for brokers and proxies alike.',
+        '`fast`: brokers, HAProxy and Keepalived treat an unresponsive host as failed after seconds instead of a minute, even if it has only stalled. Set it for brokers and proxies alike.',
     },
     rabbit_admin_user: {
       type: 'string',
@@ -115,7 +115,7 @@ export const vars = {
       type: 'boolean',
       default: false,
       description:
-        'Change the password of an administrator although ts-play has not set the current one. Without it, the run is refused.',
+        'Change the password of an administrator even if ts-play did not set the current password. Otherwise the run fails.',
     },
     rabbit_guest: {
       type: 'string',

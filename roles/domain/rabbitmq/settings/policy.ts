@@ -66,7 +66,7 @@ export const vars = {
       type: 'integer',
       minimum: -1,
       description:
-        'How often a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: that of the broker, which is none before 4.0 and 20 since.',
+        'How often a quorum queue redelivers a message before the message is dead-lettered or dropped; -1 means no limit. Default: unlimited before RabbitMQ 4.0, and 20 from 4.0 on.',
     },
     ha_policy_default_queue_type: {
       type: 'string',
