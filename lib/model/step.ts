@@ -18,6 +18,13 @@ export interface StepContext<V> extends HandoffContext {
   readonly earlierPlan?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** The earlier tasks that check mode did not apply on a host. In a run there are none. */
   pending(host: string): readonly Pending[];
+  /** Whether this run has started a change on any host so far. Always false in check mode. Missing if no host is contacted. */
+  readonly hasChanged?: (() => boolean) | undefined;
+  /**
+   * @internal Returns the tasks that the tags select and that are not in their desired state on the host now. Missing in the look-ahead
+   * and if no host is contacted.
+   */
+  readonly differing?: ((host: string, tasks: readonly Task[]) => Promise<readonly Task[]>) | undefined;
   /** All hosts of a group, also those outside the play. Empty for an unknown group. */
   group(name: string): readonly HostView[];
   /**

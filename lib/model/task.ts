@@ -1,3 +1,4 @@
+import type { PlayError } from '../util/errors.ts';
 import type { Script } from '../util/sh.ts';
 import type { PositiveNumber } from './arguments/scalars.ts';
 import type { ObjectShape } from './arguments/shape.ts';
@@ -298,8 +299,15 @@ export interface Task {
   given?(): unknown;
   /** @internal Its texts that may be slips, such as `[object Object]`. */
   readonly odd?: OddTexts | undefined;
-  /** @internal For a task that needs no host: returns the text to show, or throws. */
-  say?(): string;
+  /** @internal For a task that needs no host: returns the text to show, or throws. In a rescue, it gets the error that is being handled. */
+  say?(rescued?: PlayError): string;
+  /** @internal Runs on the host directly before the task's change, as the play's user. If it fails, the change is not made. */
+  prelude?(): Script;
+  /**
+   * @internal With `warning`, the task's change starts a temporary state. A later task with the same `id` and no `warning` ends it.
+   * A run that stops in between shows the warning.
+   */
+  readonly temporary?: { readonly id: string; readonly warning?: string };
   /** @internal From `withResult`: returns the tasks that run next. */
   continuation?(result: ScriptResult): unknown;
   /** @internal For a task that a continuation has returned: the titles of the continuations, outermost first. */

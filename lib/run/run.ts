@@ -7,6 +7,7 @@ import { runRedactor } from '../util/secrets/redact.ts';
 import { asRun } from './as-run.ts';
 import { checkOptions } from './check-options.ts';
 import { conclude } from './conclude.ts';
+import { temporaryStates } from './converge/temporary-states.ts';
 import { eventError, redacting } from './emit.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
@@ -89,6 +90,7 @@ async function runPrepared(
   }
   // Gates and the functions of task types run after the tasks were checked.
   for (const text of conversionWarnings()) emit({ type: 'warning', text });
+  for (const text of temporaryStates().values()) emit({ type: 'warning', text });
   const stop = stopOf(options.signal);
   if (stop) emit({ type: 'error', error: eventError(stop) });
   const found = { exitCode: tally.exitCode, hasDrift: options.drift === true && tally.hasDrift };

@@ -220,7 +220,8 @@ export async function applyOnce(sandbox: Sandbox, task: Task): Promise<Convergen
   if (assessment.changes.length === 0) return { changes: [] };
   const { script, uploads = [] } = assessment.apply();
   const laid = uploads.map(({ from, sha256 }) => sandbox.upload(from, sha256));
-  const reply = await sandbox.run(script, { setE: true });
+  const prelude = task.prelude && (await sandbox.run(task.prelude(), { setE: true }));
+  const reply = prelude?.code ? prelude : await sandbox.run(script, { setE: true });
   for (const path of laid) rmSync(path, { force: true });
   return { changes: assessment.changes, reply };
 }

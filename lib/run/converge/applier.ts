@@ -6,6 +6,7 @@ import type { Shell } from '../schedule/hosts/shells.ts';
 import type { Assessor, StepParts } from './assessor.ts';
 import { exitFailure, failed, interruptedApply, lastLines } from './failures.ts';
 import { describeChange } from './outcome.ts';
+import { startTemporaryState } from './temporary-states.ts';
 
 interface Parts extends StepParts {
   readonly assessor: Assessor;
@@ -53,6 +54,7 @@ export class Applier {
     this.#parts.notifiedBy(task);
     const apply = assessment.apply();
     this.#parts.options.onApply?.(task, apply);
+    startTemporaryState(task);
     const options: ApplyOptions = {
       title: task.title,
       apply,

@@ -20,6 +20,7 @@ import type { TaskOutcome } from './outcome.ts';
 import { Results } from './results.ts';
 import { resultOf } from './script-result.ts';
 import { StepMarkers } from './step-markers.ts';
+import { endTemporaryState } from './temporary-states.ts';
 import { waitUntilNothingDiffers } from './wait.ts';
 
 type Outcome = Omit<TaskOutcome, 'durationMs'>;
@@ -57,6 +58,8 @@ class Convergence {
   readonly #applier: Applier;
   #records: StepRecords | undefined;
   #calls: Calls | undefined;
+  /** The last error that started a rescue. */
+  #rescued: TaskOutcome['error'];
   /** All parts share this list, and see what is inserted. */
   readonly #tasks: Task[];
   readonly #replies: StepParts['replies'] = new Map();
@@ -167,6 +170,7 @@ class Convergence {
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', { task: standIn.title });
       if (error.kind === 'aborted' || error.kind === 'unreachable' || signal?.aborted) throw error;
+      if (this.#blocks.isRescued) this.#rescued = error;
       return report({ status: this.#blocks.isRescued ? 'rescued' : 'failed', changes: [], error });
     }
   }
@@ -187,7 +191,9 @@ class Convergence {
     const work = () => this.#attempts(index, task);
     const outcome = await (around && selected(task) ? around(task, work) : work());
     const durationMs = Math.round(performance.now() - started);
+    endTemporaryState(task, outcome.status);
     if (outcome.status !== 'failed') return { ...outcome, durationMs };
+    if (this.#blocks.isRescued && !task.options.ignoreFailure) this.#rescued = outcome.error;
     const status = this.#blocks.isRescued ? 'rescued' : 'failed';
     return { ...outcome, status: task.options.ignoreFailure ? 'ignored' : status, durationMs };
   }
@@ -218,7 +224,7 @@ class Convergence {
     }
     try {
       if (task.say) {
-        const text = task.say();
+        const text = task.say(this.#rescued);
         this.#options.progress.show?.(index, text);
         return { status: 'ok', changes: [] };
       }

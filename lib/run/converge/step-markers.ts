@@ -52,11 +52,14 @@ export class StepMarkers {
     if (this.#handlers.size > 0) this.#step ??= this.#order.begin();
   }
 
-  /** The script that marks a task's handlers as pending. It must run before the task's change. */
+  /** The task's prelude, and the script that marks its handlers as pending. They must run before the task's change. */
   before(task: Task): Script | undefined {
     const step = this.#step;
-    if (step === undefined || notified(task).length === 0) return undefined;
-    return lines(...notified(task).map(({ name }) => this.#handlers.get(name)?.mark(task, step.id)));
+    if (step === undefined || notified(task).length === 0) return task.prelude?.();
+    return lines(
+      task.prelude?.(),
+      ...notified(task).map(({ name }) => this.#handlers.get(name)?.mark(task, step.id)),
+    );
   }
 
   /** The script that takes back {@link StepMarkers.before}, for a task that turned out to change nothing. */

@@ -14,7 +14,7 @@ import { type StepMode, type StepView, stepContext } from '../prepare/steps/step
 import { PlayFacts } from './hosts/play-facts.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { PlayHosts } from './play-hosts.ts';
-import { readFact, realMode } from './real-mode.ts';
+import { differingTasks, readFact, realMode } from './real-mode.ts';
 import type { Running } from './running.ts';
 
 /** A step, and the tasks that it returned for each host. */
@@ -121,7 +121,10 @@ export class Layouts {
 
   #context(stage: Stage, shells: Shells): StepContext<CheckedVars> {
     const mode = this.mode(placeOf(stage), shells, (name) => this.#hosts.has(name));
-    return stepContext(this.view(stage), mode);
+    return stepContext(this.view(stage), {
+      ...mode,
+      differing: (host, tasks) => differingTasks(mode, host, tasks.filter(stage.selected)),
+    });
   }
 
   view(stage: Stage): StepView {
@@ -129,6 +132,7 @@ export class Layouts {
     return {
       check: options.check ?? false,
       earlierPlan: options.earlierPlan,
+      hasChanged: () => !options.check && this.#running.pool.hasChanged,
       cacheDir: options.cacheDir ?? defaultCacheDir(),
       hosts: () =>
         this.#hosts.left

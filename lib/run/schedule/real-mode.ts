@@ -1,6 +1,7 @@
-import type { Fact } from '../../model/fact.ts';
+import type { Fact, Reply } from '../../model/fact.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Report } from '../../model/step.ts';
+import type { Task } from '../../model/task.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { type Handoffs, handoffContext } from '../prepare/steps/handoffs.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
@@ -35,6 +36,33 @@ export function realMode(access: RunAccess): StepMode {
       return (await access.shell(host.name)).download(path, to);
     },
   };
+}
+
+/** The tasks that are not in their desired state on a host. Running them later reuses the answers. */
+export async function differingTasks(
+  { query }: Pick<StepMode, 'query'>,
+  host: string,
+  tasks: readonly Task[],
+): Promise<readonly Task[]> {
+  const answers = await Promise.all(
+    tasks.map((task) =>
+      query([{ name: host }], {
+        ...task.probe,
+        name: task.title,
+        parse: (reply) => isDiffering(task, reply),
+      }),
+    ),
+  );
+  return tasks.filter((_, index) => answers[index]?.get(host));
+}
+
+function isDiffering(task: Task, reply: Reply): boolean {
+  try {
+    return task.assess(reply, []).changes.length > 0;
+  } catch {
+    // The task reports the error when it runs, unless an earlier task removes the cause.
+    return true;
+  }
 }
 
 /** @throws if the fact can't be read or parsed */

@@ -64,13 +64,9 @@ function build({ vars, limit, visit, obstacle = null, answer, greeting, isConver
     proxies: all.slice(2),
   };
   const tours = new Map<string, Omit<Tour, 'password'> & { readonly password?: string }>();
-  let uptime = 0;
   const replyTo = (host: string, { name, script }: Fact<unknown>): Reply => {
     if (name === 'AMQP greetings') return reply(greeting === undefined ? '' : `failed 0 ${greeting}`);
-    if (name !== 'logins of clients') {
-      uptime += isConverged ? 0 : 1;
-      return reply(`${uptime}${marked?.includes(host) ? '\nfailed' : ''}`);
-    }
+    if (name !== 'logins of clients') return reply(marked?.includes(host) ? 'failed' : '');
     const tour = callsIn(script)[0]?.[1] as Omit<Tour, 'password'>;
     assert.equal(/base64:decode\("W/.test(String(script)), !('password' in tour), 'a password is not shown');
     tours.set(host, tour);
@@ -85,7 +81,14 @@ function build({ vars, limit, visit, obstacle = null, answer, greeting, isConver
   const query: StepContext<Own>['query'] = async (asked, fact) =>
     new Map(asked.map(({ name }) => [name, fact.parse(replyTo(name, fact))]));
   const group = (name: string) => groups[name] ?? [];
-  return { tours, ...context(hosts, {}, { playHosts: all, query, group, check: check ?? false }) };
+  return {
+    tours,
+    ...context(
+      hosts,
+      {},
+      { playHosts: all, query, group, check: check ?? false, hasChanged: () => !isConverged },
+    ),
+  };
 }
 
 /** Runs the role. */

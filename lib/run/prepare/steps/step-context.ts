@@ -3,7 +3,7 @@ import type { StepContext } from '../../../model/step.ts';
 import type { Pending } from '../../../model/task.ts';
 
 /** What a step can see. It is the same in all modes. */
-export interface StepView extends Pick<StepContext<unknown>, 'earlierPlan'> {
+export interface StepView extends Pick<StepContext<unknown>, 'earlierPlan' | 'hasChanged'> {
   readonly check: boolean;
   readonly cacheDir: string;
   /** The play's hosts that have not failed. A function, because a host can fail while the step runs. */
@@ -28,6 +28,7 @@ export function stepContext(view: StepView, mode: StepMode): StepContext<Checked
     playHosts: view.playHosts,
     check: view.check,
     earlierPlan: view.earlierPlan,
+    hasChanged: view.hasChanged,
     cacheDir: view.cacheDir,
     pending: (host) => view.pending(host),
     group: (name) => view.group(name),

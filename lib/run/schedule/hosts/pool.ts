@@ -116,6 +116,11 @@ export class Pool {
     return (this.#opened.get(host) ?? []).reduce((sum, { changes }) => sum + changes, 0);
   }
 
+  /** Whether a change has started on any host. */
+  get hasChanged(): boolean {
+    return [...this.#opened.keys()].some((host) => this.changes(host) > 0);
+  }
+
   async close(): Promise<void> {
     // A session removes its files from the host before its connection is closed.
     await Promise.allSettled([...this.#opened.values()].flat().map((session) => session.end()));
