@@ -3,7 +3,14 @@ import { type Script, sh } from '../util/sh.ts';
 import type { Part } from './batch.ts';
 import type { FrameReader, OnLine } from './shell/frame.ts';
 
-type Print = (stream: 'stdout' | 'stderr', line: string) => void;
+/** What a reply is about: a task's probe before its change, the change, or the probe after it. */
+export type Phase = 'found' | 'apply' | 'left';
+
+/** Receives the replies and the output of a series, by the index of their member. */
+interface Receiver {
+  put(phase: Phase, index: number, reply: Reply): void;
+  print(index: number, stream: 'stdout' | 'stderr', line: string): void;
+}
 
 /** A task of a series. */
 export interface Member {
@@ -30,68 +37,44 @@ export class Series {
   /** The parts after the first change. */
   readonly parts: readonly Part[];
   readonly changeCount: number;
-  readonly #begun = new Set<string>();
-  readonly #printers = new Map<string, Print>();
-  /** Output of changes that nobody listens to yet. */
-  readonly #held: Parameters<OnLine>[] = [];
+  readonly #members: readonly Member[];
+  readonly #receiver: Receiver;
   #frames: FrameReader | undefined;
-  #wake = () => {};
 
-  constructor(members: readonly Member[]) {
-    const all = members.flatMap(partsOf);
+  constructor(members: readonly Member[], receiver: Receiver) {
+    this.#members = members;
+    this.#receiver = receiver;
     this.changeCount = members.filter(({ change }) => change).length;
-    this.parts = all
-      .slice(
-        all.findIndex(({ id }) => id.startsWith('left.')),
-        -1,
-      )
-      .map((part) => ({
-        ...part,
-        onBegin: (frames) => {
-          this.#frames = frames;
-          this.#begun.add(part.id);
-          this.#wake();
-        },
-      }));
+    const all = members.flatMap(partsOf);
+    const start = all.findIndex(({ id }) => id.startsWith('left.'));
+    this.parts = all.slice(start, -1).map((part, at) => ({
+      ...part,
+      // The host has accepted a reply when it begins the next part.
+      onBegin: (frames) => {
+        this.#frames = frames;
+        const previous = all[start + at - 1]?.id ?? '';
+        const [phase, index] = previous.split('.');
+        const reply = frames.reply(at === 0 ? 'apply' : previous);
+        if (reply && (phase === 'found' || phase === 'apply' || phase === 'left'))
+          receiver.put(phase, Number(index), reply);
+      },
+    }));
   }
 
-  /** Waits until the host has gone on after a part, or until `end`. @returns the part's reply if it has gone on */
-  async passed(id: string, end: Promise<unknown>): Promise<Reply | undefined> {
-    const at = this.parts.findIndex((part) => part.id === id);
-    const next = at >= 0 || id === 'apply' ? this.parts[at + 1] : undefined;
-    const ended = end.then(
-      () => true,
-      () => true,
-    );
-    for (let isOver = false; !(next && this.#begun.has(next.id)); ) {
-      if (isOver) return undefined;
-      const begun = new Promise<false>((resolve) => {
-        this.#wake = () => resolve(false);
-      });
-      isOver = await Promise.race([begun, ended]);
+  /** After the batch: passes on the reply of the last change, or of what has prevented it. */
+  end(): void {
+    for (const { index } of this.#members) {
+      const before = this.#frames?.reply(`before.${index}`);
+      const reply = before && before.code !== 0 ? before : this.#frames?.reply(`apply.${index}`);
+      if (reply) this.#receiver.put('apply', index, reply);
     }
-    return this.#frames?.reply(id);
   }
 
-  /** After the end: the reply of a task's change, or of what has prevented it. Undefined if it was cut short. */
-  replyOf(index: number): Reply | undefined {
-    const before = this.#frames?.reply(`before.${index}`);
-    return before && before.code !== 0 ? before : this.#frames?.reply(`apply.${index}`);
-  }
-
-  /** Passes the output of a change to `print`, also what has arrived so far. */
-  listen(id: string, print: Print): void {
-    this.#printers.set(id, print);
-    for (const line of this.#held.splice(0)) this.take(...line);
-  }
-
-  /** Takes a line of output. @returns false if it is of no change of the series */
+  /** Takes a line of output. @returns false if it is of no later change of the series */
   take(...[id, stream, line]: Parameters<OnLine>): boolean {
-    if (id === 'apply' || this.#frames === undefined) return false;
-    const print = this.#printers.get(id);
-    if (print) print(stream, line);
-    else this.#held.push([id, stream, line]);
-    return true;
+    const index = /^apply\.(\d+)$/.exec(id)?.[1];
+    if (index !== undefined) this.#receiver.print(Number(index), stream, line);
+    return index !== undefined;
   }
 }
 

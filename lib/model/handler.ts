@@ -56,6 +56,10 @@ export function notified(task: Task): readonly Handler[] {
   return 'name' in notify ? [notify] : notify;
 }
 
+export function notifies(task: Task, handler: string): boolean {
+  return notified(task).some(({ name }) => name === handler);
+}
+
 /** The tasks, with a number in the name of each handler whose name an earlier one with another script has. */
 export function withDistinctHandlers(
   tasks: readonly Task[],
@@ -97,10 +101,7 @@ export function handlerTask(
     hash(role, name, play, Object.keys(claims)[0] ?? resources?.[0]?.id ?? `${title}\n${probe.script}`);
   const owns = (marker: Marker) =>
     marker.script === script ||
-    tasks.some(
-      (task) =>
-        notified(task).some((each) => each.name === name) && marker.notifiers.includes(identify(task)),
-    );
+    tasks.some((task) => notifies(task, name) && marker.notifiers.includes(identify(task)));
   // Check mode runs a pending handler once, also if several plays would.
   const claims = { ...handler.claims, [`handler ${script}`]: 'run' };
   return {

@@ -11,8 +11,10 @@ import {
 } from 'node:fs';
 import { ansibleModule, type ModuleResult } from '../../lib/ansible/index.ts';
 import { block, confirmed, file, parseInventory, secret, sh, withResult } from '../../lib/index.ts';
-import { membersFrom } from '../../lib/run/converge/calls/members.ts';
+import { callsFrom } from '../../lib/run/converge/batch/members.ts';
+import type { Entry } from '../../lib/run/converge/task-list.ts';
 import { missingAnsible } from '../oracle/ansible.ts';
+import { listOf } from '../run/things.ts';
 import { ModuleWorld, statuses } from './module-world.ts';
 import { COLLECTION } from './project.ts';
 
@@ -170,12 +172,8 @@ describe('ansibleModule', function () {
     it('shares no Python with a module of another user or host', () =>
       world.within(() => {
         const sizes = [{}, { as: 'nobody' }, { on: 'other' }].map((options) => {
-          const task = act('a');
-          const all = () => true;
-          return (
-            task.call &&
-            membersFrom({ index: 0, task, call: task.call }, [task, act('b', {}, options)], all, all).length
-          );
+          const list = listOf([act('a'), act('b', {}, options)]);
+          return callsFrom(list.entries[0] as Entry<'call'>, list, () => true).length;
         });
         assert.deepEqual(sizes, [2, 1, 1]);
       }));

@@ -52,7 +52,7 @@ describe('handlers', () => {
       const other = stepOf('shop', 'other', 'blog');
       assert.equal(await isPending(other[1]), false);
       const warnings: string[] = [];
-      new StepMarkers(other, new StepOrder(), (text) => warnings.push(text)).visible(
+      new StepMarkers({ tasks: other }, new StepOrder(), (text) => warnings.push(text)).visible(
         other[1],
         await box().run(other[1].probe.script),
       );
@@ -66,7 +66,7 @@ describe('handlers', () => {
 
     it('of a running step are left to it, and count for steps after its end', async () => {
       const order = new StepOrder();
-      const begin = () => new StepMarkers([task, handler], order, assert.fail);
+      const begin = () => new StepMarkers({ tasks: [task, handler] }, order, assert.fail);
       const [own, beside] = [begin(), begin()];
       await box().run(lines(own.before(task)));
       const reply = await box().run(handler.probe.script);

@@ -44,6 +44,8 @@ export const GROUPS = {
     specs: [
       'run/exit-code',
       'run/converge/pending-handlers',
+      'run/converge/before-wait',
+      'run/converge/with-result',
       'run/schedule/roll-rules',
       'run/schedule/preflight',
       'run/schedule/roll',

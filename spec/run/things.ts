@@ -5,6 +5,7 @@ import { withHandlers } from '../../lib/model/handler.ts';
 import type { Task, TaskType } from '../../lib/model/task.ts';
 import { converge } from '../../lib/run/converge/converge.ts';
 import type { TaskOutcome } from '../../lib/run/converge/outcome.ts';
+import { TaskList } from '../../lib/run/converge/task-list.ts';
 import { Turns } from '../../lib/run/converge/turns.ts';
 import { PendingChanges } from '../../lib/run/predict/pending-changes.ts';
 import type { ScriptAnswer } from '../../lib/testing/scripted-host.ts';
@@ -145,7 +146,6 @@ export async function convergeOn(
   const pendingChanges = new PendingChanges();
   const session = new HostSession(setup.name ?? 'h', host, new Redactor(), { epoch });
   const all = withHandlers(role, tasks);
-  const title = (index: number) => all[index]?.title ?? '?';
   const results: TaskResult[] = [];
   const applying: string[] = [];
   const warnings: string[] = [];
@@ -159,20 +159,29 @@ export async function convergeOn(
       turns,
       pendingChanges: () => pendingChanges,
       selected,
-      progress: {
-        applying: (index) => void applying.push(title(index)),
-        applied: (index) => void applying.push(`${title(index)} over`),
-        warn: (text) => void warnings.push(text),
-        line: (index, _stream, line) => void lines.push(`${title(index)}: ${line}`),
-        done: (index, outcome) => {
-          results.push({ ...outcome, task: title(index) });
-          setup.onResult?.(`${title(index)} ${outcome.status}`);
+      isConfirmed: () => true,
+      warn: (text) => void warnings.push(text),
+      progressOf: ({ title }) => ({
+        applying: () => void applying.push(title),
+        applied: () => void applying.push(`${title} over`),
+        line: (_stream, line) => void lines.push(`${title}: ${line}`),
+        done: (outcome) => {
+          results.push({ ...outcome, task: title });
+          setup.onResult?.(`${title} ${outcome.status}`);
         },
-      },
+      }),
     });
     const summary = results.map(({ task, status }) => `${task} ${status}`);
     return { ok, results, applying, warnings, lines, session, summary };
   } finally {
     await session.close();
   }
+}
+
+/** A host's list of these tasks, whose progress is discarded. */
+export function listOf(tasks: readonly Task[], selected: (task: Task) => boolean = () => true): TaskList {
+  return new TaskList(tasks, {
+    selected,
+    progressOf: () => ({ applying() {}, applied() {}, line() {}, done() {} }),
+  });
 }

@@ -29,6 +29,9 @@ export type Status =
   | 'rescued'
   | 'skipped';
 
+/** The reason of a task that is skipped because of a failure. */
+export const AFTER_FAILURE = 'an earlier task failed';
+
 /** Counts for one host over the whole run. `roundTrips` counts the commands sent to it after connecting. */
 export interface HostRecap {
   readonly ok: number;

@@ -1,155 +1,91 @@
-import { byHandlerOrder } from '../../model/handler.ts';
-import type { BlockPart, Task } from '../../model/task.ts';
+import { AFTER_FAILURE } from '../../model/results/events.ts';
+import type { BlockPart } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
-import { groupAdjacent } from '../../util/group-adjacent.ts';
+import { skip } from './results.ts';
+import type { HostStep } from './step.ts';
+import type { Entry } from './task-list.ts';
 
-type Item = Single | Nested;
-
-/** A task with its index in the host's list. */
-interface Single {
+/** A position in the list. It only moves forward, so it also reaches tasks that are inserted after it. */
+interface Cursor {
   index: number;
-  readonly task: Task;
-  /** The tasks that its result has added. */
-  added?: readonly Item[];
-}
-
-interface Nested extends Readonly<Record<BlockPart['part'], readonly Item[]>> {
-  readonly block: symbol;
-}
-
-export interface BlocksOptions {
-  /** False for a task that the tags exclude. */
-  readonly selected: (task: Task) => boolean;
+  readonly step: HostStep;
   /** Runs a task and reports its result. @returns false if it failed */
-  readonly run: (index: number, task: Task) => Promise<boolean>;
-  /** Reports that the task did not run. */
-  readonly skip: (index: number, reason: string) => void;
+  readonly run: (entry: Entry) => Promise<boolean>;
 }
 
-/** The order in which the tasks of one host run: one after the other, until one fails. A block can handle the failure. */
-export class Blocks {
-  readonly #items: Item[];
-  readonly #singles: Single[];
-  readonly #options: BlocksOptions;
-  /** The number of blocks around the current task that have tasks to rescue it. */
-  #rescuers = 0;
-  /** The blocks whose `rescue` is running. */
-  readonly #rescuing = new Set<symbol>();
-  /** Set when the connection to the host is lost. */
-  #lost: PlayError | undefined;
+/**
+ * Runs the tasks of a step one after the other, until one fails. A block can handle the failure.
+ * @returns false if a task failed and no block rescued the host
+ * @throws PlayError `unreachable` after the blocks around the current task have ended
+ */
+export async function runBlocks(step: HostStep, run: Cursor['run']): Promise<boolean> {
+  const isOk = await runPart({ index: 0, step, run }, []);
+  if (step.list.lost !== undefined) throw step.list.lost;
+  return isOk;
+}
 
-  constructor(tasks: readonly Task[], options: BlocksOptions) {
-    this.#singles = tasks.map((task, index) => ({ index, task }));
-    this.#items = [...itemsOf(this.#singles)];
-    this.#options = options;
+/** Passes an error to the enclosing `rescue`, if there is one. @returns the status of the task that has failed */
+export function failInBlock(error: PlayError | undefined, step: HostStep): 'rescued' | 'failed' {
+  if (step.hasRescue) step.rescued = error;
+  return step.hasRescue ? 'rescued' : 'failed';
+}
+
+/** @param path the part of each enclosing block, outermost first */
+async function runPart(cursor: Cursor, path: readonly BlockPart[]): Promise<boolean> {
+  for (let entry = current(cursor, path); entry; entry = current(cursor, path)) {
+    const inner = entry.task.blocks?.[path.length];
+    if (await (inner ? runBlock(cursor, path, inner.block) : runSingle(cursor, entry))) continue;
+    skipPart(cursor, path, AFTER_FAILURE);
+    return false;
   }
+  return true;
+}
 
-  /** Inserts tasks behind the one that is running, or handlers at the end. */
-  insert(at: number, tasks: readonly Task[]): void {
-    const singles = tasks.map((task, index) => ({ index: at + index, task }));
-    const before = this.#singles[at - 1];
-    for (const later of this.#singles.slice(at)) later.index += tasks.length;
-    this.#singles.splice(at, 0, ...singles);
-    if (before === undefined || tasks[0]?.type === 'handler') this.#items.push(...singles);
-    else before.added = itemsOf(singles, before.task.blocks?.length);
-    // The new tasks may have `notify` lists. The handlers are the last items.
-    const compare = byHandlerOrder(this.#singles.map(({ task }) => task));
-    const handlers = this.#singles.filter(({ task }) => task.type === 'handler');
-    handlers.sort((a, b) => compare(a.task, b.task));
-    this.#items.splice(-handlers.length, handlers.length, ...handlers);
-  }
-
-  /** Whether a block rescues the host if the current task fails. */
-  get isRescued(): boolean {
-    return this.#rescuers > 0;
-  }
-
-  /** Whether the task runs if nothing fails from now on. Only such tasks are probed in advance. */
-  isNext(task: Task): boolean {
-    const { blocks = [], options } = task;
-    if (this.#lost !== undefined && options.on === undefined) return false;
-    return (
-      this.#options.selected(task) &&
-      blocks.every(({ block, part }) => part !== 'rescue' || this.#rescuing.has(block))
-    );
-  }
-
-  /**
-   * Runs all tasks.
-   * @returns false if a task failed and no block rescued the host
-   * @throws PlayError `unreachable` after the blocks around the current task have ended
-   */
-  async run(): Promise<boolean> {
-    const isOk = await this.#runAll(this.#items);
-    if (this.#lost !== undefined) throw this.#lost;
-    return isOk;
-  }
-
-  async #runAll(items: readonly Item[]): Promise<boolean> {
-    for (const item of items) {
-      const isOk = 'task' in item ? await this.#runTask(item) : await this.#runBlock(item);
-      if (!isOk) return false;
-    }
+async function runSingle(cursor: Cursor, entry: Entry): Promise<boolean> {
+  const { list } = cursor.step;
+  try {
+    const isReachable = list.lost === undefined || entry.task.options.on !== undefined;
+    if (isReachable && !(await cursor.run(entry))) return false;
+    cursor.index += 1;
     return true;
-  }
-
-  async #runTask(single: Single): Promise<boolean> {
-    const { index, task } = single;
-    if (this.#lost !== undefined && task.options.on === undefined) return true;
-    try {
-      const isOk = await this.#options.run(index, task);
-      return isOk && single.added ? await this.#runPart(single.added) : isOk;
-    } catch (thrown) {
-      if (!(thrown instanceof PlayError) || thrown.kind !== 'unreachable') throw thrown;
-      this.#lost ??= thrown;
-      return false;
-    }
-  }
-
-  async #runBlock({ block, tasks, rescue, always }: Nested): Promise<boolean> {
-    const canRescue = singlesIn(rescue).some(({ task }) => this.#options.selected(task));
-    if (canRescue) this.#rescuers += 1;
-    let isOk = await this.#runPart(tasks);
-    if (canRescue) this.#rescuers -= 1;
-    if (isOk) this.#skip(rescue, 'no task of its block failed');
-    else {
-      this.#rescuing.add(block);
-      isOk = (await this.#runPart(rescue)) && canRescue;
-      this.#rescuing.delete(block);
-    }
-    const isFinished = await this.#runPart(always);
-    return isOk && isFinished && this.#lost === undefined;
-  }
-
-  async #runPart(items: readonly Item[]): Promise<boolean> {
-    const isOk = await this.#runAll(items);
-    if (!isOk) this.#skip(items, 'an earlier task failed');
-    return isOk;
-  }
-
-  #skip(items: readonly Item[], reason: string): void {
-    if (this.#lost !== undefined) return;
-    for (const { index } of singlesIn(items)) this.#options.skip(index, reason);
+  } catch (thrown) {
+    if (!(thrown instanceof PlayError) || thrown.kind !== 'unreachable') throw thrown;
+    list.lost ??= thrown;
+    return false;
   }
 }
 
-/** Groups adjacent tasks of the same block. Blocks within blocks have a higher depth. */
-function itemsOf(all: readonly Single[], depth = 0): readonly Item[] {
-  const placeOf = ({ task }: Single) => task.blocks?.[depth];
-  return groupAdjacent(all, (single) => placeOf(single)?.block).flatMap((run): readonly Item[] => {
-    const block = placeOf(run[0])?.block;
-    if (block === undefined) return run;
-    const part = (name: BlockPart['part']) =>
-      itemsOf(
-        run.filter((single) => placeOf(single)?.part === name),
-        depth + 1,
-      );
-    return [{ block, tasks: part('tasks'), rescue: part('rescue'), always: part('always') }];
-  });
+async function runBlock(cursor: Cursor, path: readonly BlockPart[], block: symbol): Promise<boolean> {
+  const { list, hasRescue } = cursor.step;
+  const rescue = [...path, { block, part: 'rescue' } as const];
+  const canRescue = list.entries.some((entry) => entry.isSelected && isInside(entry, rescue));
+  cursor.step.hasRescue ||= canRescue;
+  let isOk = await runPart(cursor, [...path, { block, part: 'tasks' }]);
+  cursor.step.hasRescue = hasRescue;
+  if (isOk) skipPart(cursor, rescue, 'no task of its block failed');
+  else {
+    list.rescuing.add(block);
+    isOk = (await runPart(cursor, rescue)) && canRescue;
+    list.rescuing.delete(block);
+  }
+  const isFinished = await runPart(cursor, [...path, { block, part: 'always' }]);
+  return isOk && isFinished && list.lost === undefined;
 }
 
-function singlesIn(items: readonly Item[]): readonly Single[] {
-  return items.flatMap((item) =>
-    'task' in item ? [item] : [item.tasks, item.rescue, item.always].flatMap(singlesIn),
+function skipPart(cursor: Cursor, path: readonly BlockPart[], reason: string): void {
+  for (let entry = current(cursor, path); entry; entry = current(cursor, path)) {
+    if (cursor.step.list.lost === undefined) skip(entry, reason, cursor.step.list);
+    cursor.index += 1;
+  }
+}
+
+function current({ index, step }: Cursor, path: readonly BlockPart[]): Entry | undefined {
+  const entry = step.list.entries[index];
+  return entry && isInside(entry, path) ? entry : undefined;
+}
+
+function isInside({ task: { blocks } }: Entry, path: readonly BlockPart[]): boolean {
+  return path.every(
+    ({ block, part }, depth) => blocks?.[depth]?.block === block && blocks[depth].part === part,
   );
 }

@@ -4,7 +4,11 @@ import { isRefusal } from '../../host/shell/frame.ts';
 import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
 import type { Task } from '../../model/task.ts';
-import { PlayError } from '../../util/errors.ts';
+import { asPlayError, PlayError } from '../../util/errors.ts';
+import type { Outcome } from './outcome.ts';
+
+/** The default timeout of a task, in seconds. */
+export const TASK_SECONDS = 600;
 
 /** The error of a failed task. */
 export function failed(
@@ -14,18 +18,57 @@ export function failed(
   return new PlayError({ kind: 'failed', what, ...rest });
 }
 
+/** The outcome of a task on the controller that has thrown. @throws PlayError `aborted` */
+export function failureOf(thrown: unknown, { title }: Task): Outcome {
+  const error = asPlayError(thrown, 'failed', { task: title });
+  if (error.kind === 'aborted') throw error;
+  return { status: 'failed', changes: [], error: new PlayError({ ...error.toTrouble(), kind: 'failed' }) };
+}
+
+/** The error with one more line of explanation. @param next the advice, unless it has one */
+function explained(error: PlayError, line: string, next?: string): PlayError {
+  const why = error.why ? `${error.why}\n${line}` : line;
+  return new PlayError({ ...error.toTrouble(), why, next: error.next ?? next });
+}
+
 /** If the connection was lost during an apply, adds to the error that the result of the change is unknown. */
 export function interruptedApply(thrown: unknown, task: Task): unknown {
   if (!(thrown instanceof PlayError) || thrown.kind !== 'unreachable') return thrown;
-  const unknown = `"${task.title}" was being applied; it is unknown whether the change was made, completely or in part`;
-  const why = thrown.why === undefined ? unknown : `${thrown.why}\n${unknown}`;
-  return new PlayError({
-    ...thrown.toTrouble(),
-    why,
-    next:
-      thrown.next ??
-      'run the playbook again; it is refused while a script of this run is still running on the host',
-  }).at({ task: task.title });
+  return explained(
+    thrown,
+    `"${task.title}" was being applied; it is unknown whether the change was made, completely or in part`,
+    'run the playbook again; it is refused while a script of this run is still running on the host',
+  ).at({ task: task.title });
+}
+
+/** Adds the later calls of an interrupted batch to its error. */
+export function withLaterCalls(thrown: unknown, later: readonly Task[]): unknown {
+  if (!(thrown instanceof PlayError) || later.length === 0) return thrown;
+  // Other errors, such as a busy host, come before the script begins.
+  if (thrown.kind !== 'unreachable' && !thrown.why?.includes('may be incomplete')) return thrown;
+  const titles = later.map(({ title }) => `"${title}"`).join(', ');
+  return explained(thrown, `these were sent with it, and may have run, too: ${titles}`);
+}
+
+/** The error of a script that did not end. */
+export function cutShort(how: Cut, { options }: Task, noun: 'change' | 'task'): PlayError {
+  if (how === 'died')
+    return failed(`the shell that ${noun === 'task' ? 'ran' : 'made'} the ${noun} was killed`, {});
+  return failed(`the ${noun} timed out after ${options.timeLimit ?? TASK_SECONDS} s`, {
+    next: 'check what hangs on the host, or give the task a higher timeLimit',
+  });
+}
+
+/** The error of a call whose script has ended without its answer. */
+export function unansweredCall(reply: Reply | string | undefined, task: Task): PlayError {
+  if (typeof reply !== 'object') return cutShort(reply === 'died' ? reply : 'timeout', task, 'task');
+  return failed(`the task ended with exit code ${reply.code} and no result`, { why: lastLines(reply) });
+}
+
+/** @throws PlayError `failed` if the task's `retry.until` rejects the reply */
+export function checkUntil({ options }: Task, reply: Reply): void {
+  const verdict = options.retry?.until?.(reply) ?? true;
+  if (verdict !== true) throw failed('the condition of retry.until is false', { why: verdict });
 }
 
 /** The error of a script that has ended, if its exit code is not 0. */
@@ -45,14 +88,8 @@ export function lastLines({ stdout, stderr }: Reply): string {
 export function withPending(error: PlayError, handlers: readonly string[]): PlayError {
   if (handlers.length === 0) return error;
   const names = handlers.join(', ');
-  const pending = `pending until the end of the step: ${names}`;
-  return new PlayError({
-    ...error.toTrouble(),
-    why: error.why === undefined ? pending : `${error.why}\n${pending}`,
-    next:
-      error.next ??
-      `if the task needs ${names} first, put flushHandlers() before it, or move it to a later step`,
-  });
+  const next = `if the task needs ${names} first, put flushHandlers() before it, or move it to a later step`;
+  return explained(error, `pending until the end of the step: ${names}`, next);
 }
 
 /** The error for a probe that did not end. @param seconds the time limit of the look */

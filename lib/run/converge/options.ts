@@ -3,18 +3,25 @@ import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
-import type { TaskHosts } from './answers.ts';
-import type { AroundTask } from './outcome.ts';
+import type { Shell } from '../schedule/hosts/shells.ts';
+import type { AroundStep, AroundTask } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { Turns } from './turns.ts';
 
-export interface ConvergeOptions extends TaskHosts {
+/** The hosts of the tasks: the host itself, or the one that a task's `on` names. */
+export interface TaskHosts {
+  shell(on: string | undefined): Shell;
+  /** Counter of all changes on the host in this run. */
+  changes(on: string | undefined): number;
+}
+
+export interface ConvergeOptions extends TaskHosts, Pick<AroundStep, 'endsWaits' | 'isOver'> {
   readonly host: string;
   readonly check: boolean;
   readonly turns: Turns;
   /** The changes that check mode predicted for a host, with those of other hosts' tasks, other roles and other plays. */
   pendingChanges(on: string | undefined): PendingChanges;
-  /** Whether the tasks are those of a role of ts-play. */
+  /** Whether the tasks are from a self-contained role. */
   readonly isSelfContained?: boolean;
   /** False for a task that the tags exclude, or that is omitted. */
   readonly selected: (task: Task) => boolean;
@@ -25,7 +32,7 @@ export interface ConvergeOptions extends TaskHosts {
   /** Called with the changes that are about to be made. If the result is false, the task is skipped. */
   readonly confirm?: (task: Task, changes: readonly Change[]) => Promise<boolean>;
   /** Whether `confirm` will agree. Only then may the changes be sent before it is called. */
-  readonly isConfirmed?: (task: Task, changes: readonly Change[]) => boolean;
+  readonly isConfirmed: (task: Task, changes: readonly Change[]) => boolean;
   /** Whether `confirm` allows the changes of a plan, and refuses others. */
   readonly isPlanned?: boolean;
   /** Whether the run shows the texts of changes. */
@@ -37,11 +44,10 @@ export interface ConvergeOptions extends TaskHosts {
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
   readonly around?: AroundTask | undefined;
-  readonly endsWaits?: AbortSignal | undefined;
-  /** Whether an earlier attempt has finished the whole step, and the results for `withResult` are lost. */
-  readonly isOver?: boolean | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
-  readonly after?: (task: Task, result: ScriptResult) => Promise<readonly Task[]>;
-  readonly progress: Progress;
+  readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
+  readonly onInsert?: (tasks: readonly Task[]) => void;
+  readonly progressOf: (task: Task) => Progress;
+  readonly warn: (text: string) => void;
   readonly signal?: AbortSignal | undefined;
 }

@@ -4,15 +4,27 @@ import type { Apply, Assessment, Change, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 
 /** The result of one task. */
-export interface TaskOutcome {
+export interface Outcome {
   readonly status: Status;
   readonly changes: readonly Change[];
   readonly error?: PlayError;
   readonly reason?: string;
-  readonly basis?: Basis;
+  readonly basis?: Basis | undefined;
   /** What its last script has answered, with secrets. Missing if none ran. */
   readonly reply?: Reply | undefined;
-  readonly durationMs: number;
+}
+
+export type TaskOutcome = Outcome & { readonly durationMs: number };
+
+export const OK: Outcome = { status: 'ok', changes: [] };
+export const NOT_CONFIRMED = skipped('not confirmed');
+
+export function skipped(reason: string): Outcome {
+  return { status: 'skipped', changes: [], reason };
+}
+
+export function unknown(reason: string): Outcome {
+  return { status: 'unknown', changes: [], reason };
 }
 
 /** A change that is about to be sent. */
@@ -23,10 +35,7 @@ export interface Sent {
 }
 
 /** Runs a selected task by calling `work`, or gives its outcome without that. */
-export type AroundTask = (
-  task: Task,
-  work: () => Promise<Omit<TaskOutcome, 'durationMs'>>,
-) => Promise<Omit<TaskOutcome, 'durationMs'>>;
+export type AroundTask = (task: Task, work: () => Promise<Outcome>) => Promise<Outcome>;
 
 /** A step on one host. */
 export interface StepPlace extends Pick<TaskRef, 'play' | 'role' | 'host'> {

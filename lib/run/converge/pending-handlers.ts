@@ -1,75 +1,102 @@
-import { notified } from '../../model/handler.ts';
+// Runs pending handlers before the end of their step: for a flush, and before a wait. If a task waited for something that a later
+// handler does, it would always time out, and the handler would never run.
+import { notifies } from '../../model/handler.ts';
 import type { Task } from '../../model/task.ts';
-import { type Insertion, shift } from './shift.ts';
+import { hasFailed, type TaskOutcome } from './outcome.ts';
+import { hold, report } from './results.ts';
+import type { HostStep } from './step.ts';
+import type { Entry, TaskList } from './task-list.ts';
+
+/** Call it when a task may change something. */
+export function notifyHandlers(task: Task, list: TaskList): void {
+  if (task.options.notify === undefined) return;
+  for (const handler of list.handlers) if (notifies(task, handler.task.title)) handler.isDue = true;
+}
+
+/** The pending handlers that a failed task may have needed, as far as known without another round trip. */
+export function pendingBefore(entry: Entry, list: TaskList): readonly string[] {
+  if (entry.kind.name === 'handler' || entry.kind.name === 'wait') return [];
+  return handlersBefore(entry, list).flatMap((handler) => (isPending(handler) ? handler.task.title : []));
+}
+
+/** Runs the handlers that must precede a task. @returns false if one of them failed */
+export async function runHandlersBefore(entry: Entry, step: HostStep): Promise<boolean> {
+  if (!entry.task.flushesHandlers) return step.check || entry.kind.name !== 'wait' || runDue(entry, step);
+  if (!step.check && !(await runDue(entry, step))) return false;
+  await (step.check ? predictFlush(entry, step) : runDeferredHandlers(entry, step));
+  return true;
+}
 
 /**
- * The pending handlers of one host's step, identified by their index in the list of tasks. Only handlers that a task before a
- * wait notifies may run before this wait: a wait can also protect the tasks after it.
+ * Runs the handlers that were notified in this run or are left from an earlier run. One that is left over is deferred if a later
+ * task notifies it too. That task may be about to fix the configuration; with the broken one, the handler would fail and take the
+ * service down.
  */
-export class PendingHandlers {
-  readonly #tasks: readonly Task[];
-  readonly #selected: (task: Task) => boolean;
-  /** Notified in this run and not run since then. */
-  readonly #due = new Set<number>();
-  /** Handlers that already ran in this run. An earlier answer about their markers is outdated. */
-  readonly #ran = new Set<number>();
-
-  constructor(tasks: readonly Task[], selected: (task: Task) => boolean) {
-    this.#tasks = tasks;
-    this.#selected = selected;
+async function runDue(entry: Entry, step: HostStep): Promise<boolean> {
+  for (const handler of handlersBefore(entry, step.list)) {
+    if (!handler.isDue && isNotifiedAfter(entry, handler, step.list)) continue;
+    const failure = await runIfPending(handler, entry, step);
+    // After a rescue the handler is still pending, so it runs again.
+    if (failure)
+      return report(handler, failure, step.list, failure.status === 'rescued' ? 'interim' : 'final');
   }
+  return true;
+}
 
-  /** Call it before a task changes something. */
-  notifiedBy(task: Task): void {
-    for (const { name } of notified(task)) {
-      const place = this.#tasks.findIndex(({ type, title }) => type === 'handler' && title === name);
-      if (place >= 0) this.#due.add(place);
-    }
-  }
-
-  inserted(insertion: Insertion): void {
-    shift(insertion, this.#due, this.#ran);
-  }
-
-  ran(handler: number): void {
-    this.#due.delete(handler);
-    this.#ran.add(handler);
-  }
-
-  isDue(handler: number): boolean {
-    return this.#due.has(handler);
-  }
-
-  hasRun(handler: number): boolean {
-    return this.#ran.has(handler);
-  }
-
-  /** The handlers that tasks before this index notify, in order. Tasks that the tags exclude count too. */
-  before(index: number): readonly number[] {
-    return this.#tasks.flatMap((task, place) =>
-      task.type === 'handler' && this.#selected(task) && this.#notifiers(place).some((each) => each < index)
-        ? [place]
-        : [],
+/** Runs the handlers that {@link runDue} has deferred. If one fails, it runs again later. */
+export async function runDeferredHandlers(entry: Entry, step: HostStep): Promise<void> {
+  for (const handler of handlersBefore(entry, step.list)) {
+    const failure = await runIfPending(handler, entry, step);
+    if (failure === undefined) continue;
+    handler.progress.applied();
+    const why = [failure.error?.what, failure.error?.why].filter(Boolean).join(': ');
+    step.warn(
+      `"${handler.task.title}", pending from an earlier run, ran before "${entry.task.title}" and failed: ${why}. It runs again after the tasks that notify it.`,
     );
   }
+}
 
-  /** Whether a task after this index can notify the handler again. Such a task may also fix what makes the handler fail. */
-  isNotifiedAfter(index: number, handler: number): boolean {
-    return this.#notifiers(handler).some((each) => {
-      const task = this.#tasks[each];
-      return each > index && task !== undefined && this.#selected(task);
-    });
+/** Reports the handlers that would run at a flush. Later tasks may notify the others. */
+async function predictFlush(entry: Entry, { list, run }: HostStep): Promise<void> {
+  for (const handler of handlersBefore(entry, list).filter(({ reported }) => reported !== 'final')) {
+    const outcome = await run(handler);
+    if (outcome.status === 'changed') report(handler, outcome, list);
   }
+}
 
-  /** Whether a task after this index has a continuation, whose tasks may notify any handler. */
-  isContinuedAfter(index: number): boolean {
-    return this.#tasks.some((task, place) => place >= index && task.continuation && this.#selected(task));
-  }
+/** @returns the outcome of a failure, which the caller must report */
+async function runIfPending(handler: Entry, before: Entry, step: HostStep): Promise<TaskOutcome | undefined> {
+  const { list, answers } = step;
+  // If nothing was read yet, reading the task's state usually reads the markers, too.
+  for (const entry of [before, handler]) if (!handler.isDue && !handler.firstAnswer) await answers.of(entry);
+  if (!isPending(handler)) return undefined;
+  const outcome = await step.run(handler);
+  if (hasFailed(outcome)) return outcome;
+  handler.isDue = false;
+  if (outcome.status !== 'changed') return undefined;
+  // The tasks of a continuation may notify any handler.
+  const isContinued = list.entries
+    .slice(before.index)
+    .some((each) => each.isSelected && each.task.continuation);
+  if (!isContinued && !isNotifiedAfter(before, handler, list)) report(handler, outcome, list);
+  else if (before.task.blocks?.length) report(handler, outcome, list, 'interim');
+  else hold(handler, outcome);
+  return undefined;
+}
 
-  #notifiers(handler: number): readonly number[] {
-    const name = this.#tasks[handler]?.title;
-    return this.#tasks.flatMap((task, place) =>
-      notified(task).some((each) => each.name === name) ? [place] : [],
-    );
-  }
+/** The first answer tells whether it is left from an earlier run. Without one, the handler fails later, in its own turn. */
+function isPending({ task, isDue, firstAnswer }: Entry): boolean {
+  return isDue ?? (firstAnswer !== undefined && task.assess(firstAnswer, []).changes.length > 0);
+}
+
+/** The handlers of earlier tasks, also of excluded tasks. No other may run yet: a wait can protect the tasks after it. */
+export function handlersBefore({ index }: Entry, list: TaskList): readonly Entry[] {
+  const earlier = list.tasks.slice(0, index);
+  return list.handlers.filter(
+    ({ task, isSelected }) => isSelected && earlier.some((each) => notifies(each, task.title)),
+  );
+}
+
+export function isNotifiedAfter({ index }: Entry, { task }: Entry, list: TaskList): boolean {
+  return list.entries.slice(index + 1).some((each) => each.isSelected && notifies(each.task, task.title));
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Reply } from '../../model/fact.ts';
-import { type HandlerTask, isHandlerTask, notified } from '../../model/handler.ts';
+import { type HandlerTask, isHandlerTask, notified, notifies } from '../../model/handler.ts';
 import { readMarkers } from '../../model/handler-marker.ts';
 import type { Task } from '../../model/task.ts';
 import { lines, quote, type Script } from '../../util/sh.ts';
@@ -35,38 +35,32 @@ export class StepOrder {
 
 /** The markers of one step's handlers. It leaves those of overlapping steps alone: their changes may not be complete. */
 export class StepMarkers {
-  readonly #handlers = new Map<string, HandlerTask>();
-  readonly #order: StepOrder;
-  #step: RunningStep | undefined;
+  readonly #list: { readonly tasks: readonly Task[] };
+  readonly #step: RunningStep;
   readonly #warn: (text: string) => void;
   readonly #named = new Set<string>();
 
-  constructor(tasks: readonly Task[], order: StepOrder, warn: (text: string) => void) {
-    this.#order = order;
+  constructor(list: { readonly tasks: readonly Task[] }, order: StepOrder, warn: (text: string) => void) {
+    this.#list = list;
+    this.#step = order.begin();
     this.#warn = warn;
-    this.add(tasks);
-  }
-
-  add(tasks: readonly Task[]): void {
-    for (const task of tasks.filter(isHandlerTask)) this.#handlers.set(task.title, task);
-    if (this.#handlers.size > 0) this.#step ??= this.#order.begin();
   }
 
   /** The task's prelude, and the script that marks its handlers as pending. They must run before the task's change. */
   before(task: Task): Script | undefined {
-    const step = this.#step;
-    if (step === undefined || notified(task).length === 0) return task.prelude?.();
-    return lines(
-      task.prelude?.(),
-      ...notified(task).map(({ name }) => this.#handlers.get(name)?.mark(task, step.id)),
-    );
+    const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#step.id));
+    return marks ? lines(task.prelude?.(), marks) : task.prelude?.();
   }
 
   /** The script that takes back {@link StepMarkers.before}, for a task that turned out to change nothing. */
   withdraw(task: Task): Script | undefined {
-    const step = this.#step;
-    if (step === undefined || notified(task).length === 0) return undefined;
-    return lines(...notified(task).map(({ name }) => this.#handlers.get(name)?.unmark(step.id)));
+    return this.#forHandlers(task, (handler) => handler.unmark(this.#step.id));
+  }
+
+  #forHandlers(task: Task, scriptOf: (handler: HandlerTask) => Script): Script | undefined {
+    if (notified(task).length === 0) return undefined;
+    const handlers = this.#list.tasks.filter(isHandlerTask);
+    return lines(...handlers.filter(({ title }) => notifies(task, title)).map(scriptOf));
   }
 
   /** The part of the answer to a task's probe that concerns this step. */
@@ -74,7 +68,7 @@ export class StepMarkers {
     if (!isHandlerTask(task)) return reply;
     const stdout = reply.stdout
       .split('\n')
-      .filter((line) => !readMarkers(line).some(({ step }) => this.#step?.overlaps(step)))
+      .filter((line) => !readMarkers(line).some(({ step }) => this.#step.overlaps(step)))
       .join('\n');
     for (const marker of readMarkers(stdout)) {
       if (task.owns(marker) || this.#named.has(marker.path)) continue;
@@ -87,6 +81,6 @@ export class StepMarkers {
   }
 
   end(): void {
-    this.#step?.end();
+    this.#step.end();
   }
 }

@@ -33,7 +33,6 @@ export async function foresee(
   pending: readonly Pending[],
   shell: Shell,
 ): Promise<void> {
-  if (assessment.changes.length === 0 || task.wait) return;
   hideSecrets(assessment);
   if (!accountsOf(pending).areKnown) return;
   const needed = (task.accounts ?? [])
@@ -50,7 +49,7 @@ export async function foresee(
 }
 
 /** A run hides the secrets of a change, also in the diffs of other tasks. */
-function hideSecrets({ apply }: Assessment): void {
+export function hideSecrets({ apply }: Assessment): void {
   try {
     for (const secret of apply().script.secrets) announce(secret.reveal());
   } catch {

@@ -1,11 +1,10 @@
 import { notified } from '../../model/handler.ts';
 import { isLacking } from '../../model/programs.ts';
+import type { Basis } from '../../model/results/events.ts';
 import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
-import { describeChange, type TaskOutcome } from '../converge/outcome.ts';
+import { OK, type Outcome, unknown } from '../converge/outcome.ts';
 import type { PendingChanges } from './pending-changes.ts';
-
-type Outcome = Omit<TaskOutcome, 'durationMs'>;
 
 /** Begins the reason of a task that finds no difference, but follows a package or a script. */
 export const IN_DOUBT = 'nothing differs now';
@@ -14,16 +13,12 @@ export const IN_DOUBT = 'nothing differs now';
 export class Prediction {
   readonly #pendingChanges: (on: string | undefined) => PendingChanges;
   /** Handlers that would be notified. */
-  readonly #wouldNotify = new Set<string>();
+  readonly wouldNotify = new Set<string>();
   /** Handlers of tasks that could not be predicted, with the title of the task. */
-  readonly #mayNotify = new Map<string, string>();
-
+  readonly mayNotify = new Map<string, string>();
   readonly #isSelfContained: boolean;
 
-  /**
-   * @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names
-   * @param isSelfContained whether the tasks are those of a role of ts-play
-   */
+  /** @param pendingChanges the predicted changes of the host itself, or of the host that a task's `on` names */
   constructor(pendingChanges: (on: string | undefined) => PendingChanges, isSelfContained = false) {
     this.#pendingChanges = pendingChanges;
     this.#isSelfContained = isSelfContained;
@@ -39,27 +34,21 @@ export class Prediction {
     return this.#of(task).awaited(task) ?? this.#pendingChanges(undefined).awaited(task);
   }
 
-  /** Predicts the result of a task that found these differences. */
-  of(task: Task, assessment: Pick<Assessment, 'changes' | 'leaves'>): Outcome {
-    const { changes, leaves } = assessment;
-    if (task.wait && changes.length > 0) {
-      const reason = `it would wait for: ${changes.map(describeChange).join('; ')}`;
-      return { status: 'unknown', changes: [], reason };
-    }
-    const hasChanged = changes.length > 0 ? task.judge?.hasChanged : undefined;
-    if (hasChanged === false)
-      return { status: 'skipped', changes: [], reason: 'it changes nothing, and check mode does not run it' };
-    if (hasChanged) return this.unknown(task, 'it would run, and its result says whether that is a change');
-    const isPending = task.type === 'handler' && this.#wouldNotify.has(task.title);
-    const notifier = task.type === 'handler' ? this.#mayNotify.get(task.title) : undefined;
-    if (changes.length === 0 && !isPending && notifier !== undefined) {
-      return { status: 'unknown', changes, reason: `it runs if "${notifier}" changes something` };
-    }
-    if (!isPending && changes.length === 0) return this.#unchanged(task, assessment);
-    if (!isPending && this.#of(task).covers(task)) return { status: 'ok', changes: [] };
+  /** The earlier package or script that may change the answer of a task that finds no difference now. */
+  doubt(task: Task, assessment: Assessment): string | undefined {
+    return this.#of(task).doubt(task, assessment, this.#isSelfContained);
+  }
+
+  /** Whether earlier tasks would already have made all changes of this one. */
+  isCovered(task: Task): boolean {
+    return this.#of(task).covers(task);
+  }
+
+  /** Records a task that would make these changes. */
+  changed(task: Task, { changes, leaves }: Pick<Assessment, 'changes' | 'leaves'>, basis?: Basis): Outcome {
     this.#record('changed', { ...task, resources: leaves?.() ?? task.resources }, changes);
-    for (const handler of notified(task)) this.#wouldNotify.add(handler.name);
-    return { status: 'changed', changes: isPending ? [{ what: 'pending', to: 'run' }] : changes };
+    for (const handler of notified(task)) this.wouldNotify.add(handler.name);
+    return { status: 'changed', changes, basis };
   }
 
   /** Predicts the result of a task that failed in check mode. It is unknown if an earlier change could be the reason. */
@@ -70,13 +59,8 @@ export class Prediction {
   }
 
   /** Later tasks are compared with the host as it is, so the task is not recorded. */
-  #unchanged(task: Task, assessment: Pick<Assessment, 'leaves'>): Outcome {
-    // Nobody knows what a call reads.
-    const cause = task.call
-      ? this.awaited(task)
-      : this.#of(task).doubt(task, assessment, this.#isSelfContained);
-    if (cause === undefined) return { status: 'ok', changes: [] };
-    return this.#mayChange(task, `${IN_DOUBT}; it may depend on "${cause}"`);
+  unchanged(task: Task, doubt: string | undefined): Outcome {
+    return doubt === undefined ? OK : this.#mayChange(task, `${IN_DOUBT}; it may depend on "${doubt}"`);
   }
 
   /** Records a task whose result can't be predicted. */
@@ -86,8 +70,8 @@ export class Prediction {
   }
 
   #mayChange(task: Task, reason: string): Outcome {
-    for (const { name } of notified(task)) this.#mayNotify.set(name, task.title);
-    return { status: 'unknown', changes: [], reason };
+    for (const { name } of notified(task)) this.mayNotify.set(name, task.title);
+    return unknown(reason);
   }
 
   #of({ options }: Task): PendingChanges {

@@ -24,7 +24,7 @@ export function causeOfDoubt(
   task: Task,
   { leaves }: Pick<Assessment, 'leaves'>,
 ): Cause | undefined {
-  if (causes.length === 0 || task.type === 'handler' || task.type === 'flush handlers') return undefined;
+  if (causes.length === 0) return undefined;
   const own = wishesOf(task);
   const wishes = own.length > 0 ? own : wishesOf({ claims: {}, resources: leaves?.() });
   return causes.findLast(({ at, effects }) => {

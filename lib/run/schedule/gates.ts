@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Gate, GateContext } from '../../model/flow/gate.ts';
 import { orAborted } from '../../util/abort.ts';
+import { attempts } from '../../util/attempts.ts';
 import { asPlayError } from '../../util/errors.ts';
 import type { Running } from './running.ts';
 
@@ -41,17 +41,17 @@ async function reasonsOf(
   context: GateContext,
   signal: AbortSignal | undefined,
 ): Promise<readonly string[]> {
-  const until = performance.now() + within * 1000;
-  for (;;) {
-    signal?.throwIfAborted();
-    const reasons = await orAborted(
+  let reasons: readonly string[] = [];
+  signal?.throwIfAborted();
+  for await (const _ of attempts({ within, pause: INTERVAL, signals: [signal] })) {
+    reasons = await orAborted(
       attempt(name, () => check(context)),
       signal,
     );
     // Check mode doesn't wait, because it changes nothing that could make the gate hold.
-    if (reasons.length === 0 || context.check || performance.now() >= until) return reasons;
-    await orAborted(sleep(INTERVAL * 1000, undefined, { signal }), signal);
+    if (reasons.length === 0 || context.check) break;
   }
+  return reasons;
 }
 
 /** A gate that throws does not hold. */

@@ -4,13 +4,12 @@ import { isInProcessPlay, isInProcessTask } from '../../model/in-process.ts';
 import type { Change, Task } from '../../model/task.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
-import { type ConvergeOptions, converge } from '../converge/converge.ts';
-import { convergeInProcess } from '../converge/in-process.ts';
+import { converge } from '../converge/converge.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
 import type { ClaimBook } from '../predict/claims.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
-import { Continuations } from './continuations.ts';
+import { continuationsOf, followedTitles } from './continuations.ts';
 import { type LaidOutStage, type Layouts, placeOf } from './layouts.ts';
 import type { MadeChanges } from './made-changes.ts';
 import type { Running } from './running.ts';
@@ -48,10 +47,12 @@ export async function runHostStep(
   };
   select(tasks);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
-  let shell = isInProcess ? undefined : await shells.forTasks(host.name, selected);
+  let shell = isInProcess ? noShell : await shells.forTasks(host.name, selected);
   const shown = { ...of, ...placeOf(stage) };
-  const progress = taskEvents(tasks, shown, running, () => shells.canBecome(host));
-  emit({ type: 'role', ...shown, tasks: tasks.map(({ title }) => title) });
+  const announce = (more: readonly Task[]) =>
+    emit({ type: 'role', ...shown, tasks: more.map(({ title }) => title) });
+  const warn = (text: string) => emit({ type: 'warning', host: host.name, text });
+  announce(tasks);
   const finished = tasks.filter((task) => whyOmitted(host.name, task) === FINISHED && stage.selected(task));
   if (finished.length > 0) await made.compare(of, finished);
   const basis: BasisOf = (assessment, task) => {
@@ -59,18 +60,20 @@ export async function runHostStep(
     const own = basisOfChange(assessment, target, options.hashKey);
     return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
   };
-  const step = { stage, layout, host, first, reading: layouts.reading(host, shells), warn: progress.warn };
-  const continuations = new Continuations(step, tasks);
+  const step = { stage, layout, host, first, reading: layouts.reading(host, shells), warn };
+  const tasksAfter = continuationsOf(step);
   const proposal = (task: Task, changes: readonly Change[]) => ({
     ...of,
     task: shownTitle(task),
     changes,
     isRescue: isRescue(task),
-    follows: continuations.follows(task),
+    follows: followedTitles(task, selected),
   });
   const branch = [running.branch, ...(stage.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
-  const how: Omit<ConvergeOptions, 'shell'> = {
+  const ok = await converge(tasks, {
+    shell: (on) => shell(on),
+    records: () => shells.records(host.name, tasks, (on) => shell(on)),
     host: host.name,
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,
@@ -102,8 +105,8 @@ export async function runHostStep(
     around: around?.task,
     endsWaits: around?.endsWaits,
     isOver: around?.isOver,
-    async after(task, result) {
-      const more = await continuations.after(task, result);
+    async after(task, result, known) {
+      const more = await tasksAfter(task, result, known);
       const canConverge = !task.always || task.call !== undefined || task.judge?.hasChanged !== undefined;
       if ((result.changed && canConverge) || transient.has(task))
         for (const each of more) transient.add(each);
@@ -111,18 +114,16 @@ export async function runHostStep(
       shell = await shells.forTasks(host.name, selected);
       return more;
     },
-    progress,
+    onInsert: announce,
+    progressOf: (task) => taskEvents(task, shown, running, () => shells.canBecome(host)),
+    warn,
     signal: options.signal,
-  };
-  const opened = shell;
-  const ok = await (opened
-    ? converge(tasks, {
-        ...how,
-        shell: (on) => (shell ?? opened)(on),
-        records: () => shells.records(host.name, tasks, opened),
-      })
-    : convergeInProcess(tasks.filter(isInProcessTask), how));
+  });
   around?.ended?.(ok);
   if (stage.last || !ok) emit({ type: 'role-end', ...of, ok, ...made.summary(of) });
   return ok;
+}
+
+function noShell(): never {
+  throw new RangeError('an in-process play has no shell');
 }

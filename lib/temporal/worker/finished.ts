@@ -2,8 +2,8 @@
 // what a later action has written. So each attempt stores how far its hosts have come, before it begins the next change.
 import { hostname } from 'node:os';
 import type { Task } from '../../model/task.ts';
+import { replyOf } from '../../run/converge/continuation.ts';
 import type { AroundStep, AroundTask, StepPlace } from '../../run/converge/outcome.ts';
-import { replyOf } from '../../run/converge/script-result.ts';
 import { CONTROLLER } from '../../run/prepare/hosts-of.ts';
 import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';

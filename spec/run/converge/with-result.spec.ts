@@ -26,7 +26,7 @@ import {
   type WrittenPlay,
   withResult,
 } from '../../../lib/index.ts';
-import { resultOf } from '../../../lib/run/converge/script-result.ts';
+import { resultOf } from '../../../lib/run/converge/continuation.ts';
 import { runOfPlan } from '../../../lib/saved-plan/apply.ts';
 import { buildHash } from '../../../lib/saved-plan/versions/origin.ts';
 

@@ -49,13 +49,11 @@ export class ForeignTasks {
     const task = { ...standIn, title };
     // The program says itself what would change: a task may opt out of check mode.
     const events = { ...running, options: { ...running.options, check: false } };
-    const progress = taskEvents([task], { play, role, host: host.name }, events, () =>
-      shells.canBecome(host),
-    );
+    const progress = taskEvents(task, { play, role, host: host.name }, events, () => shells.canBecome(host));
     const started = performance.now();
-    if (!running.options.check) progress.applying(0);
+    if (!running.options.check) progress.applying();
     return {
-      show: (text) => progress.show?.(0, text),
+      show: (text) => progress.show?.(text),
       end: async (outcome) => {
         const { status } = outcome;
         const durationMs = Math.round(performance.now() - started);
@@ -66,9 +64,9 @@ export class ForeignTasks {
           trace.changed.add(role);
           // A record must not fail a run. The next command reports a lost host.
           const record = await this.#record(host, role).catch(() => undefined);
-          if (record) progress.applying(0, record);
+          if (record) progress.applying(record);
         }
-        progress.done(0, { ...outcome, durationMs });
+        progress.done({ ...outcome, durationMs });
       },
     };
   }

@@ -1,0 +1,37 @@
+import type { Answer } from '../../host/look.ts';
+import type { Assessment } from '../../model/task.ts';
+import { resourcesBeside } from '../predict/claims.ts';
+import { isCondition } from './continuation.ts';
+import { refuseWithoutUser, unanswered } from './failures.ts';
+import type { HostStep } from './step.ts';
+import type { Entry } from './task-list.ts';
+
+/** Determines the changes that the task needs, and shows its warnings. */
+export async function assess(entry: Entry, step: HostStep): Promise<Assessment> {
+  const assessment = await reassess(entry, step);
+  for (const text of assessment.warnings ?? []) step.warn(text);
+  return assessment;
+}
+
+/** If this fails, the task is probed once more, alone: the other probes may have used up the time, or the answer may be outdated. */
+export async function reassess(entry: Entry, step: HostStep): Promise<Assessment> {
+  const answer = await step.answers.of(entry);
+  try {
+    return assessAnswer(answer, entry, step);
+  } catch (thrown) {
+    // In check mode the task may depend on an earlier change that was not made. Then a second probe gives the same answer,
+    // so it is needed only if there was no answer at all.
+    if (typeof answer === 'object' && step.prediction.awaited(entry.task) !== undefined) throw thrown;
+    return assessAnswer(await step.answers.alone(entry), entry, step);
+  }
+}
+
+export function assessAnswer(answer: Answer, entry: Entry, step: HostStep): Assessment {
+  const { task } = entry;
+  if (typeof answer !== 'object') throw unanswered(answer, task, step.shell(task.options.on).lookSeconds);
+  refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);
+  const reply = step.markers.visible(task, answer);
+  if (task.continuation && isCondition(task)) entry.reply = reply;
+  const resources = () => resourcesBeside(task, step.list.tasks.filter(step.selected));
+  return task.assess(reply, step.prediction.pending(task), undefined, resources);
+}

@@ -1,0 +1,133 @@
+// The scripts for a batch of changes.
+import { type Member, Series } from '../../../host/series.ts';
+import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
+import { lines, sh } from '../../../util/sh.ts';
+import type { Sent } from '../outcome.ts';
+import type { HostStep } from '../step.ts';
+import type { Entry } from '../task-list.ts';
+import { Batch } from './batch.ts';
+import { seriesCandidates } from './members.ts';
+
+/** The characters of scripts at which a batch ends. */
+const MAX_SIZE = 4_000_000;
+/** The most tasks without a change between two changes. In a look, their probes would share one script. */
+const MAX_GAP = 10;
+/** With fewer changes, a joint script saves nothing. */
+const MIN_JOINT_CHANGES = 5;
+
+interface Planned extends Member {
+  readonly entry: Entry;
+  readonly sent?: Sent;
+}
+
+/** Makes a task's change, if possible in a batch with the next ones, unless an earlier task's batch has started it. */
+export async function sendChange(entry: Entry, sent: Sent, step: HostStep): Promise<Applied['reply']> {
+  const batch = entry.batch?.hasReached(entry) ? entry.batch : startBatch(entry, sent, step);
+  const reply = await batch.take(entry);
+  if (reply) return reply;
+  const ended = await batch.ended;
+  return entry === batch.members[0] ? ended.reply : (ended.cut ?? 'died');
+}
+
+function startBatch(entry: Entry, sent: Sent, step: HostStep): Batch {
+  const { task, progress, index } = entry;
+  const all = planSeries(entry, step);
+  const joint = step.hasJointFailed ? undefined : jointMembers(all);
+  const members = joint ?? all;
+  const later = members.slice(1);
+  const plain: ApplyOptions = {
+    title: task.title,
+    apply: sent.apply,
+    as: task.options.as,
+    timeLimit: task.options.timeLimit,
+    before: step.markers.before(task),
+    onTransfer: (transfer) => progress.transfer?.(transfer),
+    onLine: progress.line,
+  };
+  const options = step.recorder?.around([sent, ...later.flatMap((each) => each.sent ?? [])], plain) ?? plain;
+  const entries = [entry, ...later.map((each) => each.entry)];
+  return new Batch(entries, async (batch) => {
+    const last = later.at(-1)?.entry;
+    if (last === undefined) return step.answers.send(entry, options, task.always ? index + 1 : index);
+    const series = joint ? jointScript(joint, batch) : new Series(members, batch);
+    const unverified = joint ? entries.slice(0, -1) : [];
+    const applied = await step.answers.send(entry, { ...options, series }, last.index, unverified);
+    if (series instanceof Series) series.end();
+    else step.hasJointFailed = !batch.hasReached(last);
+    return applied;
+  });
+}
+
+/** The series that begins with a task, given the known answers. Its last member has a change. */
+function planSeries({ index }: Entry, step: HostStep): readonly Planned[] {
+  const candidates = seriesCandidates(step.list, index);
+  const members: Planned[] = [];
+  let [size, end] = [0, 0];
+  for (const entry of candidates.length > 1 ? candidates : []) {
+    const member = planMember(entry, step);
+    if (member === undefined || size > MAX_SIZE || members.length - end > MAX_GAP) break;
+    members.push(member);
+    size += member.found.length + (member.change?.script.reveal().length ?? 0);
+    if (member.change) end = members.length;
+  }
+  return members[0]?.change ? members.slice(0, end) : [];
+}
+
+function planMember(entry: Entry, { answers, markers, isConfirmed }: HostStep): Planned | undefined {
+  const { index, task } = entry;
+  const answer = answers.known(entry);
+  if (typeof answer !== 'object' || answer.code !== 0) return undefined;
+  try {
+    const assessment = task.assess(answer, []);
+    const member = { entry, index, probe: task.probe.script, found: answer.stdout };
+    if (assessment.changes.length === 0) return member;
+    const apply = assessment.apply();
+    const { script, uploads = [], joint: _, ...more } = apply;
+    const expected = assessment.expected?.();
+    const isPlain = uploads.length + Object.keys(more).length === 0 && !assessment.consequences?.();
+    if (!expected || !isPlain || !isConfirmed(task, assessment.changes)) return undefined;
+    const change = { before: markers.before(task), script, expected };
+    return { ...member, sent: { task, assessment, apply }, change };
+  } catch {
+    // The task reports this when its turn comes, if it is still so.
+    return undefined;
+  }
+}
+
+/** The first member, and the following ones that one script can change. Undefined if they are too few. */
+function jointMembers(members: readonly Planned[]): readonly Planned[] | undefined {
+  const script = members[1]?.sent?.apply.joint?.script;
+  const end = members.findIndex(({ sent }, i) => i > 0 && (!script || sent?.apply.joint?.script !== script));
+  const some = end < 0 ? members : members.slice(0, end);
+  return some.length > MIN_JOINT_CHANGES ? some : undefined;
+}
+
+/**
+ * One script for all changes but the first. It stops at a change that it can't make, and leaves the rest to their own scripts,
+ * which tell why. The probes after the batch verify each change.
+ */
+function jointScript(
+  [first, ...rest]: readonly Planned[],
+  batch: Batch,
+): NonNullable<ApplyOptions['series']> {
+  const script = rest[0]?.sent?.apply.joint?.script(
+    rest.map(({ sent }) => sent?.apply.joint?.item),
+    (i, change) => {
+      const before = rest[i]?.change?.before;
+      return lines(before && lines(sh`(`, before, sh`)`), change, sh`echo ${i}`);
+    },
+  );
+  const part = { id: 'apply.joint', script: lines(sh`set -eu`, script) };
+  return {
+    parts: first?.change ? [{ id: 'left', script: first.probe, mustPrint: first.change.expected }, part] : [],
+    changeCount: rest.length + 1,
+    take(id, stream, _, raw) {
+      const made = id === part.id && stream === 'stdout' && /^\d+$/.test(raw) && rest[Number(raw)];
+      if (made) {
+        batch.put('found', made.index, { code: 0, stdout: made.found, stderr: '' });
+        batch.put('apply', made.index, { code: 0, stdout: '', stderr: '' });
+      }
+      return id === part.id;
+    },
+  };
+}

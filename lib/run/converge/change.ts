@@ -1,0 +1,88 @@
+// What all kinds with a probe and a script have in common.
+import type { Reply } from '../../model/fact.ts';
+import type { Assessment } from '../../model/task.ts';
+import { withConsequences } from '../predict/consequences.ts';
+import { foresee } from '../predict/foresee.ts';
+import { assess, reassess } from './assess.ts';
+import { sendChange } from './batch/changes.ts';
+import { checkUntil, cutShort, exitFailure, failed, interruptedApply, lastLines } from './failures.ts';
+import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
+import { notifyHandlers } from './pending-handlers.ts';
+import type { HostStep } from './step.ts';
+import type { Entry } from './task-list.ts';
+import { startTemporaryState } from './temporary-states.ts';
+
+/** What a kind does after its script has succeeded. */
+type Finish = (entry: Entry, step: HostStep) => Promise<unknown>;
+
+export async function predictChange(entry: Entry, step: HostStep): Promise<Outcome> {
+  const { task } = entry;
+  const { prediction } = step;
+  const found = await assess(entry, step);
+  if (found.changes.length === 0) return prediction.unchanged(task, prediction.doubt(task, found));
+  await foresee(task, found, prediction.pending(task), step.shell(task.options.on));
+  const assessment = await withConsequences(task, found, step.shell(task.options.on), true);
+  const { hasChanged } = task.judge ?? {};
+  if (hasChanged === false) return skipped('it changes nothing, and check mode does not run it');
+  if (hasChanged)
+    return prediction.unknown(task, 'it would run, and its result says whether that is a change');
+  if (prediction.isCovered(task)) return OK;
+  return prediction.changed(task, assessment, step.basis?.(assessment, task));
+}
+
+/** Runs the task's script if its probe finds a difference. */
+export async function applyChange(entry: Entry, step: HostStep, finish?: Finish): Promise<Outcome> {
+  const found = await assess(entry, step);
+  if (found.changes.length === 0) return OK;
+  step.recorder ??= await step.records?.();
+  if (entry.task.options.oneAtATime === undefined) return change(entry, step, finish, found);
+  return step.turns.take(entry.task, step.host, () => {
+    // While this host waited for its turn, another one may have changed what it reads.
+    step.answers.dropAfterChange();
+    return change(entry, step, finish);
+  });
+}
+
+/** Probes the task again. @throws PlayError `failed` if the host still differs */
+export async function verify(entry: Entry, step: HostStep): Promise<void> {
+  const { changes } = await reassess(entry, step);
+  const why = changes.map(describeChange).join('\n');
+  if (changes.length > 0) throw failed('the change ran without error, but the host still differs', { why });
+}
+
+async function change(entry: Entry, step: HostStep, finish?: Finish, found?: Assessment): Promise<Outcome> {
+  const { task } = entry;
+  if (found === undefined || (step.answers.isStale(entry) && !entry.batch?.hasReached(entry)))
+    return change(entry, step, finish, await reassess(entry, step));
+  const assessment = await withConsequences(task, found, step.shell(task.options.on), false);
+  const { changes } = assessment;
+  if (changes.length === 0) return OK;
+  const { failure = exitFailure, hasChanged = () => true } = task.judge ?? {};
+  if (hasChanged !== false && (await step.confirm?.(task, changes)) === false) return NOT_CONFIRMED;
+  const reply = await runScript(entry, assessment, step);
+  if (reply === 'outdated') return change(entry, step, finish);
+  entry.reply = reply;
+  const what = failure(reply);
+  if (what !== undefined) throw failed(what, { why: lastLines(reply) });
+  await finish?.(entry, step);
+  checkUntil(task, reply);
+  if (hasChanged !== false && hasChanged(reply)) return { status: 'changed', changes };
+  const script = step.markers.withdraw(task);
+  if (script)
+    await step.answers.send(entry, { title: task.title, apply: { script }, onLine() {} }, entry.index + 1);
+  return OK;
+}
+
+async function runScript(entry: Entry, assessment: Assessment, step: HostStep): Promise<Reply | 'outdated'> {
+  const { task, progress } = entry;
+  progress.applying(step.recorder?.placeOf(task));
+  notifyHandlers(task, step.list);
+  const apply = assessment.apply();
+  step.onApply?.(task, apply);
+  startTemporaryState(task);
+  const reply = await sendChange(entry, { task, assessment, apply }, step).catch((thrown: unknown) => {
+    throw interruptedApply(thrown, task);
+  });
+  if (reply === 'timeout' || reply === 'died') throw cutShort(reply, task, 'change');
+  return reply;
+}

@@ -1,0 +1,73 @@
+import type { Reply } from '../../model/fact.ts';
+import { continuationTitle } from '../../model/flow/with-result.ts';
+import type { ScriptResult, Task } from '../../model/task.ts';
+import { asPlayError } from '../../util/errors.ts';
+import { failInBlock } from './blocks.ts';
+import { failed } from './failures.ts';
+import type { Outcome, TaskOutcome } from './outcome.ts';
+import { report } from './results.ts';
+import type { HostStep } from './step.ts';
+import type { Entry } from './task-list.ts';
+
+/** Inserts the tasks of `withResult`. If they can't be known, one result stands for them. @returns false if that is a failure */
+export async function insertContinuation(
+  entry: Entry,
+  outcome: TaskOutcome,
+  step: HostStep,
+): Promise<boolean> {
+  const { task } = entry;
+  const { check, list, prediction } = step;
+  if (step.isOver || (!check && outcome.status === 'skipped')) return true;
+  const insert = (tasks: readonly Task[]) => {
+    step.onInsert?.(tasks);
+    return list.insertAfter(entry, tasks);
+  };
+  const { continuation: _, ...rest } = task;
+  const title = continuationTitle(task);
+  const placeholder = { ...rest, type: 'result', title, options: {}, claims: {}, resources: [] };
+  const reportInstead = (own: Outcome) =>
+    insert([placeholder]).every((added) => report(added, { ...own, durationMs: 0 }, list));
+  const isKnown = outcome.status === 'ok' && !(outcome.reply && prediction.awaited(task));
+  if (check && !isKnown)
+    return reportInstead(prediction.unknown(placeholder, 'check mode does not know its result'));
+  try {
+    const tasks = await step.after?.(task, resultOf(task, outcome, entry.reply !== undefined), list.tasks);
+    if (tasks?.length) insert(tasks);
+    return true;
+  } catch (thrown) {
+    const error = asPlayError(thrown, 'failed', { task: title });
+    if (error.kind === 'aborted' || error.kind === 'unreachable' || step.signal?.aborted) throw error;
+    return reportInstead({ status: failInBlock(error, step), changes: [], error });
+  }
+}
+
+/**
+ * What `withResult` gets of a task's outcome.
+ * @param hasRun false if an executor has only repeated the status from an earlier attempt
+ * @throws PlayError `failed` if the output was lost with that attempt
+ */
+export function resultOf(task: Task, outcome: TaskOutcome, hasRun: boolean): ScriptResult {
+  const { status, reply } = outcome;
+  const hasNoOutput = status === 'ok' && !task.always && !task.judge && !isCondition(task);
+  if (reply === undefined && (hasRun ? status === 'changed' : !hasNoOutput))
+    throw failed(
+      `its outcome is unknown: the result of "${task.title}" was lost with the worker that ran it`,
+      {
+        why: 'a task that has finished does not run again',
+        next: 'check on the host what is left to do, then run the playbook again',
+      },
+    );
+  const { code, stdout, stderr } = replyOf(outcome);
+  const data = task.call && { data: task.call.data(reply) };
+  return { code, stdout, stderr, changed: status === 'changed', failed: status === 'ignored', ...data };
+}
+
+/** The reply of a task, or what stands for it if no script has run. */
+export function replyOf({ reply, error }: Pick<TaskOutcome, 'reply' | 'error'>): Reply {
+  return reply ?? { code: error ? 1 : 0, stdout: '', stderr: error?.what ?? '' };
+}
+
+/** Whether the task is a `check` or an `until`: its only script is its probe. */
+export function isCondition({ type }: Task): boolean {
+  return type === 'requirement' || type === 'until';
+}

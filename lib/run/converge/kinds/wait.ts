@@ -1,0 +1,48 @@
+import { listPending, parsePending } from '../../../model/handler-marker.ts';
+import type { Change, Wait } from '../../../model/task.ts';
+import { attempts } from '../../../util/attempts.ts';
+import { assess, assessAnswer } from '../assess.ts';
+import { failed } from '../failures.ts';
+import { describeChange, OK, unknown } from '../outcome.ts';
+import { runDeferredHandlers } from '../pending-handlers.ts';
+import type { HostStep, Runner } from '../step.ts';
+
+const RUN_ROLE =
+  'if the task waits for a pending handler, run its role too, or move the task after those that notify the handler';
+
+/** A task that changes nothing, and polls its probe until nothing differs. */
+export const wait: Runner<'wait'> = {
+  async predict(entry, step) {
+    const found = await assess(entry, step);
+    if (found.changes.length > 0)
+      return unknown(`it would wait for: ${found.changes.map(describeChange).join('; ')}`);
+    return step.prediction.unchanged(entry.task, step.prediction.doubt(entry.task, found));
+  },
+
+  async apply(entry, step) {
+    let { changes } = await assess(entry, step);
+    if (changes.length === 0) return OK;
+    await runDeferredHandlers(entry, step);
+    entry.progress.applying();
+    const { within, every } = entry.kind.wait;
+    const signals = [step.signal, step.endsWaits];
+    for await (const _ of attempts({ within, pause: every, pausesFirst: true, signals })) {
+      changes = assessAnswer(await step.answers.alone(entry), entry, step).changes;
+      if (changes.length > 0) continue;
+      // While it waited, others may have changed anything.
+      step.answers.outdate(entry);
+      return OK;
+    }
+    throw await timeout(entry.kind.wait, changes, step);
+  },
+};
+
+/** The error lists the pending handlers of all roles on the host, because the wait may depend on them. */
+async function timeout({ within, next }: Wait, changes: readonly Change[], step: HostStep): Promise<Error> {
+  const [answer] = await step.shell(undefined).ask([{ script: listPending }], { fresh: true });
+  const pending = typeof answer === 'object' ? parsePending(answer) : [];
+  return failed(`timed out after ${within} s`, {
+    why: [...changes.map(describeChange), ...pending.map((each) => `pending handler: ${each}`)].join('\n'),
+    next: next ?? (pending.length > 0 ? RUN_ROLE : undefined),
+  });
+}

@@ -1,0 +1,33 @@
+import type { Kind } from '../../model/kinds/kind.ts';
+import type { StepRecords } from '../../undo/record/step-records.ts';
+import type { Prediction } from '../predict/prediction.ts';
+import type { Answers } from './answers.ts';
+import type { ConvergeOptions } from './options.ts';
+import type { Outcome, TaskOutcome } from './outcome.ts';
+import type { StepMarkers } from './step-markers.ts';
+import type { Entry, TaskList } from './task-list.ts';
+
+/** One step on one host, while it runs. */
+export interface HostStep extends ConvergeOptions {
+  readonly list: TaskList;
+  readonly answers: Answers;
+  readonly markers: StepMarkers;
+  readonly prediction: Prediction;
+  /** Loaded before the first change. */
+  recorder?: StepRecords | undefined;
+  /** Whether a block rescues the host if the current task fails. */
+  hasRescue: boolean;
+  /** The last error that started a rescue. */
+  rescued?: Outcome['error'];
+  /** True after a joint script has stopped: the next one would stop, too. */
+  hasJointFailed?: boolean;
+  /** Runs a task, and does not report its result. */
+  run(entry: Entry): Promise<TaskOutcome>;
+}
+
+/** How the tasks of one kind run. Both functions throw if the task fails. */
+export interface Runner<Name extends Kind['name'] = Kind['name']> {
+  /** For check mode. */
+  predict(entry: Entry<Name>, step: HostStep): Outcome | Promise<Outcome>;
+  apply(entry: Entry<Name>, step: HostStep): Outcome | Promise<Outcome>;
+}

@@ -1,0 +1,96 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Reply } from '../../model/fact.ts';
+import { byHandlerOrder } from '../../model/handler.ts';
+import { type Kind, kindOf } from '../../model/kinds/kind.ts';
+import type { Task } from '../../model/task.ts';
+import type { PlayError } from '../../util/errors.ts';
+import type { Member } from './batch/batch.ts';
+import type { ConvergeOptions } from './options.ts';
+import type { TaskOutcome } from './outcome.ts';
+
+const MAX_BATCH_TASKS = 100;
+
+/** A task in a host's list, with everything that its step knows about it. */
+export interface Entry<Name extends Kind['name'] = Kind['name']> extends Member {
+  readonly kind: Kind & { readonly name: Name };
+  readonly isSelected: boolean;
+  /** The first answer to its probe. Later changes don't discard it. */
+  firstAnswer?: Reply;
+  /** The last reply of its script; null if the task has run without one. */
+  reply?: Reply | null;
+  /** For a call: its answer in check mode, if that arrived with an earlier call's. */
+  checked?: string | undefined;
+  /** For a handler: true from a notification until it has run. Undefined while only its markers can tell. */
+  isDue?: boolean;
+  /** Whether it has a result. After an `interim` result, a handler may run again. */
+  reported?: 'interim' | 'final';
+  /** A handler's result that waits to be combined with a later run's. */
+  held?: TaskOutcome | undefined;
+}
+
+/** The tasks of one host's step, followed by their handlers. Only this class changes the list. */
+export class TaskList {
+  /** The blocks whose `rescue` is running. */
+  readonly rescuing = new Set<symbol>();
+  /** Set when the connection to the host is lost. */
+  lost: PlayError | undefined;
+  #entries: readonly Entry[];
+  readonly #options: Pick<ConvergeOptions, 'selected' | 'progressOf'>;
+
+  constructor(tasks: readonly Task[], options: Pick<ConvergeOptions, 'selected' | 'progressOf'>) {
+    this.#options = options;
+    this.#entries = this.#entriesOf(tasks);
+  }
+
+  get entries(): readonly Entry[] {
+    return this.#entries;
+  }
+
+  get tasks(): readonly Task[] {
+    return this.#entries.map(({ task }) => task);
+  }
+
+  get handlers(): readonly Entry[] {
+    return this.#entries.filter(({ kind }) => kind.name === 'handler');
+  }
+
+  /** Inserts tasks after an entry. Handlers go to the end, in the order that the `notify` lists now require. */
+  insertAfter({ index }: Entry, tasks: readonly Task[]): readonly Entry[] {
+    const added = this.#entriesOf(tasks);
+    this.#entries = this.#entries.toSpliced(index + 1, 0, ...added);
+    const compare = byHandlerOrder(this.tasks);
+    const handlers = this.handlers.toSorted((a, b) => compare(a.task, b.task));
+    this.#entries = [...this.#entries.filter((entry) => !handlers.includes(entry)), ...handlers];
+    for (const [at, entry] of this.#entries.entries()) entry.index = at;
+    return added;
+  }
+
+  /** Whether the task runs if nothing fails from now on. Only such tasks are probed or sent in advance. */
+  willRun({ task: { blocks = [], options }, isSelected }: Entry): boolean {
+    if (this.lost !== undefined && options.on === undefined) return false;
+    return isSelected && blocks.every(({ block, part }) => part !== 'rescue' || this.rescuing.has(block));
+  }
+
+  /** The tasks from this index on that may share a batch: they will run one after the other, in the same part of a block. */
+  *adjacent(from: number): Generator<Entry> {
+    const blocks = this.#entries[from]?.task.blocks ?? [];
+    for (let index = from, count = 0; count < MAX_BATCH_TASKS; index += 1) {
+      const entry = this.#entries[index];
+      if (entry === undefined || !isDeepStrictEqual(entry.task.blocks ?? [], blocks)) return;
+      if (!this.willRun(entry)) continue;
+      count += 1;
+      yield entry;
+    }
+  }
+
+  #entriesOf(tasks: readonly Task[]): readonly Entry[] {
+    const { selected, progressOf } = this.#options;
+    return tasks.map((task, index) => {
+      const { of, part = 'task' } = task.confirmed ?? {};
+      // Whatever selects a task of `confirmed` also selects its end.
+      const isInside = ({ confirmed }: Task) => confirmed?.part === 'task' && confirmed.of === of;
+      const isSelected = part === 'task' ? selected(task) : tasks.filter(isInside).some(selected);
+      return { index, task, kind: kindOf(task), isSelected, progress: progressOf(task) };
+    });
+  }
+}
