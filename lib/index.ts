@@ -162,6 +162,7 @@ export type { RunError } from './run/result.ts';
 export { type RunResult, run } from './run/run.ts';
 export type { TaskResult } from './run/task-results.ts';
 export { type Confirmed, confirmed } from './tasks/commands/confirmed.ts';
+export { resetConnection } from './tasks/commands/reset-connection.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';

@@ -32,6 +32,13 @@ export class RenewableConnection implements Connection {
   readonly #closed = new AbortController();
   #current: Connection;
   #isLost = false;
+  /** Whether the next command needs a new login. */
+  #isExpired = false;
+  #loggingIn: Promise<void> | undefined;
+  /** The number of running commands on each connection. */
+  readonly #running = new Map<Connection, number>();
+  /** Expired connections. Each is closed after its last command, which may hold a lock or the lease. */
+  readonly #replaced = new Set<Connection>();
   #renewing: Promise<void> | undefined;
   /** When to give up, in the time of `performance.now()`: the latest time that a caller wants. */
   #until = 0;
@@ -43,13 +50,25 @@ export class RenewableConnection implements Connection {
   }
 
   async run(command: string, options?: CommandOptions): Promise<Exit> {
+    if (this.#isExpired) {
+      this.#loggingIn ??= this.#logInAgain();
+      await this.#loggingIn;
+    }
     const used = this.#current;
+    this.#count(used, 1);
     try {
       return await used.run(command, options);
     } catch (thrown) {
       if (isLoss(thrown) && used === this.#current) this.#isLost = true;
       throw thrown;
+    } finally {
+      this.#count(used, -1);
     }
+  }
+
+  /** Makes the next command log in again. Running commands continue. */
+  expire(): void {
+    this.#isExpired = true;
   }
 
   /**
@@ -76,18 +95,47 @@ export class RenewableConnection implements Connection {
     await Promise.allSettled(this.#all.map((connection) => connection.close()));
   }
 
-  async #reopen(lost: PlayError): Promise<void> {
-    const { open } = this.#options;
+  get #signal(): AbortSignal {
     const closed = this.#closed.signal;
-    const signal = AbortSignal.any([closed, this.#options.signal ?? closed]);
+    return AbortSignal.any([closed, this.#options.signal ?? closed]);
+  }
+
+  #count(connection: Connection, change: number): void {
+    const count = (this.#running.get(connection) ?? 0) + change;
+    this.#running.set(connection, count);
+    if (count === 0 && this.#replaced.delete(connection)) connection.close().catch(() => {});
+  }
+
+  async #replace(signal: AbortSignal): Promise<void> {
+    const previous = this.#current;
+    this.#current = await this.#options.open(signal);
+    if (this.#closed.signal.aborted) await this.#current.close();
+    this.#all.push(this.#current);
+    // A custom connection type may return the same object again.
+    if (this.#isExpired && previous !== this.#current) this.#replaced.add(previous);
+    this.#count(previous, 0);
+    this.#isLost = false;
+    this.#isExpired = false;
+  }
+
+  async #logInAgain(): Promise<void> {
+    try {
+      await this.#replace(this.#signal);
+    } catch (thrown) {
+      // sshd may be restarting, so the caller retries as after any other loss.
+      this.#isLost ||= isLoss(thrown);
+      throw thrown;
+    } finally {
+      this.#loggingIn = undefined;
+    }
+  }
+
+  async #reopen(lost: PlayError): Promise<void> {
+    const signal = this.#signal;
     const started = performance.now();
     for (let pause = PAUSES.first; ; pause = Math.min(2 * pause, PAUSES.longest)) {
       try {
-        this.#current = await open(signal);
-        if (closed.aborted) await this.#current.close();
-        this.#all.push(this.#current);
-        this.#isLost = false;
-        return;
+        return await this.#replace(signal);
       } catch (thrown) {
         signal.throwIfAborted();
         if (!isLoss(thrown)) throw thrown;

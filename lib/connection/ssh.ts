@@ -3,7 +3,7 @@ import { PlayError } from '../util/errors.ts';
 import { orAborted } from './abort.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 import type { LoggedIn } from './ssh/attempt.ts';
-import { ChannelRefused, exec } from './ssh/exec.ts';
+import { ChannelRefused, exec, ForwardingRefused } from './ssh/exec.ts';
 import { closeClient, logIn } from './ssh/log-in.ts';
 import { closedError, lostError, startError } from './ssh/loss.ts';
 import type { SshTarget } from './ssh/target.ts';
@@ -41,9 +41,11 @@ class SshConnection implements Connection {
   readonly #lost = new AbortController();
   readonly #logins: Login[] = [];
   #loggingIn: Promise<void> | undefined;
+  #forwardsAgent: boolean;
 
   constructor(target: SshTarget, first: LoggedIn) {
     this.#target = target;
+    this.#forwardsAgent = target.forwardedAgent !== undefined;
     this.#add(first);
   }
 
@@ -61,11 +63,17 @@ class SshConnection implements Connection {
       }
       login.open += 1;
       try {
-        return await exec({ client: login.client, host, lost }, command, options);
+        return await exec(
+          { client: login.client, host, lost, forwardsAgent: this.#forwardsAgent },
+          command,
+          options,
+        );
       } catch (error) {
-        if (!(error instanceof ChannelRefused)) throw error;
+        // As with OpenSSH, the command then runs without the agent.
+        if (error instanceof ForwardingRefused) this.#forwardsAgent = false;
+        else if (!(error instanceof ChannelRefused)) throw error;
         // The host's MaxSessions is lower than usual.
-        if (login.open > 1) login.most = Math.min(login.most, login.open - 1);
+        else if (login.open > 1) login.most = Math.min(login.most, login.open - 1);
         else if (refusals > REFUSED_RETRIES) throw startError(host, error);
         // The host may not have finished closing an earlier channel.
         else await sleep(50 * refusals++);

@@ -249,6 +249,11 @@ export class HostBatches {
     }
   }
 
+  /** See {@link Lease.expire}. */
+  expire(): void {
+    this.#lease.expire();
+  }
+
   /** Ends the shell, and with it the run's lease on the host. */
   release(): Promise<void> {
     return this.#lease.release();

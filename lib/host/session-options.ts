@@ -78,6 +78,8 @@ export interface SessionOptions {
   readonly author?: Author;
   readonly onScript?: OnScript | undefined;
   readonly renew?: Renew | undefined;
+  /** Makes all sessions of the host log in again before their next batch. */
+  readonly resetConnection?: (() => void) | undefined;
   /** For how long `renew` tries. The host keeps the run's lease meanwhile. */
   readonly reconnectSeconds?: number;
   /** What to do when another run is changing the host. Default: refuse. */

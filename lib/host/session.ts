@@ -42,6 +42,7 @@ export class HostSession {
   /** The callers that wait for their turn. */
   readonly #waiting = new Set<{ readonly probes: readonly Probe[]; readonly seconds: number }>();
   readonly #renew: SessionOptions['renew'];
+  readonly #resetConnection: () => void;
   #changeCount = 0;
 
   constructor(
@@ -58,6 +59,7 @@ export class HostSession {
       author = makeAuthor(),
       onScript,
       renew,
+      resetConnection = () => {},
       reconnectSeconds = 0,
       patience = 'refuse',
       onWait = () => {},
@@ -89,6 +91,7 @@ export class HostSession {
     });
     this.#changes = new HostChanges(this.#batches, { host: name, patience, onWait, shared, beforeChange });
     this.#renew = renew;
+    this.#resetConnection = resetConnection;
   }
 
   /**
@@ -186,6 +189,12 @@ export class HostSession {
       const failed = steps.map(({ id }) => result.frames.reply(id)).find((r) => r && r.code !== 0);
       const reply = failed ?? result.frames.reply('apply') ?? cutIn(result);
       if (folder?.removal.every(({ id }) => result.frames.reply(id))) folder = undefined;
+      if (apply.resetsConnection) {
+        this.#resetConnection();
+        await this.#batches.run([], this.lookSeconds);
+        // The probes ran with the old login.
+        return { reply, answers: [] };
+      }
       look.read(result);
       return { reply, answers: look.answers, cut: cutIn(result) };
     } catch (thrown) {
@@ -268,6 +277,12 @@ export class HostSession {
   #countChange(): void {
     this.#changeCount += 1;
     this.#answers.outdate();
+  }
+
+  /** Makes the next batch open a new shell, which takes over the lease. */
+  expire(): void {
+    this.#batches.expire();
+    this.outdate();
   }
 
   /** See {@link HostCommands.hold}. */

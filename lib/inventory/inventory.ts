@@ -49,6 +49,8 @@ export interface InventoryHost {
   isDefault?(variable: string): boolean;
   /** How the maps of `-e` combine with those of the host. Default `replace`. */
   readonly hashBehaviour?: HashBehaviour | undefined;
+  /** @internal Identifies a login that differs from the inventory's login. */
+  readonly loginId?: string;
 }
 
 /** One group without what it inherits. */

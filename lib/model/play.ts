@@ -79,6 +79,8 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   readonly always?: boolean;
   /** Become root (`true`) or another user, with sudo by default. `ansible_become*` in the inventory override it. */
   readonly become?: boolean | string;
+  /** The user to log in as. It overrides `-u` and `ansible.cfg`; `ansible_user` in the inventory or in `-e` overrides it. */
+  readonly remoteUser?: string;
   readonly tags?: readonly string[];
   /** The branches that contain the play, outermost first. Set by `parallel`. */
   readonly branches?: readonly BranchPart[];

@@ -69,6 +69,8 @@ export interface Apply {
    * and connects again.
    */
   readonly restartSeconds?: number;
+  /** @internal After the script, the run logs in to the host again. */
+  readonly resetsConnection?: boolean;
   /** @internal Lets one script make this change together with adjacent ones. */
   readonly joint?: JointApply | undefined;
 }

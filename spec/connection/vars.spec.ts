@@ -101,8 +101,8 @@ describe('connection variables', () => {
   });
 
   it('warn about ssh options that have no effect', () => {
-    const warnings = checkConnectionVars(host({ ansible_ssh_common_args: '-o ForwardAgent=yes -C' }));
-    assert.deepEqual(warnings, ['the ssh option -o ForwardAgent=yes is not supported and has no effect']);
+    const warnings = checkConnectionVars(host({ ansible_ssh_common_args: '-o Tunnel=yes -C' }));
+    assert.deepEqual(warnings, ['the ssh option -o Tunnel=yes is not supported and has no effect']);
   });
 
   it('report a missing key file, unless an agent may have the key', () => {

@@ -65,6 +65,8 @@ export async function attempt(
           sock,
           host: target.address,
           username: target.user,
+          // Only for forwarding: `authHandler` chooses the keys of the login.
+          ...(target.forwardedAgent && { agent: target.forwardedAgent }),
           readyTimeout: 0,
           keepaliveInterval: target.keepaliveIntervalMs ?? KEEPALIVE_INTERVAL_MS,
           keepaliveCountMax: target.keepaliveCountMax ?? KEEPALIVE_COUNT_MAX,

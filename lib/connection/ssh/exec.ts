@@ -1,4 +1,4 @@
-import type { Client, ClientChannel } from 'ssh2';
+import type { Client, ClientChannel, ExecOptions } from 'ssh2';
 import { guardedListener, onAbort } from '../abort.ts';
 import type { CommandOptions, Exit } from '../connection.ts';
 import { feed } from '../feed.ts';
@@ -7,11 +7,15 @@ import { noExitError, startError } from './loss.ts';
 /** The host refused to open another channel, perhaps because MaxSessions is reached. */
 export class ChannelRefused extends Error {}
 
+/** The host does not allow agent forwarding. The command has not started. */
+export class ForwardingRefused extends Error {}
+
 /** A client that is logged in, the name of its host, and a signal that aborts when the connection is lost. */
 export interface OpenClient {
   readonly client: Client;
   readonly host: string;
   readonly lost: AbortSignal;
+  readonly forwardsAgent?: boolean;
 }
 
 /**
@@ -21,7 +25,7 @@ export interface OpenClient {
  * not accept incomplete input has to check for itself, with a checksum or an end mark.
  */
 export function exec(
-  { client, host, lost }: OpenClient,
+  { client, host, lost, forwardsAgent = false }: OpenClient,
   command: string,
   options: CommandOptions,
 ): Promise<Exit> {
@@ -46,6 +50,7 @@ export function exec(
       if (stopped.signal.aborted) return closeChannel(open);
       if (error) {
         end();
+        if (error.message === 'Unable to request agent forwarding') return reject(new ForwardingRefused());
         return reject('reason' in error ? new ChannelRefused(error.message) : startError(host, error));
       }
       channel = open;
@@ -75,7 +80,8 @@ export function exec(
       feed(open, stdin, stopped.signal).catch(abandon);
     };
     try {
-      client.exec(command, opened);
+      // The types of ssh2 lack this option.
+      client.exec(command, { agentForward: forwardsAgent } as ExecOptions, opened);
     } catch (error) {
       end();
       reject(startError(host, error as Error));

@@ -133,9 +133,9 @@ function forwardingSsh(
   if (!/^(?:\/usr\/bin\/)?ssh$/.test(words.shift() ?? '')) return undefined;
   const { options, forwardTo, rest } = parseSshCommand(words);
   const [destination, ...others] = rest;
-  const isPlain = options.ignored.every((option) => /^(-A|-o ForwardAgent=)/i.test(option));
+  const isPlain = options.ignored.length === 0;
   return destination !== undefined && others.length === 0 && addresses.includes(forwardTo ?? '') && isPlain
-    ? { destination, options: { ...options, ignored: [] } }
+    ? { destination, options }
     : undefined;
 }
 

@@ -37,6 +37,8 @@ export interface SshTarget {
   readonly certificateFiles?: readonly string[] | undefined;
   /** Path of an ssh-agent's socket. Its keys are tried first: those that are also among the files, then the others. */
   readonly agent?: string | undefined;
+  /** Path of the socket of an ssh-agent that commands on the host may use. Default: none. */
+  readonly forwardedAgent?: string | undefined;
   /** Use only the agent's keys that are also among the files. */
   readonly identitiesOnly?: boolean | undefined;
   /** The allowed authentication methods in order. Default: keys, then the password. */

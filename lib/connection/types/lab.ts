@@ -1,6 +1,7 @@
 import { defineConnection } from '../definition.ts';
 import { NAMES } from '../known-vars.ts';
 import { absolute } from '../ssh/config/paths.ts';
+import { forwardedAgent } from '../ssh/config/settings.ts';
 import { commonTarget, readSshVars } from '../ssh/vars.ts';
 
 /** A host of a lab on this machine, by SSH through the lab's relay. */
@@ -27,10 +28,13 @@ export const labConnection = defineConnection({
         ]);
         const lab = labEndpoint(labName);
         const wanted = vars.address ?? reader.host.name;
+        const address = lab.address(wanted) ?? wanted;
+        const tokens = { name: wanted, address, port: vars.port ?? 22, user, hostKeyAlias: undefined };
         return connectSsh(
           {
             ...commonTarget(reader.host.name, vars, defaults),
-            address: lab.address(wanted) ?? wanted,
+            address,
+            forwardedAgent: forwardedAgent(vars.args, tokens),
             user,
             privateKeyFiles: vars.privateKeyFiles ?? [lab.privateKeyFile],
             knownHostsFiles: vars.args.userKnownHostsFiles?.map(absolute) ?? [lab.knownHostsFile],

@@ -39,8 +39,9 @@ export class Lease {
   #shell: HostShell | undefined;
   /** The log of the last shell that got the lease. */
   #held: string | undefined;
-  /** A shell with a full log. It keeps the lease until the next one has it. */
-  #full: HostShell | undefined;
+  /** A shell with a full log or an expired login. It keeps the lease until the next one has it. */
+  #previous: HostShell | undefined;
+  #expired: HostShell | undefined;
   /** The logs that are still on the host, and those of them with a batch that was given up. */
   readonly #logs = new Set<string>();
   readonly #givenUp = new Set<string>();
@@ -61,13 +62,19 @@ export class Lease {
   shell(isForChange = false): HostShell {
     const { connection, become, author } = this.#options;
     const last = this.#shell;
-    if (last?.alive && !(isForChange && last.logged > FULL_LOG)) return last;
-    if (last?.alive) this.#full = last;
+    if (last?.alive && last !== this.#expired && !(isForChange && last.logged > FULL_LOG)) return last;
+    if (last?.alive && last.log !== undefined) this.#previous = last;
+    else if (last?.alive) last.close();
     this.drop();
     this.#shell = new HostShell(connection, become, author);
     // The next batch reports a host that stays away.
     this.#watch(this.#shell).catch(() => {});
     return this.#shell;
+  }
+
+  /** Makes the next batch open a new shell, which takes over the lease. */
+  expire(): void {
+    this.#expired = this.#shell;
   }
 
   /** Runs a batch. A change takes the lease, if its shell does not have it. */
@@ -79,9 +86,7 @@ export class Lease {
       return result;
     } finally {
       if (shell.trace?.frames.running !== undefined) this.settle(shell.log, shell.trace.frames);
-      const full = this.#full;
-      this.#full = undefined;
-      await this.#end(full);
+      if (this.#held !== this.#previous?.log) await this.#endPrevious();
     }
   }
 
@@ -132,6 +137,7 @@ export class Lease {
     const shell = this.#shell;
     this.#held = undefined;
     this.drop();
+    await this.#endPrevious();
     await this.#end(shell);
   }
 
@@ -149,6 +155,12 @@ export class Lease {
     const { reconnectSeconds, follows } = this.#options;
     const graceSeconds = reconnectSeconds > 0 ? reconnectSeconds + SPARE_SECONDS : 0;
     return { ...record, terms: { graceSeconds, follows, after: this.#held } };
+  }
+
+  async #endPrevious(): Promise<void> {
+    const previous = this.#previous;
+    this.#previous = undefined;
+    await this.#end(previous);
   }
 
   async #end(shell: HostShell | undefined): Promise<void> {

@@ -16,6 +16,8 @@ import { FrameReader, type OnLine } from './frame.ts';
 
 /** The most bytes of output of one batch; more means that a script prints endlessly. */
 export const MAX_OUTPUT = 64 * 1024 * 1024;
+/** The same for a command of another program, which may print a whole file. A string can't be much longer. */
+const MAX_RELAYED = 400 * 1024 * 1024;
 
 /**
  * The result of a batch: `done`, `late` when its time limit ended it, `died` when something killed its shell.
@@ -69,6 +71,7 @@ export class HostShell {
   readonly #closed = new AbortController();
   #end: { readonly error?: PlayError } | undefined;
   #frames: FrameReader | undefined;
+  #maxOutput = MAX_OUTPUT;
   #outside = '';
   readonly #log = newLog();
   /** Whether a batch has changed something. Since then the host keeps the shell's output, and the run has a lease. */
@@ -99,7 +102,7 @@ export class HostShell {
       }
       const { group } = frames;
       frames.push(stream, chunk);
-      if (frames.over || frames.group !== group || frames.kept > MAX_OUTPUT) this.#wake();
+      if (frames.over || frames.group !== group || frames.kept > this.#maxOutput) this.#wake();
     };
     this.opened = new Promise((opened) => {
       this.#over = runAs(connection, become, author ? leaseShell(author) : '/bin/sh', {
@@ -166,6 +169,7 @@ export class HostShell {
     const listeners = new Map(parts.map(({ id, onBegin }) => [id, onBegin]));
     const frames: FrameReader = new FrameReader(mark, onLine, applies, (id) => listeners.get(id)?.(frames));
     this.#frames = frames;
+    this.#maxOutput = parts[0]?.id === 'relay' ? MAX_RELAYED : MAX_OUTPUT;
     const interrupt = () => this.#wake();
     signal?.addEventListener('abort', interrupt, { once: true });
     try {
@@ -195,13 +199,13 @@ export class HostShell {
           throw interrupted(signal);
         }
         if (this.#end) throw this.#end.error ?? shellEnded(frames.outside || this.#outside);
-        if (performance.now() > deadline || frames.kept > MAX_OUTPUT) {
+        if (performance.now() > deadline || frames.kept > this.#maxOutput) {
           await this.#interrupt(frames);
           throw new PlayError({
             kind: 'failed',
             what:
-              frames.kept > MAX_OUTPUT
-                ? `the host printed more than ${MAX_OUTPUT / 1024 / 1024} MiB`
+              frames.kept > this.#maxOutput
+                ? `the host printed more than ${this.#maxOutput / 1024 / 1024} MiB`
                 : 'the host stopped answering',
           });
         }

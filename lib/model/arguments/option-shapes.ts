@@ -96,6 +96,7 @@ export const OPTION_SHAPES: Readonly<Record<Name, ObjectShape>> = {
       anyErrorsFatal: ['boolean'],
       always: ['boolean'],
       become: ['boolean', 'string'],
+      remoteUser: ['string'],
       tags: [{ items: ['string'] }],
       branches: ['unknown'],
     },

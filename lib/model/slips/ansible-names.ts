@@ -30,7 +30,7 @@ export function forModule(name: string): string | undefined {
     ['set_fact', 'const name = value'],
     ['register', '...withResult(task, ({ code, stdout }) => [ … ])'],
     ['include_tasks import_tasks include_role import_role', 'an import of its file'],
-    ['meta', 'flushHandlers()'],
+    ['meta', 'flushHandlers() or resetConnection()'],
   ];
   const ours = find(rows, snake(name));
   return ours && `write ${ours}`;
@@ -89,8 +89,9 @@ export function forKey(key: string, known: readonly string[]): string | undefine
     ['handlers listen', "name the handler in the task's second argument: { notify: restart('nginx') }"],
     ['gather_facts', 'remove it: facts are read when they are used'],
     ['pre_tasks post_tasks', 'put them into tasks of a play before or after this one'],
-    ['vars_files', 'put the file into group_vars, or pass it with -e @FILE'],
-    ['remote_user connection', 'set ansible_user or ansible_connection in the inventory'],
+    ['vars_files', 'put the file into group_vars, or into varsFiles of a role'],
+    ['remote_user', 'set remoteUser in the play'],
+    ['connection', 'set ansible_connection in the inventory'],
     ['remote_src', "write source: { onHost: '/path' }"],
     ['validate_certs', 'write insecure: true to accept any certificate'],
     ['cache_valid_time', 'add the task packageLists({ maxAge }) before it'],

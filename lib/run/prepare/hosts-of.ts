@@ -1,8 +1,9 @@
+import { loginVariable, withRemoteUser } from '../../connection/host-login.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import { parseTerms } from '../../inventory/patterns/terms.ts';
 import { bindHost } from '../../inventory/vars/templates.ts';
-import type { Lock } from '../../model/play.ts';
+import type { Lock, Play } from '../../model/play.ts';
 import { asPlayError, filePlace, inputError, type PlayError } from '../../util/errors.ts';
 
 /** The controller, as `localhost`. Used if the inventory has no host or group with this name. */
@@ -28,6 +29,19 @@ export function playHosts(play: string, pattern: string, inventory: Inventory, w
     return { hosts: [bindHost(CONTROLLER, inventory)] };
   }
   return matchHosts(pattern, inventory, `hosts of play "${play}"`, warn);
+}
+
+/** A host with the login of a play. Warns if the inventory overrides `remoteUser`. @throws PlayError `input` */
+export function withPlayLogin(host: InventoryHost, { name, remoteUser }: Play, warn: Warn): InventoryHost {
+  if (remoteUser === undefined || host === CONTROLLER) return host;
+  if (remoteUser.trim() === '')
+    throw inputError(`remoteUser of play "${name}" is empty`, { next: 'name a user, or remove remoteUser' });
+  const variable = loginVariable(host);
+  if (variable && host.vars[variable] !== remoteUser && host.place(variable).file !== '-e')
+    warn(
+      `${variable} (${filePlace(host.place(variable))}) overrides remoteUser of play "${name}"; to set only a default login, use -u`,
+    );
+  return withRemoteUser(host, remoteUser);
 }
 
 /** The host that a task names in `on`. @throws PlayError `input` */

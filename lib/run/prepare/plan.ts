@@ -11,7 +11,7 @@ import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Selection } from '../options.ts';
-import { CONTROLLER, lockHosts, type MatchedHosts, playHosts } from './hosts-of.ts';
+import { CONTROLLER, lockHosts, type MatchedHosts, playHosts, withPlayLogin } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
@@ -111,7 +111,11 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   }
   const left = plays.filter(({ hosts }) => hosts.length > 0);
   if (left.length === 0 && mistakes.error === undefined) mistakes.add(nothingToDo(plays, selection));
-  return { plays: left, locked };
+  // The lock is taken first, when only the login of a host's first play may exist.
+  const first = new Map(
+    left.toReversed().flatMap(({ hosts }) => hosts.map((host) => [host.name, host] as const)),
+  );
+  return { plays: left, locked: locked.map((host) => first.get(host.name) ?? host) };
 }
 
 function nothingToDo(plays: readonly PlannedPlay[], { limit }: Selection): PlayError {
@@ -152,7 +156,9 @@ function planPlay(
   if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
   const names = all.map((host) => host.name);
   const limited = new Set(limitedTo(names, selection.limit, inventory, warn));
-  const hosts = all.filter((host) => limited.has(host.name) || host === CONTROLLER);
+  const hosts = all
+    .filter((host) => limited.has(host.name) || host === CONTROLLER)
+    .map((host) => withPlayLogin(host, play, warn));
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = matched.map((host) => views.of(host));
   views.add(play.roles ?? [], allHosts);

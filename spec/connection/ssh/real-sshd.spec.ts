@@ -194,6 +194,55 @@ describe(`OpenSSH's server${reason ? ` (skipped: ${reason})` : ''}`, () => {
     });
   }
 
+  describe('agent forwarding', () => {
+    /** Whether each of two commands on one connection can list the key of the controller's agent. */
+    async function seesAgent(args: string, settings: readonly string[] = [], more: Vars = {}) {
+      const socket = join(dir, 'agent');
+      const sshd = await startKnown(settings);
+      const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: ['ignore', 'pipe', 'ignore'] });
+      try {
+        await once(agent.stdout, 'data');
+        execFileSync('ssh-add', ['-q', join(dir, 'id')], { env: { ...process.env, SSH_AUTH_SOCK: socket } });
+        const connection = await openConnection(
+          host(vars(sshd.port, `-o IdentityAgent=${socket} ${args}`, more)),
+        );
+        const sees = async () =>
+          (await capture(connection, 'ssh-add -L')).stdout.includes(userKey.blob.toString('base64'));
+        const seen = [await sees(), await sees()];
+        await connection.close();
+        return seen;
+      } finally {
+        agent.kill();
+      }
+    }
+
+    for (const type of ['ssh', 'openssh']) {
+      const more = { ansible_connection: type };
+
+      it(`is off by default: ${type}`, async () => {
+        assert.deepEqual(await seesAgent('', [], more), [false, false]);
+      });
+
+      it(`follows the inventory: ${type}`, async () => {
+        assert.deepEqual(await seesAgent('-A', [], more), [true, true]);
+      });
+    }
+
+    it('follows ssh_config', async () => {
+      await configure('ForwardAgent yes');
+      assert.deepEqual(await seesAgent(''), [true, true]);
+    });
+
+    it('stays off if the inventory overrides ssh_config', async () => {
+      await configure('ForwardAgent yes');
+      assert.deepEqual(await seesAgent('-o ForwardAgent=no'), [false, false]);
+    });
+
+    it('is left out if the host forbids it', async () => {
+      assert.deepEqual(await seesAgent('-A', ['AllowAgentForwarding no']), [false, false]);
+    });
+  });
+
   it('ends a login with too many keys', async () => {
     const sshd = await startKnown(['MaxAuthTries 1']);
     const files = await Promise.all(

@@ -8,6 +8,7 @@ import { applications, resetApplications } from './everyday/applications.ts';
 import { resetSettings, settings } from './everyday/settings.ts';
 import { describeWebSite } from './everyday/web-site.ts';
 import { files } from './files.ts';
+import { describeLogins } from './logins.ts';
 import { compareFacts } from './oracle/facts.ts';
 import { compareWithAnsible } from './oracle/suite.ts';
 import { packageCases, resetPackages } from './packages.ts';
@@ -65,6 +66,7 @@ describe('task types on a host with a history', function () {
   });
 
   describeCommandLine();
+  describeLogins();
 
   compareWithAnsible();
 

@@ -22,7 +22,7 @@ export interface Question {
 const TIMEOUT_MS = 20_000;
 /** Defaults that ssh prints like settings; ts-play has its own. */
 const DEFAULTS =
-  /^(stricthostkeychecking ask|connecttimeout none|serveraliveinterval 0|identitiesonly no|addressfamily any)$/;
+  /^(stricthostkeychecking ask|connecttimeout none|serveraliveinterval 0|identitiesonly no|forwardagent no|addressfamily any)$/;
 /** The key files that ssh prints if none is set. */
 const USUAL_KEYS = /^identityfile ~\/\.ssh\/id_\w+$/;
 

@@ -22,6 +22,8 @@ export interface SshOptions {
   readonly identitiesOnly?: boolean | undefined;
   /** The path of an agent's socket, `none`, or the name of a variable of the environment. */
   readonly identityAgent?: string | undefined;
+  /** `yes`, `no`, the path of an agent's socket, or the name of an environment variable. */
+  readonly forwardAgent?: string | undefined;
   readonly userKnownHostsFiles?: readonly string[] | undefined;
   readonly globalKnownHostsFiles?: readonly string[] | undefined;
   readonly hostKeyChecking?: HostKeyChecking | undefined;
@@ -95,6 +97,7 @@ const PLAIN: Readonly<Record<string, Setter>> = {
   certificatefile: all('certificateFiles'),
   identitiesonly: first('identitiesOnly', isYes),
   identityagent: first('identityAgent', String),
+  forwardagent: first('forwardAgent', String),
   userknownhostsfile: first('userKnownHostsFiles', (_value, _name, words) => words),
   globalknownhostsfile: first('globalKnownHostsFiles', (_value, _name, words) => words),
   stricthostkeychecking: first('hostKeyChecking', hostKeyChecking),

@@ -60,6 +60,7 @@ export function targetOf(
     authentications: authenticationsOf(options),
     identitiesOnly: options.identitiesOnly,
     agent: agentSocket(options.identityAgent, tokens),
+    forwardedAgent: forwardedAgent(options, tokens),
     knownHostsFiles: [
       // New keys go to the first file, which must never be the system's.
       ...(ownKnownHosts.length === 0 ? ['/dev/null'] : ownKnownHosts),
@@ -80,6 +81,15 @@ function authenticationsOf({ preferredAuthentications: preferred, authentication
   const isLimited = preferred !== undefined || Object.values(authentications).includes(false);
   const methods = preferred ?? ['publickey', 'password', 'keyboard-interactive'];
   return isLimited ? methods.filter((method) => authentications[method] !== false) : undefined;
+}
+
+/** The socket of the agent that ForwardAgent lets the host use. */
+export function forwardedAgent(
+  { forwardAgent = 'no', identityAgent }: SshOptions,
+  tokens: Tokens,
+): string | undefined {
+  if (/^(no|false)$/i.test(forwardAgent)) return undefined;
+  return agentSocket(/^(yes|true)$/i.test(forwardAgent) ? identityAgent : forwardAgent, tokens);
 }
 
 /** The socket of the ssh-agent: that of the environment, unless IdentityAgent names another one. */

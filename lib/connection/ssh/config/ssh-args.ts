@@ -4,7 +4,7 @@ import { splitWords } from './words.ts';
 /** Short options that take a value, except those in `SHORT` and `-o`. */
 const TAKES_VALUE = new Set('BbcDEeFILmOPQRSWw');
 /** Options that can be ignored: they don't change the result of a connection, or only what ssh prints. */
-const HARMLESS_FLAGS = new Set('CqvTnax');
+const HARMLESS_FLAGS = new Set('CqvTnx');
 const HARMLESS = new Set(
   'controlmaster controlpath controlpersist compression loglevel batchmode tcpkeepalive visualhostkey requesttty forwardx11 gssapiauthentication numberofpasswordprompts connectionattempts addkeystoagent checkhostip updatehostkeys'.split(
     ' ',
@@ -66,9 +66,12 @@ export function parseSshCommand(
 
 /** Flags without a value, perhaps several in one word. */
 function readFlags(word: string, found: Found): void {
+  // Unlike other options, these flags override an earlier value.
+  for (const flag of word.match(/a/gi) ?? []) found.forwardAgent = flag === 'A' ? 'yes' : 'no';
   const family = /^-([46])$/.exec(word)?.[1];
   if (family !== undefined) found.addressFamily ??= family === '6' ? 6 : 4;
-  else if ([...word.slice(1)].some((flag) => !HARMLESS_FLAGS.has(flag))) found.ignored.push(word);
+  else if ([...word.slice(1).replaceAll(/a/gi, '')].some((flag) => !HARMLESS_FLAGS.has(flag)))
+    found.ignored.push(word);
 }
 
 /** `Name=value` or `Name value`. */

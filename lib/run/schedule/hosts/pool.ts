@@ -33,11 +33,15 @@ export interface PoolOptions {
   readonly run: Pick<RunOptions, 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow'>;
 }
 
-/** The connections of a run: one for each host, opened when first needed, with one session for each user. */
+/** The connections of a run: one for each login of each host, opened when first needed, with one session for each user. */
 export class Pool {
   readonly #options: PoolOptions;
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
+  /** The open connections, by host name. */
+  readonly #logins = new Map<string, readonly RenewableConnection[]>();
+  /** For each login that has failed: the host's counter of changes at that time. */
+  readonly #failed = new Map<string, number>();
   readonly #opened = new Map<string, readonly HostSession[]>();
   /** The hosts that have a session, or are getting one, and what their sessions share. */
   readonly #used = new Map<string, Shared>();
@@ -59,12 +63,28 @@ export class Pool {
    * @throws PlayError `unreachable`
    */
   session(host: InventoryHost, become: BecomeUser | undefined, branch = ''): Promise<HostSession> {
-    const key = `${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}\n${host.name}`;
+    // A change through another login may have created the user.
+    if (this.#failed.get(loginKey(host)) !== this.changes(host.name)) this.allowRetry(host);
+    const key = `${loginKey(host)}${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}`;
     const known = this.#sessions.get(key);
     if (known) return known;
     const opening = this.#open(host, become);
     this.#sessions.set(key, opening);
     return opening;
+  }
+
+  /** If this login has failed, makes the next session try it again. */
+  allowRetry(host: InventoryHost): void {
+    const login = loginKey(host);
+    if (!this.#failed.delete(login)) return;
+    this.#connections.delete(login);
+    for (const key of this.#sessions.keys()) if (key.startsWith(login)) this.#sessions.delete(key);
+  }
+
+  /** Makes each session of a host log in again before its next batch. Leases and locks stay held. */
+  reset(host: string): void {
+    for (const connection of this.#logins.get(host) ?? []) connection.expire();
+    for (const session of this.#opened.get(host) ?? []) session.expire();
   }
 
   /** A session on a new connection, which shares nothing with the others. @throws PlayError `unreachable` */
@@ -84,7 +104,7 @@ export class Pool {
 
   /** If the connection to the host with this name is lost and can't be opened again, tries these variables. */
   alsoVia(host: InventoryHost): void {
-    this.#detours.set(host.name, host);
+    this.#detours.set(loginKey(host), host);
   }
 
   /** How many hosts are being connected, and how many were connected so far. */
@@ -97,8 +117,8 @@ export class Pool {
     return this.#epoch.value;
   }
 
-  isContacted({ name }: InventoryHost): boolean {
-    return this.#connections.has(name);
+  isContacted(host: InventoryHost): boolean {
+    return this.#connections.has(loginKey(host));
   }
 
   /** Begins to connect to a host. If that fails, its first session gets the error. */
@@ -155,15 +175,17 @@ export class Pool {
       author,
       onScript: run.scripts ? this.#scriptListener(host.name) : undefined,
       renew: (lost, seconds) => connection.renew(lost, seconds),
+      resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
       onWait: (text) => emit({ type: 'warning', host: host.name, text }),
       beforeChange,
     });
+    const isFirstSession = !this.#opened.has(host.name);
     this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
     await session.open();
     const durationMs = Math.round(performance.now() - started);
-    if (first) emit({ type: 'connected', host: host.name, durationMs });
+    if (isFirstSession) emit({ type: 'connected', host: host.name, durationMs });
     await onSession?.(session);
     return session;
   }
@@ -182,12 +204,12 @@ export class Pool {
   }
 
   #connection(host: InventoryHost): Promise<RenewableConnection> {
-    const known = this.#connections.get(host.name);
+    const known = this.#connections.get(loginKey(host));
     if (known) return known;
     const { connect, emit, run } = this.#options;
     const open = (signal = run.signal) =>
       connect(host, signal).catch((error: unknown) => {
-        const detour = this.#detours.get(host.name);
+        const detour = this.#detours.get(loginKey(host));
         if (detour) return connect(detour, signal);
         throw asPlayError(error, 'unreachable', { host: host.name });
       });
@@ -210,9 +232,17 @@ export class Pool {
       .finally(() => {
         this.#attempts.pending -= 1;
       });
-    this.#connections.set(host.name, opening);
+    opening.then(
+      (opened) => this.#logins.set(host.name, [...(this.#logins.get(host.name) ?? []), opened]),
+      () => this.#failed.set(loginKey(host), this.changes(host.name)),
+    );
+    this.#connections.set(loginKey(host), opening);
     return opening;
   }
+}
+
+function loginKey({ name, loginId = '' }: InventoryHost): string {
+  return `${name}\n${loginId}\n`;
 }
 
 /** Specs run roles on this machine, side by side. They take turns instead of refusing each other. */

@@ -1,3 +1,4 @@
+import { withRemoteUser } from '../../../connection/host-login.ts';
 import type { BecomeUser } from '../../../host/become/become-user.ts';
 import type { HostSession, Shell } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
@@ -108,7 +109,10 @@ export class Shells {
 
   #host(name: string): InventoryHost {
     this.#hosts ??= new Map(this.#planned.hosts.map((host) => [host.name, host]));
-    return this.#hosts.get(name) ?? namedHost(name, this.#running.options.inventory);
+    return (
+      this.#hosts.get(name) ??
+      withRemoteUser(namedHost(name, this.#running.options.inventory), this.#planned.play.remoteUser)
+    );
   }
 }
 

@@ -75,12 +75,25 @@ describe('parseSshArgs', () => {
       parseSshArgs('-C -q -vv -o ControlMaster=auto -o ControlPersist=60s -o LogLevel=ERROR').ignored,
       [],
     );
-    assert.deepEqual(parseSshArgs('-o ForwardAgent=yes -L 1:b:2 -A word').ignored, [
-      '-o ForwardAgent=yes',
+    assert.deepEqual(parseSshArgs('-o Tunnel=yes -L 1:b:2 -X word').ignored, [
+      '-o Tunnel=yes',
       '-L 1:b:2',
-      '-A',
+      '-X',
       'word',
     ]);
+  });
+
+  it('reads ForwardAgent, which -A and -a override', () => {
+    const given = [
+      '-C',
+      '-o ForwardAgent=yes -o ForwardAgent=no',
+      '-o ForwardAgent=no -CA',
+      '-o ForwardAgent=yes -a',
+    ];
+    assert.deepEqual(
+      given.map((text) => parseSshArgs(text).forwardAgent),
+      [undefined, 'yes', 'yes', 'no'],
+    );
   });
 
   it('reads the allowed authentication methods', () => {

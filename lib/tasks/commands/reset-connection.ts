@@ -1,0 +1,25 @@
+import { defineTask } from '../../model/define-task.ts';
+import { defineFact } from '../../model/fact.ts';
+import type { Task, TaskOptions } from '../../model/task.ts';
+import { sh } from '../../util/sh.ts';
+
+const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => null });
+
+const reset = defineTask<object, null>({
+  name: 'reset connection',
+  always: true,
+  judge: () => ({ hasChanged: false }),
+  title: () => 'reset the connection',
+  fact: () => nothing,
+  diff: () => [{ what: 'run' }],
+  apply: () => ({ script: sh`:`, resetsConnection: true }),
+});
+
+/**
+ * Logs in to the host again, so that later tasks have the user's new groups, limits and environment. The run keeps its lease.
+ * @example
+ * resetConnection()
+ */
+export function resetConnection(options: Pick<TaskOptions, 'title' | 'tags'> = {}): Task {
+  return reset({}, options);
+}
