@@ -18,20 +18,29 @@ interface ProbeScript {
 /** The probes of one batch. Equal probes run once, and joint probes of the same kind share one script. */
 export class Look {
   readonly #keys: readonly string[];
-  readonly #scripts: readonly ProbeScript[];
+  readonly #unknown = new Map<string, Probe>();
+  #built: readonly ProbeScript[] | undefined;
   readonly #answers = new Map<string, Answer>();
 
   /** @param known returns the cached answer to a probe, if it is still valid */
   constructor(probes: readonly Probe[], known: (key: string) => Reply | undefined = () => undefined) {
     this.#keys = probes.map(probeKey);
-    const unknown = new Map<string, Probe>();
     for (const [i, probe] of probes.entries()) {
       const key = this.#keys[i] ?? '';
       const answer = known(key);
       if (answer) this.#answers.set(key, answer);
-      else unknown.set(key, probe);
+      else this.#unknown.set(key, probe);
     }
-    this.#scripts = groups(unknown).map((group, i) => toScript(String(i), group));
+  }
+
+  /** Whether all answers are cached. */
+  get isCached(): boolean {
+    return this.#unknown.size === 0;
+  }
+
+  get #scripts(): readonly ProbeScript[] {
+    this.#built ??= groups(this.#unknown).map((group, i) => toScript(String(i), group));
+    return this.#built;
   }
 
   /** The scripts to run; empty when all answers are cached. */

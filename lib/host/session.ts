@@ -5,7 +5,7 @@ import { identifyChange } from '../model/change-identity.ts';
 import type { Probe, Reply } from '../model/fact.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import { lines, type Script, sh } from '../util/sh.ts';
-import { AnswerCache } from './answer-cache.ts';
+import { AnswerCache, type CacheView } from './answer-cache.ts';
 import { type Part, SERIES_SECONDS } from './batch.ts';
 import { HostBatches } from './batches.ts';
 import { type ChangeOptions, HostChanges, newShared, Waited } from './changes.ts';
@@ -27,6 +27,15 @@ const MAX_UPLOADS = 10;
 /** What steps and tasks use of a host's session. */
 export type Shell = Pick<HostSession, 'ask' | 'apply' | 'outdate' | 'download' | 'lookSeconds'>;
 
+/** A call of {@link HostSession.ask} that waits for its turn. */
+interface Request {
+  readonly probes: readonly Probe[];
+  readonly seconds: number;
+  readonly fresh: boolean;
+  /** True until its probes were sent. */
+  isSpeculative: boolean;
+}
+
 /** One host during a run: its connection, its open shell, cached answers and counters. */
 export class HostSession {
   readonly name: string;
@@ -40,10 +49,12 @@ export class HostSession {
   readonly #author: Author;
   readonly #answers: AnswerCache;
   /** The callers that wait for their turn. */
-  readonly #waiting = new Set<{ readonly probes: readonly Probe[]; readonly seconds: number }>();
+  readonly #waiting = new Set<Request>();
   readonly #renew: SessionOptions['renew'];
   readonly #resetConnection: () => void;
   #changeCount = 0;
+  /** The commands that were sent together with the request for the shell, and so cost no round trip. */
+  #openingCommands = 0;
 
   constructor(
     name: string,
@@ -100,12 +111,13 @@ export class HostSession {
    * A shell that ends at once is no error here: the first batch reports why.
    */
   open(): Promise<void> {
+    this.#openingCommands = this.#commands.count;
     return this.#batches.open(this.lookSeconds);
   }
 
-  /** How many commands and batches were sent so far. */
+  /** How many commands and batches were sent after the request for the shell. */
   get roundTrips(): number {
-    return this.#batches.count + this.#commands.count;
+    return this.#batches.count + this.#commands.count - this.#openingCommands;
   }
 
   /** Counter of changes on this host; it increases when a change begins and when it ends. */
@@ -116,30 +128,53 @@ export class HostSession {
   /**
    * Runs all probes in one batch. Equal scripts run only once. An answer since the run's last change on any host is
    * reused. Callers that ask for the same at the same time share one answer.
-   * @param options `fresh`: only an answer to a look that begins after this call counts; `seconds`: the time limit of the look
+   * @param options `fresh`: only an answer to a look that begins after this call counts; `seconds`: the time limit of the look;
+   * `isSpeculative`: the answers may not be needed, and the time limit is short
    */
   async ask(
     probes: readonly Probe[],
-    { fresh = false, seconds = this.lookSeconds } = {},
+    { fresh = false, seconds = this.lookSeconds, isSpeculative = false } = {},
   ): Promise<readonly Answer[]> {
     const { cached, store } = this.#answers.view(fresh);
     const known = new Look(probes, cached);
-    if (known.parts.length === 0) return known.answers;
-    const request = { probes, seconds };
+    if (known.isCached) return known.answers;
+    const request = { probes, seconds, fresh, isSpeculative };
     this.#waiting.add(request);
     return this.#batches.inTurn(async () => {
-      // Wait for other callers in the same turn of the event loop, such as several gates: they share the round trip.
-      await eventLoop();
-      this.#waiting.delete(request);
-      // Another batch may have brought some of the answers in the meantime.
-      const left = new Look(probes, cached);
-      if (left.parts.length === 0) return left.answers;
+      // Another batch may have brought the answers in the meantime.
+      let left = new Look(probes, cached);
+      try {
+        if (left.isCached) return left.answers;
+        // Wait for other callers in the same turn of the event loop, such as several gates: they share the round trip.
+        await eventLoop();
+        await this.#speculate(this.#answers.view(false));
+      } finally {
+        this.#waiting.delete(request);
+      }
+      left = new Look(probes, cached);
+      if (left.isCached) return left.answers;
       // The probes of the others come last. If one of them exceeds the time limit, its caller runs it again.
       const others = [...this.#waiting].filter((other) => other.seconds === seconds);
       const look = new Look([...probes, ...others.flatMap((other) => other.probes)], cached);
       await store(async () => look.read(await this.#batches.send(look.parts, seconds)));
       return look.answers.slice(0, probes.length);
     });
+  }
+
+  /**
+   * Sends the waiting speculative probes in one batch with the ordinary probes, which run first. The batch has the short time
+   * limit, so that no speculative probe delays the run. Each caller asks again for the answers that it lacks then.
+   */
+  async #speculate({ cached, store }: CacheView): Promise<void> {
+    const waiting = [...this.#waiting];
+    const speculative = waiting.filter(({ isSpeculative }) => isSpeculative);
+    const ordinary = waiting.filter(({ fresh, seconds }) => !fresh && seconds === this.lookSeconds);
+    const needed = ordinary.flatMap(({ probes }) => probes);
+    const [first] = speculative;
+    if (first === undefined || new Look(needed, cached).isCached) return;
+    for (const request of speculative) request.isSpeculative = false;
+    const look = new Look([...needed, ...speculative.flatMap(({ probes }) => probes)], cached);
+    await store(async () => look.read(await this.#batches.send(look.parts, first.seconds)));
   }
 
   /** Invalidates all answers, because something may have changed by itself. */

@@ -30,6 +30,44 @@ const AUTHOR = makeAuthor('spec.ts');
 const quiet = { title: 'spec', onLine: () => {} };
 
 describe('HostSession', () => {
+  describe('speculative probes', () => {
+    let folder: string;
+    let session: HostSession;
+    beforeEach(() => {
+      folder = mkdtempSync(join(tmpdir(), 'ts-play-speculative-'));
+      session = new HostSession('h', rebasedLocal('/run/lock', folder), new Redactor());
+    });
+    afterEach(async () => {
+      await session.close();
+      rmSync(folder, { recursive: true, force: true });
+    });
+    const needed = { code: 0, stdout: 'needed', stderr: '' };
+
+    it('share the round trip of ordinary probes', async () => {
+      await Promise.all([
+        session.ask([{ script: sh`echo needed` }]),
+        session.ask([{ script: sh`echo perhaps` }], { seconds: 30, isSpeculative: true }),
+      ]);
+      assert.equal(session.roundTrips, 1);
+    });
+
+    it('do not shorten the time limit of an ordinary probe', async () => {
+      const [answers] = await Promise.all([
+        session.ask([{ script: sh`sleep 1.5; echo needed` }]),
+        session.ask([{ script: sh`echo perhaps` }], { seconds: 1, isSpeculative: true }),
+      ]);
+      assert.deepEqual(answers, [needed]);
+    });
+
+    it('keep their own time limit', async () => {
+      const answers = await Promise.all([
+        session.ask([{ script: sh`sleep 30` }], { seconds: 1, isSpeculative: true }),
+        session.ask([{ script: sh`echo needed` }]),
+      ]);
+      assert.deepEqual(answers, [['timeout'], [needed]]);
+    });
+  });
+
   describe('opening', () => {
     /** Accepts the connection, but starts no command. */
     const stuck: Connection = { run: () => new Promise(() => {}), close: async () => {} };

@@ -156,7 +156,7 @@ export class PlayRun {
     const ask: Ask = (name, probes) =>
       this.#hosts.inTurn(async () => {
         const shell = await this.#shells.of(name);
-        return shell.ask(probes, { seconds: AHEAD_SECONDS });
+        return shell.ask(probes, { seconds: AHEAD_SECONDS, isSpeculative: true });
       });
     await lookAhead(steps, ask, this.#running.handoffs);
   }

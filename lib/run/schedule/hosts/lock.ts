@@ -14,6 +14,7 @@ import { FORKS } from '../play-hosts.ts';
 import type { Running } from '../running.ts';
 import { connectingAhead } from './connect-ahead.ts';
 import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
+import type { OnOpening } from './pool.ts';
 
 /** The time between two attempts to take a lock that another run holds, in milliseconds. */
 const RETRY_MS = 2000;
@@ -89,10 +90,15 @@ async function lockHost(
   order: PQueue,
   running: Running,
 ): Promise<(() => void) | undefined> {
-  const opening = sessionOn(host, true, running);
+  let first: Promise<Held> | undefined;
+  const opening = sessionOn(host, true, running, (session) => {
+    if (order.concurrency > 1) first = session.hold(holdScript(lock.name, host.name, running.author));
+    // If the shell does not open, that error counts.
+    first?.catch(() => {});
+  });
   const [session, taken] = await Promise.all([
     opening,
-    order.add(() => opening.then((opened) => opened && takeOn(opened, lock, running))),
+    order.add(() => opening.then((opened) => opened && takeOn(opened, lock, running, first))),
   ]);
   if (session === undefined || taken === undefined) return undefined;
   const { line: said, release } = taken;
@@ -151,10 +157,16 @@ function lockLost(host: string, name: string, holder: string): PlayError {
 }
 
 /** Tries to take the lock, again and again if this run may wait for another one. */
-async function takeOn(session: HostSession, { name, hosts }: Lock, running: Running): Promise<Held> {
+async function takeOn(
+  session: HostSession,
+  { name, hosts }: Lock,
+  running: Running,
+  first?: Promise<Held>,
+): Promise<Held> {
   const { wait, follow, signal } = running.options;
   for (let tries = 0; ; tries += 1) {
-    const taken = await session.hold(holdScript(name, session.name, running.author));
+    const taken = await ((tries === 0 && first) ||
+      session.hold(holdScript(name, session.name, running.author)));
     const others = othersBeside(taken, running) ?? [];
     if (others.length > 0) {
       // Their run needs the lock if it connects again.
@@ -202,9 +214,11 @@ async function sessionOn(
   host: InventoryHost,
   become: boolean | string | undefined,
   { options, pool, connections }: Running,
+  onOpening?: OnOpening,
 ): Promise<HostSession | undefined> {
   try {
-    return await pool.session(host, becomeUser(host, become, options.become, connections, options));
+    const user = becomeUser(host, become, options.become, connections, options);
+    return await pool.session(host, user, '', onOpening);
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed');
     if (error.kind === 'aborted') throw error;

@@ -20,6 +20,8 @@ import type { Connect, RunOptions } from '../../options.ts';
  */
 const BRANCH_SHELLS = 4;
 
+export type OnOpening = (session: HostSession) => void;
+
 export interface PoolOptions {
   /** Awaited when a session is open, before anything uses it. */
   readonly onSession?: ((session: HostSession) => Promise<void>) | undefined;
@@ -60,15 +62,16 @@ export class Pool {
 
   /**
    * @param branch a branch of `parallel` that needs its own shell
+   * @param onOpening may start a command in the round trips that open the shell; not called if `onSession` must come first
    * @throws PlayError `unreachable`
    */
-  session(host: InventoryHost, become: BecomeUser | undefined, branch = ''): Promise<HostSession> {
+  session(host: InventoryHost, become: BecomeUser | undefined, branch = '', onOpening?: OnOpening): Promise<HostSession> {
     // A change through another login may have created the user.
     if (this.#failed.get(loginKey(host)) !== this.changes(host.name)) this.allowRetry(host);
     const key = `${loginKey(host)}${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}`;
     const known = this.#sessions.get(key);
     if (known) return known;
-    const opening = this.#open(host, become);
+    const opening = this.#open(host, become, onOpening);
     this.#sessions.set(key, opening);
     return opening;
   }
@@ -158,7 +161,11 @@ export class Pool {
   }
 
   /** A host counts as connected when its first shell is open, so that the duration includes everything. */
-  async #open(host: InventoryHost, become: BecomeUser | undefined): Promise<HostSession> {
+  async #open(
+    host: InventoryHost,
+    become: BecomeUser | undefined,
+    onOpening?: OnOpening,
+  ): Promise<HostSession> {
     const { emit, redactor, author, sudoPassword, run, onSession, beforeChange } = this.#options;
     const first = !this.#used.has(host.name);
     const shared = this.#used.get(host.name) ?? newShared();
@@ -183,6 +190,7 @@ export class Pool {
     });
     const isFirstSession = !this.#opened.has(host.name);
     this.#opened.set(host.name, [...(this.#opened.get(host.name) ?? []), session]);
+    if (!onSession) onOpening?.(session);
     await session.open();
     const durationMs = Math.round(performance.now() - started);
     if (isFirstSession) emit({ type: 'connected', host: host.name, durationMs });

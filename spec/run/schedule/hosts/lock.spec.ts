@@ -111,6 +111,13 @@ describe('the lock of a playbook', () => {
     events.flatMap((event) => (event.type === 'gate' ? event.reasons : [])).join();
   const release = () => rmSync(join(folder, 'hold'), { force: true });
 
+  it('is taken while the shell opens, without a round trip of its own', async () => {
+    const tripsWithLockOn = async (hosts: string) =>
+      (await start('a', { lock: { name: 'spec', hosts } }).result).hosts['h2']?.roundTrips;
+    // One look and one change. A host without the lock is also asked for earlier runs.
+    assert.deepEqual([await tripsWithLockOn('h2'), await tripsWithLockOn('h1')], [2, 3]);
+  });
+
   it('lets two waiting runs take turns, even if each reaches another host first', async () => {
     const lock = { name: 'spec', hosts: 'h1,h2' };
     await Promise.all(['h1', 'h2'].map((slow) => start(slow, { lock, slow, wait: true }).result));
