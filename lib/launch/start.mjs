@@ -1,8 +1,9 @@
 // Loads the program together with V8's compiled code from an earlier run: compiling takes longer than checking a
 // converged host. Node.js 20 does not cache compiled code by itself.
-const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { accessSync, constants, existsSync, readFileSync, renameSync, rmSync, writeFileSync } =
+  process.getBuiltinModule('node:fs');
 const { createRequire } = process.getBuiltinModule('node:module');
-const { dirname } = process.getBuiltinModule('node:path');
+const { basename, dirname } = process.getBuiltinModule('node:path');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
 const { Script } = process.getBuiltinModule('node:vm');
 const { crc32 } = process.getBuiltinModule('node:zlib');
@@ -10,7 +11,10 @@ const { crc32 } = process.getBuiltinModule('node:zlib');
 const path = fileURLToPath(new URL('../../dist/bundle/cli.cjs', import.meta.url));
 /** Next to the program: a user who can write there could change the program itself. */
 const compiled = `${path}.${process.version}-${process.arch}`;
+const FORMAT = 2;
 const DIGEST_BYTES = 8;
+/** Playbooks need different parts of the program, so the first run of each adds its code. Each sets one of these bytes. */
+const PLAYBOOK_BYTES = 64;
 
 /** Runs the program. @returns its exit code */
 export async function start(args) {
@@ -22,12 +26,17 @@ export async function start(args) {
     return 1;
   }
   const source = readFileSync(path);
-  const cachedData = readCompiled(source);
+  const kept = readCompiled(source);
+  const cachedData = kept?.subarray(PLAYBOOK_BYTES);
   const wrapper = `(function (exports, require, module, __filename, __dirname) { ${source.toString('latin1')}\n})`;
   const script = new Script(wrapper, { filename: path, ...(cachedData ? { cachedData } : {}) });
-  const isMissing = cachedData === undefined || script.cachedDataRejected;
+  const playbooks =
+    kept && !script.cachedDataRejected ? kept.subarray(0, PLAYBOOK_BYTES) : Buffer.alloc(PLAYBOOK_BYTES);
+  const slot = crc32(basename(args.find((word) => /\.[cm]?[jt]s$/.test(word)) ?? '')) % PLAYBOOK_BYTES;
+  const isMissing = playbooks[slot] === 0 && isWritable(dirname(path));
   // During a long run, V8 would drop the code of the start, which the next run needs most.
   if (isMissing) setV8Flag('--no-flush-bytecode');
+  else tuneForShortRuns();
   const module = { exports: {} };
   script.runInThisContext()(module.exports, createRequire(path), module, path, dirname(path));
   const { main, hasRun } = module.exports;
@@ -36,13 +45,26 @@ export async function start(args) {
   if (hasRun() && isMissing) {
     // V8 accepts compiled code only with the flags that it was saved with.
     setV8Flag('--flush-bytecode');
-    keepCompiled(source, script.createCachedData());
+    playbooks[slot] = 1;
+    keepCompiled(source, Buffer.concat([playbooks, script.createCachedData()]));
   }
   return exitCode;
 }
 
+/**
+ * By default, V8 optimizes functions that a run of one second never calls again, and grows its heap in many small steps. That
+ * takes a fifth of the CPU time. Hot code of long runs is still optimized. Flags differ between versions: these are for Node.js 20.
+ */
+function tuneForShortRuns() {
+  if (!process.versions.v8.startsWith('11.3.')) return;
+  setV8Flag('--interrupt-budget=2000000 --semi-space-growth-factor=16');
+}
+
 /** @param {string} flag */
 function setV8Flag(flag) {
+  // After a change of flags, V8 rejects the precompiled code of Node.js's own modules.
+  for (const name of ['assert', 'crypto', 'dns', 'os', 'perf_hooks', 'readline/promises', 'tty'])
+    process.getBuiltinModule(name);
   process.getBuiltinModule('node:v8').setFlagsFromString(flag);
 }
 
@@ -52,9 +74,19 @@ function setV8Flag(flag) {
  */
 function digestOf(source, code) {
   const digest = Buffer.alloc(DIGEST_BYTES);
-  digest.writeUInt32BE(crc32(source, crc32(path)), 0);
+  digest.writeUInt32BE(crc32(source, crc32(`${FORMAT} ${path}`)), 0);
   digest.writeUInt32BE(crc32(code), 4);
   return digest;
+}
+
+/** @param {string} folder */
+function isWritable(folder) {
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function readCompiled(source) {
@@ -73,7 +105,7 @@ function keepCompiled(source, code) {
     writeFileSync(beside, Buffer.concat([digestOf(source, code), code]));
     renameSync(beside, compiled);
   } catch {
-    // The folder is read-only for this user, or the disk is full: the next run compiles again.
+    // The disk may be full: the next run compiles again.
     rmSync(beside, { force: true });
   }
 }
