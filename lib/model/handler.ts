@@ -150,6 +150,7 @@ export function withHandlers(
   play?: string,
   earlier: readonly Task[] = [],
 ): readonly Task[] {
+  if (given.every(({ options }) => options.notify === undefined)) return given;
   const known = handlersOf(earlier);
   const tasks = withOrderWarnings(withDistinctHandlers(given, known), earlier);
   const added = handlersOf(tasks).filter(({ name }) => !known.some((each) => each.name === name));

@@ -34,12 +34,10 @@ export function eventError(error: PlayError): EventError {
 function cleaned(value: unknown, redactor: Redactor): unknown {
   if (typeof value === 'string') return redactor.clean(value);
   if (Array.isArray(value)) return value.map((item) => cleaned(item, redactor));
-  if (typeof value === 'object' && value !== null) {
-    return Object.fromEntries(
-      Object.entries(value).map(([key, item]) => [key, NAMES.has(key) ? item : cleaned(item, redactor)]),
-    );
-  }
-  return value;
+  if (typeof value !== 'object' || value === null) return value;
+  const copy: Record<string, unknown> = { ...value };
+  for (const key of Object.keys(copy)) if (!NAMES.has(key)) copy[key] = cleaned(copy[key], redactor);
+  return copy;
 }
 
 /** The last events of a run that ended with an error, without secrets. */

@@ -14,6 +14,7 @@ import type { RunOptions } from './options.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
 import { findSecretFiles } from './prepare/steps/offline-layout.ts';
+import { taskCache } from './prepare/steps/task-cache.ts';
 import { type RunResult, resultOf } from './result.ts';
 import { withLock } from './schedule/hosts/lock.ts';
 import { runPlays } from './schedule/run-plays.ts';
@@ -38,6 +39,7 @@ export async function execute(
 ): Promise<RunResult> {
   const started = performance.now();
   checkOptions(given);
+  taskCache().enable();
   return resultOf([given.onEvent], given.signal, async (listener, signal) => {
     const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
     if (prepared) return runPrepared(prepared, listener, signal, started);
@@ -70,6 +72,7 @@ async function runPrepared(
   const tally = new Tally();
   const counted: Listener = (event) => {
     tally.listen(event);
+    taskCache().listen(event);
     listener(event);
   };
   const running = openRunning(prepared, counted, signal);

@@ -47,9 +47,11 @@ export function brandClass(
   accepts?: (value: string, called: (value: unknown) => boolean) => boolean,
 ): void {
   brand(type.prototype, kind);
+  const key = KEYS[kind];
   function hasInstance(this: unknown, value: unknown): boolean {
     if (this !== type) return Function.prototype[Symbol.hasInstance].call(this, value);
-    return typeof value === 'string' ? accepts?.(value, hasInstance) === true : isBranded(value, kind);
+    if (typeof value === 'string') return accepts?.(value, hasInstance) === true;
+    return (value as Readonly<Record<symbol, Brand | undefined>> | null)?.[key]?.contract === CONTRACT;
   }
   Object.defineProperty(type, Symbol.hasInstance, { value: hasInstance });
 }

@@ -50,7 +50,7 @@ export class Script {
   #scope: object | undefined;
 
   private constructor(parts: readonly ScriptPart[], source?: Source, hasQuotes = false) {
-    this.#parts = merged(parts);
+    this.#parts = parts.length === 1 && typeof parts[0] === 'string' ? parts : merged(parts);
     this.#source = source;
     this.#hasQuotes = hasQuotes;
   }
@@ -62,10 +62,14 @@ export class Script {
     const outlines = () => (known ??= values.map(outlineOf));
     const all: ScriptPart[] = [];
     let hasQuotes = false;
-    for (const [i, literal] of literals.entries()) {
-      all.push(literal);
+    for (let i = 0; i < literals.length; i += 1) {
+      all.push(literals[i] ?? '');
       if (i >= values.length) break;
       const value = values[i];
+      if (typeof value === 'string' && !holes.canMerge[i] && isPlain(value)) {
+        all.push(value);
+        continue;
+      }
       if (value instanceof Script) {
         const inner = Script.#toQuoteAgain(value);
         if (inner && holes.isNested(i, outlines)) {
@@ -83,8 +87,9 @@ export class Script {
       };
       all.push(...quoteValue(value, quoting));
     }
+    const joined = merged(all);
     // A secret may need quotes in another run.
-    return new Script(all, source, hasQuotes || all.some((part) => typeof part !== 'string'));
+    return new Script(joined, source, hasQuotes || joined.length > 1);
   }
 
   /** Scripts one after the other, each on its own line: `&&` would hide a failure from `set -e`. */
@@ -129,6 +134,8 @@ export class Script {
 
   /** The code in plain text, secrets included. */
   reveal(): string {
+    const text = this.#parts[0];
+    if (this.#parts.length === 1 && typeof text === 'string') return text;
     const scope = currentScope();
     if (this.#scope !== scope)
       this.#code = this.#parts.map((part) => (typeof part === 'string' ? part : part.code)).join('');
@@ -269,7 +276,9 @@ function quoteValue(value: Exclude<Interpolated, Script> | undefined, quoting: Q
           : 'convert it, as with String(…) or JSON.stringify(…)';
     throw new Error(`a value in a script must be a text, a number or a list of them, not ${kind}: ${remedy}`);
   }
-  return value.flatMap((item, i) => [...(i === 0 ? [] : [' ']), ...quoteValue(item, quoting)]);
+  const words: ScriptPart[] = [];
+  for (const item of value) words.push(' ', ...quoteValue(item, quoting));
+  return words.slice(1);
 }
 
 /** Unescapes only backticks and `${`, which a template literal forces us to escape; the shell gets all other escapes. */

@@ -108,6 +108,16 @@ describe('start', () => {
     assert.deepEqual(readFileSync(path), before);
   });
 
+  it('adds the code of each further playbook once', () => {
+    const path = compiled();
+    const isSavedAfter = (playbook: string) => {
+      utimesSync(path, LONG_AGO, LONG_AGO);
+      start('run', playbook);
+      return !isOld(path);
+    };
+    assert.deepEqual(['a.ts', 'b.ts', 'a.ts', 'b.ts'].map(isSavedAfter), [true, true, false, false]);
+  });
+
   it('compiles again after a move, because compiled code keeps its old path', () => {
     compiled();
     renameSync(root, `${root}-moved`);

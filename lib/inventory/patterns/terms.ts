@@ -39,7 +39,9 @@ export function splitTerms(pattern: string): string[] {
 function isAddress(part: string): boolean {
   if (!part.includes(':')) return false;
   const address = part.replace(/^[&!]\s*/, '');
-  if (isIPv6(address) || unbracketed(address) !== address || /^[^:[\]~]+:\d+$/.test(address)) return true;
+  // The first call of isIPv6 takes milliseconds, and `web:db` needs none.
+  if (/:.*:/.test(address) && isIPv6(address)) return true;
+  if (unbracketed(address) !== address || /^[^:[\]~]+:\d+$/.test(address)) return true;
   // Sets, slices and, in a regular expression, escapes stand for a few characters.
   const isRegex = address.startsWith('~');
   const simple = address.replace(/\[[^\]]*\]/g, '*').replace(isRegex ? /^~\^?|\\.|[.+(){}|$]/g : '', '*');

@@ -1,6 +1,7 @@
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
 import { inputError, type Place, type PlayError } from '../../util/errors.ts';
+import { isPlainlyValid } from '../../util/plainly-valid.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Value } from '../inventory.ts';
 import { groupKeys, inventorySchema } from './schema.ts';
@@ -11,6 +12,7 @@ let compiled: ValidateFunction | undefined;
 
 /** Everything in the file that doesn't have the shape of an inventory. */
 export function structureMistakes(yaml: YamlFile): PlayError[] {
+  if (isPlainlyValid(yaml.data, inventorySchema)) return [];
   compiled ??= quickAjv({ verbose: true, strict: false }).compile(inventorySchema);
   if (compiled(yaml.data)) return [];
   return (compiled.errors ?? []).map((error) => mistake(error, yaml));

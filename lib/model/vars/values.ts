@@ -1,5 +1,6 @@
 import type { ValidateFunction } from 'ajv';
 import { quickAjv } from '../../util/ajv.ts';
+import { isPlainlyValid } from '../../util/plainly-valid.ts';
 import { isDecrypted } from '../../util/secrets/decrypted-secret.ts';
 import { recordPlainValue } from '../../util/secrets/plain-values.ts';
 import { Secret, secret } from '../../util/secrets/secret.ts';
@@ -38,7 +39,7 @@ export interface CheckedValues {
 type Property = VarsSchema['properties'][string];
 
 const ajv = quickAjv({ useDefaults: true, strict: false, validateFormats: false, verbose: true });
-/** By the rules that they check, as JSON. Compiling takes time, and many variables have the same rules. */
+/** By their schema as JSON, because compiling takes time. */
 const validators = new Map<string, ValidateFunction>();
 
 /** Checks values against their schema. An undefined value counts as not set. Names that are not in the schema are ignored. */
@@ -83,12 +84,8 @@ function hasDefaults(schema: Schema): boolean {
 
 /** Validates a value, and adds the defaults of its parts to it. */
 function firstError(value: unknown, schema: Schema): Broken | undefined {
-  const rules = JSON.stringify({
-    ...schema,
-    description: undefined,
-    formerly: undefined,
-    default: undefined,
-  });
+  if (isPlainlyValid(value, schema)) return undefined;
+  const rules = JSON.stringify({ ...schema, description: undefined, default: undefined });
   const validate = validators.get(rules) ?? ajv.compile({ ...schema, default: undefined });
   validators.set(rules, validate);
   const errors = validate(value) ? [] : (validate.errors ?? []);

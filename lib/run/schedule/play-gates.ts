@@ -3,6 +3,7 @@ import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
+import { taskCache } from '../prepare/steps/task-cache.ts';
 import { checkGates } from './gates.ts';
 import { PlayRun } from './play-run.ts';
 import type { Running } from './running.ts';
@@ -23,6 +24,7 @@ export async function checkPlayGates(
   earlier: readonly PlannedPlay[] = [],
 ): Promise<boolean> {
   const gates = gatesOf(planned).map((gate) => (waits ? gate : { ...gate, within: 0 }));
+  taskCache().hasUntrackedState ||= gates.length > 0;
   const check = running.options.check ?? false;
   // Check mode changes nothing, so a gate can't judge the state after a batch. Only the first checks are useful.
   if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;

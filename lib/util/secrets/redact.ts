@@ -38,8 +38,11 @@ export class Redactor {
     if (this.#known.size === 0) return text;
     let cleaned = '';
     let end = 0;
+    // Each step shifts one character out of the hash, and the next one in.
+    let start = hash(text, START - 1);
     for (let at = 0; at <= text.length - START; at += 1) {
-      if (this.#starts[hash(text, at)] === 0) continue;
+      start = ((start << 4) ^ text.charCodeAt(at + START - 1)) & 0xffff;
+      if (this.#starts[start] === 0) continue;
       const found = this.#beginningWith(text.slice(at, at + START)).find((value) =>
         text.startsWith(value, at),
       );
@@ -63,7 +66,7 @@ export class Redactor {
     const others = this.#values.get(start) ?? new Set();
     this.#values.set(start, others.add(value));
     this.#sorted.delete(start);
-    this.#starts[hash(value, 0)] = 1;
+    this.#starts[hash(value, START)] = 1;
   }
 
   #beginningWith(start: string): readonly string[] {
@@ -84,14 +87,11 @@ export class Redactor {
   }
 }
 
-function hash(text: string, at: number): number {
-  return (
-    (text.charCodeAt(at) * 29791 +
-      text.charCodeAt(at + 1) * 961 +
-      text.charCodeAt(at + 2) * 31 +
-      text.charCodeAt(at + 3)) &
-    0xffff
-  );
+/** 16 bits for the first characters of a text. Only the last four of them count. */
+function hash(text: string, length: number): number {
+  let bits = 0;
+  for (let at = 0; at < length; at += 1) bits = ((bits << 4) ^ text.charCodeAt(at)) & 0xffff;
+  return bits;
 }
 
 /** Knows all secrets that the current run has revealed, also in the copy of the library that a JavaScript playbook imports. */

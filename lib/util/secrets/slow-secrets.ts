@@ -27,6 +27,11 @@ export function refuseToWait(secret: Loadable): void {
   throw new NotRead();
 }
 
+/** Whether the current attempt lacks a secret, and so will be repeated. */
+export function isSecretMissing(): boolean {
+  return Boolean(missing?.size);
+}
+
 /** Calls the code, up to the first secret that would block the process. @throws the error of code that had all its secrets */
 export function withoutWaiting<T>(code: () => T): Attempt<T> {
   const outer = missing;

@@ -25,9 +25,12 @@ const OPENS_GROUP = /^(?:[({]|if|do)$/;
 const CLOSES_GROUP = /^(?:[)}]|fi|done)$/;
 const BEFORE_COMMAND = /^(?:!|then|else|elif|while|until)$|^[\w\0]+\+?=/;
 
-/** Whether a new command begins after this code, which must end outside of quotes. The first word of a command is never embedded code. */
+/**
+ * Whether a new command, or the value of its first assignment, begins after this code, which must end outside of quotes. Neither
+ * is ever embedded code.
+ */
 export function isAtCommandStart(code: string): boolean {
-  return /(?:^|(?<!\\)(?:[\n;]|&&|\|\|))[ \t]*$/.test(code);
+  return /(?:^|(?<!\\)(?:[\n;]|&&|\|\|))[ \t]*(?:\w+=)?$/.test(code);
 }
 
 /** The commands outside of substitutions, in order. */

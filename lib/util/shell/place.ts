@@ -37,18 +37,24 @@ const ORDINARY: Partial<Record<Opened['kind'], RegExp>> = {
   'double quotes': /[^"\\$`\0]+/y,
   'a comment': /[^\n\0]+/y,
 };
-const STARTS: readonly (readonly [string, Opened['kind']])[] = [
+const START = /\$\(\(?|\$\{|`/y;
+const STARTS = new Map<string, Opened['kind']>([
   ['$((', 'arithmetic'],
   ['$(', 'code'],
   ['${', 'a parameter expansion'],
   ['`', 'backticks'],
-];
+]);
+
+/** A hole is examined several times in a row. */
+let last = { code: '', opened: [] as readonly Opened[] };
 
 /** What is open at the end of the code, the innermost last. Empty outside of all quotes and substitutions. */
 export function openedAt(code: string): readonly Opened[] {
+  if (code === last.code) return last.opened;
   const reader = new Reader(code);
   for (let at = 0; at < code.length; ) at = reader.read(at);
-  return reader.stack.slice(1);
+  last = { code, opened: reader.stack.slice(1) };
+  return last.opened;
 }
 
 /** A piece of code, and the quotes or expansions that contain it. */
@@ -179,8 +185,9 @@ class Reader {
     const plain = this.#match(PLAIN, at);
     if (plain) return at + plain[0].length;
     if (this.#code[at] === '\\' || this.#code.startsWith('$$', at)) return at + 2;
-    const start = STARTS.find(([text]) => this.#code.startsWith(text, at));
-    return start ? this.#open(start[1], at + start[0].length) : at + 1;
+    const start = this.#match(START, at)?.[0] ?? '';
+    const kind = STARTS.get(start);
+    return kind ? this.#open(kind, at + start.length) : at + 1;
   }
 
   #endOfDocument({ delimiter, stripsTabs }: Opened, at: number): number | undefined {

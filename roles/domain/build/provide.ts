@@ -30,8 +30,11 @@ export function provide<V>(
   originOf: (vars: V) => ProgramOrigin,
   place?: Place,
 ): Provision<V> {
+  // A recipe contains functions, so a run reuses the tasks of a step only if it gets the identical recipe.
+  const origins = new WeakMap<object, ProgramOrigin>();
   const recipeOf = (vars: V) => {
-    const origin = originOf(vars);
+    const origin = origins.get(Object(vars)) ?? originOf(vars);
+    origins.set(Object(vars), origin);
     return origin.kind === 'source' ? origin.recipe : undefined;
   };
   const built = sharedBuild(program, recipeOf, place);

@@ -1,5 +1,4 @@
 import type { X509Certificate } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
 import { inputError } from '../../../lib/index.ts';
 import { type Chain, subjectOf } from './pem.ts';
 
@@ -24,6 +23,8 @@ export function refuseWeak(sent: Chain, origin: string): void {
 
 /** Node.js does not tell the hash of a signature, so its OpenSSL judges. That ignores the signature of a root. */
 function weaknessOf(certificate: X509Certificate): string | undefined {
+  // Loaded here, because most runs have no certificate.
+  const { createSecureContext } = process.getBuiltinModule('node:tls');
   const cert = certificate.toString();
   try {
     // With `ca`, it does not load the public authorities.

@@ -22,7 +22,9 @@ import { validateLate } from '../vars/late-vars.ts';
 import { taskHost, taskVars, withHostFacts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
 import { renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
+import { recording } from './step-context.ts';
 import type { TagBook } from './tag-book.ts';
+import { type CachedStep, type StepTraits, taskCache } from './task-cache.ts';
 
 /** How the function of a host's tasks reads the host. */
 export interface Reading extends HostQuery {
@@ -33,24 +35,18 @@ export interface Reading extends HostQuery {
 }
 
 /** One step of a role in a play, or the play's own tasks. */
-export interface Stage {
+export interface Stage extends StepTraits {
   readonly role: string;
   /** The name of the step, if it has one. */
   readonly name?: string | undefined;
   /** The branches of `parallel` that contain its role. */
   readonly branches?: readonly BranchPart[] | undefined;
-  /** Whether its role has the option `selfContained`. */
-  readonly isSelfContained?: boolean | undefined;
   /** The program that runs its role. Its tasks are then only stand-ins. */
   readonly foreign?: Foreign | undefined;
   /** The tags of its play and its role. */
   readonly tags?: readonly string[];
   /** Whether it is the last step of its role. */
   readonly last: boolean;
-  /** Whether the step looks at the hosts before it returns their tasks. */
-  readonly hasContext: boolean;
-  /** Whether the tasks of its first host include those of all others. */
-  readonly isSameForAll?: boolean;
   /** Whether its role applies to the host. The other hosts have no tasks. */
   includes(host: InventoryHost): boolean;
   vars(host: InventoryHost): CheckedVars;
@@ -105,6 +101,8 @@ export function stagesOf(
         vars: (host) => vars.get(host.name) ?? {},
         step: withHostFacts(step),
         use,
+        owner: vars,
+        index,
         hasContext: step.length > 0,
         selected: tags.selectedBy([...(play.tags ?? []), ...use.tags]),
       }),
@@ -118,6 +116,8 @@ export function stagesOf(
     role: 'tasks',
     ...common,
     play: playName,
+    owner: planned,
+    index: 0,
     title: `tasks of play "${playName}"`,
     last: true,
     includes: () => true,
@@ -157,11 +157,7 @@ interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<
 }
 
 function stageOf({ title, play, use, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
-  const call = (host: InventoryHost, layout: Layout<CheckedVars>, query: Reading['query']): unknown =>
-    withGuards(
-      () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query })),
-      rest.selected,
-    );
+  const entries = new WeakMap<Layout<CheckedVars>, CachedStep | undefined>();
   const finish = (
     host: InventoryHost,
     given: unknown,
@@ -190,26 +186,46 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
     secretFiles?.add(tasks);
     return withHandlers(rest.role, tasks, play, after?.tasks);
   };
+  /** The tasks, or for an async function the promise of a function that finishes them. */
+  const build = (...[host, layout, first, reading]: [...Parameters<Stage['layOut']>, Reading?]) => {
+    const { query = () => new Promise(() => {}), after } = reading ?? {};
+    const entry = entries.get(layout);
+    const cached = entry?.tasks.get(host.name);
+    if (cached?.isFirst === (host.name === first)) {
+      secretFiles?.add(cached.list);
+      return cached.list;
+    }
+    const call = () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
+    const given = withGuards(call, rest.selected);
+    if (isPromise(given)) return given.then((list) => () => finish(host, list, first, after));
+    const tasks = finish(host, given, first, after);
+    if (entry) taskCache().store(rest, entry, host.name, host.name === first, tasks);
+    return tasks;
+  };
   return {
     ...rest,
-    step: async (context) => (context.hosts.length === 0 ? () => [] : asLayout(await step(context), title)),
-    layOut(host, layout, first) {
-      if (!rest.includes(host)) return [];
-      const given = call(host, layout, () => new Promise(() => {}));
-      if (!isPromise(given)) return finish(host, given, first);
-      // The run calls the function again, and reports its error.
-      given.catch(() => {});
-      return undefined;
+    async step(context) {
+      const hosts = context.hosts.map(({ name }) => name);
+      if (hosts.length === 0) return () => [];
+      const inputs: unknown[] = [rest.hasContext ? hosts : undefined];
+      const find = () => taskCache().find(rest, hosts, inputs);
+      // A step with a context is always called: it reads the facts that are compared, and may warn or hand values on.
+      const layout =
+        (!rest.hasContext && find()?.layout) || asLayout(await step(recording(context, inputs)), title);
+      entries.set(layout, find() ?? taskCache().add(rest, { inputs, layout, tasks: new Map() }));
+      return layout;
     },
-    async layOutReading(host, layout, first, { query, settle, after }) {
+    layOut(host, layout, first) {
+      const made = rest.includes(host) ? build(host, layout, first) : [];
+      // The run calls an async function again, and reports its error.
+      return isPromise(made) ? void made.catch(() => {}) : made;
+    },
+    async layOutReading(host, layout, first, reading) {
       if (!rest.includes(host)) return [];
-      const made = await settle<readonly Task[] | (() => readonly Task[])>(() => {
-        const given = call(host, layout, query);
-        return isPromise(given)
-          ? given.then((list) => () => finish(host, list, first, after))
-          : finish(host, given, first, after);
-      });
-      return typeof made === 'function' ? settle(made) : made;
+      const made = await reading.settle<Awaited<ReturnType<typeof build>>>(() =>
+        build(host, layout, first, reading),
+      );
+      return typeof made === 'function' ? reading.settle(made) : made;
     },
   };
 }

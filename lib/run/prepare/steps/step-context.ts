@@ -22,16 +22,34 @@ export type StepMode = Omit<StepContext<CheckedVars>, keyof StepView>;
 /** Creates the context for a step. All modes use this function. */
 export function stepContext(view: StepView, mode: StepMode): StepContext<CheckedVars> {
   return {
+    ...view,
+    ...mode,
     get hosts() {
       return view.hosts();
     },
-    playHosts: view.playHosts,
-    check: view.check,
-    earlierPlan: view.earlierPlan,
-    hasChanged: view.hasChanged,
-    cacheDir: view.cacheDir,
-    pending: (host) => view.pending(host),
-    group: (name) => view.group(name),
-    ...mode,
   };
+}
+
+/** A context that appends what a step reads and hands on to `log`. A unique symbol stands for a use that can't be compared. */
+export function recording(context: StepContext<CheckedVars>, log: unknown[]): StepContext<CheckedVars> {
+  return new Proxy(context, {
+    get(target, key) {
+      const member: unknown = Reflect.get(target, key);
+      // These are constant until the first change.
+      if (key === 'playHosts' || key === 'group' || key === 'pending') return member;
+      // The first entry is the names of the hosts. It counts only for a step that reads them.
+      if (key === 'hosts') log[0] ??= context.hosts.map(({ name }) => name);
+      else if (typeof member !== 'function') log.push(key === 'cacheDir' ? Symbol() : member);
+      if (typeof member !== 'function') return member;
+      return (...args: unknown[]) => {
+        const entry: unknown[] = [];
+        const length = log.push(entry);
+        const result: unknown = member(...args);
+        // Only the result of `received` counts, and not the queries of its fallback.
+        log.length = length;
+        entry[0] = result ?? args;
+        return result instanceof Promise ? result.then((value) => (entry[0] = value)) : result;
+      };
+    },
+  });
 }

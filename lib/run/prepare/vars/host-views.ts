@@ -38,7 +38,11 @@ export class HostViews {
 
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
-    return { ...this.of(host), vars: varsForCode(vars) };
+    // Spreading an object that has a getter is slow.
+    const { name, address, groups, inventoryVars, setting, givenByPlaybook } = this.of(
+      host,
+    ) as Required<HostView>;
+    return { name, address, groups, inventoryVars, setting, givenByPlaybook, vars: varsForCode(vars) };
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
@@ -71,10 +75,6 @@ export class HostViews {
   }
 
   #view(host: InventoryHost): HostView {
-    const read = <S extends VarsSchema, K extends keyof S['properties'] & string>(
-      of: RoleSettings<S>,
-      name: K,
-    ): SettingOf<S, K> => this.#setting(host, of, name);
     return {
       name: host.name,
       // A getter, so that an address with a template is an error only if it is used.
@@ -85,7 +85,7 @@ export class HostViews {
       },
       groups: host.groups,
       inventoryVars: host.vars,
-      setting: read,
+      setting: (of, name) => this.#setting(host, of, name),
       givenByPlaybook: () =>
         (this.#uses.get(host.name) ?? []).flatMap(({ given }) =>
           Object.keys(given).filter((name) => given[name] !== undefined),
@@ -106,11 +106,12 @@ export class HostViews {
     return known.get(key) as SettingOf<S, K>;
   }
 
-  #read(host: InventoryHost, { vars: schema, ...role }: RoleSettings<VarsSchema>, name: string): unknown {
+  #read(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string): unknown {
     const uses = this.#uses.get(host.name) ?? [];
-    const use = uses.findLast((each) => each.schema === schema && each.given[name] !== undefined);
-    const unused: RoleUse = { ...role, schema, given: {}, tags: [], steps: [], validate: () => {} };
-    const scope = this.scope(host, uses, use ?? uses.findLast((each) => each.schema === schema) ?? unused);
-    return roleVar(use ?? unused, host, this.#extra, scope, name, role.defaults?.(this.of(host)));
+    const own = uses.filter(({ schema }) => schema === of.vars);
+    const use = own.findLast(({ given }) => given[name] !== undefined);
+    const role = use ?? { ...of, schema: of.vars, given: {}, tags: [], steps: [], validate: () => {} };
+    const scope = this.scope(host, uses, use ?? own.at(-1) ?? role);
+    return roleVar(role, host, this.#extra, scope, name, of.defaults?.(this.of(host)));
   }
 }

@@ -65,7 +65,12 @@ export class Pool {
    * @param onOpening may start a command in the round trips that open the shell; not called if `onSession` must come first
    * @throws PlayError `unreachable`
    */
-  session(host: InventoryHost, become: BecomeUser | undefined, branch = '', onOpening?: OnOpening): Promise<HostSession> {
+  session(
+    host: InventoryHost,
+    become: BecomeUser | undefined,
+    branch = '',
+    onOpening?: OnOpening,
+  ): Promise<HostSession> {
     // A change through another login may have created the user.
     if (this.#failed.get(loginKey(host)) !== this.changes(host.name)) this.allowRetry(host);
     const key = `${loginKey(host)}${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}`;

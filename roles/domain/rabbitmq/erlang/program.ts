@@ -15,9 +15,16 @@ export function definitionsOf(functions: readonly string[]): string {
   return [...new Set(needed)].map((definition) => `${definition},\n`).join('');
 }
 
-function moduleOf(module: string): Readonly<Record<string, readonly string[]>> {
+/** The definitions that each exported function needs. */
+type Module = Readonly<Record<string, readonly string[]>>;
+
+const modules = new Map<string, Module>();
+
+function moduleOf(module: string): Module {
   try {
-    return createRequire(import.meta.url)(`#erlang/${module}`);
+    const loaded: Module = modules.get(module) ?? createRequire(import.meta.url)(`#erlang/${module}`);
+    modules.set(module, loaded);
+    return loaded;
   } catch (cause) {
     const advice = "if ts-play is part of a bundle, keep it external, as with esbuild's --external:ts-play";
     throw new Error(`the compiled ${module}.erl is missing: ${advice}`, { cause });

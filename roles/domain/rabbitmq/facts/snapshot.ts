@@ -128,8 +128,17 @@ ${askLive.script()}
 # A running broker on Khepri lists its members itself. Reading them from its disk takes longer.
 if ! { on_khepri && ${saidRunning}; }; then echo "members=$(disk_members)"; fi`;
 
+/** Many gates, steps and tasks parse the same reply. */
+const snapshots = new WeakMap<Reply, Snapshot>();
+
 /** @throws Error when the output is incomplete */
 export function parseSnapshot(reply: Reply): Snapshot {
+  const snapshot = snapshots.get(reply) ?? snapshotIn(reply);
+  snapshots.set(reply, snapshot);
+  return snapshot;
+}
+
+function snapshotIn(reply: Reply): Snapshot {
   const { stdout, stderr } = reply;
   const fields = fieldsOf(stdout);
   const passwordsSet = [...stdout.matchAll(/^password-set=([0-9a-f]{64})$/gm)].flatMap(
