@@ -25,6 +25,21 @@ export interface HostView {
   ): SettingOf<S, K>;
   /** The names of the variables that the playbook itself gives to the roles of this host. */
   readonly givenByPlaybook?: () => readonly string[];
+  /** @internal The parts of the playbook that the run selects for this host. */
+  readonly selection?: () => HostSelection;
+}
+
+/** @internal The effect of `--role`, `--limit`, tags, `--start-at-task` and `--resume` on one host. */
+export interface HostSelection {
+  /** The values of `--role`. */
+  readonly roles: readonly string[];
+  /** Whether a play matches the host, but `--limit` excludes it. */
+  readonly isOutsideLimit: boolean;
+  /**
+   * Whether a role's tasks with these tags run, in the host's last play with that role. `absent`: the host has no such play.
+   * `uncertain`: that depends on where `--start-at-task` matches.
+   */
+  statusOf(role: string, tags?: readonly string[]): 'selected' | 'uncertain' | 'excluded' | 'absent';
 }
 
 /** A role's variables. Other roles use this to read them. */

@@ -28,6 +28,8 @@ export interface ValidateContext extends Pick<StepContext<unknown>, 'playHosts' 
   readonly designOnly?: boolean;
   /** Shows a warning before the run begins: one sentence without a full stop. Missing if a spec calls `validate` itself. */
   readonly warn?: (text: string) => void;
+  /** @internal Where a host's variable is set. */
+  readonly placeOf?: (host: string, variable: string) => Spot['where'];
 }
 
 /** One use of a role in a playbook, for its linter. */
@@ -81,6 +83,8 @@ export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>>
   lint?(uses: readonly LintUse<VarsOf<S>>[], context: LintContext): readonly Finding[];
   /** Conditions that must hold in every play with this role. With `preflight`, before the run changes anything. */
   readonly gates?: readonly Gate[];
+  /** With `--role`, this role also runs on each host that has run one of these roles before it. `all` means any role. */
+  readonly runsWith?: 'all' | readonly string[];
   readonly steps: readonly T[];
 }
 
@@ -100,6 +104,8 @@ interface RoleBehaviour<V> extends RoleOptions {
   lint?(uses: readonly LintUse<V>[], context: LintContext): readonly Finding[];
   /** Conditions that must hold in every play with this role. With `preflight`, before the run changes anything. */
   readonly gates?: readonly Gate[];
+  /** With `--role`, this role also runs on each host that has run one of these roles before it. `all` means any role. */
+  readonly runsWith?: 'all' | readonly string[];
   /** For work that needs several hosts, or an order between them. All hosts finish a step before the next one begins. */
   readonly steps?: readonly StepBody<V>[];
   /** The tasks of each host. They run after the steps. */
@@ -155,6 +161,8 @@ export interface RoleUse extends RoleOptions {
   /** The findings of `ts-play lint` for all uses of the role in a playbook. */
   lint?(uses: readonly LintUse<CheckedVars>[], context: LintContext): readonly Finding[];
   readonly gates?: readonly Gate[];
+  /** With `--role`, this role also runs on each host that has run one of these roles before it. `all` means any role. */
+  readonly runsWith?: 'all' | readonly string[];
   readonly steps: readonly Step<CheckedVars>[];
 }
 
@@ -192,6 +200,7 @@ const KEYS = keysOf<AnyRole>({
   varsFiles: true,
   source: true,
   selfContained: true,
+  runsWith: true,
 });
 
 /** Checks the second argument of a role or an operation. @throws PlayError `input` for a wrong value or a misspelt key */
@@ -233,6 +242,7 @@ export function defineRole<
     return asRoleUse({
       name,
       selfContained,
+      ...(written.runsWith && { runsWith: written.runsWith }),
       prefix,
       otherPrefixes,
       schema,
@@ -264,6 +274,12 @@ function fullForm({ defaults, varsFiles, tasks, ...rest }: AnyRole, place: RoleS
   const { name, description = '', prefix = '', steps = [] } = rest;
   const refuse = (what: string, next: string) => inputError(what, { where: place, next });
   if (typeof name !== 'string' || name === '') throw refuse('a role needs a name', "write name: 'web'");
+  const { runsWith = [] } = rest;
+  if (runsWith !== 'all' && !(Array.isArray(runsWith) && runsWith.every((each) => typeof each === 'string')))
+    throw refuse(
+      `runsWith of role ${name} is neither 'all' nor a list of role names`,
+      "write runsWith: ['web']",
+    );
   const isByHost = typeof defaults === 'function';
   const values = isMap(defaults) ? defaults : undefined;
   const files = isByHost || values ? undefined : (defaults as VarsFiles | undefined);

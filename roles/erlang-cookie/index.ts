@@ -9,6 +9,7 @@ import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { installation, validateInstallation } from '../domain/rabbitmq/install/tasks.ts';
 import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { cookie } from './cookie.ts';
 import { earlyCookie } from './early.ts';
 import { lintCookie } from './lint.ts';
@@ -27,7 +28,7 @@ export const erlangCookie = defineRole({
         throw new Error(`erlang_cookie_seed is ${seed}, which is not a host of this play`);
   },
   lint: lintCookie,
-  gates: [foreignExpected, canInstall, isOffered, ownUnit, ...oneCluster, reachesAllMembers],
+  gates: [foreignExpected, canInstall, isOffered, ownUnit, ...oneCluster, reachesAllMembers, sharedSettings],
   steps: [
     step('copy the cookie', async (context) => {
       const [shared, missing, install, nodes] = await Promise.all([

@@ -1,18 +1,10 @@
-import { defineFact, type Gate, type GateContext, Secret, sh } from '../../lib/index.ts';
+import { type Gate, type GateContext, type Secret, sh } from '../../lib/index.ts';
+import { readCookie } from '../domain/rabbitmq/facts/cookie.ts';
 import { askBroker, isActive, knownMembers, type Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { WEAK_COOKIE } from '../domain/rabbitmq/rules/weak-cookie.ts';
-import { cookieFile, findBroker } from '../domain/rabbitmq/scripts/process.ts';
 import { cookieSettings } from '../domain/rabbitmq/settings/cookie.ts';
 import { candidateCookies, chooseCookie, newCookie } from './choose.ts';
 import { accepts, WAYS_OUT } from './cookie.ts';
-
-/** The cookie of a host. It is sent only to the other hosts, over stdin. */
-const readCookie = defineFact({
-  name: 'value of the Erlang cookie',
-  script: sh`${findBroker}
-if [ -f ${cookieFile} ]; then cat ${cookieFile}; fi`,
-  parse: ({ stdout }) => (stdout.trim() === '' ? undefined : new Secret(stdout.trim())),
-});
 
 /**
  * The cookie for all hosts when none is configured.
@@ -61,7 +53,6 @@ export const reachesAllMembers: Gate = {
       ...missed(
         changed.map(({ node }) => node),
         nodes,
-        inRun,
         hasIt,
       ),
     ];
@@ -81,18 +72,17 @@ function isAlone(node: Snapshot): boolean {
   return knownMembers(node).every((member) => member === node.node);
 }
 
-/** Members that keep the old cookie, because this run does not change their hosts. */
+/** Members that keep the old cookie, because their hosts are unreachable or not in the play. */
 function missed(
   changed: readonly Snapshot[],
   nodes: ReadonlyMap<string, Snapshot>,
-  inRun: readonly string[],
   hasIt: (host: string) => boolean,
 ): readonly string[] {
   const hosts = new Map([...nodes].map(([host, { node }]) => [node, host]));
   const members = [...new Set(changed.flatMap(knownMembers))];
   // Then only single nodes differ, and get the cookie of the others.
   if (members.some((node) => hasIt(hosts.get(node) ?? ''))) return [];
-  const left = members.filter((node) => !inRun.includes(hosts.get(node) ?? ''));
+  const left = members.filter((node) => !hosts.has(node));
   return left.length === 0
     ? []
     : [

@@ -2,13 +2,15 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Change, HostView, Task } from '../../lib/index.ts';
 import { madeInCluster } from '../domain/made/in-cluster.ts';
 import { type ClusterBody, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
+import { type PolicyChange, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import type { Live, Snapshot } from '../domain/rabbitmq/facts/snapshot.ts';
 import { competing, overlapping } from '../domain/rabbitmq/rules/overlap.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
+import { copyName } from '../domain/rabbitmq/settings/policy.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { advise } from './advice.ts';
 import { askKept, defaultQueueType } from './default-queue-type.ts';
-import { asMigrated, type Compiled, compile } from './definition.ts';
+import { asMigrated, type Compiled, compile, copyOf } from './definition.ts';
 import { withExistingLimit } from './delivery-limit.ts';
 import { missingLosses } from './intent.ts';
 import { withOtherVhosts } from './other-vhosts.ts';
@@ -38,6 +40,7 @@ export const setPolicy: ClusterBody<Vars> = async (cluster, context) => {
     const text = synchronisationWarning(wanted, copied);
     if (text !== undefined) warn(text);
   }
+  await warnOfLostMirrors(context, cluster, policyChanges(own, wanted, live));
   const saved =
     live?.running && removesPolicy(own, live)
       ? definitionsFirst(context, runningMembers(cluster, context.hosts))
@@ -67,6 +70,22 @@ export const reportUnreplicated: ClusterBody<Vars> = async ({ host, live, nodes 
     if (!host.vars.ha_policy_absent.includes(name)) warn(competing(wanted.policy.name, name, queue));
   if (advice) report(advice);
 };
+
+/** The policies that the role removes and sets, including the existing copies in other virtual hosts. */
+function policyChanges(
+  own: Vars,
+  { policy: main }: Compiled,
+  live: Live | undefined,
+): readonly PolicyChange[] {
+  const copies = (live?.policies ?? []).filter(
+    ({ name }) => name === copyName(main.name) && own.ha_policy_other_vhosts !== 'none',
+  );
+  return [
+    ...own.ha_policy_absent.map((name) => ({ vhost: main.vhost, name })),
+    main,
+    ...copies.map(({ vhost }) => copyOf(main, vhost)),
+  ];
+}
 
 /** Whether a policy exists that should be absent. */
 function removesPolicy(own: Vars, { policies, operatorPolicies }: Live): boolean {

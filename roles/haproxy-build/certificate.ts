@@ -1,10 +1,13 @@
 import { inputError, type RoleHost, type Secret, secret, type ValidateContext } from '../../lib/index.ts';
 import { checkPair } from '../domain/certificates/pair.ts';
 import { keyIn } from '../domain/certificates/pem.ts';
+import { keepsIntermediates } from '../domain/certificates/renewal.ts';
 import { clientsSettings } from '../domain/clients/settings.ts';
+import { PEM } from '../domain/haproxy/paths.ts';
 import { proxyPem } from '../domain/haproxy/pem.ts';
-import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { type HaproxyVars, haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
+import { HAPROXY } from '../domain/shared-settings/parts.ts';
 
 /**
  * Certificate, chain and key of the TLS port as one PEM text; undefined when there is no TLS port.
@@ -43,3 +46,17 @@ export function validateCertificate(
     warn,
   );
 }
+
+/** Rejects a certificate for the proxies that lacks a needed intermediate certificate. */
+export const keepsChain = keepsIntermediates({
+  part: HAPROXY,
+  paths: [PEM],
+  wanted({ setting }) {
+    if (setting(haproxySettings, 'haproxy_tls_port') === undefined || !managesHaproxy({ setting })) return [];
+    const pem = proxyPem(
+      setting(haproxySettings, 'haproxy_tls_pem'),
+      setting(haproxySettings, 'haproxy_tls_pem_file'),
+    );
+    return pem === undefined ? [] : [pem];
+  },
+});

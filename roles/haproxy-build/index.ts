@@ -6,7 +6,9 @@ import { versionedVars } from '../domain/haproxy/versions.ts';
 import { noSwitch } from '../domain/migration/progress/switch.ts';
 import { openFirewalls } from '../domain/protection/gate.ts';
 import { haproxyNeeds } from '../domain/protection/proxies.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
+import { keepsChain } from './certificate.ts';
 import { onExisting } from './existing.ts';
 import { positionOf } from './hard-stop.ts';
 import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
@@ -47,6 +49,8 @@ export const haproxyBuild = defineRole({
     passableCheck,
     openFirewalls('HAProxy', haproxyNeeds, managesHaproxy),
     noSwitch((proxy) => proxy.setting(haproxySettings, 'haproxy_backend_group')),
+    keepsChain,
+    sharedSettings,
   ],
   steps: [
     step('download and compile', build.make),

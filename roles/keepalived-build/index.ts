@@ -3,6 +3,7 @@ import { packagesAvailable } from '../domain/build/available.ts';
 import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { openFirewalls } from '../domain/protection/gate.ts';
 import { keepalivedNeeds } from '../domain/protection/proxies.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
@@ -25,6 +26,7 @@ export const keepalivedBuild = defineRole({
     ownConfig,
     freeAddresses,
     openFirewalls('VRRP', keepalivedNeeds, managesKeepalived),
+    sharedSettings,
   ],
   steps: [
     step('download and compile', build.make),

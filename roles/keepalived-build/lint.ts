@@ -1,15 +1,18 @@
 import { isIPv4 } from 'node:net';
-import type { Finding, LintContext, LintUse, RoleHost } from '../../lib/index.ts';
-import { haproxySettings } from '../domain/haproxy/settings.ts';
+import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
+import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
 import { sharesNetwork } from '../domain/keepalived/addresses.ts';
 import { instancesOf, instancesOn, MAIN } from '../domain/keepalived/instances.ts';
 import { readSite, type Site } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { compareVersions } from '../domain/rabbitmq/rules/versions.ts';
+import { HAPROXY, statusOf } from '../domain/shared-settings/parts.ts';
+import { wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
 import { priorities, rankOf } from './priority.ts';
 import { checkPort } from './tasks.ts';
+import { lintAgreement } from './vrrp/agreement.ts';
 import { lintVrrp } from './vrrp/judge.ts';
 
 type Use = LintUse<KeepalivedVars>;
@@ -32,17 +35,31 @@ const VARIABLES: Readonly<Record<string, string>> = {
 const PER_GROUP: ReadonlySet<string> = new Set(['priority', 'virtual_router_id']);
 
 /** Checks the configuration that the role would write, by a simulation of VRRP. */
-export function lintKeepalived(uses: readonly Use[], context: LintContext): readonly Finding[] {
+export function lintKeepalived(uses: readonly Use[]): readonly Finding[] {
   // A host has only one configuration: that of the last play.
   const sites = new Map(uses.flatMap((use) => use.hosts.map((host) => [host.name, siteOf(use, host)])));
   const each = uses.flatMap((use) =>
     use.hosts.flatMap((host) => [
       ...tooOld(use, host),
       ...vipOutsideSubnet(use, host),
-      ...wrongCheckPort(use, host, context),
+      ...wrongCheckPort(use, host),
     ]),
   );
   return [...lintVrrp([...sites.values()]), ...each];
+}
+
+/** The VRRP rules whose errors leave a virtual IP on no host or on several, even if nothing fails. */
+const OUTAGE_RULES: readonly string[] = ['vip-held-twice', 'vrrp-router-id-twice', 'vrrp-disagree'];
+
+/** The lint errors that mean a certain outage. They stop a run. */
+export function certainOutages(use: Use): readonly Finding[] {
+  // The validation of the variables covers the generated instances, so only custom instances need the parser.
+  const hasCustom = use.hosts.some(({ vars }) => vars.keepalived_extra_config !== undefined);
+  const vrrp = hasCustom ? lintAgreement(use.hosts.map((host) => siteOf(use, host))) : [];
+  return [
+    ...use.hosts.flatMap((host) => wrongCheckPort(use, host)),
+    ...vrrp.filter(({ severity, rule }) => severity === 'error' && OUTAGE_RULES.includes(rule)),
+  ];
 }
 
 /** Generates the host's configuration and parses it, so that the simulation uses exactly what would be written. */
@@ -85,13 +102,11 @@ function variableOf(statement: Statement, further: ReadonlySet<Statement>): stri
 }
 
 /** The check must use the port on which HAProxy answers. Otherwise no host ever takes the addresses. */
-function wrongCheckPort(use: Use, host: RoleHost<KeepalivedVars>, context: LintContext): readonly Finding[] {
-  const isProxy = context
-    .uses(haproxySettings.name)
-    .some(({ hosts }) => hosts.some(({ name }) => name === host.name));
+function wrongCheckPort(use: Use, host: RoleHost<KeepalivedVars>): readonly Finding[] {
+  const isProxy = statusOf(host, HAPROXY) !== 'absent' && managesHaproxy(host);
   const healthPort = host.setting(haproxySettings, 'haproxy_health_port');
   const checked = checkPort(host);
-  if (!isProxy || healthPort === checked) return [];
+  if (!isProxy || wantedHealthPorts(host).includes(checked)) return [];
   return [
     {
       ...use.at(host.name, 'keepalived_check_port'),

@@ -5,11 +5,13 @@ import { isVip } from '../domain/keepalived/addresses.ts';
 import { allVips, instancesOf } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { globalDefs } from './config.ts';
+import { certainOutages } from './lint.ts';
 import { priorities } from './priority.ts';
 import { keepalivedRecipe } from './recipe.ts';
 
 type Hosts = readonly RoleHost<KeepalivedVars>[];
-type Context = Pick<ValidateContext, 'playHosts' | 'designOnly'> & Partial<Pick<ValidateContext, 'group'>>;
+type Context = Pick<ValidateContext, 'playHosts' | 'designOnly' | 'placeOf'> &
+  Partial<Pick<ValidateContext, 'group'>>;
 
 /** Checks the variables before any host is contacted. */
 export function validateKeepalived(hosts: Hosts, context: Context): void {
@@ -24,6 +26,17 @@ export function validateKeepalived(hosts: Hosts, context: Context): void {
     () => validateAgreement(hosts),
     () => validateOrder(context),
   ]);
+  // The linter reports these errors together with its other findings.
+  if (!context.designOnly) rejectOutages(hosts, context);
+}
+
+function rejectOutages(hosts: Hosts, { placeOf }: Context): void {
+  const at = (host: string, variable: string) => ({ hosts: [host], where: placeOf?.(host, variable) ?? {} });
+  validateAll(
+    certainOutages({ play: '', hosts, at }).map(({ what, where, why, next }) => () => {
+      throw inputError(what, { where, why, next });
+    }),
+  );
 }
 
 function validateState(name: string, vars: KeepalivedVars): void {

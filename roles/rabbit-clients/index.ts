@@ -11,6 +11,7 @@ export const rabbitClients = defineRole({
   ...clientsSettings,
   selfContained: true,
   description: 'After a change, logs in through each virtual IP and at each port, as a client does.',
+  runsWith: 'all',
   validate(hosts) {
     for (const { vars } of hosts)
       if ((vars.rabbit_clients_user === undefined) !== (vars.rabbit_clients_password === undefined))

@@ -13,7 +13,9 @@ import { lastRestarts, postponedRestarts, restartSteps } from '../domain/rabbitm
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView } from '../domain/rabbitmq/rules/founding-node.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { advancedTasks, isAdvancedManaged } from './advanced.ts';
+import { diskLimitFits } from './disk-limit.ts';
 import { emptiedFiles, isConfWritten } from './emptied.ts';
 import { detectorTasks } from './failover/detector.ts';
 import { oneTickTime } from './failover/gate.ts';
@@ -31,6 +33,7 @@ import { pinnedTypes } from './pinned-types.ts';
 import { possibleConfig, refuseConfig } from './possible.ts';
 import { reachedByProxies } from './reached.ts';
 import { readByBroker } from './read-by-broker.ts';
+import { keepsChain } from './renewal.ts';
 import { configTasks, readSecrecy } from './tasks.ts';
 import { validate } from './validate.ts';
 
@@ -86,7 +89,17 @@ export const rabbitConfig = defineRole({
     'Configures brokers: rabbitmq.conf, TLS for clients and between nodes, cluster formation by peer discovery.',
   validate,
   lint: lintConfig,
-  gates: [...oneCluster, ownFiles, readByBroker, possibleConfig, reachedByProxies, oneTickTime],
+  gates: [
+    ...oneCluster,
+    ownFiles,
+    readByBroker,
+    possibleConfig,
+    reachedByProxies,
+    oneTickTime,
+    keepsChain,
+    diskLimitFits,
+    sharedSettings,
+  ],
   steps: [
     // Before the files are written: a broker that starts later reads them anyway and needs no restart.
     step('clear empty brokers for peer discovery', formationStep(blank)),
@@ -183,6 +196,7 @@ export const rabbitLastRestarts = defineRole({
   ...configSettings,
   selfContained: true,
   name: 'rabbit-last-restarts',
+  runsWith: [configSettings.name],
   description: 'Restarts brokers for changed settings, if that had to wait until the proxies had changed.',
   steps: [...lastRestarts<Vars>(), ...balanceSteps<Vars>(false)],
 });

@@ -1,15 +1,6 @@
-import type { Gate, GateContext, HostView } from '../../lib/index.ts';
-import { linkTitle } from '../domain/haproxy/facts/reach.ts';
+import type { Gate, HostView } from '../../lib/index.ts';
 import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
-import { announce, configured, runBoth } from '../domain/rabbitmq/rolling/both-sides.ts';
-import {
-  namesOn,
-  needsBothSides,
-  proxiesBefore,
-  type Route,
-  routesOf,
-  wantedLink,
-} from '../domain/rabbitmq/rolling/links.ts';
+import { proxiesBefore, type Route, routesOf, wantedLink } from '../domain/rabbitmq/rolling/links.ts';
 import { askListeners, type Running, wantedListeners } from '../domain/rabbitmq/rolling/listeners.ts';
 import { configSettings, type Vars } from '../domain/rabbitmq/settings/config.ts';
 import { varsOf } from '../domain/vars-of.ts';
@@ -22,7 +13,6 @@ export const reachedByProxies: Gate = {
   name: 'the proxies reach the brokers with their new settings',
   at: ['preflight'],
   async check(context) {
-    announce('brokers', context);
     const files = await context.query(context.next, askPartitionFiles);
     const written = context.next.filter((host) =>
       isConfWritten(varsOf<Vars>(host, configSettings), files.get(host.name)),
@@ -55,22 +45,9 @@ export const reachedByProxies: Gate = {
       ]),
       ...(await servicesCutOff(context, behind, behind.flatMap(proxiesOf))),
       ...(others.size > 0 && switching.length > 1 ? [oneByOne([...others], switching)] : []),
-      ...(await leftOut(routes, context)),
     ];
   },
 };
-
-/** The proxies that have to change with the brokers, and that the run does not configure. */
-async function leftOut(routes: readonly Route[], context: GateContext): Promise<readonly string[]> {
-  const inRun = await configured('proxies', context);
-  const cut = routes.filter((route) => needsBothSides(route) && !inRun.includes(route.proxy.name));
-  const [first] = cut;
-  if (first === undefined) return [];
-  const [brokers, proxies] = [namesOn('broker', cut), namesOn('proxy', cut)];
-  return [
-    `${brokers.join(', ')} would no longer serve the HAProxy of ${proxies.join(', ')}, which connects to ${linkTitle(first.link)}, and which this run does not configure; ${runBoth([...new Set([...context.playHosts.map(({ name }) => name), ...proxies])])}`,
-  ];
-}
 
 /** A change of the PROXY protocol or of TLS after which the clients of a running proxy can't connect. */
 function mismatch({ proxy, broker, link, wanted }: Route, now: Running | undefined): string | undefined {

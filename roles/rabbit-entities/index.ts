@@ -17,6 +17,7 @@ import {
   runningMembers,
 } from '../domain/rabbitmq/cluster-step.ts';
 import { askEntities, type Entity, removesAny } from '../domain/rabbitmq/entities/entity.ts';
+import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { askOccupied, replication } from '../domain/rabbitmq/entities/replication.ts';
 import { takenByJoin } from '../domain/rabbitmq/entities/taken-by-join.ts';
 import type { Entities } from '../domain/rabbitmq/facts/entities.ts';
@@ -24,6 +25,7 @@ import { completeCluster } from '../domain/rabbitmq/gates/one-cluster.ts';
 import { entitiesSettings, type Vars } from '../domain/rabbitmq/settings/entities.ts';
 import { definitionsFirst } from '../domain/rabbitmq/tasks/definitions-saved.ts';
 import { recordedPlugins } from '../domain/rabbitmq/tasks/plugins.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { lintUsers } from './lint.ts';
 import { lintQueues } from './lint-queues.ts';
 import { pluginsOff } from './plugins-off.ts';
@@ -39,7 +41,7 @@ export const rabbitEntities = defineRole({
     'Manages virtual hosts, users, permissions, limits, parameters, exchanges, queues, bindings, plugins, feature flags.',
   validate,
   lint: (uses) => [...lintUsers(uses), ...lintQueues(uses)],
-  gates: [possibleEntities, ...completeCluster],
+  gates: [possibleEntities, ...completeCluster, sharedSettings],
   steps: [
     step('enable and disable plugins', () => (host) => pluginTasks(host)),
     entitiesStep('set the entities', wantedEntities),
@@ -78,6 +80,7 @@ function entitiesStep(
     const state = live?.running ? (await query([host], held)).get(host.name) : undefined;
     refuse(host, entities, state);
     for (const text of state ? entities.flatMap(({ kept }) => kept?.(state) ?? []) : []) warn(text);
+    if (state) await warnOfLostMirrors(context, cluster, policyChangesOf(entities, state));
     const all = [...entities, ...administrators(host, state, check)];
     return [
       ...(state && removesAny(entities, state)

@@ -8,6 +8,7 @@ import { canInstall, isOffered } from '../domain/rabbitmq/install/gate.ts';
 import { ownUnit } from '../domain/rabbitmq/install/tarball.ts';
 import { restartSteps } from '../domain/rabbitmq/rolling/restart-steps.ts';
 import { joinSettings } from '../domain/rabbitmq/settings/join.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { together } from '../domain/together.ts';
 import { sameAdministrator } from './administrator.ts';
 import { canConnect } from './connected.ts';
@@ -35,6 +36,7 @@ export const rabbitJoin = defineRole({
     canConnect,
     sameAdministrator,
     openFirewalls('the brokers', brokerNeeds),
+    sharedSettings,
   ],
   steps: [
     step('install and start', together(openPorts, install, resolveHostNames, start)),

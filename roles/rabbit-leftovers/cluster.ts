@@ -5,6 +5,7 @@ import type { Vars } from '../domain/made/settings.ts';
 import { type Cluster, clusterOf, runningMembers } from '../domain/rabbitmq/cluster-step.ts';
 import { batched } from '../domain/rabbitmq/entities/combined.ts';
 import { askEntities, type Entity, entityTask } from '../domain/rabbitmq/entities/entity.ts';
+import { policyChangesOf, warnOfLostMirrors } from '../domain/rabbitmq/entities/lost-mirrors.ts';
 import { removalOf } from '../domain/rabbitmq/entities/removal.ts';
 import { MADE_PARAMETER, type Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { vhost } from '../domain/rabbitmq/entities/vhost.ts';
@@ -68,6 +69,14 @@ async function removals(
   );
   const stay = await staying(context, host, present, state);
   const going = present.filter((each) => !stay.has(each));
+  await warnOfLostMirrors(
+    context,
+    cluster,
+    policyChangesOf(
+      going.map(({ removal }) => removal),
+      state,
+    ),
+  );
   const forgotten = all.filter((each) => !stay.has(each)).map(({ thing }) => entryOf(thing));
   return [
     ...(going.length > 0 ? definitionsFirst(context, runningMembers(cluster, context.hosts)) : []),

@@ -2,6 +2,7 @@ import { defineRole, type Gate, type StepBody, step } from '../../lib/index.ts';
 import { askMade, HOST_RECORD } from '../domain/made/on-host.ts';
 import { removesLeftovers } from '../domain/made/recording.ts';
 import { leftoversSettings, type Vars } from '../domain/made/settings.ts';
+import { sharedSettings } from '../domain/shared-settings/gate.ts';
 import { inCluster } from './cluster.ts';
 import { onHosts } from './hosts.ts';
 
@@ -41,7 +42,7 @@ export const rabbitLeftovers = defineRole({
         `the groups ${brokers} and ${proxies} have no hosts: set rabbit_leftovers_broker_group or rabbit_leftovers_proxy_group`,
       );
   },
-  gates: [readableRecords],
+  gates: [readableRecords, sharedSettings],
   // An exchange or a shovel needs its plugin until it is removed.
   steps: [step('tidy the cluster', unlessKept(inCluster)), step('tidy the hosts', unlessKept(onHosts))],
 });

@@ -7,6 +7,7 @@ import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
 import type { Entities, Named } from '../domain/rabbitmq/facts/entities.ts';
 import { copyName, policySettings } from '../domain/rabbitmq/settings/policy.ts';
+import { bindingsToQueues, bindingsWarning } from './bindings.ts';
 import { usedRoutes } from './routes.ts';
 import type { Context } from './scope.ts';
 
@@ -40,18 +41,25 @@ export async function staying(
   present: readonly Leftover[],
   state: Entities,
 ): Promise<ReadonlySet<Leftover>> {
+  const bindings = bindingsToQueues(present);
   const [bound, mirroring] = await Promise.all([
-    boundExchanges(context, host, present, state),
+    boundExchanges(
+      context,
+      host,
+      present.filter((each) => !bindings.has(each)),
+      state,
+    ),
     mirroringPolicies(context, host, present, state),
   ]);
   const whole = present.filter(({ thing }) => ['user', 'vhost', 'queue'].includes(thing.what));
-  const kept = new Set([...whole, ...bound, ...mirroring]);
+  const kept = new Set([...whole, ...bindings, ...bound, ...mirroring]);
   const going = present.filter((each) => !kept.has(each));
   const named = [...kept, ...(await usedRoutes(context, host, going, bound))];
   for (const [kind, words] of Object.entries(NAMED)) {
     const things = named.flatMap(({ thing }) => (thing.what === kind && 'name' in thing ? thing : []));
     if (things.length > 0) context.warn(warningOf(things, words));
   }
+  if (bindings.size > 0) context.warn(bindingsWarning(bindings));
   const fixed = present.filter((each) => {
     const { thing } = each;
     // The type belongs to a virtual host that stays.

@@ -14,6 +14,7 @@ import type { Selection } from '../options.ts';
 import { CONTROLLER, lockHosts, type MatchedHosts, playHosts, withPlayLogin } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
+import { RunSelection } from './selection.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { HostViews } from './vars/host-views.ts';
 import { hasLateVars } from './vars/late-vars.ts';
@@ -83,7 +84,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const uses = playbook.plays.flatMap((play) => play.roles ?? []);
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text);
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
-  const views = new HostViews(inventory, extra);
+  const views = new HostViews(inventory, extra, new RunSelection(selection));
   const matching = patternErrors(playbook, planning);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
@@ -105,6 +106,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
       warn: (text: string) => warn(text),
+      placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
     };
     for (const { use, vars, usesFacts } of play.roles)
       if (!usesFacts) mistakes.attempt(() => validateTogether(use, play, vars, context));
@@ -156,16 +158,24 @@ function planPlay(
   if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
   const names = all.map((host) => host.name);
   const limited = new Set(limitedTo(names, selection.limit, inventory, warn));
+  const isInLimit = (host: InventoryHost) => limited.has(host.name) || host === CONTROLLER;
+  const selected = new Map(
+    all.map((host) => [
+      host.name,
+      views.selection.add(host.name, { name, play, isInLimit: isInLimit(host) }),
+    ]),
+  );
+  const wanted = selection.roles ?? [];
   const hosts = all
-    .filter((host) => limited.has(host.name) || host === CONTROLLER)
+    .filter((host) => isInLimit(host) && (wanted.length === 0 || selected.get(host.name)?.length))
     .map((host) => withPlayLogin(host, play, warn));
   // Not in the order of `order`: with `shuffle`, a role that numbers its hosts would change them in every run.
   const allHosts = matched.map((host) => views.of(host));
   views.add(play.roles ?? [], allHosts);
-  const wanted = selection.roles ?? [];
-  const uses = (play.roles ?? []).filter((use) => wanted.length === 0 || wanted.includes(use.name));
-  const roles = uses.flatMap((use) => {
-    const own = mistakes.attempt(() => hosts.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
+  const roles = (play.roles ?? []).flatMap((use) => {
+    const chosen = hosts.filter((host) => selected.get(host.name)?.includes(use));
+    if (wanted.length > 0 && chosen.length === 0) return [];
+    const own = mistakes.attempt(() => chosen.filter((host) => use.appliesTo?.(views.of(host)) ?? true));
     const vars = new Map<string, CheckedVars>();
     for (const host of own ?? []) {
       const scope = views.scope(host, play.roles, use);
@@ -176,12 +186,11 @@ function planPlay(
     const usesFacts = factBook().reads > 0 && [...vars.values()].some(hasLateVars);
     return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }) }] : [];
   });
-  const idle = wanted.length > 0 && uses.length === 0;
   return {
     name,
     play,
     allHosts,
-    hosts: idle ? [] : hosts,
+    hosts,
     ...paceOf(hosts, play),
     roles,
     none,

@@ -72,3 +72,8 @@ export function attempt<T>(make: () => T): T | undefined {
     return undefined;
   }
 }
+
+/** The certificates in a file on a host. Damaged certificates are skipped, because a run must be able to replace them. */
+export function readableCertificates(text: string): readonly X509Certificate[] {
+  return (text.match(CERTIFICATE) ?? []).flatMap((block) => attempt(() => new X509Certificate(block)) ?? []);
+}

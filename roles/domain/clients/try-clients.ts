@@ -2,6 +2,7 @@ import type { HostView, StepContext } from '../../../lib/index.ts';
 import { few } from '../few.ts';
 import { askGreetings, endpointTitle } from '../haproxy/facts/greeting.ts';
 import { haproxySettings, managesHaproxy } from '../haproxy/settings.ts';
+import { asDeployed } from './deployed.ts';
 import { type Finding, isReached, judge, type Verdict } from './judge.ts';
 import { certificatesOf, loginOf, type Way, waysOf } from './tours.ts';
 import { askVisits, type Visit, type Visits } from './visits.ts';
@@ -32,6 +33,15 @@ const OBSTACLES = {
 
 /** Goes through each virtual address and each port as a client does. The brokers behind a proxy are its clients. */
 export async function tryClients(context: Context, scope: Scope): Promise<Clients> {
+  const { view, omissions } = await asDeployed(context, scope);
+  const found = await visitPorts(
+    { query: context.query, group: (name) => context.group(name).map(view) },
+    { ...scope, brokers: scope.brokers.map(view), proxies: scope.proxies.map(view) },
+  );
+  return { ...found, omissions: [...omissions, ...found.omissions] };
+}
+
+async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
   const { brokers, proxies, without = [], configured } = scope;
   const isCurrent = ({ name }: HostView) => configured?.has(name) === true;
   const ways = waysOf(proxies, configured ? proxies.filter(isCurrent) : proxies);

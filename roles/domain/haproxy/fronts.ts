@@ -13,7 +13,8 @@ export interface Front {
   readonly variable: PortVariable;
 }
 
-const POSSIBLE: readonly Omit<Front, 'port'>[] = [
+/** Every port that a proxy can have for clients. */
+export const POSSIBLE_FRONTS: readonly Omit<Front, 'port'>[] = [
   { protocol: 'amqp', tls: false, variable: 'haproxy_front_port' },
   { protocol: 'amqp', tls: true, variable: 'haproxy_tls_port' },
   ...SERVICES.flatMap((protocol) => [
@@ -42,7 +43,7 @@ function fronts(
   portOf: (variable: PortVariable) => number | undefined,
   isTlsOnly: boolean,
 ): readonly Front[] {
-  return POSSIBLE.flatMap((each) => {
+  return POSSIBLE_FRONTS.flatMap((each) => {
     const port = isTlsOnly && each.variable === 'haproxy_front_port' ? undefined : portOf(each.variable);
     return port === undefined ? [] : [{ ...each, port }];
   });

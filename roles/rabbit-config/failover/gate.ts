@@ -1,32 +1,16 @@
 import type { Gate, HostView } from '../../../lib/index.ts';
 import { hasFastFailover } from '../../domain/failover.ts';
-import { few } from '../../domain/few.ts';
-import { askBroker, knownMembers } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { askPartitionFiles, type PartitionFiles, TICK_KEY } from '../partition-files.ts';
 import { DROP_INS } from '../paths.ts';
-import { foundInDropIn, setByOthers, wantedInDropIn } from './wanted.ts';
+import { setByOthers, wantedInDropIn } from './wanted.ts';
 
-/** Refuses a run after which members of a cluster would start with different tick times. */
+/** Rejects variables and unmanaged files that would give the members of a cluster different tick times. */
 export const oneTickTime: Gate = {
   name: 'all brokers get the same tick time',
   at: ['preflight'],
   async check({ next, playHosts, query }) {
-    const others = playHosts.filter((host) => !next.some(({ name }) => name === host.name));
-    if (others.length === 0 && !next.some(hasFastFailover)) return [];
-    const [files, nodes] = await Promise.all([
-      query(playHosts, askPartitionFiles),
-      query(playHosts, askBroker),
-    ]);
-    const isOutdated = (host: HostView) => foundInDropIn(files.get(host.name)) !== wantedInDropIn(host);
-    const isMember = ({ name }: HostView) => {
-      const node = nodes.get(name);
-      return node !== undefined && knownMembers(node).length > 1;
-    };
-    const left = next.some(isOutdated) ? others.filter(isMember).filter(isOutdated) : [];
-    if (left.length > 0)
-      return [
-        `rabbit_failover changes the tick time, but the run leaves out ${few(left.map(({ name }) => name))}: run it without --limit`,
-      ];
+    if (!next.some(hasFastFailover)) return [];
+    const files = await query(next, askPartitionFiles);
     if (new Set(playHosts.map(wantedInDropIn)).size > 1)
       return [
         `${TICK_KEY} in rabbit_config_settings differs between the brokers: set it once, for their group`,

@@ -46,12 +46,11 @@ describe('the preflight of erlang-cookie', () => {
     assert.deepEqual(await reasons({ nodes: single, inRun: ['a'] }), []);
   });
 
-  it('refuses a new cookie that members outside of the run would miss', async () => {
-    const [reason = '', ...more] = await reasons({ inRun: ['a', 'b'] });
+  it('refuses a new cookie that an unreachable member would miss', async () => {
+    const nodes = { a: running('a', { members }), b: running('b', { members }) };
+    const [reason = '', ...more] = await reasons({ nodes });
     assert.match(reason, /would not reach rabbit@c,.*all hosts.*remove erlang_cookie/);
     assert.deepEqual(more, []);
-    const { a, b } = { a: running('a', { members }), b: running('b', { members }) };
-    assert.match((await reasons({ nodes: { a, b } })).join(), /would not reach rabbit@c/, 'unreachable');
   });
 
   it('lets a single member get the cookie of the others', async () => {

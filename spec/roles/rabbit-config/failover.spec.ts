@@ -91,9 +91,7 @@ describe('rabbit_failover on brokers', () => {
     ).join();
   };
 
-  it('changes only on all members together', async () => {
-    assert.match(await refusal(fast, '', 1), /leaves out b: run it without --limit/);
-    assert.match(await refusal({}, OURS, 1), /leaves out b/);
+  it('must be the same in the variables of all members', async () => {
     assert.match(
       await refusal(fast, '', 2, { rabbit_config_settings: { net_ticktime: '9' } }),
       /differs between/,

@@ -115,6 +115,28 @@ describe('the role rabbit-leftovers', function () {
     assert.deepEqual(names(site, 'policies'), ['two']);
   });
 
+  const ROUTED = {
+    rabbit_entities_queues: [{ name: 'orders' }],
+    rabbit_entities_exchanges: [{ name: 'inner' }],
+    rabbit_entities_bindings: [
+      { source: 'amq.topic', destination: 'inner', destination_type: 'exchange' },
+      { source: 'inner', destination: 'orders' },
+    ],
+  };
+
+  it('keeps and names the whole route to a queue that stays', async () => {
+    const site = await siteAfter(ROUTED, {});
+    assert.deepEqual([site.metadata.all('bindings').length, names(site, 'exchanges')], [2, ['inner']]);
+    assert.match(site.warnings.join(), /because their queues stay: .*"destination":"orders"/);
+  });
+
+  it('removes the route when that queue is deleted or listed again', async () => {
+    for (const list of ['rabbit_entities_queues_absent', 'rabbit_entities_queues']) {
+      const site = await siteAfter(ROUTED, {}, { [list]: [{ name: 'orders' }] });
+      assert.deepEqual([site.metadata.all('bindings'), names(site, 'exchanges')], [[], []], list);
+    }
+  });
+
   it('keeps an exchange with a binding of others', async () => {
     const binding = {
       vhost: '/',

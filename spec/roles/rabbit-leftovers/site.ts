@@ -49,7 +49,7 @@ const OF_ONE_HOST = [
   'rabbit_node_type',
 ];
 
-function inventoryOf(values: Values) {
+export function inventoryOf(values: Values) {
   const varsOf = (isOwn: boolean) =>
     Object.fromEntries(Object.entries(values).filter(([name]) => OF_ONE_HOST.includes(name) === isOwn));
   const hosts = Object.fromEntries(
@@ -71,7 +71,7 @@ export async function loadSite(): Promise<Playbook> {
 /** The last plans, by their variables. Most are run twice. */
 const plans = new Map<string, readonly PlannedPlay[]>();
 
-function planOf(playbook: Playbook, values: Values, limit: string): readonly PlannedPlay[] {
+export function planOf(playbook: Playbook, values: Values, limit: string): readonly PlannedPlay[] {
   const key = JSON.stringify([playbook.name, values, limit]);
   const plays =
     plans.get(key) ?? plan(playbook, inventoryOf(values), noExtraVars, { designOnly: true, limit });
@@ -99,6 +99,9 @@ export class Site {
   dependents: readonly object[] = [];
   /** The variables that each role has read. Only if all roles run. */
   readonly reads = new Map<string, Set<string>>();
+  /** Whether all hosts get their tasks, not only the first. */
+  isComplete = false;
+  onApplied: ((role: string, task: Task, machine: Machine) => void) | undefined;
   readonly #playbook: Playbook;
   readonly #only: readonly string[] | undefined;
 
@@ -124,7 +127,7 @@ export class Site {
         const noting = this.#notingReads(use);
         const context: StepContext<CheckedVars> = {
           hosts: hostsOf(play, vars)
-            .filter(({ name }) => isLast || name === 'one')
+            .filter(({ name }) => isLast || this.isComplete || name === 'one')
             .map(noting),
           playHosts: play.allHosts.map(noting),
           check: false,
@@ -145,14 +148,16 @@ export class Site {
   }
 
   /** @returns the tasks of the role */
-  async #perform({ steps }: RoleUse, context: StepContext<CheckedVars>): Promise<readonly Task[]> {
+  async #perform({ name, steps }: RoleUse, context: StepContext<CheckedVars>): Promise<readonly Task[]> {
     const all: Task[] = [];
     for (const step of steps.filter((each) => !WITHOUT_CONFIGURATION.test(nameOfStep(each) ?? ''))) {
       const layout = orNoTasks(await step(context));
       for (const host of context.hosts)
         for (const task of layout(host)) {
           all.push(task);
-          this.machine(task.options.on ?? host.name).apply(task);
+          const machine = this.machine(task.options.on ?? host.name);
+          machine.apply(task);
+          this.onApplied?.(name, task, machine);
         }
     }
     return all;
@@ -160,7 +165,7 @@ export class Site {
 
   /** Returns a function that makes a host note the variables that a role reads. */
   #notingReads({ name, schema }: RoleUse): <H extends HostView>(host: H) => H {
-    if (this.#only) return (host) => host;
+    if (this.#only || this.isComplete) return (host) => host;
     const read = this.reads.get(name) ?? new Set(Object.keys(schema.properties));
     this.reads.set(name, read);
     return (host) => {

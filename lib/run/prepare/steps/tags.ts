@@ -13,10 +13,18 @@ export function selectedBy(
   return (task) => {
     // Tags don't apply to handlers: a pending handler must always run.
     if (task.type === 'handler') return true;
-    const own = [...inherited, ...(task.options.tags ?? [])];
-    const tags = new Set(own.length === 0 ? ['untagged'] : own);
-    return isRequested(tags, only.length === 0 ? ['all'] : only) && !isSkipped(tags, skip);
+    return areTagsSelected([...inherited, ...(task.options.tags ?? [])], only, skip);
   };
+}
+
+/** Whether `--tags` and `--skip-tags` select a task with exactly these tags. */
+export function areTagsSelected(
+  own: readonly string[],
+  only: readonly string[] = [],
+  skip: readonly string[] = [],
+): boolean {
+  const tags = new Set(own.length === 0 ? ['untagged'] : own);
+  return isRequested(tags, only.length === 0 ? ['all'] : only) && !isSkipped(tags, skip);
 }
 
 function isRequested(tags: ReadonlySet<string>, only: readonly string[]): boolean {

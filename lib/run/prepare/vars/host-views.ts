@@ -6,11 +6,13 @@ import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
+import { RunSelection } from '../selection.ts';
 import { RoleScope } from './role-scope.ts';
 import { roleVar } from './vars.ts';
 
 /** The hosts of an inventory as roles see them, with the variables that the playbook gives to their roles. */
 export class HostViews {
+  readonly selection: RunSelection;
   readonly #inventory: Inventory;
   readonly #extra: ExtraVars;
   /** All roles that the playbook has for a host, in order. */
@@ -19,7 +21,8 @@ export class HostViews {
   /** By schema, then by variable and host. Roles read the same settings of all hosts in many steps. */
   readonly #settings = new Map<VarsSchema, Map<string, unknown>>();
 
-  constructor(inventory: Inventory, extra: ExtraVars) {
+  constructor(inventory: Inventory, extra: ExtraVars, selection = new RunSelection({})) {
+    this.selection = selection;
     this.#inventory = inventory;
     this.#extra = extra;
   }
@@ -86,6 +89,7 @@ export class HostViews {
       groups: host.groups,
       inventoryVars: host.vars,
       setting: (of, name) => this.#setting(host, of, name),
+      selection: () => this.selection.of(host.name),
       givenByPlaybook: () =>
         (this.#uses.get(host.name) ?? []).flatMap(({ given }) =>
           Object.keys(given).filter((name) => given[name] !== undefined),

@@ -12,6 +12,7 @@ import { loadSecretsOf } from '../../../util/secrets/slow-secrets.ts';
 import { VaultedSecret } from '../../../vault/current.ts';
 import type { Selection } from '../../options.ts';
 import { playHosts } from '../hosts-of.ts';
+import { isRoleSelected } from '../selection.ts';
 import { refuseMalformed } from '../well-formed.ts';
 import { formerNames } from './vars.ts';
 
@@ -35,9 +36,8 @@ export async function loadUsedSecrets(
         renewed(task),
   );
   const used: unknown[] = [];
-  const wanted = selection.roles ?? [];
   for (const play of playbook.plays) {
-    const uses = (play.roles ?? []).filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+    const uses = (play.roles ?? []).filter((use) => isRoleSelected(use, selection.roles));
     const schemas = [...uses.map(({ schema }) => schema), ...(play.vars === undefined ? [] : [play.vars])];
     const names = new Set(schemas.flatMap(namesIn));
     used.push(...uses.map(({ given }) => given));

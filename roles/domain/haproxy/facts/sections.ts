@@ -16,15 +16,21 @@ export interface Section {
 export const askSections = defineFact<readonly Section[]>({
   name: 'sections of HAProxy for other protocols',
   script: sh`sed -n '/^listen ${BACKEND}-/,/^$/p' ${CONFIG} 2>/dev/null || :`,
-  parse: ({ stdout }) =>
-    SERVICES.flatMap((service) => {
-      const text = stdout.split(/^listen /m).find((each) => each.startsWith(`${backendOf(service)}\n`));
-      if (text === undefined) return [];
-      const ports = [...text.matchAll(/^ +bind \S+:(\d+)/gm)].map(([, port]) => Number(port));
-      const links = [...text.matchAll(/^ +server (\S+) \S+:(\d+) .*/gm)].map(
-        ([line, name, port]) =>
-          [String(name), { port: Number(port), proxyProtocol: line.includes(' send-proxy') }] as const,
-      );
-      return { service, ports: [...new Set(ports)], links: new Map(links) };
-    }),
+  parse: ({ stdout }) => sectionsIn(stdout),
 });
+
+/** Parses these sections from haproxy.cfg. */
+export function sectionsIn(config: string): readonly Section[] {
+  return SERVICES.flatMap((service) => {
+    const text = config
+      .split(/^(?:listen|frontend) /m)
+      .find((each) => each.startsWith(`${backendOf(service)}\n`));
+    if (text === undefined) return [];
+    const ports = [...text.matchAll(/^ +bind \S+:(\d+)/gm)].map(([, port]) => Number(port));
+    const links = [...text.matchAll(/^ +server (\S+) \S+:(\d+) .*/gm)].map(
+      ([line, name, port]) =>
+        [String(name), { port: Number(port), proxyProtocol: line.includes(' send-proxy') }] as const,
+    );
+    return { service, ports: [...new Set(ports)], links: new Map(links) };
+  });
+}

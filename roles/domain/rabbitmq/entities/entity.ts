@@ -5,6 +5,7 @@ import {
   defineTask,
   type Fact,
   type Pending,
+  type Secret,
   type Task,
   type TaskOptions,
 } from '../../../../lib/index.ts';
@@ -12,6 +13,15 @@ import { type Entities, type EntityQuery, readEntities } from '../facts/entities
 import type { MetadataEdit, Removed } from '../writer/edits.ts';
 import { writer } from '../writer/writer.ts';
 import type { Thing } from './thing.ts';
+
+export interface WantedUser {
+  readonly name: string;
+  readonly password?: Secret | undefined;
+  /** From a definitions file, instead of a password. */
+  readonly hash?: { readonly value: string; readonly algorithm: string } | undefined;
+  readonly tags?: readonly string[] | undefined;
+  readonly limits?: Readonly<Record<string, number>> | undefined;
+}
 
 /** One entity that should exist in the cluster, or should not. Pure functions: they get the state and return edits. */
 export interface Entity {
@@ -24,6 +34,8 @@ export interface Entity {
   readonly vhost?: string;
   /** The virtual host whose default queue type must not be chosen for it: it sets one, or it is a durable classic queue. */
   readonly fixesTypeOf?: string | undefined;
+  /** Its properties, if it is a user. */
+  user?(): WantedUser;
   /** What it wants to exist, for the record of what ts-play made. */
   things?(): readonly Thing[];
   /** `pending` as in a task type: the claims of earlier tasks that would change something, in check mode. */
@@ -45,9 +57,9 @@ interface EntityWant {
   readonly held: () => Fact<Entities>;
 }
 
-/** The task for one entity. Stored plans have a hash of its arguments, so those are without `things`. */
+/** The task for one entity. Stored plans have a hash of its arguments, so those are without `things` and `user`. */
 export function entityTask(
-  { entity: { things: _, ...entity }, held }: EntityWant,
+  { entity: { things: _, user: __, ...entity }, held }: EntityWant,
   options?: TaskOptions,
 ): Task {
   return task({ entity, held }, options);

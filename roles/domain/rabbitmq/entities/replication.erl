@@ -1,6 +1,6 @@
 %% How the queues of a virtual host are replicated. Patterns are matched with the broker's own engine.
 -module(replication).
--export([unreplicated/3, to_copy/3, occupied/0]).
+-export([unreplicated/3, to_copy/3, occupied/0, losing_mirrors/3]).
 -import(prelude, [field/2]).
 
 %% The queues that match the policy but are not replicated as wanted. Members is null for mirrors.
@@ -62,6 +62,26 @@ occupied() ->
                        not Mirrors orelse rabbit_policy:get(<<"ha-mode">>, Queue) =:= undefined],
     #{used => lists:usort(lists:map(fun amqqueue:get_vhost/1, Queues)),
       unreplicated => lists:usort(lists:map(fun amqqueue:get_vhost/1, Single))}.
+
+%% The queues that have mirrors with the policies Before, and none with the policies After. Both lists begin with
+%% the highest priority. An operator policy with ha-mode takes precedence over them.
+losing_mirrors(Before, After, Shown) ->
+    Lost = lists:sort([{amqqueue:get_vhost(Queue), name(Queue), Policy}
+                       || Queue <- rabbit_amqqueue:list(), can_mirror(Queue),
+                          {Policy, false} <- [first_match(After, Queue)], {_, true} <- [first_match(Before, Queue)],
+                          not sets_mirrors(amqqueue:get_operator_policy(Queue))]),
+    #{total => length(Lost),
+      queues => [#{vhost => Vhost, name => Name, policy => Policy}
+                 || {Vhost, Name, Policy} <- lists:sublist(Lost, Shown)]}.
+
+first_match(Policies, Queue) ->
+    hd([{Name, Mirrors}
+        || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"pattern">> := Pattern, <<"mirrors">> := Mirrors} <- Policies,
+           Vhost =:= amqqueue:get_vhost(Queue), (catch re:run(name(Queue), Pattern, [{capture, none}])) =:= match]
+       ++ [{null, false}]).
+
+sets_mirrors([_ | _] = Policy) -> lists:keymember(<<"ha-mode">>, 1, rabbit_data_coercion:to_proplist(field(definition, Policy)));
+sets_mirrors(_) -> false.
 
 matching(Queues, Pattern) ->
     {ok, Compiled} = re:compile(Pattern),

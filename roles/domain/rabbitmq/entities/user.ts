@@ -1,20 +1,13 @@
-import type { Change, Secret } from '../../../../lib/index.ts';
+import type { Change } from '../../../../lib/index.ts';
 import type { Entities, LimitedUser } from '../facts/entities.ts';
 import type { BrokerUser } from '../facts/snapshot.ts';
 import { hasPassword } from '../rules/password.ts';
 import type { MetadataEdit } from '../writer/edits.ts';
 import { claimOf } from './claim.ts';
 import { sorted } from './compare.ts';
-import { absent, type Entity } from './entity.ts';
+import { absent, type Entity, type WantedUser } from './entity.ts';
 
-export interface WantedUser {
-  readonly name: string;
-  readonly password?: Secret | undefined;
-  /** From a definitions file, instead of a password. */
-  readonly hash?: { readonly value: string; readonly algorithm: string } | undefined;
-  readonly tags?: readonly string[] | undefined;
-  readonly limits?: Readonly<Record<string, number>> | undefined;
-}
+export type { WantedUser };
 
 /**
  * A user in the broker's internal database. Omitted properties stay unchanged. A new user without a password can't log
@@ -26,6 +19,7 @@ export function user(wanted: WantedUser): Entity {
   return {
     title: `user ${wanted.name}`,
     claims: { [claimOf('user', wanted.name)]: JSON.stringify({ tags, limits }) },
+    user: () => wanted,
     things: () => [
       { what: 'user', name: wanted.name },
       ...(tags ?? []).map((name) => ({ what: 'user_tag', user: wanted.name, name }) as const),
@@ -64,7 +58,8 @@ function differences(now: LimitedUser | undefined, wanted: WantedUser): readonly
   return changes;
 }
 
-function hasLogin(now: LimitedUser, { password, hash }: WantedUser): boolean {
+/** Whether the user has the wanted password or hash. */
+export function hasLogin(now: BrokerUser, { password, hash }: WantedUser): boolean {
   if (password) return hasPassword(now, password);
   return hash === undefined || (hash.value === now.hash && hash.algorithm === now.algorithm);
 }

@@ -1,6 +1,6 @@
 %% How a broker admits clients.
 -module(clients).
--export([close/0, listeners/0, admission/0]).
+-export([close/0, listeners/0, plugin_listeners/0, admission/0]).
 
 %% Closes the broker's ports, which fails the checks of the proxies, and ends its connections. They are
 %% killed, because an orderly close waits for each one, also for one that hangs. The next start of the
@@ -17,6 +17,16 @@ listeners() ->
       ports => ports(All), tlsPorts => ports(Tls), hasAddress => ports(All) =/= All}.
 
 ports(All) -> [if is_tuple(Listener) -> element(2, Listener); true -> Listener end || Listener <- All].
+
+%% The ports that the broker's plugins listen on. The management plugin's protocol is `http`.
+plugin_listeners() ->
+    true = rabbit:is_running(),
+    [#{protocol => Protocol, port => Port, proxyProtocol => has_proxy_protocol(Protocol)}
+     || {listener, _, Protocol, _, _, Port, _} <- rabbit_networking:node_listeners(node())].
+
+has_proxy_protocol(mqtt) -> application:get_env(rabbitmq_mqtt, proxy_protocol, false);
+has_proxy_protocol(stomp) -> application:get_env(rabbitmq_stomp, proxy_protocol, false);
+has_proxy_protocol(_) -> false.
 
 %% `Admission` of rabbit-status/admission.ts.
 admission() ->

@@ -5,6 +5,7 @@ import { notTheLastServer, othersServe } from '../../../../../roles/domain/rabbi
 import { routesOf } from '../../../../../roles/domain/rabbitmq/rolling/links.ts';
 import { lastRestarts, restartSteps } from '../../../../../roles/domain/rabbitmq/rolling/restart-steps.ts';
 import { admitReady, noHalfSwitch } from '../../../../../roles/domain/rabbitmq/rolling/switching.ts';
+import { Comparison } from '../../../../../roles/domain/shared-settings/compare.ts';
 import { keepsBrokers } from '../../../../../roles/haproxy-build/keeps-brokers.ts';
 import { reachedByProxies } from '../../../../../roles/rabbit-config/reached.ts';
 import { packed } from '../packed.ts';
@@ -164,25 +165,25 @@ describe('a run that would change only one side', () => {
     (vars: object, base = PLAIN): Inventory =>
     (host) => ({ ...base(host), ...vars });
 
+  /** The brokers that the proxy would lose in a run on these hosts. */
+  async function lostWith(inventory: Inventory, selected: readonly string[]): Promise<readonly string[]> {
+    const { gate, hosts: brokers, proxies } = three().run(inventory);
+    const conflicts = await new Comparison({ brokers, proxies }, gate).conflicts(({ name }) =>
+      selected.includes(name) ? 'selected' : 'excluded',
+    );
+    return conflicts.map(({ pair }) => pair[1].name);
+  }
+
   it('is refused without the proxies, unless the brokers keep serving them', async () => {
     for (const inventory of [HEADER, PORT, ADDRESS])
-      assert.match(
-        (await reachedByProxies.check(three().run(inventory).gate)).join(),
-        /^a, b, c would no longer serve the HAProxy of p, .* without --role and --tags, and with a, b, c, p in any --limit$/,
-      );
-    assert.deepEqual(await reachedByProxies.check(three().run(BOTH_PORTS).gate), []);
+      assert.deepEqual(await lostWith(inventory, ['a', 'b', 'c']), ['a', 'b', 'c']);
+    assert.deepEqual(await lostWith(BOTH_PORTS, ['a', 'b', 'c']), []);
   });
 
   it('is refused without the brokers, or without one of them', async () => {
     for (const inventory of [HEADER, PORT, BOTH_PORTS, ADDRESS]) {
-      const alone = await keepsBrokers.check(three().run(inventory).proxyGate);
-      assert.deepEqual(
-        alone.map((text) => /would lose (\w)/.exec(text)?.[1]),
-        ['a', 'b', 'c'],
-      );
-      const run = three().run(inventory);
-      const limited = { ...run, gate: { ...run.gate, next: run.hosts.slice(0, 2) } };
-      assert.match(await preflight(limited), /^the HAProxy of p would lose c, [^\n]*$/);
+      assert.deepEqual(await lostWith(inventory, ['p']), ['a', 'b', 'c']);
+      assert.deepEqual(await lostWith(inventory, ['a', 'b', 'p']), ['c']);
     }
   });
 

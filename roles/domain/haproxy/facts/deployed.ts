@@ -1,0 +1,69 @@
+import { defineFact, sh } from '../../../../lib/index.ts';
+import { fieldsOf } from '../../fields.ts';
+import { type Front, POSSIBLE_FRONTS } from '../fronts.ts';
+import { BACKEND, backendOf } from '../names.ts';
+import { CHECK_LOGIN, CONFIG, LOADED, PID_FILE } from '../paths.ts';
+import { type Section, sectionsIn } from './sections.ts';
+
+/** The configuration that a managed HAProxy runs with, or would start with. */
+export interface DeployedHaproxy {
+  readonly isRunning: boolean;
+  readonly fronts: readonly Front[];
+  /** The bind addresses for clients. */
+  readonly addresses: readonly string[];
+  /** The health port, then the ports of `haproxy_extra_config`. */
+  readonly healthPorts: readonly number[];
+  readonly sections: readonly Section[];
+  /** The port of the management check, if HAProxy uses that check. */
+  readonly checkPort: number | undefined;
+  /** The login of that check. `digest` is the SHA-256 of `user:password`. */
+  readonly checkLogin: { readonly user: string; readonly digest: string } | undefined;
+}
+
+/** Undefined unless ts-play has configured HAProxy on the host. No password leaves the host. */
+export const askDeployedHaproxy = defineFact<DeployedHaproxy | undefined>({
+  name: 'deployed configuration of HAProxy',
+  script: sh`f=${CONFIG}
+if [ -e ${PID_FILE} ]; then
+  echo running=yes
+  if [ "$f" -nt ${PID_FILE} ] && [ ${LOADED} -nt ${PID_FILE} ]; then f=${LOADED}; fi
+fi
+if [ -r ${CHECK_LOGIN} ]; then
+  check_login() { sed -n 's/^login Basic //p' ${CHECK_LOGIN} | base64 -d; }
+  printf 'user=%s\nlogin=%s\n' "$(check_login | cut -d: -f1)" "$(check_login | sha256sum | cut -d' ' -f1)"
+fi
+grep -sE '^(# (Written by ts-play|From haproxy_extra_config)|listen |frontend |[[:space:]]*(bind|server|tcp-check connect)[[:space:]])' "$f" || :`,
+  parse: ({ stdout }) => (/^# Written by ts-play/m.test(stdout) ? parse(stdout) : undefined),
+});
+
+function parse(output: string): DeployedHaproxy {
+  const [own = '', extra = ''] = output.split('\n# From haproxy_extra_config.');
+  const section = (name: string) =>
+    own.split(/^(?:listen|frontend) /m).find((each) => each.startsWith(`${name}\n`)) ?? '';
+  const fields = fieldsOf(own);
+  const [user, digest] = [fields.get('user'), fields.get('login')];
+  const [, checkPort] =
+    section(BACKEND)
+      .match(/(?<=tcp-check connect port )\d+/g)
+      ?.map(Number) ?? [];
+  return {
+    isRunning: fields.has('running'),
+    fronts: POSSIBLE_FRONTS.flatMap((front) => {
+      const binds = bindsIn(section(front.protocol === 'amqp' ? BACKEND : backendOf(front.protocol)));
+      const port = binds.find(({ tls }) => tls === front.tls)?.port;
+      return port === undefined ? [] : { ...front, port };
+    }),
+    addresses: [...new Set(bindsIn(section(BACKEND)).map(({ address }) => address))],
+    healthPorts: bindsIn(`${section('health')}\n${extra}`).map(({ port }) => port),
+    sections: sectionsIn(own),
+    checkPort,
+    checkLogin: checkPort && user && digest ? { user, digest } : undefined,
+  };
+}
+
+/** The `bind` lines in a part of haproxy.cfg. */
+export function bindsIn(config: string): readonly { address: string; port: number; tls: boolean }[] {
+  return [...config.matchAll(/^\s*bind\s+\[?(\S*?)\]?:(\d+)(?!\S)( ssl)?/gm)].map(
+    ([, address = '', port, ssl]) => ({ address, port: Number(port), tls: ssl !== undefined }),
+  );
+}

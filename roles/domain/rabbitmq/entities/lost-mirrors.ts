@@ -1,0 +1,116 @@
+import { isDeepStrictEqual } from 'node:util';
+import { defineHandoff, type HostView, type StepContext } from '../../../../lib/index.ts';
+import { reaches } from '../capabilities.ts';
+import type { Cluster } from '../cluster-step.ts';
+import { brokerReader } from '../erlang/reader.ts';
+import type { Entities, Named, Policy } from '../facts/entities.ts';
+import { kindsOf } from '../rules/apply-to.ts';
+import type { MetadataEdit } from '../writer/edits.ts';
+import { claimOf } from './claim.ts';
+import type { Entity } from './entity.ts';
+
+/** A policy to set, or the name of a policy to remove. */
+export type PolicyChange = Policy | Named;
+
+/** A policy that can apply to classic queues. */
+interface Candidate extends Named {
+  readonly pattern: string;
+  readonly priority: number;
+  readonly mirrors: boolean;
+}
+
+interface Losses {
+  readonly total: number;
+  /** The first queues, each with the policy that will apply to it. */
+  readonly queues: readonly (Named & { readonly policy: string | null })[];
+}
+
+const MAX_LISTED = 5;
+
+const askLosses = brokerReader<
+  [before: readonly Candidate[], after: readonly Candidate[], shown: number],
+  Losses
+>('replication:losing_mirrors', { name: 'queues that would lose their mirrors' });
+
+/** Check mode has not applied these changes, so the broker does not report them. */
+const predicted = defineHandoff<readonly (PolicyChange & { readonly cluster: string })[]>({
+  name: 'predicted policy changes',
+  from: 'the roles that set policies',
+  scope: 'run',
+});
+
+/** Warns if these changes end the mirroring of existing queues. The broker is queried only if the policies really change. */
+export async function warnOfLostMirrors(
+  context: Pick<StepContext<unknown>, 'check' | 'query' | 'warn' | 'handOff' | 'received'>,
+  { host, live }: Cluster<HostView>,
+  changes: readonly PolicyChange[],
+): Promise<void> {
+  if (changes.length === 0 || !live?.version || !live.policies || (live.members?.length ?? 0) < 2) return;
+  const cluster = String(live.members?.toSorted());
+  const earlier = await context.received(predicted, () => []);
+  const current = [...live.policies, ...earlier.filter((each) => each.cluster === cluster)];
+  const before = candidatesOf(current, live.version);
+  const after = candidatesOf([...current, ...changes], live.version);
+  if (isDeepStrictEqual(before, after)) return;
+  if (context.check)
+    context.handOff(predicted, [...earlier, ...changes.map((each) => ({ ...each, cluster }))]);
+  if (!before.some(({ mirrors }) => mirrors)) return;
+  const losses = (await context.query([host], askLosses.certain(before, after, MAX_LISTED))).get(host.name);
+  if (losses !== undefined && losses.total > 0) context.warn(warningOf(losses));
+}
+
+/** The policies that these entities would set or remove. */
+export function policyChangesOf(entities: readonly Entity[], state: Entities): readonly PolicyChange[] {
+  const prefix = claimOf('policy');
+  return entities
+    .filter(({ claims }) => Object.keys(claims).some((claim) => claim.startsWith(prefix)))
+    .flatMap((entity) => {
+      const changes = entity.differences(state);
+      return changes.length === 0 ? [] : entity.edits(state, changes).flatMap(changesIn);
+    });
+}
+
+function changesIn(edit: MetadataEdit): readonly PolicyChange[] {
+  if (edit.do === 'remove' && edit.what === 'policy') return [{ vhost: edit.vhost, name: edit.name }];
+  if (edit.do !== 'import') return [];
+  return (edit.definitions['policies'] ?? []).map((policy) => ({
+    vhost: String(policy['vhost']),
+    name: String(policy['name']),
+    pattern: String(policy['pattern']),
+    applyTo: String(policy['apply-to']),
+    priority: Number(policy['priority']),
+    definition: Object(policy['definition']),
+  }));
+}
+
+/** The resulting policies, highest priority first. The broker breaks ties arbitrarily, so this assumes the worse outcome. */
+function candidatesOf(changes: readonly PolicyChange[], version: string): readonly Candidate[] {
+  const latest = new Map(changes.map((each) => [claimOf('policy', each.vhost, each.name), each]));
+  return [...latest.values()]
+    .filter((each): each is Policy => 'definition' in each)
+    .filter(({ applyTo }) => kindsOf(applyTo).includes('classic_queues'))
+    .filter(({ definition }) => Object.keys(definition).every((key) => reaches(version, key, 'classic')))
+    .map(({ vhost, name, pattern, priority, definition }) => ({
+      vhost,
+      name,
+      pattern,
+      priority,
+      mirrors: hasMirrors(definition),
+    }))
+    .sort((a, b) => b.priority - a.priority || Number(a.mirrors) - Number(b.mirrors));
+}
+
+function hasMirrors({ 'ha-mode': mode, 'ha-params': params }: Policy['definition']): boolean {
+  return (
+    mode === 'all' || (mode !== undefined && (Array.isArray(params) ? params.length : Number(params)) > 1)
+  );
+}
+
+function warningOf({ total, queues }: Losses): string {
+  const names = queues.map(
+    ({ vhost, name, policy }) =>
+      `${name} on ${vhost} (${policy === null ? 'no policy' : `policy ${policy}`})`,
+  );
+  const more = total > queues.length ? ` and ${total - queues.length} more` : '';
+  return `the changed policies end the replication of ${total === 1 ? 'a mirrored queue' : `${total} mirrored queues`}: ${names.join(', ')}${more}. Only the matching policy with the highest priority applies to a queue. To keep the mirrors, that policy needs ha-mode: all and ha-sync-mode: automatic`;
+}

@@ -1,0 +1,119 @@
+import type { HostView } from '../../../../lib/index.ts';
+import { askDeployedHaproxy, bindsIn, type DeployedHaproxy } from '../../haproxy/facts/deployed.ts';
+import { frontsOf, servicesOf } from '../../haproxy/fronts.ts';
+import { serviceLink } from '../../haproxy/services.ts';
+import { haproxySettings, managesHaproxy } from '../../haproxy/settings.ts';
+import { askMade } from '../../made/on-host.ts';
+import { removesLeftovers } from '../../made/recording.ts';
+import { managesFirewall } from '../../protection/step.ts';
+import { type Context, factOf, NOTHING, type Side, writtenSide } from '../model.ts';
+import { HAPROXY, HAPROXY_FIREWALL, LEFTOVERS } from '../parts.ts';
+import type { PluginPort } from './plugins.ts';
+import { type Credentials, credentialsOf } from './users.ts';
+
+export function deployedHaproxy(host: HostView, context: Context): Promise<DeployedHaproxy | undefined> {
+  return factOf(host, context, askDeployedHaproxy);
+}
+
+function side<V>(
+  deployed: (found: DeployedHaproxy, host: HostView) => V | undefined,
+  wanted: (host: HostView, context: Context) => V | undefined,
+): Side<V> {
+  return writtenSide({
+    program: 'HAProxy',
+    part: HAPROXY,
+    fact: askDeployedHaproxy,
+    isManaged: managesHaproxy,
+    deployed: (found, host) => found && deployed(found, host),
+    wanted: (host, _, context) => wanted(host, context),
+  });
+}
+
+/** The ports that Keepalived may check: the health port, and the ports of custom sections. */
+export function wantedHealthPorts({ setting }: HostView): readonly number[] {
+  const custom = bindsIn(setting(haproxySettings, 'haproxy_extra_config') ?? '');
+  return [setting(haproxySettings, 'haproxy_health_port'), ...custom.map(({ port }) => port)];
+}
+
+export const healthPorts = side((found) => found.healthPorts, wantedHealthPorts);
+
+export const clientPorts = side(({ fronts }) => fronts, frontsOf);
+
+export const bindAddresses = side(
+  ({ addresses }) => addresses,
+  ({ setting }) => {
+    const listed = setting(haproxySettings, 'haproxy_front_addresses');
+    return listed.length > 0 ? [...listed] : [setting(haproxySettings, 'haproxy_front_bind')];
+  },
+);
+
+/** The ports of the brokers' plugins to which HAProxy sends clients. They are the same for all brokers. */
+export const usedPluginPorts = side<readonly PluginPort[]>(
+  ({ sections }) =>
+    sections.flatMap(({ service, links }) =>
+      [...links.values()].slice(0, 1).map((link) => ({ plugin: service, ...link })),
+    ),
+  (host, { group }) => {
+    const [broker] = group(host.setting(haproxySettings, 'haproxy_backend_group'));
+    return servicesOf(frontsOf(host)).flatMap((plugin) => {
+      const link = broker && serviceLink(plugin, broker);
+      return link ? { plugin, ...link } : [];
+    });
+  },
+);
+
+export function hasManagementCheck({ setting }: HostView): boolean {
+  return setting(haproxySettings, 'haproxy_check') === 'management';
+}
+
+export const managementCheckPort = side(
+  ({ checkPort }) => checkPort,
+  (host) => (hasManagementCheck(host) ? host.setting(haproxySettings, 'haproxy_check_port') : undefined),
+);
+
+export const managementCheckLogin = side<Credentials>(({ checkLogin }, host) => {
+  const wanted = checkLogin && wantedCheckLogin(host);
+  return wanted?.digest === checkLogin?.digest ? wanted : checkLogin;
+}, wantedCheckLogin);
+
+function wantedCheckLogin(host: HostView): Credentials | undefined {
+  if (!hasManagementCheck(host)) return undefined;
+  const user = host.setting(haproxySettings, 'haproxy_check_user');
+  const password = host.setting(haproxySettings, 'haproxy_check_password');
+  return user === undefined || password === undefined ? undefined : credentialsOf(user, password);
+}
+
+/** The client ports that a managed firewall allows. The run that deployed a port has opened it. */
+export const openClientPorts: Side<readonly number[]> = {
+  program: 'the firewall',
+  parts: [HAPROXY_FIREWALL, LEFTOVERS],
+  async read(host, context) {
+    if (!managesFirewall(host) || !managesHaproxy(host)) return NOTHING;
+    const [found, record] = await Promise.all([
+      deployedHaproxy(host, context),
+      factOf(host, context, askMade),
+    ]);
+    if (found === undefined || !record?.things.some(({ what }) => what === 'firewall rule')) return NOTHING;
+    const deployed = found.fronts.map(({ port }) => port);
+    const wanted = frontsOf(host).map(({ port }) => port);
+    return {
+      deployed,
+      after: (isSelected) =>
+        [...new Set([...deployed, ...(isSelected(HAPROXY_FIREWALL) ? wanted : [])])].filter(
+          (port) => wanted.includes(port) || !(isSelected(LEFTOVERS) && removesLeftovers(host)),
+        ),
+    };
+  },
+};
+
+/** Whether `ip_nonlocal_bind` stays on, if ts-play has enabled it. */
+export const nonlocalBind = writtenSide({
+  program: 'the kernel',
+  part: LEFTOVERS,
+  fact: askMade,
+  isManaged: removesLeftovers,
+  deployed: () => true,
+  wanted: ({ setting }, { things }) =>
+    setting(haproxySettings, 'haproxy_front_addresses').length > 0 ||
+    !things.some(({ what }) => what === 'sysctl'),
+});

@@ -1,0 +1,119 @@
+import type { HostView } from '../../../../lib/index.ts';
+import { SERVICES } from '../../haproxy/names.ts';
+import { type ServiceLink, servicePlugins } from '../../haproxy/services.ts';
+import { askMade, type HostThing } from '../../made/on-host.ts';
+import { removesLeftovers } from '../../made/recording.ts';
+import { managesFirewall } from '../../protection/step.ts';
+import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
+import { configSettings } from '../../rabbitmq/settings/config.ts';
+import { entitiesSettings } from '../../rabbitmq/settings/entities.ts';
+import { joinSettings } from '../../rabbitmq/settings/join.ts';
+import { isLocal, type Plugin, pluginListeners, portOf } from '../../rabbitmq/settings/listeners.ts';
+import { lineOf } from '../../rabbitmq/settings/partition-handling.ts';
+import { pluginsFor } from '../../rabbitmq/settings/wanted-plugins.ts';
+import { type Context, factOf, type Side } from '../model.ts';
+import { BROKER_CONFIG, ENTITIES, JOIN, LEFTOVERS, type Part } from '../parts.ts';
+import { askManagedSettings, LISTENER_KEYS } from './brokers.ts';
+
+/** A plugin's port without TLS. */
+export interface PluginPort extends ServiceLink {
+  readonly plugin: Plugin;
+}
+
+/** The plugins that a proxy can use or check. */
+const PLUGINS: readonly Plugin[] = [...SERVICES, 'prometheus'];
+/** The broker's names for protocols, where they differ from the plugin's name. */
+const PROTOCOLS: Readonly<Partial<Record<Plugin, string>>> = {
+  management: 'http',
+  prometheus: 'http/prometheus',
+};
+
+const askListeners = brokerReader<[], readonly (ServiceLink & { readonly protocol: string })[]>(
+  'clients:plugin_listeners',
+  {
+    name: 'listeners of plugins',
+  },
+)();
+
+/** The ports on which a broker's plugins listen. */
+export const pluginPorts: Side<readonly PluginPort[]> = {
+  program: 'RabbitMQ',
+  parts: [BROKER_CONFIG, JOIN, ENTITIES, LEFTOVERS],
+  async read(host, context) {
+    const [listeners, record, written = new Map<string, string>()] = await Promise.all([
+      factOf(host, context, askListeners),
+      factOf(host, context, askMade),
+      factOf(host, context, askManagedSettings),
+    ]);
+    if (listeners === undefined) return undefined;
+    const running = (plugin: Plugin) =>
+      listeners
+        .filter(({ protocol }) => protocol === (PROTOCOLS[plugin] ?? plugin))
+        .map(({ port, proxyProtocol }) => ({ plugin, port, proxyProtocol }));
+    const portsAfter = (plugin: Plugin, isSelected: (part: Part) => boolean) => {
+      const isRunning = running(plugin).length > 0;
+      const change = switchesOf(`rabbitmq_${plugin}`, host, record?.things ?? [], context).findLast(
+        ({ part }) => isSelected(part),
+      );
+      if (!(change?.enables ?? isRunning)) return [];
+      const isCurrent = hasCurrentSettings(plugin, host, written);
+      return (isCurrent ? isRunning : !isSelected(BROKER_CONFIG))
+        ? running(plugin)
+        : wantedPorts(plugin, host);
+    };
+    return {
+      deployed: PLUGINS.flatMap(running),
+      after: (isSelected) =>
+        PLUGINS.flatMap((plugin) => portsAfter(plugin, isSelected)).filter(
+          (port) => !(isSelected(LEFTOVERS) && losesFirewallRule(port, host)),
+        ),
+    };
+  },
+};
+
+/** A managed firewall admits the proxies only to a plugin's first port. */
+function losesFirewallRule({ plugin, port }: PluginPort, host: HostView): boolean {
+  return managesFirewall(host) && removesLeftovers(host) && port !== wantedPorts(plugin, host)[0]?.port;
+}
+
+/** The parts that enable or disable a plugin, in the order of a run. */
+function switchesOf(
+  name: string,
+  host: HostView,
+  made: readonly HostThing[],
+  context: Context,
+): readonly { part: Part; enables: boolean }[] {
+  const wanted = pluginsFor(host, context);
+  const recorded = removesLeftovers(host)
+    ? made.flatMap((each) => (each.what === 'plugin' ? each.name : []))
+    : [];
+  return [
+    {
+      part: JOIN,
+      enables: true,
+      names: [...host.setting(joinSettings, 'rabbit_plugins'), ...servicePlugins(host, context)],
+    },
+    {
+      part: ENTITIES,
+      enables: false,
+      names: host.setting(entitiesSettings, 'rabbit_entities_plugins_absent'),
+    },
+    { part: ENTITIES, enables: true, names: host.setting(entitiesSettings, 'rabbit_entities_plugins') },
+    { part: LEFTOVERS, enables: false, names: recorded.filter((each) => !wanted.includes(each)) },
+  ].filter(({ names }) => names.includes(name));
+}
+
+/** Whether rabbitmq.conf already has the plugin's listener settings from the variables. */
+function hasCurrentSettings(plugin: Plugin, host: HostView, written: ReadonlyMap<string, string>): boolean {
+  const wanted = host.setting(configSettings, 'rabbit_config_settings');
+  return [...written.keys(), ...Object.keys(wanted)]
+    .filter((key) => key.startsWith(`${plugin}.`) && new RegExp(`^(${LISTENER_KEYS})$`).test(key))
+    .every((key) => written.get(key) === wanted[key]);
+}
+
+function wantedPorts(plugin: Plugin, host: HostView): readonly PluginPort[] {
+  const proxyProtocol = lineOf(host, `${plugin}.proxy_protocol`)?.value === 'true';
+  return pluginListeners(host, plugin)
+    .tcp.flatMap((listener) => (isLocal(listener) ? [] : portOf(listener)))
+    .map((port) => ({ plugin, port, proxyProtocol }));
+}

@@ -1,0 +1,169 @@
+import { isDeepStrictEqual } from 'node:util';
+import { listensOn } from '../haproxy/facts/greeting.ts';
+import { virtualAddresses } from '../keepalived/instances.ts';
+import type { Relation, SharedSetting, Side } from './model.ts';
+import { bothWays, clusterMembers, partnerProxies, proxyAndBroker, sameProxy } from './relations.ts';
+import { acceptsNode, cookie, nodeTls, tickTime } from './sides/brokers.ts';
+import {
+  bindAddresses,
+  clientPorts,
+  hasManagementCheck,
+  healthPorts,
+  managementCheckLogin,
+  managementCheckPort,
+  nonlocalBind,
+  openClientPorts,
+  usedPluginPorts,
+} from './sides/haproxy.ts';
+import {
+  advertInterval,
+  checkedPort,
+  preemption,
+  unicastPeers,
+  unicastSource,
+  usesUnicast,
+  virtualIps,
+  virtualRouters,
+  vrrpPassword,
+} from './sides/keepalived.ts';
+import { servedLinks, usedLink } from './sides/links.ts';
+import { pluginPorts } from './sides/plugins.ts';
+import { accounts, canUseApi } from './sides/users.ts';
+
+/** Checks that the sides of a row fit its comparison. */
+const row = <A, B>(setting: SharedSetting<A, B>): SharedSetting => setting;
+
+/** A setting that must have the same value on both hosts. */
+function equal<V>(name: string, between: Relation, side: Side<V>, otherwise: string): SharedSetting {
+  return { name, between, sides: [side, side], agree: (a, b) => isDeepStrictEqual(a, b), otherwise };
+}
+
+const WILDCARDS: readonly string[] = ['*', '0.0.0.0', '::'];
+const SPLIT_BRAIN = 'several hosts would take the same virtual IP';
+const BROKERS_DOWN = 'HAProxy would mark these brokers as down';
+const PARTITION = 'these brokers could not connect to each other again';
+
+/** Every setting that two hosts or two roles share. A run must not make the two sides of a row disagree. */
+export const SHARED_SETTINGS: readonly SharedSetting[] = [
+  equal('the Erlang cookie (erlang_cookie)', clusterMembers, cookie, PARTITION),
+  equal(
+    'the tick time (rabbit_failover, net_ticktime)',
+    clusterMembers,
+    tickTime,
+    'these brokers would drop their connections to each other',
+  ),
+  row({
+    name: 'TLS between nodes (rabbit_config_tls_inter_node, rabbit_config_tls_ca)',
+    between: clusterMembers,
+    sides: [nodeTls, nodeTls],
+    agree: (a, b) => acceptsNode(a, b) && acceptsNode(b, a),
+    otherwise: PARTITION,
+  }),
+
+  row({
+    name: 'the AMQP listener (haproxy_backend_address, haproxy_backend_port, haproxy_proxy_protocol)',
+    between: proxyAndBroker,
+    sides: [usedLink, servedLinks],
+    agree: (link, served) => served.includes(link),
+    otherwise: BROKERS_DOWN,
+    isValidatedElsewhere: true,
+  }),
+  row({
+    name: 'the plugins behind the proxies (MQTT, STOMP, streams, management UI)',
+    between: proxyAndBroker,
+    sides: [usedPluginPorts, pluginPorts],
+    agree: (used, open) => used.every((port) => open.some((each) => isDeepStrictEqual(each, port))),
+    otherwise: 'clients of these plugins could not connect',
+    isValidatedElsewhere: true,
+  }),
+  row({
+    name: 'the port of the management check (haproxy_check_port)',
+    between: proxyAndBroker,
+    sides: [managementCheckPort, pluginPorts],
+    agree: (checked, open) => open.some(({ port }) => port === checked),
+    otherwise: BROKERS_DOWN,
+    isValidatedElsewhere: true,
+    staged: {
+      appliesTo: ([proxy]) => hasManagementCheck(proxy),
+      advice: 'First run ts-play site.ts --role haproxy-build -e haproxy_check=amqp, then ts-play site.ts',
+    },
+  }),
+  row({
+    name: 'the login of the management check (haproxy_check_user, haproxy_check_password)',
+    between: proxyAndBroker,
+    sides: [managementCheckLogin, accounts],
+    agree: canUseApi,
+    otherwise: BROKERS_DOWN,
+    isValidatedElsewhere: true,
+    staged: {
+      appliesTo: () => true,
+      advice:
+        'Leave the current user unchanged, add a second user with the tag monitoring to rabbit_entities_users, set haproxy_check_user and haproxy_check_password to it, and run ts-play site.ts. After that run, you can change or remove the first user',
+    },
+  }),
+
+  row({
+    name: 'the health port (haproxy_health_port, keepalived_check_port)',
+    between: sameProxy,
+    sides: [checkedPort, healthPorts],
+    agree: (checked, open) => open.includes(checked),
+    otherwise: 'Keepalived would release the virtual IPs',
+  }),
+  row({
+    name: 'the addresses for clients (keepalived_vips, haproxy_front_addresses)',
+    between: sameProxy,
+    sides: [virtualIps, bindAddresses],
+    agree(vips, bound, [proxy]) {
+      // The inventory may reserve some virtual IPs for other services.
+      const reserved = virtualAddresses([proxy]).filter((vip) => !listensOn(proxy, vip));
+      return (
+        bound.some((each) => WILDCARDS.includes(each)) ||
+        vips.every((vip) => [...bound, ...reserved].includes(vip))
+      );
+    },
+    otherwise: 'HAProxy would not listen on a virtual IP',
+  }),
+  row({
+    name: 'ip_nonlocal_bind (haproxy_front_addresses)',
+    between: sameProxy,
+    sides: [bindAddresses, nonlocalBind],
+    agree: (bound, isOn, [proxy]) => isOn || !virtualAddresses([proxy]).some((vip) => bound.includes(vip)),
+    otherwise: 'HAProxy could not restart on the standby',
+  }),
+  row({
+    name: 'the open ports (rabbit_firewall)',
+    between: sameProxy,
+    sides: [clientPorts, openClientPorts],
+    agree: (fronts, open) => fronts.every(({ port }) => open.includes(port)),
+    otherwise: 'the firewall would block clients',
+  }),
+
+  equal(
+    'the ports for clients (haproxy_front_port, haproxy_tls_port and the ports of plugins)',
+    partnerProxies,
+    clientPorts,
+    'clients would lose a port in a failover',
+  ),
+  equal('the VRRP password (keepalived_auth_pass)', partnerProxies, vrrpPassword, SPLIT_BRAIN),
+  equal(
+    'the virtual routers (keepalived_vips, keepalived_virtual_router_id, keepalived_instances)',
+    partnerProxies,
+    virtualRouters,
+    `${SPLIT_BRAIN}, or it could not fail over`,
+  ),
+  equal('the advertisement interval (keepalived_advert_int)', partnerProxies, advertInterval, SPLIT_BRAIN),
+  equal(
+    'preemption (keepalived_preempt)',
+    partnerProxies,
+    preemption,
+    'a proxy without brokers could keep the virtual IPs',
+  ),
+  equal('unicast (keepalived_unicast)', partnerProxies, usesUnicast, SPLIT_BRAIN),
+  row({
+    name: 'the unicast peers (keepalived_unicast)',
+    between: bothWays(partnerProxies),
+    sides: [unicastPeers, unicastSource],
+    agree: (peers, source) => peers === 'all' || peers.includes(source),
+    otherwise: SPLIT_BRAIN,
+  }),
+];

@@ -1,0 +1,68 @@
+import { defineFact, type Gate, type HostView, sh } from '../../lib/index.ts';
+import { setNode } from '../domain/rabbitmq/scripts/commands.ts';
+import { setFolders } from '../domain/rabbitmq/scripts/data-folder.ts';
+import { lineOf } from '../domain/rabbitmq/settings/partition-handling.ts';
+import { BROKER_CONFIG, mayRun } from '../domain/shared-settings/parts.ts';
+import { CONF } from './paths.ts';
+
+const ABSOLUTE = 'disk_free_limit.absolute';
+const RELATIVE = 'disk_free_limit.relative';
+
+/** Sizes are in bytes, or NaN if they are unknown. */
+interface Space {
+  /** On the file system of the broker's data directory. */
+  readonly free: number;
+  readonly memory: number;
+  /** The lines of rabbitmq.conf that set the limit now. */
+  readonly lines: readonly string[];
+}
+
+const askSpace = defineFact<Space>({
+  name: 'free disk space of the broker',
+  script: sh`${setNode}
+${setFolders}
+until [ -d "$d" ]; do d=$(dirname -- "$d"); done
+df -kP -- "$d"
+grep -hsE '^(MemTotal:|disk_free_limit\.)' /proc/meminfo ${CONF} || :`,
+  parse: ({ stdout }) => ({
+    free: 1024 * Number(/(\d+) +\d+% /.exec(stdout)?.[1]),
+    memory: 1024 * Number(/^MemTotal: *(\d+)/m.exec(stdout)?.[1]),
+    lines: stdout.match(/^disk_free_limit\..*/gm) ?? [],
+  }),
+});
+
+/** Rejects a new disk limit that would raise an alarm at once. An unchanged limit passes, so that a full disk blocks no run. */
+export const diskLimitFits: Gate = {
+  name: 'the disk limit is below the free space',
+  at: ['preflight'],
+  async check({ next, query }) {
+    const reasons = next.map(async (host) => {
+      // The absolute limit takes precedence.
+      const key = [ABSOLUTE, RELATIVE].find((each) => lineOf(host, each));
+      if (key === undefined || !mayRun(host, BROKER_CONFIG)) return [];
+      const space = (await query([host], askSpace)).get(host.name);
+      return (space && reasonFor(host, key, space)) ?? [];
+    });
+    return (await Promise.all(reasons)).flat();
+  },
+};
+
+function reasonFor(host: HostView, key: string, { free, memory, lines }: Space): string | undefined {
+  const value = lineOf(host, key)?.value ?? '';
+  const override = lineOf(host, 'total_memory_available_override_value');
+  const limit =
+    key === ABSOLUTE ? bytesOf(value) : Number(value) * (override ? bytesOf(override.value) : memory);
+  return limit >= free && !lines.includes(`${key} = ${value}`)
+    ? `${host.name}: ${key} = ${value} requires ${megabytes(limit)} of free disk space, but only ${megabytes(free)} is free. The disk alarm would block all publishers: lower the limit in rabbit_config_settings, or free disk space`
+    : undefined;
+}
+
+/** In rabbitmq.conf, `GB` is decimal, while `G`, `Gi` and `GiB` are binary. NaN for other text, which the broker's own check rejects. */
+function bytesOf(size: string): number {
+  const [, amount, prefix, suffix] = /^(\d+)(?:([KMGTP])(I?B?))?$/.exec(size.trim().toUpperCase()) ?? [];
+  return Number(amount) * (suffix === 'B' ? 1000 : 1024) ** (prefix ? 'KMGTP'.indexOf(prefix) + 1 : 0);
+}
+
+function megabytes(bytes: number): string {
+  return `${Math.round(bytes / 1e6)} MB`;
+}

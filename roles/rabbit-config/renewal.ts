@@ -1,0 +1,18 @@
+import { readPem } from '../domain/certificates/pem.ts';
+import { keepsIntermediates } from '../domain/certificates/renewal.ts';
+import { configSettings } from '../domain/rabbitmq/settings/config.ts';
+import { BROKER_CONFIG } from '../domain/shared-settings/parts.ts';
+import { TLS } from './paths.ts';
+
+/** Rejects a certificate for the brokers that lacks a needed intermediate certificate. A broker completes its chain from ca.pem. */
+export const keepsChain = keepsIntermediates({
+  part: BROKER_CONFIG,
+  paths: [`${TLS}/certificate.pem`, `${TLS}/ca.pem`],
+  wanted({ setting }) {
+    if (setting(configSettings, 'rabbit_config_tls_certificate') === undefined) return [];
+    return (['rabbit_config_tls_certificate', 'rabbit_config_tls_ca'] as const).flatMap((variable) => {
+      const path = setting(configSettings, variable);
+      return path === undefined ? [] : readPem(variable, path);
+    });
+  },
+});

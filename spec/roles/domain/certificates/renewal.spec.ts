@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { GateContext } from '../../../../lib/index.ts';
+import { keepsChain } from '../../../../roles/haproxy-build/certificate.ts';
+import { known } from '../rabbitmq/nodes.ts';
+import { type Issued, issue } from './issue.ts';
+
+describe('the renewal of a certificate', () => {
+  const root = issue('root');
+  const [first, second] = [issue('first', { by: root }), issue('second', { by: root })];
+  const lower = issue('lower', { by: first });
+  const leaf = (by?: Issued) => issue('mq', { names: ['mq'], ...(by && { by }) });
+  const pemOf = (chain: readonly Issued[]) =>
+    chain.map(({ certificate }) => certificate).join('') + chain[0]?.key;
+
+  async function rejection(installed: readonly Issued[], renewed: readonly Issued[]): Promise<string> {
+    const directory = mkdtempSync(join(tmpdir(), 'ts-play-renewal-'));
+    if (installed.length > 0) writeFileSync(join(directory, 'front.pem'), pemOf(installed));
+    const context: Partial<GateContext> = {
+      next: [known('p', '192.0.2.11', { haproxy_tls_port: 5674, haproxy_tls_pem: pemOf(renewed) })],
+      async query(_, { script, parse }) {
+        const stdout = String(execFileSync('sh', ['-c', script.reveal().replace('/etc/haproxy', directory)]));
+        assert.doesNotMatch(stdout, /PRIVATE/);
+        return new Map([['p', parse({ code: 0, stdout, stderr: '' })]]);
+      },
+    };
+    const reasons = await keepsChain.check(context as GateContext);
+    rmSync(directory, { recursive: true });
+    return reasons.join();
+  }
+
+  for (const [what, installed, renewed, issuer] of [
+    ['no chain', [leaf(first), first], [leaf(first)], 'first'],
+    ['no chain and a new intermediate', [leaf(first), first], [leaf(second)], 'second'],
+    ['the previous intermediate', [leaf(first), first], [leaf(second), first], 'second'],
+    ['one of two intermediates', [leaf(lower), lower, first], [leaf(lower), lower], 'first'],
+  ] as const)
+    it(`is rejected with ${what}`, async () => {
+      assert.match(
+        await rejection(installed, renewed),
+        new RegExp(`lacks the certificate of the issuer CN=${issuer},`),
+      );
+    });
+
+  for (const [what, installed, renewed] of [
+    ['a complete new chain', [leaf(first), first], [leaf(second), second]],
+    ['a chain without its root', [leaf(first), first, root], [leaf(first), first]],
+    ['the root as its issuer', [leaf(first), first], [leaf(root)]],
+    ['a self-signed certificate', [leaf(first), first], [leaf()]],
+    ['no chain, as before', [leaf(first)], [leaf(first)]],
+    ['no certificate before', [], [leaf(first)]],
+  ] as const)
+    it(`is accepted with ${what}`, async () => assert.equal(await rejection(installed, renewed), ''));
+});
