@@ -8,6 +8,7 @@ import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
 import { allVariables, roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
+import { supportTable } from './support-table.mjs';
 import { taskReference } from './task-reference.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -24,6 +25,7 @@ putTable('docs/reference/api.md', 'api', apiReference(root));
 // Schemas and descriptions are read from compiled code.
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
+  putTable('docs/reference/task-kinds.md', 'support', await supportTable(root));
   for (const { path } of shippedFolders(root)) {
     for (const { mark, table } of await variableTables(root, path))
       putTable(`${path}/README.md`, mark, table);

@@ -112,6 +112,7 @@ function role(name) {
 /** A file with one line of text. Replace this sentence: it is the row in the API reference. */
 export const ${fn} = defineRole({
   name: '${name}',
+  selfContained: true,
   description: 'A file with one line of text. Replace this sentence: it is the row in README.md.',
   prefix: '${prefix}',
   vars: {

@@ -9,6 +9,7 @@ import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
 import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
+import { SUPPORT } from './kinds/support.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
 import { claimsOf, withClaims } from './resources/claims.ts';
@@ -186,7 +187,7 @@ function checked<Want, State>(
       return absolute;
     });
     type.validate?.(want ?? given);
-    if (options.on !== undefined && options.notify !== undefined) {
+    if (options.on !== undefined && options.notify !== undefined && SUPPORT.handler.on === 'rejected') {
       throw new Error(`a task with on: '${options.on}' can't notify handlers`);
     }
     if (options.timeLimit === Number.POSITIVE_INFINITY)

@@ -1,4 +1,4 @@
-import type { EventError } from '../model/results/events.ts';
+import { AFTER_FAILURE, type EventError, NOT_CHECKED } from '../model/results/events.ts';
 import { groupBy } from '../util/group-by.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import { countTroubled, countUnknown, type RecapEvent, type TaskEvent, taskError } from './state.ts';
@@ -22,6 +22,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
   const hosts = new Map<string, Line[]>();
   const waiting = new WaitingLine(options.stderr, options.clock, () => {});
   const alike = new AlikeErrors();
+  let unchecked = 0;
   const add = (host: string, lines: readonly Line[]) => {
     hosts.set(host, [...(hosts.get(host) ?? []), ...lines]);
   };
@@ -35,6 +36,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
       // In the order of the inventory.
       if (event.type === 'run') for (const host of event.plays.flatMap((play) => play.hosts)) add(host, []);
       if (event.type === 'task') add(event.host, taskLines(event, options, paint));
+      if (event.type === 'task' && (whyUnchecked(event) || event.reason === AFTER_FAILURE)) unchecked += 1;
       if (event.type === 'unreachable')
         add(event.host, errorLines('unreachable', alike.add(event.host, event.error).shown, paint));
       if (event.type === 'host-failed') add(event.host, errorLines('failed', event.error, paint));
@@ -52,7 +54,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
       if (event.type !== 'recap') return;
       waiting.clear();
       for (const line of listed(hosts, paint)) stdout.line(line);
-      stdout.line(closingLine(event, paint));
+      stdout.line(closingLine(event, unchecked, paint));
     },
     async end() {
       waiting.end();
@@ -77,8 +79,16 @@ function listed(hosts: ReadonlyMap<string, readonly Line[]>, paint: Paint): read
   });
 }
 
+/** Explains why the state of a task is not known, although its host has not failed. */
+function whyUnchecked(event: TaskEvent): string | undefined {
+  if (event.status === 'ignored' || event.status === 'rescued') return NOT_CHECKED + taskError(event).what;
+  return event.reason?.startsWith(NOT_CHECKED) ? event.reason : undefined;
+}
+
 function taskLines(event: TaskEvent, { diff, verbosity }: ReporterOptions, paint: Paint): readonly Line[] {
   const title = oneLine(event.task);
+  const unchecked = whyUnchecked(event);
+  if (unchecked) return [`  ${paint('magenta', title)}: ${oneLine(unchecked)}`];
   switch (event.status) {
     case 'failed':
       return errorLines(title, taskError(event), paint);
@@ -101,18 +111,22 @@ function errorLines(title: string, error: EventError, paint: Paint): readonly st
 }
 
 /** `3 hosts, 1 with drift, 1 unreachable, 0.8 s`. */
-function closingLine({ hosts, durationMs }: RecapEvent, paint: Paint): string {
+function closingLine({ hosts, durationMs, exitCode }: RecapEvent, unchecked: number, paint: Paint): string {
   const all = Object.values(hosts);
   const drifted = all.filter(({ changed, unknown }) => changed + unknown > 0).length;
   const { failed, unreachable } = countTroubled(all);
   const unknown = countUnknown(all);
+  const hasFindings = drifted + failed + unreachable > 0;
+  const verdict = unchecked === 0 ? paint('green', 'no drift') : '0 with drift';
   return [
     plural(all.length, 'host'),
     drifted > 0 && paint('yellow', `${drifted} with drift`),
     unknown > 0 && paint('magenta', `${plural(unknown, 'task')} unknown`),
     failed > 0 && paint('red', `${failed} failed`),
     unreachable > 0 && paint('red', `${unreachable} unreachable`),
-    drifted + failed + unreachable === 0 && paint('green', 'no drift'),
+    // A gate, an error or an interrupt can end the run without a finding.
+    !hasFindings && (exitCode === 0 ? verdict : paint('red', 'check incomplete')),
+    unchecked > 0 && paint('magenta', `${plural(unchecked, 'task')} not checked`),
     duration(durationMs),
   ]
     .filter(Boolean)

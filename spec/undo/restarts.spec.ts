@@ -85,11 +85,8 @@ describe('a restart by a task', function () {
     assert.match((await world().undo({}, options)).said, /no records of a run/);
   });
 
-  it("gets a warning if confirmed can't repeat it", async () => {
+  it("is rejected if confirmed can't repeat it", () => {
     const guarded = command({ run: sh`:`, unless: sh`true`, changedWhen: false });
-    assert.match(
-      (await world().play(confirmed({ tasks: [guarded] }), options)).said,
-      /can't repeat "command :"/,
-    );
+    assert.throws(() => confirmed({ tasks: [guarded] }), /can't repeat "command :"/);
   });
 });

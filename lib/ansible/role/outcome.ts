@@ -1,5 +1,6 @@
 // What a result of Ansible means here.
 import type { ForeignJob, ForeignOutcome } from '../../model/foreign.ts';
+import { NOT_CHECKED } from '../../model/results/events.ts';
 import type { Change } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
 import { isMap } from '../../util/kinds.ts';
@@ -24,7 +25,10 @@ export function outcomeOf(
   // A condition gives a `skip_reason`, and a module without check mode a message.
   const unrun = parts.find((part) => part['skipped'] === true && /check[ _]mode/i.test(textOf(part['msg'])));
   const isBlind = unrun !== undefined || (status === 'skipped' && isBare(result) && ACTIONS.has(action));
-  if (check && isBlind && !(drift && ACTIONS.has(action)))
+  // Later tasks of the role may depend on its result.
+  if (drift && isBlind && ACTIONS.has(action))
+    return { status, changes: [], reason: `${NOT_CHECKED}drift does not run ${action}` };
+  if (check && isBlind)
     return { status: 'unknown', changes: [], reason: `${action} does not run in check mode` };
   const reason = textOf(result['skip_reason'] ?? result['skipped_reason'] ?? result['msg']);
   return { status, changes: [], ...(status === 'skipped' && reason && { reason }) };

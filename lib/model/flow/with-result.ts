@@ -36,5 +36,6 @@ export function following(task: Task, source: Task): Task {
   const tags = [...(source.options.tags ?? []), ...(task.options.tags ?? [])];
   const blocks = [...(source.blocks ?? []), ...(task.blocks ?? [])];
   const follows = [...(source.follows ?? []), continuationTitle(source)];
-  return { ...task, options: { ...task.options, tags }, blocks, follows };
+  const confirmed = task.options.on === undefined && source.confirmed;
+  return { ...(confirmed && { confirmed }), ...task, options: { ...task.options, tags }, blocks, follows };
 }

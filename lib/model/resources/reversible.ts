@@ -1,11 +1,14 @@
+import { supportOf } from '../kinds/support.ts';
 import type { Task } from '../task.ts';
 
 /** Kinds of resources that only say more about a file. */
 const OF_FILES = new Set(['file', 'line', 'state of']);
 
 /** Whether a task never changes its host. */
-export function isReadOnly({ wait, judge, download, flushesHandlers }: Task): boolean {
-  return (wait ?? download) !== undefined || flushesHandlers === true || judge?.hasChanged === false;
+export function isReadOnly(task: Task): boolean {
+  return (
+    supportOf(task).undo === 'no need' || task.flushesHandlers === true || task.judge?.hasChanged === false
+  );
 }
 
 /** Whether the records of a task's change are enough to take all of it back. */
@@ -23,4 +26,20 @@ export function isUnreported({ judge, sideEffects, call }: Task): boolean {
 /** Whether the host can run such a task again without the controller. */
 export function isRepeatable({ type, always, options }: Task): boolean {
   return (type === 'command' || type === 'action') && always && options.as === undefined;
+}
+
+/** Why `confirmed` rejects a task, and what to do about it; undefined if the host can roll it back. */
+export function rejectionByConfirmed(task: Task): readonly [what: string, next: string] | undefined {
+  if (isUnreported(task) && !isRepeatable(task) && task.options.on === undefined)
+    return [
+      `confirmed can't repeat "${task.title}" after a rollback`,
+      'if it restarts or reloads a service, use a handler; otherwise move it outside confirmed()',
+    ];
+  const cell = supportOf(task).confirmed;
+  if (cell === 'yes' || isReadOnly(task) || (cell === 'if reversible' && isReversible(task)))
+    return undefined;
+  return [
+    `confirmed can't revert "${task.title}"`,
+    'move it outside confirmed(); a command that activates a file can be its handler, and a custom task type can have undo',
+  ];
 }

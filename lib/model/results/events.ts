@@ -32,6 +32,9 @@ export type Status =
 /** The reason of a task that is skipped because of a failure. */
 export const AFTER_FAILURE = 'an earlier task failed';
 
+/** Begins the reason of a task that `drift` skips, although the host may differ. */
+export const NOT_CHECKED = 'not checked: ';
+
 /** Counts for one host over the whole run. `roundTrips` counts the commands sent to it after connecting. */
 export interface HostRecap {
   readonly ok: number;

@@ -5,7 +5,15 @@ import { withConsequences } from '../predict/consequences.ts';
 import { foresee } from '../predict/foresee.ts';
 import { assess, reassess } from './assess.ts';
 import { sendChange } from './batch/changes.ts';
-import { checkUntil, cutShort, exitFailure, failed, interruptedApply, lastLines } from './failures.ts';
+import {
+  checkReversible,
+  checkUntil,
+  cutShort,
+  exitFailure,
+  failed,
+  interruptedApply,
+  lastLines,
+} from './failures.ts';
 import { describeChange, NOT_CONFIRMED, OK, type Outcome, skipped } from './outcome.ts';
 import { notifyHandlers } from './pending-handlers.ts';
 import type { HostStep } from './step.ts';
@@ -34,6 +42,7 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
 export async function applyChange(entry: Entry, step: HostStep, finish?: Finish): Promise<Outcome> {
   const found = await assess(entry, step);
   if (found.changes.length === 0) return OK;
+  checkReversible(entry.task);
   step.recorder ??= await step.records?.();
   if (entry.task.options.oneAtATime === undefined) return change(entry, step, finish, found);
   return step.turns.take(entry.task, step.host, () => {

@@ -7,10 +7,10 @@ import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { becomeUser } from './become.ts';
-import { refuseForeign } from './foreign.ts';
 import { draftPlan, type PlanDraft } from './plan.ts';
 import { refuseStaticConflicts } from './static-conflicts.ts';
 import { refuseUnknownTags } from './steps/unknown-tags.ts';
+import { rejectUnsupported } from './unsupported.ts';
 import { refuseUsedTemplates } from './vars/used-templates.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -38,15 +38,7 @@ export async function checkInput(
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = (text: string) => warnings.add(text);
   const { plays, locked } = draftPlan(playbook, { inventory, extra, selection: options, warn, mistakes });
-  if (options.basis)
-    mistakes.attempt(() =>
-      refuseForeign(
-        plays,
-        'a plan',
-        'its changes are known only when they are made',
-        'preview it with --check --diff',
-      ),
-    );
+  if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
   if (!isChecked)
     await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => ofRun.add(thrown));

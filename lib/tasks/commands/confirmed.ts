@@ -4,7 +4,7 @@ import type { ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import { notified } from '../../model/handler.ts';
-import { isReadOnly, isRepeatable, isReversible, isUnreported } from '../../model/resources/reversible.ts';
+import { isReadOnly, rejectionByConfirmed } from '../../model/resources/reversible.ts';
 import type { Task } from '../../model/task.ts';
 import { isTemplatedTask } from '../../model/vars/templated-task.ts';
 import { callerPlace } from '../../util/caller.ts';
@@ -38,19 +38,12 @@ export function confirmed(written: Confirmed): readonly Task[] {
     type: 'confirm',
     title: 'confirm with a new login',
     flushesHandlers: false,
-    warnings: [...warnings, ...flatTasks(given.tasks).flatMap(repeatWarnings)],
+    warnings,
   };
   return block({
     tasks: [...flatTasks(given.tasks).map((task) => as('task', task)), as('flush', flush)],
     always: [as('decide', decide)],
   });
-}
-
-function repeatWarnings(task: Task): readonly string[] {
-  if (isUnmade(task) || task.options.on !== undefined || !isUnreported(task) || isRepeatable(task)) return [];
-  return [
-    `confirmed can't repeat "${task.title}" after a revert: if it restarts or reloads a service, use a handler instead`,
-  ];
 }
 
 function faultOf({ tasks, within = 60 }: Confirmed): readonly [what: string, next: string] | undefined {
@@ -65,7 +58,7 @@ function faultOfTask(task: Task): readonly [what: string, next: string] | undefi
   const { title, options } = task;
   if (task.confirmed) return ["confirmed can't contain another confirmed", 'use one for all of these tasks'];
   // A task that waits for its secret is judged when its change comes.
-  if (!isUnmade(task) && isReadOnly(task)) return undefined;
+  if (!isUnmade(task) && isReadOnly(task)) return rejectionByConfirmed(task);
   const option = (['on', 'as'] as const).find((name) => options[name] !== undefined);
   if (option) return [`"${title}" has the option ${option}, so confirmed can't revert it`, 'move it out'];
   if (notified(task).some(({ oneAtATime }) => oneAtATime !== undefined))
@@ -73,9 +66,5 @@ function faultOfTask(task: Task): readonly [what: string, next: string] | undefi
       `"${title}" notifies a handler with oneAtATime, but hosts revert without waiting for each other`,
       'remove oneAtATime, and give the play serial: 1',
     ];
-  if (isUnmade(task) || isTemplatedTask(task) || isReversible(task)) return undefined;
-  return [
-    `confirmed can't revert "${title}"`,
-    'move it out; a command that activates a file can be the handler of that file, and a task type of your own can have undo',
-  ];
+  return isUnmade(task) || isTemplatedTask(task) ? undefined : rejectionByConfirmed(task);
 }

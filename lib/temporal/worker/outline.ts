@@ -1,11 +1,10 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import { isInProcessPlay } from '../../model/in-process.ts';
 import { undoName } from '../../model/play.ts';
-import { refuseForeign } from '../../run/prepare/foreign.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
+import { rejectUnsupported } from '../../run/prepare/unsupported.ts';
 import { FORKS } from '../../run/schedule/play-hosts.ts';
-import { inputError, PlayError } from '../../util/errors.ts';
+import { PlayError } from '../../util/errors.ts';
 import { acrossZones, type Outline, type PlayOutline, type Span } from '../protocol.ts';
 import { isController, queueOf } from '../zones.ts';
 import { type Ties, tiesOf } from './ties.ts';
@@ -26,13 +25,7 @@ type TiedPlay = PlannedPlay & { readonly ties: Ties };
  */
 export async function outlineOf(prepared: PreparedRun, queue: string): Promise<Omit<Outline, 'ticket'>> {
   const { options } = prepared;
-  const writing = prepared.plays.find(({ play }) => isInProcessPlay(play) && play.tasks !== undefined);
-  if (writing && !options.check)
-    throw inputError(`play "${writing.name}" would change the files of only one worker`, {
-      next: 'add --no-write, and make the change that it shows in the project; or run it without Temporal',
-    });
-  const twice = 'after the loss of a worker, its commands would run twice';
-  refuseForeign(prepared.plays, 'a run on Temporal', twice, 'run it without Temporal');
+  rejectUnsupported(prepared.plays, 'temporal', options.check);
   const plays: TiedPlay[] = [];
   for (const planned of prepared.plays) plays.push({ ...planned, ties: await tiesOf(planned, prepared) });
   const spans = new Map(

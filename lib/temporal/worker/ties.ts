@@ -4,6 +4,7 @@ import { factBook } from '../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { notified } from '../../model/handler.ts';
+import { supportOf } from '../../model/kinds/support.ts';
 import type { Task } from '../../model/task.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import type { PreparedRun } from '../../run/prepare/prepare.ts';
@@ -39,7 +40,7 @@ export function tieOf(task: Task): string | undefined {
   if (once) return 'has a task with once';
   if (on !== undefined) return 'has a task with on';
   if (takesTurns(task)) return 'has a task or a handler with oneAtATime';
-  return task.download && 'fetches files to the worker';
+  return supportOf(task).temporal === 'one worker' ? 'fetches files to the worker' : undefined;
 }
 
 function takesTurns(task: Task): boolean {

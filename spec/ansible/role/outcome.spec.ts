@@ -57,6 +57,11 @@ describe('a result of Ansible', () => {
     );
   });
 
+  it('is counted as not checked if drift has skipped a command', () => {
+    const { reason = '' } = outcomeOf(message('skipped', {}, 'raw'), { check: true, drift: true });
+    assert.match(reason, /^not checked: /);
+  });
+
   it('is unknown if check mode has skipped it, but an action has no drift', () => {
     const blind = { msg: 'remote module (thing) does not support check mode', skipped: true };
     const statusOf = (given: ResultMessage, drift = false) => outcomeOf(given, { check: true, drift }).status;

@@ -8,7 +8,14 @@ import { lines, sh } from '../../../util/sh.ts';
 import { Batch, type Member } from '../batch/batch.ts';
 import { checkCalls, sendCalls } from '../batch/calls.ts';
 import { type Calls, callsFrom } from '../batch/members.ts';
-import { checkUntil, failed, interruptedApply, unansweredCall, withLaterCalls } from '../failures.ts';
+import {
+  checkReversible,
+  checkUntil,
+  failed,
+  interruptedApply,
+  unansweredCall,
+  withLaterCalls,
+} from '../failures.ts';
 import { NOT_CONFIRMED, OK, type Sent, skipped } from '../outcome.ts';
 import { notifyHandlers } from '../pending-handlers.ts';
 import type { HostStep, Runner } from '../step.ts';
@@ -32,8 +39,7 @@ export const call: Runner<'call'> = {
 
   async apply(entry, step) {
     const { task } = entry;
-    if (task.confirmed && !isReadOnly(task))
-      throw new Error(`confirmed can't revert "${task.title}": move it out`);
+    checkReversible(task);
     if (entry.batch === undefined && !isAllowed(task, step)) {
       // The plan has no change for it, so it must not run. If it would make one now, `confirm` rejects it.
       const now = step.isPlanned && (await check(entry, step, (later) => !isAllowed(later, step)));

@@ -1,7 +1,9 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
+import { driftSupportOf } from '../../../model/kinds/support.ts';
+import { NOT_CHECKED } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
-import type { OmitOptions } from '../../options.ts';
+import type { OmitOptions, RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
 import type { Stage } from './stage.ts';
 
@@ -22,14 +24,14 @@ interface Early {
  * that they hand on. Handlers are never omitted, because they may be pending from an earlier run.
  */
 export class Omissions {
-  readonly #options: OmitOptions;
+  readonly #options: OmitOptions & Pick<RunOptions, 'drift'>;
   /** The play with the first task that runs. Each of its batches begins there. */
   #first: PlannedPlay | undefined;
   readonly #titles = new Set<string>();
   /** How many uses of a role ended in this run, by play, host and role. */
   readonly #uses = new Map<string, number>();
 
-  constructor(options: OmitOptions = {}) {
+  constructor(options: OmitOptions & Pick<RunOptions, 'drift'> = {}) {
     this.#options = options;
   }
 
@@ -47,6 +49,8 @@ export class Omissions {
       return (host, task) => {
         if (task.type === 'handler') return undefined;
         if (early?.tasks.get(host)?.has(task)) return 'before --start-at-task';
+        if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
+          return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
         return done.has(host) ? FINISHED : undefined;
       };
     };

@@ -9,6 +9,7 @@ import { continuationTitle, following } from '../../../model/flow/with-result.ts
 import type { Foreign } from '../../../model/foreign.ts';
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
+import { driftSupportOf } from '../../../model/kinds/support.ts';
 import type { Play } from '../../../model/play.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { type Layout, nameOfStep, type StepContext } from '../../../model/step.ts';
@@ -170,7 +171,8 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
         )
       : asTasks(given, title).map(renewed);
     const own = all.filter(
-      (task) => (!task.options.once || host.name === first) && !(options.drift && task.always && !task.call),
+      (task) =>
+        (!task.options.once || host.name === first) && !(options.drift && driftSupportOf(task) === 'skipped'),
     );
     const tasks = renderTasks(own, {
       host,
