@@ -1,11 +1,11 @@
 # A cluster on real servers: copy this file, change names and addresses, and run `ts-play site.ts -i FILE --check`.
-# roles/*/README.md explains all variables.
+# docs/reference/variables.md explains all variables.
 all:
   vars:
     # The SSH login: root, or a user with sudo (-K asks for its password). ~/.ssh/config and the agent apply.
     ansible_user: ops
     # ansible_ssh_common_args: -J bastion.example.com
-    # Failover in seconds instead of a minute. docs/rabbitmq/configuration.md has the price.
+    # Failover in seconds instead of a minute. docs/rabbitmq/failover.md has the trade-offs.
     # rabbit_failover: fast
     # Passwords from the environment. docs/guide/secrets.md has other ways, such as a vault.
     rabbit_admin_password: !secret-env RABBIT_ADMIN_PASSWORD

@@ -1,5 +1,5 @@
 # The built-in lab: `ts-play lab up --profile inventory/lab.profile.yml` boots these hosts on this machine.
-# roles/*/README.md explains the variables of the roles. Use these passwords only in the lab.
+# docs/reference/variables.md explains the variables of the roles. Use these passwords only in the lab.
 all:
   vars:
     ansible_connection: lab

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,7 +11,8 @@ import { run } from '../lib/run/run.ts';
 import { packageRoot } from '../lib/util/package.ts';
 import { shipped } from '../roles/program.ts';
 import { Workplace } from './cli/command.ts';
-import { manual } from './support/manual.ts';
+import { manual, manualPages } from './support/manual.ts';
+import { follow } from './support/walkthrough.ts';
 
 /** Checks that the TypeScript examples in the documentation compile, and that the first playbook works. */
 describe('the examples in the documentation', function () {
@@ -27,11 +29,7 @@ describe('the examples in the documentation', function () {
   });
 
   function examples(document: string): readonly string[] {
-    // The other examples of this page are fragments.
-    const text =
-      document === 'docs/guide/playbooks.md'
-        ? manual('guide/playbooks.md', 'Variables', 'When a task fails')
-        : readFileSync(join(packageRoot, document), 'utf8');
+    const text = readFileSync(join(packageRoot, document), 'utf8');
     return [...text.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
   }
 
@@ -40,7 +38,7 @@ describe('the examples in the documentation', function () {
       const name = document.replaceAll(/[^a-z]/gi, '-');
       // Examples of several files begin with the path of each.
       const [, path = `${name}-${index}.ts`] = /^\/\/ (\S+\.ts)\n/.exec(code) ?? [];
-      const file = join(folder, path);
+      const file = join(folder, name, path);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, code);
       return file;
@@ -48,21 +46,9 @@ describe('the examples in the documentation', function () {
   }
 
   it('compile', async () => {
-    const files = [
-      'README.md',
-      'docs/guide/playbooks.md',
-      'docs/guide/first-role.md',
-      'docs/guide/roles.md',
-      'docs/reference/tasks.md',
-      'docs/start/install.md',
-      'docs/guide/library.md',
-      'docs/guide/connections.md',
-      'docs/guide/inventory.md',
-      'docs/reference/cli.md',
-      'docs/guide/secrets.md',
-      'docs/start/from-ansible.md',
-      'docs/rabbitmq/runbook.md',
-    ].flatMap(written);
+    // The examples of these two pages need Ansible's files or Temporal's SDK, and have dedicated specs.
+    const pages = manualPages().filter((page) => !/guide\/(ansible|temporal)/.test(page));
+    const files = ['README.md', ...pages].flatMap(written);
     assert.ok(files.length >= 4);
     await typeCheck(files, join(folder, 'cache'));
   });
@@ -84,13 +70,25 @@ describe('the examples in the documentation', function () {
     }
   });
 
+  it('include a first playbook that prints what the page shows', async () => {
+    const { argv, options } = place.commandLine();
+    const page = manual('start/first-playbook.md')
+      .replaceAll('/tmp/shop', place.path('shop'))
+      .replaceAll('npx ts-play', argv.join(' '));
+    const codes = await follow(page, place.folder, async (line) => {
+      const { status, stdout } = spawnSync('sh', ['-c', line], { ...options, encoding: 'utf8' });
+      return { code: status, stdout };
+    });
+    assert.deepEqual(codes, [0, 0, 0, 0, 2]);
+  });
+
   it('are reported when they don’t', async () => {
     const file = join(folder, 'wrong.ts');
     writeFileSync(file, (examples('README.md')[0] ?? '').replace("hosts: 'web'", 'hosts: 5'));
     await assert.rejects(typeCheck([file], join(folder, 'cache')), /number/);
   });
 
-  it('include a first playbook that returns tasks for every host', async () => {
+  it('include a playbook in the README that returns tasks for every host', async () => {
     const [file = ''] = written('README.md');
     const { playbook } = await loadPlaybook(file, join(folder, 'cache'), shipped);
     const inventory = parseInventory(

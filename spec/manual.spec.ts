@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../lib/util/package.ts';
 import { Workplace } from './cli/command.ts';
-import { manual } from './support/manual.ts';
+import { manual, manualPages } from './support/manual.ts';
 
 const markdownIn = (folder: string, recursive = false) =>
   readdirSync(join(packageRoot, folder), { recursive, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => join(folder, name));
-// TypeDoc writes docs/api on request.
-const manualPages = markdownIn('docs', true).filter((page) => !page.startsWith('docs/api/'));
 const read = (page: string) => readFileSync(join(packageRoot, page), 'utf8');
 const prose = (page: string) => read(page).replaceAll(/^```[\s\S]*?^```/gm, '');
 const anchorsOf = (page: string) =>
@@ -22,16 +21,16 @@ const anchorsOf = (page: string) =>
   );
 
 describe('the manual', () => {
-  const pages = [...markdownIn('.'), ...manualPages, ...markdownIn('roles', true)];
+  const pages = [...markdownIn('.'), ...manualPages(), ...markdownIn('roles', true)];
+  const links = pages.flatMap((page) =>
+    [...prose(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)].map(([, path, anchor]) => ({
+      page,
+      file: path ? join(dirname(page), path) : page,
+      anchor,
+    })),
+  );
 
   it('links only to files and headings that exist', () => {
-    const links = pages.flatMap((page) =>
-      [...prose(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)].map(([, path, anchor]) => ({
-        page,
-        file: path ? join(dirname(page), path) : page,
-        anchor,
-      })),
-    );
     assert.ok(links.length > 100);
     const broken = links.filter(
       ({ file, anchor }) =>
@@ -40,9 +39,31 @@ describe('the manual', () => {
     assert.deepEqual(broken, []);
   });
 
+  it('links only to files that the installed package has', function () {
+    this.timeout('2m');
+    // npm runs the script `prepare` even for a dry run, so it gets a copy without scripts.
+    const place = new Workplace();
+    try {
+      for (const file of new Set(links.map((link) => link.file)))
+        cpSync(join(packageRoot, file), place.path(file), { recursive: true });
+      place.write({ 'package.json': JSON.stringify({ ...JSON.parse(read('package.json')), scripts: {} }) });
+      const listing = execFileSync('npm', ['pack', '--dry-run', '--json'], {
+        cwd: place.folder,
+        encoding: 'utf8',
+      });
+      const packed: readonly { path: string }[] = JSON.parse(listing)[0].files;
+      assert.deepEqual(
+        links.filter(({ file }) => !packed.some(({ path }) => path === file)),
+        [],
+      );
+    } finally {
+      place.dispose();
+    }
+  });
+
   it('has each page in the table of the README', () => {
     assert.deepEqual(
-      manualPages.filter((page) => !read('README.md').includes(`](${page}) |`)),
+      manualPages().filter((page) => !read('README.md').includes(`](${page}) |`)),
       [],
     );
   });

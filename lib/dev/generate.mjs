@@ -1,12 +1,12 @@
 // `npm run generate` writes the files and tables that are generated from others. With `--check` it only lists stale
-// ones. With `--sources` it skips the tables of READMEs, which need compiled code.
+// ones. With `--sources` it skips the roles' READMEs and variables, which need compiled code.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { prepareClone } from '../launch/setup.mjs';
 import { apiReference } from './api-reference.mjs';
-import { allVariables, roleIndex, roleTable, shippedFolders, variableTables } from './role-index.mjs';
+import { allVariables, roleIndex, roleReadme, shippedFolders } from './role-index.mjs';
 import { argumentShapes, optionShapes } from './shapes.mjs';
 import { supportTable } from './support-table.mjs';
 import { taskReference } from './task-reference.mjs';
@@ -26,14 +26,8 @@ putTable('docs/reference/api.md', 'api', apiReference(root));
 if (!process.argv.includes('--sources') && (stale.length === 0 || !checkOnly)) {
   await prepareClone({ specs: true });
   putTable('docs/reference/task-kinds.md', 'support', await supportTable(root));
-  for (const { path } of shippedFolders(root)) {
-    for (const { mark, table } of await variableTables(root, path))
-      putTable(`${path}/README.md`, mark, table);
-  }
+  for (const folder of shippedFolders(root)) put(`${folder.path}/README.md`, await roleReadme(root, folder));
   putTable('docs/reference/variables.md', 'variables', await allVariables(root));
-  putTable('docs/rabbitmq/configuration.md', 'roles', await roleTable(root, 'roles'));
-  if (existsSync(join(root, 'roles/operations')))
-    putTable('docs/rabbitmq/configuration.md', 'operations', await roleTable(root, 'roles/operations'));
 }
 
 if (checkOnly && stale.length > 0) {

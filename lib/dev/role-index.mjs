@@ -1,7 +1,19 @@
-// Generated from the folders in roles: the index of the shipped modules, and the tables in READMEs.
+// Generated from the folders in roles: the index of the shipped modules, their READMEs, and the reference of their variables.
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
+
+/** The page in docs/rabbitmq, where it is not `configuration` for a role or `runbook` for an operation. */
+const GUIDES = {
+  'haproxy-build': 'proxies',
+  'keepalived-build': 'proxies',
+  'rabbit-adopt': 'existing-clusters',
+  'rabbit-status': 'runbook',
+  'rabbit-blue-green': 'migration',
+  'rabbit-migrate': 'migration',
+  'rabbit-forget': 'troubleshooting',
+  proof: 'failover',
+};
 
 /** Folders with an index, as `{ name, path }`; the path is relative to the root. */
 function folders(root, under) {
@@ -43,54 +55,49 @@ ${entries.join('\n')}
 `;
 }
 
-/** The compiled definitions of a folder: roles and operations with their name, description and schema. */
-async function definitions(root, path) {
+/** The compiled roles and operations of a directory. The one that is named after the directory comes first. */
+async function definitions(root, { name, path }) {
   const module = await import(pathToFileURL(join(root, 'dist', path, 'index.js')).href);
-  return Object.values(module)
-    .filter((value) => typeof value === 'function' && 'definition' in value)
-    .map((value) => ({ ...value.definition, params: value.params }));
+  return Object.entries(module)
+    .filter(([, value]) => typeof value === 'function' && 'definition' in value)
+    .map(([exported, value]) => ({ ...value.definition, params: value.params, exported }))
+    .sort((a, b) => Number(b.name === name) - Number(a.name === name));
 }
 
-/**
- * The tables of a folder's README, by mark: `vars` for a role's variables, `vars NAME` for an operation's parameters.
- */
-export async function variableTables(root, path) {
-  const { varsTable } = await import(pathToFileURL(join(root, 'dist/spec/support/vars-table.js')).href);
-  const found = await definitions(root, path);
-  const operations = found.filter(({ params }) => params !== undefined);
-  if (operations.length > 0)
-    return operations.map(({ name, params }) => ({
-      mark: `vars ${name}`,
-      table: varsTable(params, 'parameter'),
-    }));
-  return found.slice(0, 1).map(({ vars }) => ({ mark: 'vars', table: varsTable(vars) }));
+/** The README of a role or operation: its purpose, its import, and links to the manual. */
+export async function roleReadme(root, folder) {
+  const [{ description, exported, params }] = await definitions(root, folder);
+  const docs = relative(folder.path, 'docs');
+  return `# ${folder.name}
+
+${description}
+
+\`\`\`ts
+import { ${exported} } from '${moduleOf(folder)}';
+\`\`\`
+
+See the [reference](${docs}/reference/variables.md#${folder.name}) and the [guide](${docs}/rabbitmq/${GUIDES[folder.name] ?? (params ? 'runbook' : 'configuration')}.md).
+`;
 }
 
-/** The variables of all roles, with a heading for each role. One that several roles read stands under the first. */
+/** The variables of all roles and the parameters of all operations. A shared variable is listed under the first role. */
 export async function allVariables(root) {
-  const { varsTable, unpadded } = await import(
-    pathToFileURL(join(root, 'dist/spec/support/vars-table.js')).href
-  );
-  const sections = [];
+  const { varsTable } = await import(pathToFileURL(join(root, 'dist/spec/support/vars-table.js')).href);
+  const parts = [];
   const seen = new Set();
-  for (const { name, path } of folders(root, 'roles').filter(({ name }) => name !== 'proof')) {
-    const { vars } = (await definitions(root, path)).find((each) => each.name === name);
-    const own = Object.entries(vars?.properties ?? {}).filter(([key]) => !seen.has(key) && seen.add(key));
-    if (own.length === 0) continue;
-    const table = unpadded(varsTable({ ...vars, properties: Object.fromEntries(own) }));
-    sections.push(`## [${name}](../../${path}/README.md)\n\n${table}`);
+  for (const folder of shippedFolders(root)) {
+    const [main, ...others] = await definitions(root, folder);
+    parts.push(`## ${folder.name}`, main.description);
+    const own = Object.entries(main.vars?.properties ?? {}).filter(
+      ([key]) => !seen.has(key) && seen.add(key),
+    );
+    if (!main.params && own.length > 0)
+      parts.push(varsTable({ ...main.vars, properties: Object.fromEntries(own) }));
+    for (const { params, exported } of [main, ...others])
+      if (Object.keys(params?.properties ?? {}).length > 0)
+        parts.push(varsTable(params, `parameter of \`${exported}\``));
   }
-  return sections.join('\n\n');
-}
-
-/** The table of roles (or operations) for README.md, with their descriptions. */
-export async function roleTable(root, under) {
-  const rows = [];
-  for (const { name, path } of folders(root, under).filter(({ name }) => name !== 'proof')) {
-    const own = (await definitions(root, path)).find((each) => each.name === name);
-    if (own) rows.push(`| [${name}](../../${path}/README.md) | ${own.description.replaceAll('|', '\\|')} |`);
-  }
-  return ['| name | what it does |', '| --- | --- |', ...rows].join('\n');
+  return parts.join('\n\n');
 }
 
 /** Converts the kebab-case name of a folder or file to camelCase. */

@@ -113,7 +113,7 @@ function role(name) {
 export const ${fn} = defineRole({
   name: '${name}',
   selfContained: true,
-  description: 'A file with one line of text. Replace this sentence: it is the row in README.md.',
+  description: 'A file with one line of text. Replace this sentence: it appears in README.md.',
   prefix: '${prefix}',
   vars: {
     type: 'object',
@@ -130,19 +130,6 @@ export const ${fn} = defineRole({
     ]),
   ],
 });
-`,
-    [`roles/${name}/README.md`]: `# ${name}
-
-A file with one line of text.
-
-\`\`\`ts
-roles: [${fn}({ ${prefix}text: 'hello' })]
-\`\`\`
-
-## Variables
-
-<!-- vars -->
-<!-- /vars -->
 `,
     [`spec/roles/${name}/role.spec.ts`]: `import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

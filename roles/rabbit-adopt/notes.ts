@@ -103,7 +103,5 @@ function proxies({ fronts }: Seen): readonly string[] {
   );
   return found.length > 0
     ? found
-    : [
-        'none runs on these hosts. To install them, add hosts to the group proxies: roles/haproxy-build/README.md',
-      ];
+    : ['none runs on these hosts. To install them, add hosts to the group proxies: docs/rabbitmq/proxies.md'];
 }

@@ -77,8 +77,8 @@ describe('a project that ts-play init creates', function () {
 
   it('works with all commands in the manual', async () => {
     const text =
-      manual('start/install.md', 'A project of your own') +
-      manual('guide/inventory.md', 'See the inventory') +
+      manual('start/install.md', 'Create a project') +
+      manual('guide/inventory.md', 'Inspect the inventory') +
       manual('reference/cli.md', 'Completion in the shell');
     const blocks = [...text.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, block = '']) => block);
     // `init` was the first command.

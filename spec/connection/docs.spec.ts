@@ -15,7 +15,7 @@ describe('the inventories in the documentation', () => {
   }
 
   it('of connections are valid', () => {
-    const routes = hostsIn("The system's ssh", 'Containers').map((host) => connections.route(host));
+    const routes = hostsIn('The OpenSSH client', 'Containers').map((host) => connections.route(host));
     assert.deepEqual(
       routes.map(({ user, warnings }) => [user, warnings]),
       [
@@ -26,7 +26,7 @@ describe('the inventories in the documentation', () => {
   });
 
   it('of become set users, methods and passwords', () => {
-    const users = hostsIn('Becoming another user').map((host) =>
+    const users = hostsIn('Privilege escalation (become)').map((host) =>
       becomeUser(host, true, undefined, connections),
     );
     assert.deepEqual(

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { labPaths } from '../../lib/connection/lab/paths.ts';
 import { packageRoot } from '../../lib/util/package.ts';
+import { manual } from '../support/manual.ts';
+import { follow } from '../support/walkthrough.ts';
 import { freshLab, PROXIES, underLoad } from './support/cluster.ts';
 import { copyPackages, offerPackages } from './support/debian-packages.ts';
 import { command, LAB, lab, on } from './support/lab.ts';
@@ -39,6 +41,12 @@ describe("the README's commands, with a local git URL", function () {
 
   /** Runs a command in the lab's network, which has no registry, with the lab's key in ~/.ssh. */
   const inLab = (line: string) => shell(line, project, [...IN_LAB, 'env', `HOME=${home}`]);
+
+  /** Follows a page of the manual, with the lab's host names in place of `mq1` and `web1`. */
+  const followPage = (page: string) =>
+    follow(manual(page).replaceAll(/\b(mq|web)(?=\d)/g, 'hadoop00'), project, (line) =>
+      command([...IN_LAB, 'env', `HOME=${home}`, 'sh', '-ec', line], { cwd: project, env: NPM }),
+    );
 
   async function prepareHosts(): Promise<void> {
     await freshLab();
@@ -79,6 +87,18 @@ describe("the README's commands, with a local git URL", function () {
   dpkg -S "$(readlink /proc/$(systemctl show -p MainPID --value $unit)/exe)" | cut -d: -f1
 done`;
     for (const proxy of PROXIES) assert.equal(await on(proxy, owners), 'haproxy\nkeepalived');
+  });
+
+  it('continue with the RabbitMQ quick start, whose client publishes a message', async () => {
+    assert.ok(manual('rabbitmq/quick-start.md').includes(codeBlock('Your own servers', 'sh')));
+    assert.deepEqual(await followPage('rabbitmq/quick-start.md'), [0, 0, 0, 0]);
+  });
+
+  it('continue with the rolling deployment, which rolls back the first host and stops', async () => {
+    assert.deepEqual(await followPage('guide/rolling-deployment.md'), [0, 0, 2, 0]);
+    const state = 'cd /srv/shop; echo * "$(readlink current)" "$(stat -c %a /etc/shop.env)"';
+    assert.equal(await on('hadoop001', state), '1.0 1.1 current 1.0 600');
+    assert.equal(await on('hadoop002', state), '1.0 current 1.0 600');
   });
 
   it('run the example playbook', async () => {

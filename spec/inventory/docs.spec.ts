@@ -5,7 +5,7 @@ import { Tree } from './tree.ts';
 
 /** The examples in docs/guide/inventory.md are the files of one inventory. */
 describe('the examples of inventories in the documentation', () => {
-  const text = manual('guide/inventory.md', 'Formats', 'Variables in files', 'Scripts');
+  const text = manual('guide/inventory.md', 'Formats', 'group_vars and host_vars', 'Dynamic inventory');
   const examples = [...text.matchAll(/^```(?:yaml|ini|sh)\n([\s\S]*?)^```/gm)].map(([, code = '']) => code);
   let tree: Tree;
   before(() => {

@@ -1,7 +1,7 @@
 import type { Case } from './case.ts';
 import type { Difference } from './compare.ts';
 
-/** A difference from Ansible that is wanted. docs/start/from-ansible.md has the same list. */
+/** A difference from Ansible that is wanted. docs/reference/ansible-differences.md has the same list. */
 interface Deliberate {
   readonly title: string;
   readonly reason: string;
@@ -40,13 +40,13 @@ export const deliberate: readonly Deliberate[] = [
         errorOf(ours).includes('numbered from 0')),
   },
   {
-    title: 'a comma or colon within the brackets of a pattern separates no terms',
+    title: 'a comma or colon within the brackets of a pattern is not a separator',
     reason: 'Ansible splits `~web{1,2}` into `~web{1` and `2}`',
     other: (difference, question) =>
       /[[({][^\])}]*,[^[({]*[\])}]|~[^,]*\([^)]*:/.test(patternOf(difference, question)),
   },
   {
-    title: 'the colons of an IPv6 address in a pattern separate no terms',
+    title: 'the colons of an IPv6 address in a pattern are not separators',
     reason: 'Ansible splits `!2001:db8::1` into `!2001`, `db8` and `1`',
     other: (difference, question) => /[&!][\da-f]*:[\da-f]*:/.test(patternOf(difference, question)),
   },

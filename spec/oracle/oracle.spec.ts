@@ -108,10 +108,10 @@ function isLike({ aspect, ours, ansible }: Difference): (other: Difference) => b
 }
 
 describe('the comparison with ansible-core', () => {
-  it('has its deliberate differences in docs/start/from-ansible.md, with the reasons', () => {
-    const page = readFileSync(join(packageRoot, 'docs/start/from-ansible.md'), 'utf8');
+  it('has its deliberate differences in docs/reference/ansible-differences.md, with the reasons', () => {
+    const page = readFileSync(join(packageRoot, 'docs/reference/ansible-differences.md'), 'utf8');
     const [, table = ''] =
-      /## Deliberate differences\n[\s\S]*?\| --- \| --- \|\n((?:\|.*\n)+)/.exec(page) ?? [];
+      /## Inventories and patterns\n[\s\S]*?\| --- \| --- \|\n((?:\|.*\n)+)/.exec(page) ?? [];
     assert.deepEqual(
       table.trimEnd().split('\n'),
       deliberate.map(({ title, reason }) => `| ${title} | ${reason} |`),

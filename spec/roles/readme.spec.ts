@@ -1,23 +1,22 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Operation, Role, VarsSchema } from '../../lib/index.ts';
 import { shippedModules } from '../../roles/index.ts';
-import { tableIn, unpadded, varsTable } from '../support/vars-table.ts';
+import { manual } from '../support/manual.ts';
+import { varsTable } from '../support/vars-table.ts';
 
-describe('the READMEs of the shipped roles and operations', () => {
+describe('the reference of the shipped roles and operations', () => {
+  const page = manual('reference/variables.md');
+
   for (const [specifier, exported] of Object.entries(shippedModules)) {
-    const readme = readFileSync(join(process.cwd(), folderOf(specifier), 'README.md'), 'utf8');
-    const tables = tablesOf(exported);
-
-    it(`have a table for ${specifier}`, () => assert.ok(tables.length > 0));
-
-    for (const { name, mark, table } of tables) {
-      it(`list the variables of ${name} from its schema`, () => {
-        const found = tableIn(readme, mark);
-        assert.equal(found && unpadded(found), unpadded(table), `the table should be:\n${table}\n`);
-      });
-    }
+    it(`lists the variables and parameters of ${specifier}`, () => {
+      const tables = tablesOf(exported);
+      assert.ok(tables.length > 0);
+      const rows = tables.flatMap((table) => table.split('\n').slice(2));
+      assert.deepEqual(
+        rows.filter((row) => !page.includes(row)),
+        [],
+      );
+    });
   }
 });
 
@@ -36,7 +35,7 @@ describe('the table of variables', () => {
 
   it('has types, defaults and required variables', () => {
     assert.equal(
-      unpadded(table),
+      table,
       `| variable | type | default | meaning |
 | --- | --- | --- | --- |
 | \`x_password\` | secret | required | A secret. |
@@ -45,36 +44,13 @@ describe('the table of variables', () => {
 | \`x_count\` | integer | | How many. |`,
     );
   });
-
-  it('is found between its markers', () => {
-    assert.equal(tableIn(`x\n<!-- vars -->\n${table}\n<!-- /vars -->\ny`), table);
-    assert.equal(tableIn(`<!-- vars -->\n${table}`), undefined);
-    assert.equal(tableIn('nothing'), undefined);
-  });
 });
 
-/** `roles/NAME`, `roles/operations/NAME` or `roles/proof`. */
-function folderOf(specifier: string): string {
-  const path = specifier.replace('ts-play/', '');
-  return path.startsWith('roles/') ? path : join('roles', path);
-}
-
-/**
- * The tables that the README of a module needs: one for each operation, or one for all its roles, which share
- * variables.
- */
-function tablesOf(exported: object) {
+/** One table for each operation of a module, or one for all its roles, which share their variables. */
+function tablesOf(exported: object): readonly string[] {
   const values: readonly unknown[] = Object.values(exported);
-  const operations = values.filter(isOperation).map(({ params, definition: { name } }) => ({
-    name,
-    mark: `vars ${name}`,
-    table: varsTable(params, 'parameter'),
-  }));
-  const roles = values.filter(isRole).map(({ definition: { name, vars } }) => ({
-    name,
-    mark: 'vars',
-    table: varsTable(vars),
-  }));
+  const operations = values.filter(isOperation).map(({ params }) => varsTable(params));
+  const roles = values.filter(isRole).map(({ definition }) => varsTable(definition.vars));
   return operations.length > 0 ? operations : roles.slice(0, 1);
 }
 

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
+
+/** The paths of all pages, from the package's root. TypeDoc's output in docs/api is not part of the manual. */
+export function manualPages(): readonly string[] {
+  return readdirSync(join(packageRoot, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && !name.startsWith('api/'))
+    .map((name) => `docs/${name}`);
+}
 
 /** A page in docs/, or only its sections with these headings of the second level. */
 export function manual(page: string, ...headings: readonly string[]): string {

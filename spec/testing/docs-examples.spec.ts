@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 import { packageRoot } from '../../lib/util/package.ts';
 import { manual } from '../support/manual.ts';
 
-/** The examples of specs in docs/guide/roles.md as files in a user's project with ts-play installed. */
-describe('the examples of specs in docs/guide/roles.md', function () {
+/** The examples of specs in docs/guide/testing.md as files in a user's project with ts-play installed. */
+describe('the examples of specs in docs/guide/testing.md', function () {
   this.timeout(60_000);
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-testing-'));
   before(() => {
@@ -19,8 +19,8 @@ describe('the examples of specs in docs/guide/roles.md', function () {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  const text = manual('guide/roles.md', 'Testing');
-  const parts = text.split(/^### /m).slice(1);
+  const text = manual('guide/testing.md');
+  const parts = text.split(/^## /m).slice(1);
   for (const part of parts) {
     const [title = ''] = part.split('\n');
     it(`pass: ${title.toLowerCase()}`, async () => {

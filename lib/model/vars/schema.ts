@@ -5,7 +5,7 @@ import type { Secret } from '../../util/secrets/secret.ts';
 interface Described {
   /** Former names. They still work in the inventory, in the playbook and with `-e`, with a warning. */
   readonly formerly?: readonly string[];
-  /** One sentence for the README's table and the editor. */
+  /** One sentence for the reference and the editor. */
   readonly description?: string;
   /** Valid values, as in JSON Schema. */
   readonly examples?: readonly unknown[];

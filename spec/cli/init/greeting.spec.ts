@@ -9,9 +9,11 @@ import { Workplace } from '../command.ts';
 
 describe('the role of ts-play init', () => {
   it('is the one that the manual teaches', () => {
-    const files = Object.entries(greetingProject(true).files).filter(([path]) => path.startsWith('roles/'));
-    assert.equal(files.length, 3);
-    for (const [path, text] of files) assert.ok(manual('guide/first-role.md').includes(text), path);
+    const files = Object.entries(greetingProject(true).files).filter(([path]) =>
+      /^roles.*(?<!\.spec\.ts)$/.test(path),
+    );
+    assert.equal(files.length, 2);
+    for (const [path, text] of files) assert.ok(manual('guide/roles.md').includes(text), path);
   });
 });
 

@@ -20,22 +20,22 @@ interface Inherent {
 export const inherent: readonly Inherent[] = [
   {
     title: 'a task is `unknown` if it can be done only after an earlier change',
-    reason: 'its probe fails now, and the earlier task may be what is missing',
+    reason: 'its probe fails, and the earlier change might fix that',
     is: ({ status, reason }) => status === 'unknown' && /it may depend on "|^it runs if "/.test(reason ?? ''),
   },
   {
-    title: 'a task without a difference is `unknown` after a package or a script that may make one',
-    reason: 'what they do shows only when they run',
+    title: 'a converged task is `unknown` after a package or script that may affect it',
+    reason: 'their effects are known only after they run',
     is: ({ status, reason }) => status === 'unknown' && /^nothing differs now/.test(reason ?? ''),
   },
   {
     title: '`until` is `unknown` while its condition is false',
-    reason: 'others make it true',
+    reason: 'the condition may become true later',
     is: ({ status, reason }) => status === 'unknown' && /^it would wait for/.test(reason ?? ''),
   },
   {
     title: 'the script of a `command`, an `action` or a handler can fail',
-    reason: 'only running it shows this',
+    reason: 'check mode does not run scripts',
     is: ({ status, task }, made) =>
       status === 'would change' &&
       made.status === 'failed' &&
@@ -58,7 +58,7 @@ export const inherent: readonly Inherent[] = [
   },
   {
     title: 'a uid or gid may belong to another account',
-    reason: 'only `useradd` and `groupadd` look for it',
+    reason: 'only `useradd` and `groupadd` detect the conflict',
     is: ({ status }, { error }) =>
       status === 'would change' && /[UG]ID '?\d+'? (?:already exists|is not unique)/i.test(error?.why ?? ''),
   },
@@ -72,7 +72,7 @@ export const inherent: readonly Inherent[] = [
       changes.filter(({ what }) => what !== 'unit file').length === made.changes.length,
   },
   {
-    title: '`directory` names the contents that exist now',
+    title: '`directory` reports only its current contents',
     reason: 'earlier tasks may add or remove some',
     is: (predicted, made, { tasks }) =>
       tasks.length > 1 &&
@@ -81,7 +81,7 @@ export const inherent: readonly Inherent[] = [
       apartFromContents(predicted) === apartFromContents(made),
   },
   {
-    title: 'two paths of one file count as two files',
+    title: 'two paths to the same file are treated as two files',
     reason: "a symbolic link on the host can lead from one task's path to that of another",
     is: ({ task }, _, { start, tasks }) => {
       const linked = new Set(
@@ -95,8 +95,8 @@ export const inherent: readonly Inherent[] = [
     },
   },
   {
-    title: 'a second run changes something if two plays want different states of one thing',
-    reason: 'within a play this is refused; also a pattern of one `line` that finds the line of another',
+    title: 'a second run changes something if two plays require different states of one resource',
+    reason: 'conflicts are detected only within a play, and not between overlapping `line` patterns',
   },
   {
     title: 'a second run sets the mode of a file that a later task has created',

@@ -1,4 +1,4 @@
-# The hosts of the specs of task types, of their comparison with Ansible, and of the site in docs/start/install.md.
+# The hosts of the specs of task types, of their comparison with Ansible, and of the site in docs/guide/playbooks.md.
 packages:
   - acl
   - attr

@@ -19,8 +19,8 @@ web.make_server("", int(sys.argv[1]), app).serve_forever()`;
 
 /** Runs the files and commands of the page on one host, which another one visits. It leaves the firewall on. */
 export function describeWebSite(host: string, visitor: string): void {
-  describe('the web site of docs/start/install.md', () => {
-    const page = manual('start/install.md', 'A web site');
+  describe('the web site of docs/guide/playbooks.md', () => {
+    const page = manual('guide/playbooks.md', 'A web site');
     const files = Object.fromEntries(
       [...page.matchAll(/^```\w+\n(?:#|\/\/) (\S+)\n(.*?)^```/gms)].map(([, name = '', text = '']) => [
         name,

@@ -1,4 +1,4 @@
-# The playbook of docs/start/install.md, for Ansible.
+# The playbook of docs/guide/playbooks.md, for Ansible.
 - name: shop
   hosts: web
   become: true

@@ -40,7 +40,7 @@ export interface Difference {
   readonly ansible: Result & { readonly state: State };
 }
 
-/** Recognises wanted differences. Each title must be in docs/start/from-ansible.md, with its reason. */
+/** Recognises wanted differences. Each title must be in docs/reference/ansible-differences.md, with its reason. */
 export type Deliberate = Readonly<Record<string, (difference: Difference) => boolean>>;
 
 /** The random cases for one task type. */

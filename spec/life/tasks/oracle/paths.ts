@@ -73,7 +73,7 @@ export function differingBits({ key, ours, ansible }: Difference): number {
 
 /** For all types that set a mode. */
 export const modes: Deliberate = {
-  'a symbolic mode means what it means to `chmod`': (each) =>
+  'a symbolic mode works as in `chmod`': (each) =>
     String(each.args['mode']).includes('=') && [0o2000, 0o4000, 0o6000].includes(differingBits(each)),
   'a new file gets the group and default ACL that its directory passes on': ({ key, before, ours }) =>
     !(key in before) &&

@@ -43,7 +43,7 @@ export function compareWithAnsible(): void {
     }
 
     it('except for the differences that the manual lists', () => {
-      const page = readFileSync(`${packageRoot}/docs/start/from-ansible.md`, 'utf8');
+      const page = readFileSync(`${packageRoot}/docs/reference/ansible-differences.md`, 'utf8');
       const titles = new Set(kinds.flatMap(({ deliberate = {} }) => Object.keys(deliberate)));
       assert.deepEqual(
         [...titles].filter((title) => !page.includes(`| ${title} |`)),

@@ -56,7 +56,7 @@ export const userKind: Kind = {
     };
   },
   deliberate: {
-    'a new user gets an existing group of its name': ({ key, ours, ansible }) =>
+    'a new user gets an existing group with the same name': ({ key, ours, ansible }) =>
       key !== 'status' && ours.state[key] === ansible.state[key]?.replace(/:100\b/, ':4704'),
     'the primary group counts as one of `groups`': ({ key, ours, ansible }) => {
       const primary = GROUPS[Number(ours.state['shows']?.split(':')[3]) - 4701];

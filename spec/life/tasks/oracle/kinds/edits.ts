@@ -28,7 +28,7 @@ export const textBlockKind: Kind = {
   },
   deliberate: {
     ...replacing,
-    'a marker of a block without its partner is an error': refusal(/without its partner/),
+    'an unpaired block marker is an error': refusal(/without its partner/),
     'removing a block that is not there changes nothing': ({ args, ours }) =>
       ours.status === 'ok' &&
       (args['state'] === 'absent' || args['block'] === '') &&
@@ -62,7 +62,7 @@ export const replaceKind: Kind = {
   },
   deliberate: {
     ...replacing,
-    'an edit that a second run would repeat is refused': refusal(/a second run would change/),
+    'an edit that is not idempotent is rejected': refusal(/a second run would change/),
   },
 };
 

@@ -108,11 +108,13 @@ export const directoryKind: Kind = {
   deliberate: {
     ...modes,
     ...dangling,
-    'a file is no directory, also with a final slash': refusal(/\/ exists and is not a directory/),
-    '`directory` removes no file and no link': refusal(/use file\(/),
-    'missing parents get mode 0755 and no other owner': ({ key, before, ours }) =>
+    'a file is not accepted as a directory, even with a trailing slash': refusal(
+      /\/ exists and is not a directory/,
+    ),
+    '`directory` does not remove a file or link': refusal(/use file\(/),
+    'missing parent directories get mode 0755 and the default owner': ({ key, before, ours }) =>
       key.endsWith(' d') && !(key in before) && ['0755', '0:0'].includes(ours.state[key] ?? ''),
-    '`recurse` follows no link inside the directory': (each) =>
+    '`recurse` does not follow links inside the directory': (each) =>
       'content d/f/link' in each.before && each.key.endsWith(' real') && isKept(each),
   },
 };

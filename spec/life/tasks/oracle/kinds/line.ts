@@ -42,22 +42,22 @@ export const lineKind: Kind = {
   },
   deliberate: {
     ...replacing,
-    'a line after a last line without a newline is a line of its own': ({ key, before, ours, ansible }) =>
+    'a newline is added before appending to an unterminated last line': ({ key, before, ours, ansible }) =>
       key.startsWith('content') &&
       !before[key]?.endsWith('\n') &&
       ours.state[key] === `${before[key]}\n${ansible.state[key]?.slice(before[key]?.length)}`,
-    'an edit that a second run would repeat is refused': refusal(/a second run would change/),
+    'an edit that is not idempotent is rejected': refusal(/a second run would change/),
     'a replaced last line gets no newline if it had none': ({ key, before, ours, ansible }) =>
       key.startsWith('content') &&
       !before[key]?.endsWith('\n') &&
       ansible.state[key] === `${ours.state[key]}\n`,
-    '`line` removes the lines that match and those that are equal': ({ key, args, ours, ansible }) =>
+    '`line` removes both matching lines and identical lines': ({ key, args, ours, ansible }) =>
       args['state'] === 'absent' &&
       args['line'] !== undefined &&
       key.startsWith('content') &&
       ours.state[key] ===
         `file ${ansible.state[key]?.slice(5).replace(/.*\n?/g, (row) => (Buffer.from(row, 'latin1').toString().replace('\n', '') === args['line'] ? '' : row))}`,
-    '`create` creates the file also if `backrefs` adds no line': ({ args, before, ours }) =>
+    '`create` creates the file even if `backrefs` adds no line': ({ args, before, ours }) =>
       Boolean(args['backrefs'] && args['create']) &&
       !('content d/f' in before) &&
       ours.state['content d/f'] === 'file ',

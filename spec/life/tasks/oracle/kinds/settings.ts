@@ -47,7 +47,10 @@ export const cronKind: Kind = {
     };
   },
   deliberate: {
-    '`cron` keeps another command below its marker if its own stands elsewhere': ({ args, before }) =>
+    '`cron` keeps an unrelated command below its marker if the managed command is on another line': ({
+      args,
+      before,
+    }) =>
       args['job'] === 'true \\%' &&
       !args['env'] &&
       /#Ansible: a\n.* true\n[\s\S]* true \\%/.test(before['shows'] ?? ''),

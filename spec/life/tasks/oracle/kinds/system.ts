@@ -38,7 +38,7 @@ export const serviceKind: Kind = {
     };
   },
   deliberate: {
-    '`enabled` and `masked` hold after a boot, and for every kind of unit': ({
+    '`enabled` and `masked` persist across reboots, for every kind of unit': ({
       key,
       args,
       ours,
@@ -58,7 +58,7 @@ export const serviceKind: Kind = {
       ours.status !== 'failed' &&
       [before, ansible.state, ours.state].map((state) => RUNTIME_MASK.test(state['shows'] ?? '')).join() ===
         'true,true,false',
-    'a masked service is refused before any change': (each) =>
+    'a masked service is rejected before any change': (each) =>
       each.ansible.status !== 'changed' && refusal(/is masked/)(each),
     "a service that can't reload is restarted": ({ key, ours, ansible }) =>
       key === 'status' && ours.status === 'changed' && /reload is not applicable/.test(ansible.error),
@@ -134,7 +134,7 @@ export const sysctlKind: Kind = {
     };
   },
   deliberate: {
-    '`sysctl` writes a file of its own': ({ key, ours, ansible }) =>
+    '`sysctl` writes a dedicated file': ({ key, ours, ansible }) =>
       key === 'status' && ours.status === 'changed' && ansible.status === 'ok',
   },
 };

@@ -60,7 +60,7 @@ export const downloadKind: Kind = {
       'src' in args &&
       !(key in before) &&
       (key === 'xattrs d/f' || (key === 'mode d/f' && !/^\d/.test(String(args['mode'])))),
-    'a URL without a checksum is not asked again': (each) =>
+    'a URL without a checksum is not downloaded again': (each) =>
       'url' in each.args &&
       !each.args['checksum'] &&
       !each.args['force'] &&
@@ -123,7 +123,7 @@ export const archiveKind: Kind = {
       (each.ours.state[each.key]?.[0] === '0' ||
         each.ours.state[each.key.replace('mode', 'owner')] === '0:0') &&
       [0o2000, 0o4000].includes(differingBits(each)),
-    'the owner of an `archive` is also that of its directory': ({ key, args }) =>
+    'the owner of an `archive` also applies to the target directory': ({ key, args }) =>
       key === 'owner d/f' && Boolean(args['owner'] ?? args['group']),
   },
 };
