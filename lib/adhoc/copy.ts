@@ -17,7 +17,8 @@ export interface Copy extends Attributes {
 }
 
 /**
- * A playbook that copies a file or a folder. It consists of ordinary tasks, so a copy is atomic, and an equal file is unchanged.
+ * Returns a playbook that copies a file or directory. It consists of ordinary tasks, so a copy is atomic, and an equal
+ * file is unchanged.
  * @throws PlayError `input`
  */
 export function copyPlaybook(pattern: string, copy: Copy): Playbook {

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import type { Connection } from './connection.ts';
 import { connectSpawned } from './spawned.ts';
 
-/** Runs commands on the controller with `/bin/sh` in the home folder, as sshd would. */
+/** Runs commands on the controller with `/bin/sh` in the home directory, as sshd would. */
 export function connectLocal(): Connection {
   return connectSpawned({
     name: 'the local connection',

@@ -19,8 +19,8 @@ export function relabel(path: Script): Script {
 }
 
 /**
- * Shell code for the `apply` of a task type: it makes a path, and gives all that is new, also its parents and its contents, the labels
- * of the host's SELinux policy. What existed keeps its label.
+ * Returns shell code that creates a path and applies SELinux labels to everything new, including parents. What existed
+ * keeps its label.
  * @param path a text, or a quoted shell word
  * @param make the code that makes it, without a further `newPath`. Default: it becomes a directory, with its parents.
  */

@@ -65,8 +65,9 @@ export interface Operation<S extends VarsSchema> {
 }
 
 /**
- * Defines an operation: a part of a play that takes a target. Its parameters come only from the playbook, never from the
- * inventory. A parameter's `formerly` names the variables that it replaced; setting one of them is an error.
+ * Defines an operation, which is used like a role but takes parameters. Its parameters come only from the playbook,
+ * never from the inventory. A parameter's `formerly` names the variables that it replaced; setting one of them is an
+ * error.
  */
 export function defineOperation<const S extends VarsSchema>(
   definition: OperationDefinition<S, StepBody<NoVars>>,

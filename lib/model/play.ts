@@ -67,7 +67,7 @@ export interface Play<T = readonly Task[] | ((host: TaskHost) => readonly Task[]
   readonly strategy?: 'linear' | 'free';
   /** Conditions that must hold before the first batch, between batches and after the last one. */
   readonly gates?: readonly Gate[];
-  /** Tasks that revert a batch. If a host fails, they run on all hosts of its batch. */
+  /** Rollback tasks that run on all hosts of a batch if one host fails. They are unrelated to `ts-play undo`. */
   readonly undo?: T;
   /**
    * If a host fails or its connection is lost, the other hosts finish this play, and then the run ends. Only plays with

@@ -249,8 +249,8 @@ export interface TaskOptions {
    */
   readonly ignoreFailure?: boolean;
   /**
-   * Run the task on this host of the inventory instead, as Ansible's `delegate_to`. It still runs in the order of its own
-   * host's tasks, and its result counts for its own host.
+   * Run the task on this host of the inventory instead, like Ansible's `delegate_to`. The task keeps its position in
+   * the original host's task list, and its result is reported for that host.
    */
   readonly on?: string;
   /** Run the task only on the first host of the play that has not failed when the step begins. */

@@ -14,7 +14,7 @@ export { htmlPage as htmlReport } from './html/assets.ts';
 export { junitReport } from './junit.ts';
 export type { Reporter, ReporterOptions };
 
-/** The Listr2 view, which redraws a terminal. On other streams it is {@link plainReporter}. */
+/** Shows live progress in a terminal. On other streams it is {@link plainReporter}. */
 export function liveReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, (all) => forTerminal(canRedraw(all) ? live(all) : plain(all)));
 }
@@ -24,7 +24,7 @@ export function plainReporter(options: Partial<ReporterOptions> = {}): Reporter 
   return started(options, (all) => forTerminal(plain(all)));
 }
 
-/** One line of JSON for each event. */
+/** Prints one line of JSON for each event. */
 export function jsonReporter(options: Partial<ReporterOptions> = {}): Reporter {
   return started(options, json);
 }

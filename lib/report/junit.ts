@@ -15,7 +15,7 @@ const ENDS: Readonly<Partial<Record<Item['status'], string>>> = {
 const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
 
 /**
- * A run as a JUnit report, which CI servers show: a test suite for each play, and a test case for each task on each host. What
+ * Renders a run as a JUnit report, with a test suite for each play, and a test case for each task on each host. What
  * stopped the run without belonging to a task, such as a gate, is a test case, too.
  */
 export function junitReport(run: RecordedRun): string {

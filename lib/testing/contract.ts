@@ -42,7 +42,7 @@ export function connectionContract(open: OpenConnection): readonly ContractCase[
   return casesOf(EVERY, open);
 }
 
-/** Further requirements for real connections: to stream stdin and output while the command runs. */
+/** Returns tests that check whether a connection streams input and output while a command runs. */
 export function streamingContract(open: OpenConnection): readonly ContractCase[] {
   return casesOf(STREAMING, open);
 }

@@ -18,7 +18,7 @@ export type ScriptAnswer =
   | 'STALL';
 
 /**
- * Recorded answers for a {@link ScriptedHost}: the first rule whose string or pattern is in the script counts. Without
+ * Recorded answers for a {@link ScriptedHost}: the first rule that matches the script is used. Without
  * a rule, a fact's script fails with exit code 127 and the script on stderr, and an apply succeeds.
  *
  * @example new ScriptedHost(recorded([[/^hostname/, 'web1'], ['systemctl', { code: 3 }]]))

@@ -48,8 +48,9 @@ export interface TaskContractOptions {
 }
 
 /**
- * The requirements for every task type, for each starting state: check mode changes nothing and predicts the run, the run
- * reaches the state and changes nothing else, names what it removes or overwrites, and a second run changes nothing.
+ * Returns the tests that every task type must pass. For each starting state, check mode changes nothing and predicts
+ * the run, the run reaches the state and changes nothing else, names what it removes or overwrites, and a second run
+ * changes nothing.
  * @example for (const { title, check } of taskContract(cases, { open, watch: ['/etc'] })) it(title, check);
  */
 export function taskContract(

@@ -45,8 +45,8 @@ export interface Trouble {
 }
 
 /**
- * The only error class of this library: what, where, why, and what to do next. An error of another copy of the library is
- * an instance, too.
+ * The library's error class, with the fields `what`, `where`, `why` and `next`. An error of another copy of the library
+ * is an instance, too.
  */
 export class PlayError extends Error {
   override readonly name = 'PlayError';

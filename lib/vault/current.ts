@@ -22,8 +22,8 @@ const loadedWith = new WeakMap<object, Vault | undefined>();
 const decryptedTexts = new Set<string>();
 
 /**
- * Sets the default passwords for the inventories and variables that this process reads from now on: those of the options and
- * those that the environment names. The option `vault` of a run or of `loadInventory` overrides them.
+ * Sets this process's default vault passwords, from the options and the environment. The option `vault` of a run or of
+ * `loadInventory` overrides them.
  * @throws PlayError `input` for a missing password file, or if there is no terminal to ask for a password
  */
 export async function useVaultPasswords(options: VaultOptions): Promise<void> {

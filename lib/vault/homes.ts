@@ -22,15 +22,15 @@ export function environmentSecret(name: string): Secret {
 }
 
 /**
- * A secret that a command prints, without the newline at its end: `commandSecret('pass show db')`. The command is run by
- * `sh`, in the folder of the calling file, once in a run, and only if the secret is used.
+ * Reads a secret from a command's output, without the trailing newline: `commandSecret('pass show db')`. The command is
+ * run by `sh`, in the folder of the calling file, once in a run, and only if the secret is used.
  */
 export function commandSecret(command: string): Secret {
   return fromCommand(command, callPlace(), callerFolder());
 }
 
 /**
- * A secret in a file that only its owner can read, without the newline at its end: `fileSecret('~/.db-password')`. A relative
+ * Reads a secret from a private file, without the trailing newline: `fileSecret('~/.db-password')`. A relative
  * path starts in the folder of the calling file.
  */
 export function fileSecret(path: string): Secret {

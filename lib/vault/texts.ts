@@ -5,7 +5,7 @@ import { hasPasswords, NEW_PASSWORD, openVault, type VaultOptions, withEnvironme
 import { seal } from './vault.ts';
 
 /**
- * Encrypts a text as `ansible-vault` does. The result is the content of a file, or the value after `!vault |`.
+ * Encrypts a string as `ansible-vault` does. The result is the content of a file, or the value after `!vault |`.
  * @throws PlayError `input` unless there is exactly one password
  */
 export async function encryptVault(plain: string | Secret, options: VaultOptions): Promise<string> {
@@ -17,7 +17,7 @@ export async function encryptVault(plain: string | Secret, options: VaultOptions
   return seal(Buffer.from(reveal(plain)), identity, identity.id);
 }
 
-/** Decrypts a text of Ansible Vault. @throws PlayError `input` if no password fits */
+/** Decrypts a string in the Ansible Vault format. @throws PlayError `input` if no password fits */
 export async function decryptVault(encrypted: string, options: VaultOptions): Promise<Secret> {
   const vault = await openVault(withEnvironment(options));
   return new Secret(utf8(await vault.openLater(encrypted, 'the text', {}), 'the text', {}));

@@ -1,7 +1,7 @@
 import type { VarsOf, VarsSchema } from '../../lib/index.ts';
 import { replacing } from '../domain/formerly.ts';
 
-/** Parameters that all runs of a proof share. They are also parameters of the playbook. */
+/** The parameters that all runs of a fault-injection test share. They are also parameters of the playbook. */
 export const proofParams = {
   type: 'object',
   additionalProperties: false,
@@ -30,7 +30,7 @@ export const proofParams = {
     proxies: { type: 'string', default: 'proxies', description: 'The group of the proxies.' },
     vip: {
       type: 'string',
-      description: "The address that clients connect to. Default: the proxies' first virtual address.",
+      description: "The address that clients connect to. Default: the proxies' first virtual IP.",
     },
     port: {
       type: 'integer',

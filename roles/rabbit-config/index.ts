@@ -189,8 +189,8 @@ export const rabbitRestarts = defineRole({
 });
 
 /**
- * Restarts the members that served the clients until the proxies had a new address, port or setting for the PROXY protocol. Belongs
- * in a play on the brokers after the one that configures the proxies.
+ * Restarts the remaining brokers after the proxies have switched to a new address, port or PROXY protocol setting.
+ * Belongs in a play on the brokers after the one that configures the proxies.
  */
 export const rabbitLastRestarts = defineRole({
   ...configSettings,

@@ -33,7 +33,7 @@ import { impossible, possibleEntities } from './possible.ts';
 import { validate } from './validate.ts';
 import { administrators, type Circumstances, hasEntities, wantedEntities, wantedVhosts } from './wanted.ts';
 
-/** Everything in a cluster except its messages: virtual hosts, users, queues and so on. */
+/** Manages the objects in a cluster: virtual hosts, users, queues and so on. */
 export const rabbitEntities = defineRole({
   ...entitiesSettings,
   selfContained: true,

@@ -9,7 +9,7 @@ export const vars = {
       rabbit_status_proxies: {
         type: 'string',
         default: 'proxies',
-        description: 'The group of the proxies, asked for their backends and virtual addresses.',
+        description: 'The inventory group of the proxies.',
       },
       rabbit_status_queue_limits: {
         type: 'boolean',

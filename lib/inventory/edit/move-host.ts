@@ -28,9 +28,9 @@ export interface InventoryEdit {
 export type { HostMove };
 
 /**
- * Moves a host with its variables from one group's own hosts to the end of another's, in YAML or INI; without `to` it only
- * removes the host. A host that is in the right group already changes nothing, in any kind of inventory. Given an edit, it
- * continues from its text, and the patch covers both changes.
+ * Moves a host and its variables to another group in a YAML or INI inventory. Without `to` it only removes the host. A
+ * host that is in the right group already changes nothing, in any kind of inventory. Given an edit, it continues from
+ * its text, and the patch covers both changes.
  * @throws PlayError `input` when the host is in neither group, or no file can be edited
  */
 export function moveHost(given: Inventory | InventoryEdit, host: string, move: HostMove): InventoryEdit {

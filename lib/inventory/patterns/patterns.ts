@@ -11,8 +11,8 @@ import { parseTerms, splitTerms, type Term, unbracketed } from './terms.ts';
 export type Warn = (text: string) => void;
 
 /**
- * The hosts that a pattern selects, each once: the union of the plain terms in their order, intersected with every `&`
- * term, without the hosts of the `!` terms. Without a plain term it starts from all hosts.
+ * Returns the hosts that match a pattern. The result is the union of the plain terms in their order, intersected with
+ * every `&` term, without the hosts of the `!` terms. Without a plain term it starts from all hosts.
  * @param warn is called for each plain term, such as `db*`, that matches nothing.
  * @throws PlayError of kind `input` for a name that is neither a host nor a group, for a `!` or `&` term that matches
  * nothing, and for a malformed term.

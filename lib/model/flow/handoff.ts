@@ -28,7 +28,7 @@ export interface HandoffContext {
 }
 
 /**
- * Defines a handoff. Keep it in a constant that both sides import:
+ * Defines a handoff, which passes a value to later steps. Keep it in a constant that both sides import:
  * `const leader = defineHandoff<string>({ name: 'leader', from: 'the role shop', scope: 'play' })`.
  */
 export function defineHandoff<T>(handoff: Omit<Handoff<T>, typeof VALUE>): Handoff<T> {

@@ -24,7 +24,7 @@ export interface AuthorizedKeyWant {
   readonly user: string;
   /** Public keys, one on each line, as in a `.pub` file. A key that is listed with different options gets one line for each. */
   readonly key: string | Secret | readonly (string | Secret)[];
-  /** As in `'restrict,from="192.0.2.0/24"'`. Default: taken from `key`. */
+  /** Key options, such as `'restrict,from="192.0.2.0/24"'`. Default: taken from `key`. */
   readonly options?: string | undefined;
   /** The text after each key. Default: taken from `key`. */
   readonly comment?: string | undefined;
@@ -32,7 +32,10 @@ export interface AuthorizedKeyWant {
   readonly exclusive?: boolean | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;
-  /** Another file, outside the home; an existing one keeps its owner and mode. Default `~/.ssh/authorized_keys`. */
+  /**
+   * An alternative key file outside the home directory. An existing file keeps its owner and mode. Default
+   * `~/.ssh/authorized_keys`.
+   */
   readonly path?: string | undefined;
 }
 

@@ -21,7 +21,10 @@ export interface UserWant {
   readonly shell?: string | undefined;
   /** The full name. Default: unchanged. */
   readonly comment?: string | undefined;
-  /** As in /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default: unchanged. */
+  /**
+   * The hash for /etc/shadow, for example from `openssl passwd -6`; `'!'` locks the password. Never shown. Default:
+   * unchanged.
+   */
   readonly passwordHash?: string | Secret | undefined;
   /** For a new user: take a uid from the system's range, without password aging. */
   readonly system?: boolean | undefined;

@@ -38,7 +38,7 @@ export type CommandWant = CommandBase &
         readonly changedWhen: boolean | ((reply: Reply) => boolean);
       }
     | {
-        /** Whether the script has failed. */
+        /** Decides whether the script has failed. */
         readonly failedWhen: false | ((reply: Reply) => boolean);
       }
   ) &

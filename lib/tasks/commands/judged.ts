@@ -8,7 +8,7 @@ export interface Judged {
    * the script: the task is reported as `unknown`, or skipped if this is `false`. Default `true`.
    */
   readonly changedWhen?: boolean | ((reply: Reply) => boolean) | undefined;
-  /** Whether the script has failed. Default: its exit code is not 0. */
+  /** Decides whether the script has failed. Default: its exit code is not 0. */
   readonly failedWhen?: false | ((reply: Reply) => boolean) | undefined;
 }
 

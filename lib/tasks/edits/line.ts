@@ -8,12 +8,12 @@ import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-fi
 /** One line of a text file. The rest of the file stays as it is. Patterns are JavaScript regular expressions. */
 export interface LineWant extends EditedFile {
   /**
-   * Without a line ending; required unless `match` finds the lines to remove. With `state: 'absent'` every equal line is
-   * removed.
+   * The line, without a line ending. It is required unless `match` finds the lines to remove. With `state: 'absent'`
+   * every equal line is removed.
    */
   readonly line?: string | Secret | undefined;
   /**
-   * Searched in each line: `line` replaces the last one that matches; with `state: 'absent'` all matches are removed.
+   * A pattern to search for. `line` replaces the last matching line. With `state: 'absent'` all matches are removed.
    */
   readonly match?: string | RegExp | undefined;
   /** In `line`, `\1` and `\g<name>` stand for the groups of `match`. If no line matches, none is added. */

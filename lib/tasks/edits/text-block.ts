@@ -6,8 +6,8 @@ import { insertionPoint, linesOf, placeOf, spliced } from './edit.ts';
 import { type EditedFile, editType, type FileEdit, ifMissing } from './edited-file.ts';
 
 /**
- * Lines between two markers. The default markers are those of Ansible's `blockinfile`, so both tools find the same
- * block. A marker without its partner is an error. If the block occurs several times, only the last copy is kept.
+ * The default markers match Ansible's `blockinfile`, so both tools find the same
+ * block. An unpaired marker is an error. If the block occurs several times, only the last copy is kept.
  */
 export interface TextBlockWant extends EditedFile {
   /** The lines; required unless the block is absent. An empty text removes the block. */

@@ -24,7 +24,7 @@ export interface MountWant {
   readonly path: string;
   /** A device, `UUID=…`, a share, or the directory to bind; required for `mounted` and `present`. */
   readonly source?: string | undefined;
-  /** As in `ext4`, or `none` to bind; required for `mounted` and `present`. */
+  /** The file system type, such as `ext4`, or `none` for a bind mount; required for `mounted` and `present`. */
   readonly type?: string | undefined;
   /** The mount options, comma-separated or as a list. Default `'defaults'`. */
   readonly options?: string | readonly string[] | undefined;

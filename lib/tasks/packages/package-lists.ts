@@ -12,7 +12,7 @@ import { managerIn, withManager } from './managers/managers.ts';
 
 /** The lists are also refreshed if a repository definition has changed, or if apt's lists were deleted. */
 export interface PackageListsWant {
-  /** In seconds, at least 60; 0 refreshes them in every run. Default 3600. */
+  /** The maximum age in seconds, at least 60; 0 refreshes them in every run. Default 3600. */
   readonly maxAge?: number | undefined;
 }
 

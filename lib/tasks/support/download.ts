@@ -25,7 +25,7 @@ export function validateUrl(what: string, url: string, advice = ''): void {
 }
 
 /**
- * Shell code for the `apply` of a task type: it downloads a URL to a file with curl or wget, and checks its sha256 there.
+ * Returns shell code that downloads a URL to a file with curl or wget, and checks its sha256 there.
  * @param file the path, as a quoted shell word
  * @param otherwise what to do if the host can't download, as in `give the archive as a path`
  */

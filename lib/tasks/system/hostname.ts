@@ -11,7 +11,7 @@ import { printedLines } from '../support/programs.ts';
 
 /** `/etc/hosts` is not changed. With cloud-init, also set its `preserve_hostname`, or a boot may undo the change. */
 export interface HostnameWant {
-  /** Short or fully qualified. */
+  /** The short or fully qualified hostname. */
   readonly name: string;
 }
 

@@ -27,9 +27,12 @@ import {
  * to `zz-ts-play-NAME.conf`. Another value in `/etc/sysctl.conf` is commented out. Both are reported as `value at boot`.
  */
 export interface SysctlWant {
-  /** As in `net.ipv4.ip_forward`; with slashes if a part contains a dot: `net/ipv4/conf/eth0.1/rp_filter`. */
+  /**
+   * The parameter, such as `net.ipv4.ip_forward`. Use slashes if a part contains a dot:
+   * `net/ipv4/conf/eth0.1/rp_filter`.
+   */
   readonly name: string;
-  /** Differences in white space are ignored. */
+  /** The value. Differences in whitespace are ignored. */
   readonly value: string | number;
   /** False: set it only in the running kernel. Default `true`. */
   readonly persist?: boolean | undefined;

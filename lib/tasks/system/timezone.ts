@@ -15,7 +15,7 @@ import { abort, printedLines } from '../support/programs.ts';
  * zone until they restart.
  */
 export interface TimezoneWant {
-  /** As in `Europe/Berlin` or `UTC`. */
+  /** The time zone, such as `Europe/Berlin` or `UTC`. */
   readonly name: string;
 }
 

@@ -26,7 +26,9 @@ export interface ActivityOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The activities for a worker of your own, whose working directory is the project. `ts-play worker` has them, too. */
+/**
+ * Creates the activities for a custom worker, whose working directory is the project. `ts-play worker` has them, too.
+ */
 export function createActivities({ vault, signal }: ActivityOptions = {}): PlaybookActivities {
   return {
     runPlaybook: (request) =>

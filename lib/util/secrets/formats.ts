@@ -11,12 +11,12 @@ export function secretJoin(parts: readonly (string | number | Secret)[], separat
   return new ComposedSecret(texts, () => texts.map(reveal).join(separator));
 }
 
-/** A value with secrets at any depth as the text of a JSON file. `indent` is a number of spaces; 0 gives one line. */
+/** Serializes a value that contains secrets as JSON. `indent` is a number of spaces; 0 gives one line. */
 export function secretJson(value: unknown, indent = 2): Secret {
   return serialized(value, 'secretJson', (data) => `${JSON.stringify(data, undefined, indent)}\n`);
 }
 
-/** A value with secrets at any depth as the text of a YAML file. It has the same meaning in YAML 1.1 and 1.2. */
+/** Serializes a value that contains secrets as YAML. It has the same meaning in YAML 1.1 and 1.2. */
 export function secretYaml(value: unknown): Secret {
   return serialized(value, 'secretYaml', (data) =>
     stringify(data, {
@@ -32,7 +32,10 @@ export function secretYaml(value: unknown): Secret {
 /** Characters that JSON leaves unescaped, but YAML 1.1 rejects or reads as line breaks. */
 const YAML_CONTROLS = /[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
 
-/** Variables as `NAME=value` lines, quoted for a shell and for systemd's `EnvironmentFile`. Undefined values are left out. */
+/**
+ * Formats variables as `NAME=value` lines, quoted for a shell and for systemd's `EnvironmentFile`. Undefined values are
+ * left out.
+ */
 export function secretEnv(
   variables: Readonly<Record<string, string | number | boolean | Secret | undefined>>,
 ): Secret {

@@ -101,7 +101,7 @@ export const keepalivedVars = {
       enum: ['refuse', 'take'],
       default: 'refuse',
       description:
-        'What to do with a virtual address for which another machine answers. `take` is for networks that answer ARP for unused addresses',
+        'What to do if another machine already uses a virtual IP. `take` is for networks that answer ARP for unused addresses',
     },
     keepalived_instances: {
       type: 'array',

@@ -16,7 +16,9 @@ export { lastPlay } from './finish.ts';
 export { type Replacement, replaceBrokers } from './inventory.ts';
 export { definitionsCopied } from './prepare.ts';
 
-/** Ends the pause: each proxy loads its configuration for the new cluster. {@link blueGreenPlays} puts it in its place. */
+/**
+ * Switches the proxies to the new cluster, which ends the clients' pause. {@link blueGreenPlays} puts it in its place.
+ */
 export const rabbitBlueGreen = defineOperation({
   name: SWITCH_OPERATION,
   selfContained: true,

@@ -19,8 +19,7 @@ export const params = {
     queues: {
       type: 'boolean',
       default: false,
-      description:
-        'Allow the loss of queues that are only on that node, with their messages. Otherwise this is refused.',
+      description: 'Allow the loss of queues that are only on that node, including their messages.',
     },
   }),
 } as const satisfies VarsSchema;

@@ -4,8 +4,8 @@ import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 
 /**
- * The cluster is healthy before a host joins. The new host itself is ignored: a killed run may have left it half
- * joined.
+ * A gate that checks the cluster's health before a host joins. The new host itself is ignored: a killed run may have
+ * left it half joined.
  */
 export function readyToGrow(host: string): Gate {
   return {

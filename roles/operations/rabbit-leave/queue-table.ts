@@ -12,8 +12,8 @@ const queuesBefore = defineHandoff<Queues | undefined>({
 });
 
 /**
- * Two parts of one run: `before` stores the state of the queues, `after` shows those that changed and counts the
- * others.
+ * Reports how queues changed during a run. `before` stores the state of the queues, `after` shows those that changed
+ * and counts the others.
  */
 export function queueTable(): { readonly before: RoleUse; readonly after: RoleUse } {
   return {

@@ -12,7 +12,7 @@ export const params = {
     upgrade: {
       type: 'boolean',
       default: false,
-      description: "Install the system's updates first, except those of RabbitMQ and Erlang.",
+      description: "Install the system's updates first, except for RabbitMQ and Erlang.",
     },
     within: {
       type: 'integer',

@@ -13,7 +13,7 @@ export const params = {
       type: 'string',
       pattern: '^[^/]+$|^/.+',
       description:
-        'The definitions to restore: a name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host; with `from` a name in that folder. Default: the newest.',
+        'The definitions to restore: a name in `/var/lib/ts-play/rabbitmq/definitions`, or a path on a host. With `from`, it is a file name in that directory. Default: the newest.',
     },
     changed: {
       type: 'boolean',

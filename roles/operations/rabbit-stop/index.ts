@@ -51,7 +51,7 @@ export const rabbitStop = defineOperation({
   ],
 });
 
-/** No network partition: if a divided cluster is stopped, its parts stay divided. */
+/** A gate that rejects a partitioned cluster, which would stay partitioned after a restart. */
 export const noPartition: Gate = {
   name: 'no network partition',
   at: ['before'],

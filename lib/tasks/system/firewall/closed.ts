@@ -4,7 +4,7 @@ import { chainsFor, type Firewall, firewallsFact } from './state.ts';
 import { type FirewallWant, trafficOf } from './want.ts';
 
 /**
- * A fact for steps and gates: the part of this traffic that a running firewalld or ufw blocks, as in `25672/tcp from 10.0.0.2`.
+ * A fact that lists which of the given ports firewalld or ufw blocks, such as `25672/tcp from 10.0.0.2`.
  * Traffic that a rule may allow is left out, so a port without `from` is listed only if it is closed to everybody.
  */
 export function closedPorts(

@@ -16,7 +16,7 @@ export interface FirewallWant {
   readonly from?: string | readonly string[] | undefined;
   /** `out` is only for ufw. Default `in`. */
   readonly direction?: 'in' | 'out' | undefined;
-  /** In place of `from`, for outgoing traffic. Default: all receivers. */
+  /** Destination addresses or networks, for outgoing traffic. Default: all receivers. */
   readonly to?: string | readonly string[] | undefined;
   /**
    * `closed` removes the rules for this traffic, and denies it if a wider rule or the default still allows it. With `from` or `to`
@@ -24,7 +24,10 @@ export interface FirewallWant {
    * `richRule` and `sources` are `present` or `absent`. Default `open`, or `present`.
    */
   readonly state?: 'open' | 'closed' | 'present' | 'absent' | undefined;
-  /** Close the ports to senders that are not in `from`. Wider rules for certain senders stay, such as for a trusted network. */
+  /**
+   * Close the ports to senders that are not in `from`. Broader rules for specific sources, such as a trusted network,
+   * are kept.
+   */
   readonly exclusive?: boolean | undefined;
   /** Only for ufw: the comment of the rules for exactly this traffic. Default: unchanged. */
   readonly comment?: string | undefined;

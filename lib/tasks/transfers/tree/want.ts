@@ -13,11 +13,16 @@ export interface TreeWant {
   readonly source: string;
   /** Absolute path of the directory on the host; missing parents are created. */
   readonly path: string;
-  /** Remove what the source does not have, except what is excluded or in a mount below `path`. */
+  /** Delete files that are not in the source, except excluded paths and nested mounts. */
   readonly delete?: boolean | undefined;
-  /** What is neither copied nor removed, with the patterns of rsync: `*.log`, `cache/` for directories, `/tmp` only at the top. */
+  /**
+   * Paths that are neither copied nor removed, as rsync patterns: `*.log`, `cache/` for directories, `/tmp` only at the
+   * top.
+   */
   readonly exclude?: string | readonly string[] | undefined;
-  /** Write through links on the host where the source has a file or a directory. Not with `delete`. */
+  /**
+   * Write through links on the host where the source has a file or a directory. It cannot be combined with `delete`.
+   */
   readonly follow?: boolean | undefined;
   /** The owner of all files and directories. Default: unchanged. */
   readonly owner?: string | undefined;
@@ -27,7 +32,7 @@ export interface TreeWant {
   readonly mode?: Mode | 'preserve' | undefined;
   /** The mode of all directories. Default: unchanged, or 0755. */
   readonly directoryMode?: Mode | undefined;
-  /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. Not with `delete`. */
+  /** Keep each replaced file as `PATH.YYYYmmdd-HHMMSS~`. It cannot be combined with `delete`. */
   readonly backup?: boolean | undefined;
 }
 

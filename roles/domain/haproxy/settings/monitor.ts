@@ -45,8 +45,7 @@ export const monitorVars = {
     type: 'integer',
     minimum: 1,
     default: 10,
-    description:
-      'Seconds without any broker after which the proxy gives its virtual addresses to one that has a broker',
+    description: 'Seconds without a healthy broker after which the proxy releases its virtual IPs',
   },
   haproxy_metrics_port: {
     type: 'integer',
