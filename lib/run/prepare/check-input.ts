@@ -45,7 +45,7 @@ export async function checkInput(
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
     await refuseUnknownTags(playbook, plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));
-  for (const play of plays) mistakes.attempt(() => refuseStaticConflicts([play], options));
+  for (const play of plays) mistakes.attempt(() => refuseStaticConflicts(play, options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
   const contacted = new Set([...plays.flatMap(({ hosts }) => hosts), ...locked]);

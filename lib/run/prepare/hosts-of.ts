@@ -4,7 +4,7 @@ import { selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import { parseTerms } from '../../inventory/patterns/terms.ts';
 import { bindHost } from '../../inventory/vars/templates.ts';
 import type { Lock, Play } from '../../model/play.ts';
-import { asPlayError, filePlace, inputError, type PlayError } from '../../util/errors.ts';
+import { asPlayError, filePlace, inputError } from '../../util/errors.ts';
 
 /** The controller, as `localhost`. Used if the inventory has no host or group with this name. */
 export const CONTROLLER: InventoryHost = {
@@ -69,7 +69,7 @@ function matchHosts(pattern: string, inventory: Inventory, where: string, warn: 
   try {
     names = selectHosts(pattern, inventory, (text) => unmatched.push(text));
   } catch (thrown) {
-    throw withPlace(thrown, where);
+    throw asPlayError(thrown, 'input', { file: where });
   }
   if (names.length === 0) {
     const none = unmatched.join('; ') || whyNone(pattern, inventory);
@@ -77,10 +77,6 @@ function matchHosts(pattern: string, inventory: Inventory, where: string, warn: 
   }
   for (const text of unmatched) warn(`${where}: ${text}`);
   return { hosts: names.flatMap((name) => inventory.hosts.get(name) ?? []) };
-}
-
-function withPlace(thrown: unknown, file: string): PlayError {
-  return asPlayError(thrown, 'input', { file });
 }
 
 function isEmptyOnPurpose(pattern: string, { emptyGroups }: Inventory): boolean {

@@ -2,7 +2,6 @@ import type { Vars } from '../../inventory/inventory.ts';
 import { type ExtraVars, noExtraVars, withExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import { renewed } from '../../model/flow/renewal.ts';
-import { flatTasks } from '../../model/flow/task-list.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { sourceWarnings } from '../../model/slips/odd-texts.ts';
 import { inputError } from '../../util/errors.ts';
@@ -20,7 +19,7 @@ import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
 import { declaredVars } from './vars/file-vars.ts';
-import { loadUsedSecrets } from './vars/load-secrets.ts';
+import { loadUsedSecrets, staticTasks } from './vars/load-secrets.ts';
 import { refuseUnknownExtraVars } from './vars/play-vars.ts';
 import { findTypesFile } from './vars/types/types-file.ts';
 import { namesOf } from './vars/vars.ts';
@@ -106,10 +105,7 @@ export async function prepareRun(
   if (options.check && playbook.plays.some(workOf))
     throw inputError('this ad hoc command has no check mode', { next: 'remove the option check' });
   // Also those of plays that are left out: a host may print their secrets.
-  const listed = playbook.plays.flatMap(({ tasks, undo }) =>
-    [tasks, undo].flatMap((each) => (typeof each === 'object' ? flatTasks(each) : [])),
-  );
-  validateAll(listed.map((task) => () => renewed(task)));
+  validateAll(staticTasks(playbook).map((task) => () => renewed(task)));
   const vars = checked.plays.flatMap(({ roles }) =>
     roles.flatMap((role) =>
       [...role.vars.values()]

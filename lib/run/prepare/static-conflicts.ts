@@ -11,21 +11,17 @@ import { selectedBy } from './steps/tags.ts';
  * Refuses a play whose list of tasks contradicts itself. Tasks that depend on a host are compared when its step begins.
  * @throws PlayError `input`
  */
-export function refuseStaticConflicts(plays: readonly PlannedPlay[], options: RunOptions): void {
+export function refuseStaticConflicts({ name, play }: PlannedPlay, options: RunOptions): void {
   // These options leave tasks out.
   if (options.roles?.length || options.startAtTask !== undefined) return;
-  for (const { name, play } of plays) {
-    if (play.tasks === undefined || typeof play.tasks === 'function') continue;
-    const selected = flatTasks(play.tasks).filter(
-      selectedBy(play.tags ?? [], options.tags, options.skipTags),
+  if (play.tasks === undefined || typeof play.tasks === 'function') return;
+  const selected = flatTasks(play.tasks).filter(selectedBy(play.tags ?? [], options.tags, options.skipTags));
+  try {
+    new ClaimBook().add(
+      selected.filter((task) => task.options.on === undefined && !isRescue(task)).map(renewed),
     );
-    try {
-      new ClaimBook().add(
-        selected.filter((task) => task.options.on === undefined && !isRescue(task)).map(renewed),
-      );
-    } catch (thrown) {
-      const error = asPlayError(thrown, 'input');
-      throw new PlayError({ ...error.toTrouble(), kind: 'input', what: `in play "${name}", ${error.what}` });
-    }
+  } catch (thrown) {
+    const error = asPlayError(thrown, 'input');
+    throw new PlayError({ ...error.toTrouble(), kind: 'input', what: `in play "${name}", ${error.what}` });
   }
 }

@@ -1,20 +1,22 @@
 import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Fact } from '../../model/fact.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
-import type { Layout, StepContext } from '../../model/step.ts';
+import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import { PendingChanges } from '../predict/pending-changes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { taskSlips } from '../prepare/slips/task-slips.ts';
+import { handoffContext } from '../prepare/steps/handoffs.ts';
 import type { WhyOmitted } from '../prepare/steps/omissions.ts';
 import type { Reading, Stage } from '../prepare/steps/stage.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { PlayHosts } from './play-hosts.ts';
-import { differingTasks, readFact, realMode } from './real-mode.ts';
+import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
 
 /** A step, and the tasks that it returned for each host. */
@@ -36,11 +38,15 @@ export function placeOf({ role, name }: Stage): { readonly role: string; readonl
   return name === undefined ? { role } : { role, step: name };
 }
 
-interface Batch {
-  /** Tasks with `once` have already run. */
-  readonly later: boolean;
-  /** The first host of the play runs elsewhere. */
-  readonly isRest: boolean;
+export interface BatchOptions {
+  /** True for all batches but the first: tasks with `once` have already run. */
+  readonly later?: boolean;
+  /** Whether the first host of the play runs elsewhere. It shows the tasks with `once` that the tags exclude. */
+  readonly isRest?: boolean | undefined;
+  /** How many hosts may fail. If there are more, no further step starts. */
+  readonly mayFail?: number | undefined;
+  /** Only the steps from the first index to before the second. The earlier ones have run elsewhere. */
+  readonly steps?: readonly [number, number] | undefined;
 }
 
 /** Calls the steps of one batch, and gives them what they may see and read. */
@@ -49,14 +55,14 @@ export class Layouts {
   readonly #play: PlannedPlay;
   readonly #running: Running;
   readonly #hosts: PlayHosts;
-  readonly #batch: Batch;
+  readonly #batch: BatchOptions;
 
-  constructor(play: PlannedPlay, hosts: PlayHosts, running: Running, shells: Shells, batch: Batch) {
+  constructor(play: PlannedPlay, hosts: PlayHosts, running: Running, shells: Shells, batch: BatchOptions) {
     this.#play = play;
     this.#running = running;
     this.#hosts = hosts;
     this.#batch = batch;
-    this.facts = new PlayFacts(this.mode({ role: 'facts' }, shells, (name) => hosts.has(name)));
+    this.facts = new PlayFacts(this.mode({ role: 'facts' }, shells));
   }
 
   /** The tasks of each host. Without any if the step failed. */
@@ -65,7 +71,12 @@ export class Layouts {
     const tasks = new Map<string, readonly Task[]>();
     let awaits = false;
     try {
-      const layout = await orAborted(this.facts.step(stage, this.#context(stage, shells)), options.signal);
+      const mode = this.mode(placeOf(stage), shells);
+      const context = stepContext(this.view(stage), {
+        ...mode,
+        differing: (host, own) => differingTasks(mode, host, own.filter(stage.selected)),
+      });
+      const layout = await orAborted(this.facts.step(stage, context), options.signal);
       // Read it only once: if this host fails meanwhile, no other host may get its tasks with `once`.
       const first = this.first(stage);
       const isOwn = (task: Task) => !task.options.once || stage.selected(task);
@@ -77,16 +88,8 @@ export class Layouts {
         awaits ||= all === undefined;
         tasks.set(host.name, (this.#batch.isRest ? all?.filter(isOwn) : all) ?? []);
       });
-      const call = {
-        stage,
-        layout,
-        first,
-        tasks,
-        reading,
-        hosts: this.#hosts.left,
-        context: this.#context(stage, shells),
-      };
-      for (const [host, error] of await taskSlips(call, call.context.warn))
+      const call = { stage, layout, first, tasks, reading, hosts: this.#hosts.left, context };
+      for (const [host, error] of await taskSlips(call, context.warn))
         this.#hosts.drop(host, error.at(placeOf(stage)));
       return { tasks, layout, first, awaits };
     } catch (thrown) {
@@ -101,30 +104,14 @@ export class Layouts {
     const { signal } = this.#running.options;
     return {
       settle: (code) => orAborted(this.facts.settle(code), signal),
-      query: async (fact) => {
-        try {
-          return await readFact(await shells.of(name), fact);
-        } catch (thrown) {
-          throw asPlayError(thrown, 'failed', { host: name, task: fact?.name });
-        } finally {
-          // Meanwhile a play in another branch may have set its own facts.
-          await this.facts.gather([]);
-        }
-      },
+      // Meanwhile a play in another branch may have set its own facts.
+      query: (fact) => readFact(shells, name, fact).finally(() => this.facts.gather([])),
     };
   }
 
   /** The host that runs the tasks with `once`. */
   first(stage: Stage): string | undefined {
     return this.#batch.later ? undefined : this.#hosts.left.find((host) => stage.includes(host))?.name;
-  }
-
-  #context(stage: Stage, shells: Shells): StepContext<CheckedVars> {
-    const mode = this.mode(placeOf(stage), shells, (name) => this.#hosts.has(name));
-    return stepContext(this.view(stage), {
-      ...mode,
-      differing: (host, tasks) => differingTasks(mode, host, tasks.filter(stage.selected)),
-    });
   }
 
   view(stage: Stage): StepView {
@@ -144,16 +131,27 @@ export class Layouts {
     };
   }
 
-  mode(place: ReturnType<typeof placeOf>, shells: Shells, isInPlay: (host: string) => boolean): StepMode {
+  /** The mode of a run: queries read the hosts, and a host of the batch that can't be read fails. */
+  mode(place: ReturnType<typeof placeOf>, shells: Shells): StepMode {
     const { emit, handoffs } = this.#running;
-    return realMode({
-      isInPlay,
-      handoffs,
-      shell: (name) => shells.of(name),
-      drop: (name, error) => this.#hosts.drop(name, error.at(place)),
+    const read = async <T>(name: string, fact: Fact<T>) => {
+      try {
+        return [[name, await readFact(shells, name, fact)] as const];
+      } catch (thrown) {
+        const error = asPlayError(thrown, 'failed', place);
+        if (error.kind === 'aborted') throw error;
+        this.#hosts.drop(name, error);
+        return [];
+      }
+    };
+    return {
+      ...handoffContext(handoffs),
+      query: async (hosts, fact) =>
+        new Map((await Promise.all(hosts.map(({ name }) => read(name, fact)))).flat()),
+      download: async ({ name }, path, to) => (await shells.of(name)).download(path, to),
       warn: (text) => emit({ type: 'warning', text }),
       report: (report) => emit({ type: 'report', play: this.#play.name, role: place.role, ...report }),
-    });
+    };
   }
 
   pendingChangesOf(name: string): PendingChanges {

@@ -1,9 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Answer } from '../../host/look.ts';
 import type { Fact, Probe } from '../../model/fact.ts';
-import type { Handoff } from '../../model/flow/handoff.ts';
 import type { CheckedVars } from '../../model/host-view.ts';
-import type { Layout, StepContext } from '../../model/step.ts';
+import type { Layout, Step } from '../../model/step.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { Handoffs } from '../prepare/steps/handoffs.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
 
@@ -12,14 +12,12 @@ const ROUNDS = 3;
 /** How many answers are given again without a round. A step may repeat a query until its answer changes. */
 const REUSES = 1000;
 
-type QueuedProbe = Probe & { readonly done: (answer: Answer) => void };
-
 /** Runs all probes on one host in one round trip. */
 export type Ask = (host: string, probes: readonly Probe[]) => Promise<readonly Answer[]>;
 
 /** A step of a role, and the probes of its tasks on each host. */
 export interface AheadStep {
-  readonly step: (context: StepContext<CheckedVars>) => Layout<CheckedVars> | Promise<Layout<CheckedVars>>;
+  readonly step: Step<CheckedVars>;
   readonly view: StepView;
   probes(
     layout: Layout<CheckedVars>,
@@ -29,135 +27,89 @@ export interface AheadStep {
 
 /**
  * Calls all steps of a play in advance, in parallel, as if none of them changed anything, and reads all their facts and the
- * states of all their tasks together. Only the answers are used. The session caches them until the run's first change, so on
+ * states of all their tasks together. The session caches the answers until the run's first change, so on
  * hosts that need no change the real steps need no further round trips.
- * @param before the handoffs so far; handoffs of this trial run don't leave it
+ * @param before the handoffs so far; handoffs of the look-ahead are discarded
  */
 export async function lookAhead(steps: readonly AheadStep[], ask: Ask, before: Handoffs): Promise<void> {
-  const trial = new Trial(ask, before);
-  await trial.run(steps.map((step) => trial.layOut(step)));
+  const queue = new ProbeQueue();
+  const mode = aheadMode(queue, before);
+  const layOut = async ({ step, view, probes }: AheadStep) => {
+    const layout = await step(stepContext(view, mode));
+    for (const [host, wanted] of queue.isClosed ? [] : probes(layout, (...args) => queue.read(...args)))
+      Promise.resolve(wanted).then((all) => all.map((probe) => queue.add(host, probe)), never);
+  };
+  // An error is ignored here: if it is real, the step fails again in the run, which reports it.
+  void Promise.allSettled(steps.map(layOut));
+  for (let round = 0; round < ROUNDS; round += 1) if (!(await queue.send(ask))) break;
+  queue.isClosed = true;
 }
 
-class Trial {
-  readonly #ask: Ask;
-  readonly #before: Handoffs;
-  readonly #handedOff = new Handoffs();
-  /** Called after each handoff. Each receiver checks whether its value is there. */
-  readonly #receivers = new Set<() => void>();
-  #queued = new Map<string, QueuedProbe[]>();
+function aheadMode(queue: ProbeQueue, before: Handoffs): StepMode {
+  const own = new Handoffs();
+  const receivers: (() => void)[] = [];
+  return {
+    async query(hosts, fact) {
+      const read = async (name: string) => [name, await queue.read(name, fact)] as const;
+      return new Map(await Promise.all(hosts.map(({ name }) => read(name))));
+    },
+    handOff(handoff, value) {
+      own.set(handoff, value);
+      for (const wake of receivers.splice(0)) wake();
+    },
+    async received(handoff, otherwise) {
+      if (!own.has(handoff) && otherwise) return otherwise();
+      // The steps run in parallel here, so the value may come later.
+      while (!own.has(handoff) && !before.has(handoff))
+        await new Promise<void>((wake) => receivers.push(wake));
+      return (own.has(handoff) ? own : before).get(handoff);
+    },
+    download: never,
+    warn() {},
+    report() {},
+  };
+}
+
+/** The probes of the next round. */
+class ProbeQueue {
+  isClosed = false;
+  readonly #queued: (Probe & { readonly host: string; done(answer: Answer): void })[] = [];
   readonly #answers = new Map<Probe['script'], Map<string, Answer>>();
   #reuses = 0;
-  #over = false;
 
-  constructor(ask: Ask, before: Handoffs) {
-    this.#ask = ask;
-    this.#before = before;
+  add(host: string, { script, as, joint }: Probe): Promise<Answer> {
+    return new Promise((done) => this.#queued.push({ host, script, as, joint, done }));
   }
 
-  async run(steps: readonly Promise<void>[]): Promise<void> {
-    // An error is ignored here: if it is real, the step fails again in the run, which reports it.
-    void Promise.allSettled(steps);
-    for (let round = 0; round < ROUNDS; round += 1) {
-      // After this turn of the event loop every step has ended or waits for an answer. Slower steps are ignored.
-      await turn();
-      if (this.#queued.size === 0) break;
-      await this.#flush();
-    }
-    this.#over = true;
-    this.#queued.clear();
-  }
-
-  async layOut({ step, view, probes }: AheadStep): Promise<void> {
-    const layout = await step(stepContext(view, this.#mode));
-    if (this.#over) return;
-    await Promise.allSettled(
-      [...probes(layout, (host, fact) => this.#read(host, fact))].map(async ([host, wanted]) => {
-        for (const probe of await wanted) void this.#enqueue(host, probe);
-      }),
-    );
-  }
-
-  get #mode(): StepMode {
-    return {
-      query: (hosts, fact) => this.#query(hosts, fact),
-      download: never,
-      handOff: (handoff, value) => this.#handOff(handoff, value),
-      received: (handoff, otherwise) => this.#received(handoff, otherwise),
-      warn: () => {},
-      report: () => {},
-    };
-  }
-
-  #handOff<T>(handoff: Handoff<T>, value: T): void {
-    this.#handedOff.set(handoff, value);
-    for (const receive of this.#receivers) receive();
-  }
-
-  /**
-   * A value that a step of the trial run provided. The steps run in parallel here, so the value may come later. Then this
-   * waits for it, unless the step has an alternative.
-   */
-  async #received<T>(handoff: Handoff<T>, otherwise?: () => T | Promise<T>): Promise<T> {
-    if (this.#handedOff.has(handoff)) return this.#handedOff.get(handoff);
-    if (otherwise !== undefined) return otherwise();
-    if (this.#before.has(handoff)) return this.#before.get(handoff);
-    return new Promise((resolve) => {
-      this.#receivers.add(() => {
-        if (this.#handedOff.has(handoff)) resolve(this.#handedOff.get(handoff));
-      });
-    });
-  }
-
-  async #query<T>(
-    hosts: readonly { readonly name: string }[],
-    fact: Fact<T>,
-  ): Promise<ReadonlyMap<string, T>> {
-    if (fact.fresh) return never();
-    return new Map(
-      await Promise.all(hosts.map(async ({ name }) => [name, await this.#read(name, fact)] as const)),
-    );
-  }
-
-  async #read<T>(host: string, fact: Fact<T>): Promise<T> {
-    const reply = fact.fresh ? undefined : await this.#answer(host, fact);
-    if (reply === undefined || typeof reply === 'string') return never();
+  async read<T>(host: string, fact: Fact<T>): Promise<T> {
+    if (fact.fresh || this.isClosed) return never();
+    const known = this.#answers.get(fact.script) ?? new Map<string, Answer>();
+    this.#answers.set(fact.script, known);
+    const key = `${fact.as ?? ''} ${host}`;
+    if (known.has(key) && this.#reuses < REUSES) this.#reuses += 1;
+    else known.set(key, await this.add(host, fact));
+    const reply = known.get(key);
     try {
-      return fact.parse(reply);
+      return typeof reply === 'object' ? fact.parse(reply) : never();
     } catch {
       return never();
     }
   }
 
-  async #answer(host: string, fact: Probe): Promise<Answer> {
-    const known = this.#answers.get(fact.script) ?? new Map<string, Answer>();
-    this.#answers.set(fact.script, known);
-    const key = `${fact.as ?? ''} ${host}`;
-    if (known.has(key) && !this.#over && this.#reuses < REUSES) this.#reuses += 1;
-    else known.set(key, await this.#enqueue(host, fact));
-    return known.get(key);
-  }
-
-  #enqueue(host: string, { script, as, joint }: Probe): Promise<Answer> {
-    return new Promise((done) => {
-      if (!this.#over)
-        this.#queued.set(host, [...(this.#queued.get(host) ?? []), { script, as, joint, done }]);
+  /** @returns false if no probe was waiting */
+  async send(ask: Ask): Promise<boolean> {
+    // After this turn of the event loop every step has ended or waits for an answer. Slower steps are ignored.
+    await turn();
+    const sent = [...groupBy(this.#queued.splice(0), ({ host }) => host)].map(async ([host, probes]) => {
+      const answers = await ask(host, probes).catch(() => []);
+      for (const [at, { done }] of probes.entries()) done(answers[at]);
     });
-  }
-
-  async #flush(): Promise<void> {
-    const queued = this.#queued;
-    this.#queued = new Map();
-    await Promise.all(
-      [...queued].map(async ([host, wanted]) => {
-        const answers = await this.#ask(host, wanted).catch(() => []);
-        for (const [i, { done }] of wanted.entries()) done(answers[i]);
-      }),
-    );
+    return (await Promise.all(sent)).length > 0;
   }
 }
 
 /**
- * For everything that a trial run can't provide: the step never resumes and is dropped. An error would be wrong, because the
+ * For everything that the look-ahead can't provide: the step never resumes and is dropped. An error would be wrong, because the
  * step could catch it and try again without end, or it would be an unhandled rejection.
  */
 function never(): Promise<never> {

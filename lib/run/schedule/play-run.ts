@@ -16,7 +16,7 @@ import { type Section, sectionsOf } from './branches.ts';
 import { AD_HOC_FORKS, doWork } from './do-work.ts';
 import { runHostStep } from './host-step.ts';
 import { Shells } from './hosts/shells.ts';
-import { type LaidOutStage, Layouts } from './layouts.ts';
+import { type BatchOptions, type LaidOutStage, Layouts } from './layouts.ts';
 import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
 import { MadeChanges } from './made-changes.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
@@ -24,17 +24,6 @@ import type { BatchResult, Running } from './running.ts';
 
 /** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
 const AHEAD_SECONDS = 2;
-
-export interface BatchOptions {
-  /** True for all batches but the first: tasks with `once` have already run. */
-  readonly later?: boolean;
-  /** Whether the first host of the play runs elsewhere. It shows the tasks with `once` that the tags exclude. */
-  readonly isRest?: boolean | undefined;
-  /** How many hosts may fail. If there are more, no further step starts. */
-  readonly mayFail?: number | undefined;
-  /** Only the steps from the first index to before the second. The earlier ones have run elsewhere. */
-  readonly steps?: readonly [number, number] | undefined;
-}
 
 /** Runs one play, or one batch of it: step by step, on all hosts in parallel. */
 export class PlayRun {
@@ -44,9 +33,7 @@ export class PlayRun {
   readonly #shells: Shells;
   readonly #made: MadeChanges;
   readonly #layouts: Layouts;
-  readonly #later: boolean;
-  readonly #mayFail: number;
-  readonly #steps: BatchOptions['steps'];
+  readonly #batch: BatchOptions;
   readonly #omits: ReturnType<Omissions['forBatch']>;
   readonly #unfinished = new Set<string>();
   readonly #claims = new Map<string, ClaimBook>();
@@ -55,19 +42,17 @@ export class PlayRun {
     play: PlannedPlay,
     hosts: readonly InventoryHost[],
     running: Running,
-    { later = false, isRest = false, mayFail = Number.POSITIVE_INFINITY, steps }: BatchOptions = {},
+    batch: BatchOptions = {},
   ) {
     this.#play = play;
     this.#running = running;
     this.#omits = running.omissions.forBatch(play);
-    this.#later = later;
-    this.#mayFail = mayFail;
-    this.#steps = steps;
+    this.#batch = batch;
     const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
     this.#shells = new Shells(play, running);
     this.#made = new MadeChanges(this.#shells, running);
     this.#hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
-    this.#layouts = new Layouts(play, this.#hosts, running, this.#shells, { later, isRest });
+    this.#layouts = new Layouts(play, this.#hosts, running, this.#shells, batch);
   }
 
   /** Runs it as a batch of its play, with what an executor adds. */
@@ -96,11 +81,11 @@ export class PlayRun {
     const expected = expectedFacts().get(this.#play.play) ?? [];
     await this.#layouts.facts.gather([...expected].filter((name) => this.#hosts.has(name)));
     const all = stagesOf(this.#play, this.#running);
-    const [from = 0, to] = this.#steps ?? [];
+    const [from = 0, to] = this.#batch.steps ?? [];
     for (const stage of all.slice(0, from)) await this.#recall(stage);
     const stages = all.slice(from, to);
     const { lookedAhead, pool } = this.#running;
-    if (this.#later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
+    if (this.#batch.later || lookedAhead.get(this.#play.play) !== pool.epoch) await this.lookAhead(stages);
     await this.#runSections(
       sectionsOf(stages, ({ branches }) => branches, this.#running.options),
       this.#shells,
@@ -119,12 +104,12 @@ export class PlayRun {
   }
 
   get #isStopped(): boolean {
-    return this.#hosts.failed.length > this.#mayFail;
+    return this.#hosts.failed.length > (this.#batch.mayFail ?? Infinity);
   }
 
   /** The functions that gates use to read hosts. A host that can't be read is only missing from the result. */
   gateFunctions(): Pick<StepContext<CheckedVars>, 'query'> & HandoffContext {
-    const { query, handOff, received } = this.#layouts.mode({ role: 'gates' }, this.#shells, () => false);
+    const { query, handOff, received } = this.#layouts.mode({ role: 'gates' }, this.#shells);
     return { query, handOff, received };
   }
 
@@ -132,33 +117,25 @@ export class PlayRun {
   async lookAhead(stages = stagesOf(this.#play, this.#running)): Promise<void> {
     // A single step has no other steps to share round trips with.
     if (stages.length < 2 || isInProcessPlay(this.#play.play)) return;
-    const steps = stages
-      .filter(({ foreign }) => !foreign)
-      .map(
-        (stage): AheadStep => ({
-          step: stage.step,
-          view: this.#layouts.view(stage),
-          probes: (layout, query) => {
-            const first = this.#layouts.first(stage);
-            const probesOf = async (host: InventoryHost) => {
-              const reading: Reading = {
-                query: (fact) => query(host.name, fact),
-                settle: async (code) => code(),
-              };
-              return (await stage.layOutReading(host, layout, first, reading))
-                .filter((task) => stage.selected(task) && task.options.on === undefined && !isRescue(task))
-                .map(({ probe }) => probe);
-            };
-            return new Map(this.#hosts.left.map((host) => [host.name, probesOf(host)]));
-          },
-        }),
-      );
+    const steps = stages.filter(({ foreign }) => !foreign).map((stage) => this.#aheadStep(stage));
+    const options = { seconds: AHEAD_SECONDS, isSpeculative: true };
     const ask: Ask = (name, probes) =>
-      this.#hosts.inTurn(async () => {
-        const shell = await this.#shells.of(name);
-        return shell.ask(probes, { seconds: AHEAD_SECONDS, isSpeculative: true });
-      });
+      this.#hosts.inTurn(async () => (await this.#shells.of(name)).ask(probes, options));
     await lookAhead(steps, ask, this.#running.handoffs);
+  }
+
+  #aheadStep(stage: Stage): AheadStep {
+    const probes: AheadStep['probes'] = (layout, query) => {
+      const first = this.#layouts.first(stage);
+      const probesOf = async (host: InventoryHost) => {
+        const reading: Reading = { query: (fact) => query(host.name, fact), settle: async (code) => code() };
+        return (await stage.layOutReading(host, layout, first, reading))
+          .filter((task) => stage.selected(task) && task.options.on === undefined && !isRescue(task))
+          .map(({ probe }) => probe);
+      };
+      return new Map(this.#hosts.left.map((host) => [host.name, probesOf(host)]));
+    };
+    return { step: stage.step, view: this.#layouts.view(stage), probes };
   }
 
   async #runSections(sections: readonly Section<Stage>[], shells: Shells): Promise<void> {

@@ -1,22 +1,15 @@
-import type { CheckedVars, HostView, RoleHost } from '../../../model/host-view.ts';
+import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
 import type { StepContext } from '../../../model/step.ts';
-import type { Pending } from '../../../model/task.ts';
+
+type Visible = 'check' | 'cacheDir' | 'playHosts' | 'pending' | 'group' | 'earlierPlan' | 'hasChanged';
 
 /** What a step can see. It is the same in all modes. */
-export interface StepView extends Pick<StepContext<unknown>, 'earlierPlan' | 'hasChanged'> {
-  readonly check: boolean;
-  readonly cacheDir: string;
+export interface StepView extends Pick<StepContext<unknown>, Visible> {
   /** The play's hosts that have not failed. A function, because a host can fail while the step runs. */
   readonly hosts: () => readonly RoleHost<CheckedVars>[];
-  readonly playHosts: readonly HostView[];
-  pending(host: string): readonly Pending[];
-  group(name: string): readonly HostView[];
 }
 
-/**
- * What a step can do. It depends on the mode: a run (`realMode`), the trial run of the look-ahead (`lookAhead`), or a list of
- * tasks (`listMode`).
- */
+/** What a step can do. It differs between a run, the look-ahead and a list of tasks. */
 export type StepMode = Omit<StepContext<CheckedVars>, keyof StepView>;
 
 /** Creates the context for a step. All modes use this function. */

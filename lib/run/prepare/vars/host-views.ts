@@ -42,10 +42,7 @@ export class HostViews {
   /** A host with its variables for one role. */
   withVars(host: InventoryHost, vars: CheckedVars): RoleHost<CheckedVars> {
     // Spreading an object that has a getter is slow.
-    const { name, address, groups, inventoryVars, setting, givenByPlaybook } = this.of(
-      host,
-    ) as Required<HostView>;
-    return { name, address, groups, inventoryVars, setting, givenByPlaybook, vars: varsForCode(vars) };
+    return Object.assign({ vars: varsForCode(vars) }, this.of(host));
   }
 
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
@@ -58,10 +55,8 @@ export class HostViews {
 
   /** All hosts of a group. Empty for an unknown group. */
   group(name: string): readonly HostView[] {
-    return (this.#inventory.groups.get(name) ?? []).flatMap((host) => {
-      const known = this.#inventory.hosts.get(host);
-      return known ? [this.of(known)] : [];
-    });
+    const { groups, hosts } = this.#inventory;
+    return (groups.get(name) ?? []).flatMap((host) => hosts.get(host) ?? []).map((host) => this.of(host));
   }
 
   /** Where a host's variable is set. */

@@ -5,6 +5,7 @@ import { hasTemplates, withoutTemplates } from '../../../inventory/vars/template
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
 import type { Playbook } from '../../../model/play.ts';
+import type { Task } from '../../../model/task.ts';
 import type { VarsSchema } from '../../../model/vars/schema.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { deferredSecrets, hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
@@ -27,14 +28,7 @@ export async function loadUsedSecrets(
 ): Promise<void> {
   if (!hasDeferredSecrets()) return;
   refuseMalformed(playbook);
-  const listed = playbook.plays.flatMap(({ tasks, undo }) =>
-    [tasks, undo].flatMap((each) => (typeof each === 'object' ? flatTasks(each) : [])),
-  );
-  const reads = listed.map(
-    (task): (() => unknown) =>
-      () =>
-        renewed(task),
-  );
+  const reads: (() => unknown)[] = staticTasks(playbook).map((task) => () => renewed(task));
   const used: unknown[] = [];
   for (const play of playbook.plays) {
     const uses = (play.roles ?? []).filter((use) => isRoleSelected(use, selection.roles));
@@ -50,6 +44,12 @@ export async function loadUsedSecrets(
   await loadSecretsOf(reads);
 }
 
+/** The tasks that the plays have as lists, and not as functions. */
+export function staticTasks({ plays }: Playbook): readonly Task[] {
+  const all = plays.flatMap(({ tasks, undo }) => [tasks, undo]);
+  return all.flatMap((each) => (typeof each === 'object' ? flatTasks(each) : []));
+}
+
 function namesIn({ properties }: VarsSchema): readonly string[] {
   return Object.entries(properties).flatMap(([name, schema]) => [name, ...formerNames(schema)]);
 }
@@ -59,15 +59,8 @@ function hostsOf(pattern: string, inventory: Inventory, { limit }: Selection): r
   try {
     const { hosts } = playHosts('', pattern, inventory, () => {});
     if (limit === undefined) return hosts;
-    const names = new Set(
-      limitHosts(
-        hosts.map(({ name }) => name),
-        limit,
-        inventory,
-        undefined,
-        () => {},
-      ),
-    );
+    const all = hosts.map(({ name }) => name);
+    const names = new Set(limitHosts(all, limit, inventory, undefined, () => {}));
     return hosts.filter(({ name }) => names.has(name));
   } catch (error) {
     if (error instanceof PlayError) return [];

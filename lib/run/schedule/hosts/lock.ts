@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import PQueue from 'p-queue';
 import type { Held } from '../../../host/commands.ts';
-import type { Underway } from '../../../host/lease/apply-record.ts';
 import { holderIn, holdScript, RECORD_END } from '../../../host/lease/lock-script.ts';
 import type { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
@@ -11,7 +10,7 @@ import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { becomeUser } from '../../prepare/become.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { FORKS } from '../play-hosts.ts';
-import type { Running } from '../running.ts';
+import type { LoginTarget, Running } from '../running.ts';
 import { connectingAhead } from './connect-ahead.ts';
 import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
 import type { OnOpening } from './pool.ts';
@@ -47,26 +46,20 @@ export async function withLock(
     const others = plays
       .filter(({ play }) => !isInProcessPlay(play))
       .flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
-    const otherHosts = new Map(
-      others
-        .filter(({ host }) => !lock.hosts.some(({ name }) => name === host.name))
-        .map((of) => [of.host.name, of]),
-    );
+    const otherHosts = new Map(others.map((other) => [other.host.name, other]));
+    for (const { name } of lock.hosts) otherHosts.delete(name);
     const queue = new PQueue({ concurrency: forks });
     // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
     const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
     const sorted = lock.hosts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const attempts = Promise.allSettled([
       ...sorted.map((host) => queue.add(() => lockHost(lock, host, order, running))),
-      ...[...otherHosts.values()].map(({ host, become }) =>
-        queue.add(() => checkHost(host, become, running)),
-      ),
+      ...[...otherHosts.values()].map((other) => queue.add(() => checkHost(other, running))),
     ]);
     const hosts = [...lock.hosts, ...[...otherHosts.values()].map(({ host }) => host)];
     const results = await connectingAhead(hosts, running.pool, forks, attempts);
-    for (const result of results) {
-      if (result.status === 'fulfilled' && result.value !== undefined) releases.push(result.value);
-    }
+    for (const result of results)
+      if (result.status === 'fulfilled' && result.value) releases.push(result.value);
     const refused = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
     if (refused.length > 0) return refuse(lock, refused, running);
     await work();
@@ -91,7 +84,7 @@ async function lockHost(
   running: Running,
 ): Promise<(() => void) | undefined> {
   let first: Promise<Held> | undefined;
-  const opening = sessionOn(host, true, running, (session) => {
+  const opening = sessionOn({ host, become: true }, running, (session) => {
     if (order.concurrency > 1) first = session.hold(holdScript(lock.name, host.name, running.author));
     // If the shell does not open, that error counts.
     first?.catch(() => {});
@@ -105,12 +98,8 @@ async function lockHost(
   if (said.startsWith('held ')) return keep(session, lock, taken, running);
   release();
   const busy = holderIn(said);
-  throw new PlayError({
-    kind: 'failed',
-    what: busy
-      ? `${busy}; the lock is released when that run ends`
-      : `${host.name}: ${said || 'the host gave no answer'}`,
-  });
+  if (busy) throw new PlayError({ kind: 'failed', what: `${busy}; the lock is released when that run ends` });
+  throw new PlayError({ kind: 'failed', what: `${host.name}: ${said || 'the host gave no answer'}` });
 }
 
 /**
@@ -167,7 +156,11 @@ async function takeOn(
   for (let tries = 0; ; tries += 1) {
     const taken = await ((tries === 0 && first) ||
       session.hold(holdScript(name, session.name, running.author)));
-    const others = othersBeside(taken, running) ?? [];
+    // What earlier runs with this lock still have on the host.
+    const others = othersIn(
+      /^held (.*)$/s.exec(taken.line)?.[1]?.replaceAll(RECORD_END, '\n') ?? '',
+      running,
+    );
     if (others.length > 0) {
       // Their run needs the lock if it connects again.
       taken.release();
@@ -177,12 +170,7 @@ async function takeOn(
     const holder = holderIn(taken.line);
     if (!(wait || follow) || holder === undefined) return taken;
     taken.release();
-    if (tries === 0)
-      running.emit({
-        type: 'warning',
-        host: session.name,
-        text: `waiting: ${holder}`,
-      });
+    if (tries === 0) running.emit({ type: 'warning', host: session.name, text: `waiting: ${holder}` });
     if (follow) await followHolder(hosts, running);
     await sleep(RETRY_MS * (0.5 + Math.random()), undefined, signal ? { signal } : {});
   }
@@ -193,26 +181,21 @@ async function followHolder(hosts: readonly InventoryHost[], running: Running): 
   const contacted = hosts.filter((host) => running.pool.isContacted(host));
   await allEnded(
     contacted.map(async (host) => {
-      const session = await sessionOn(host, true, running);
+      const session = await sessionOn({ host, become: true }, running);
       if (session !== undefined) await followOthers(session, await othersOn(session, running), running);
     }),
   );
 }
 
 /** Checks a host without the lock for running scripts of earlier runs with this lock. @throws PlayError `failed` for one */
-async function checkHost(
-  host: InventoryHost,
-  become: boolean | string | undefined,
-  running: Running,
-): Promise<undefined> {
-  const session = await sessionOn(host, become, running);
+async function checkHost(target: LoginTarget, running: Running): Promise<undefined> {
+  const session = await sessionOn(target, running);
   if (session !== undefined) await awaitOthers(session, await othersOn(session, running), running);
 }
 
 /** Undefined for an unreachable host. The play that needs the host reports the error. */
 async function sessionOn(
-  host: InventoryHost,
-  become: boolean | string | undefined,
+  { host, become }: LoginTarget,
   { options, pool, connections }: Running,
   onOpening?: OnOpening,
 ): Promise<HostSession | undefined> {
@@ -224,10 +207,4 @@ async function sessionOn(
     if (error.kind === 'aborted') throw error;
     return undefined;
   }
-}
-
-/** What earlier runs with this lock still have on the host. Undefined if the lock was not taken. */
-function othersBeside({ line }: Held, running: Running): readonly Underway[] | undefined {
-  const held = /^held (.*)$/s.exec(line)?.[1];
-  return held === undefined ? undefined : othersIn(held.replaceAll(RECORD_END, '\n'), running);
 }

@@ -18,13 +18,9 @@ export class PlayFacts {
   }
 
   /** Reads the facts of these hosts, and lets variables see all that are known. */
-  async gather(hosts: Iterable<string>): Promise<void> {
-    await Promise.all(
-      [...hosts].map((name) => {
-        if (!this.#reading.has(name)) this.#reading.set(name, this.#read(name));
-        return this.#reading.get(name);
-      }),
-    );
+  async gather(hosts: readonly string[] | ReadonlySet<string>): Promise<void> {
+    for (const name of hosts) if (!this.#reading.has(name)) this.#reading.set(name, this.#read(name));
+    await Promise.all([...hosts].map((name) => this.#reading.get(name)));
     factBook().use(this.#known);
   }
 

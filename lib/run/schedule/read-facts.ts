@@ -1,0 +1,43 @@
+import type { Fact, Reply } from '../../model/fact.ts';
+import { notePrinted } from '../../model/slips/odd-texts.ts';
+import type { Task } from '../../model/task.ts';
+import { asPlayError, PlayError } from '../../util/errors.ts';
+import type { StepMode } from '../prepare/steps/step-context.ts';
+import type { Shells } from './hosts/shells.ts';
+
+/** The tasks that are not in their desired state on a host. Running them later reuses the answers. */
+export async function differingTasks(
+  { query }: Pick<StepMode, 'query'>,
+  host: string,
+  tasks: readonly Task[],
+): Promise<readonly Task[]> {
+  const ask = (task: Task) =>
+    query([{ name: host }], { ...task.probe, name: task.title, parse: (reply) => isDiffering(task, reply) });
+  const answers = await Promise.all(tasks.map(ask));
+  return tasks.filter((_, index) => answers[index]?.get(host));
+}
+
+function isDiffering(task: Task, reply: Reply): boolean {
+  try {
+    return task.assess(reply, []).changes.length > 0;
+  } catch {
+    // The task reports the error when it runs, unless an earlier task removes the cause.
+    return true;
+  }
+}
+
+/** @throws if the fact can't be read or parsed */
+export async function readFact<T>(shells: Shells, host: string, fact: Fact<T>): Promise<T> {
+  try {
+    const shell = await shells.of(host);
+    const seconds = fact.timeLimit ?? shell.lookSeconds;
+    const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
+    const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
+    if (typeof reply !== 'object')
+      throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
+    notePrinted(reply);
+    return fact.parse(reply);
+  } catch (thrown) {
+    throw asPlayError(thrown, 'failed', { host, task: fact?.name });
+  }
+}
