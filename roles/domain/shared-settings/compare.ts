@@ -44,10 +44,12 @@ export class Comparison {
   }
 
   async conflicts(selection: Selection): Promise<readonly Conflict[]> {
+    const statuses = new Map<Part, Map<string, Status>>();
+    const cached: Selection = (host, part) => lookUp(statuses, part, host.name, () => selection(host, part));
     const found = SHARED_SETTINGS.flatMap((setting) =>
       setting.between
         .candidates(this.#site, this.#context)
-        .map((pair) => this.#compare(setting, pair, selection)),
+        .map((pair) => this.#compare(setting, pair, cached)),
     );
     return (await Promise.all(found)).filter((conflict) => conflict !== undefined);
   }
@@ -82,12 +84,31 @@ export class Comparison {
   }
 
   #read(side: Side<unknown>, host: HostView, peer: HostView): ReturnType<End['read']> {
-    const known = this.#values.get(side) ?? new Map<string, ReturnType<End['read']>>();
     const key = side.isPerPeer ? `${host.name}\n${peer.name}` : host.name;
-    const values = known.get(key) ?? side.read(host, this.#context, peer);
-    this.#values.set(side, known.set(key, values));
-    return values;
+    return lookUp(this.#values, side, key, () =>
+      side.read(host, this.#context, peer).then((read) => read && memoized(read, side)),
+    );
   }
+}
+
+function lookUp<K, V>(cache: Map<K, Map<string, V>>, group: K, key: string, compute: () => V): V {
+  const known = cache.get(group) ?? new Map<string, V>();
+  const value = known.get(key) ?? compute();
+  cache.set(group, known.set(key, value));
+  return value;
+}
+
+/** A host is in many pairs, which all ask for the same values. */
+function memoized(values: Values<unknown>, { parts }: Side<unknown>): Values<unknown> {
+  const known = new Map<string, unknown>();
+  return {
+    ...values,
+    after(isSelected) {
+      const key = parts.map(isSelected).join();
+      if (!known.has(key)) known.set(key, values.after(isSelected));
+      return known.get(key);
+    },
+  };
 }
 
 async function withValues(end: End): Promise<ReadEnd | undefined> {

@@ -5,14 +5,19 @@ import { type ChannelModel, type ConfirmChannel, connect } from 'amqplib';
  * An AMQP client that publishes with confirms and consumes its own messages. It reconnects like real clients, and at
  * the end prints which confirmed messages were never delivered: `amqp-client.js URL SECONDS [QUEUE_TYPE]`, the password on stdin.
  * Its first line is its process id, and a further one follows each 25 confirms; SIGUSR2 ends its time.
+ * URL may be a comma-separated list, which it tries in turn. With 0 seconds, it tries each URL once and publishes one message.
+ * `CLIENT_PAUSE` sets the milliseconds between two messages.
  */
-const [, , url = '', seconds = '5', type] = process.argv;
+const [, , list = '', seconds = '5', type] = process.argv;
+const urls = list.split(',');
+const PAUSE = Number(process.env['CLIENT_PAUSE'] ?? 10);
 const QUEUE = `e2e.${type ?? 'client'}`;
 const confirmed = new Set<string>();
 const consumed = new Set<string>();
 let reconnects = -1;
 let node = '';
 let next = 0;
+let attempts = 0;
 let lastConfirm: number | undefined;
 let longestWait = 0;
 
@@ -23,11 +28,11 @@ process.on('SIGUSR2', () => {
 console.log(process.pid);
 const password = await readStdin();
 
-while (Date.now() < end) {
+while (Date.now() < end || (confirmed.size === 0 && attempts < urls.length)) {
   try {
     await session();
   } catch {
-    await sleep(200);
+    await sleep(200 / urls.length);
   }
 }
 noteWait();
@@ -58,10 +63,12 @@ function noteWait(): void {
 }
 
 async function open(): Promise<{ connection: ChannelModel; channel: ConfirmChannel }> {
-  const { hostname, port, username } = new URL(url);
+  const { protocol, hostname, port, username } = new URL(urls[attempts % urls.length] ?? '');
+  attempts += 1;
   const connection = await connect(
-    { hostname, port: Number(port), username, password, heartbeat: 2 },
-    { timeout: 3000 },
+    { protocol: protocol.slice(0, -1), hostname, port: Number(port), username, password, heartbeat: 2 },
+    // The certificates of the specs are self-signed.
+    { timeout: 3000, rejectUnauthorized: false },
   );
   connection.on('error', () => {});
   const channel = await connection.createConfirmChannel();
@@ -84,14 +91,14 @@ async function session(): Promise<void> {
     channel.ack(message);
   });
   try {
-    while (!closed && Date.now() < end) {
+    while (!closed && (Date.now() < end || confirmed.size === 0)) {
       const id = `${process.pid}-${next}`;
       next += 1;
       await published(channel, id);
       confirmed.add(id);
       if (confirmed.size % 25 === 0) console.log(confirmed.size);
       noteWait();
-      await sleep(10);
+      await sleep(PAUSE);
     }
   } finally {
     await Promise.race([connection.close().catch(() => {}), sleep(1000)]);

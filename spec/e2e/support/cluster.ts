@@ -93,15 +93,22 @@ export interface ClientReport {
   readonly node: string;
 }
 
+interface ClientOptions {
+  /** Tried in turn. */
+  readonly urls?: readonly string[];
+  /** Milliseconds between two messages. */
+  readonly pause?: number;
+}
+
 /** Runs a real AMQP client in the lab's network through virtual IP and HAProxy, for some seconds. */
 export async function client(
   seconds: number,
   type?: 'quorum',
   password = 'lab-admin-password',
   onLine: (line: string) => void = () => {},
+  { urls = [`amqp://admin@${VIP}:${FRONT_PORT}`], pause = 10 }: ClientOptions = {},
 ): Promise<ClientReport> {
   const script = new URL('./amqp-client.js', import.meta.url).pathname;
-  const url = `amqp://admin@${VIP}:${FRONT_PORT}`;
   const { code, stdout, stderr } = await tsPlay(
     [
       'lab',
@@ -111,11 +118,11 @@ export async function client(
       '--',
       process.execPath,
       script,
-      url,
+      urls.join(),
       String(seconds),
       ...(type ? [type] : []),
     ],
-    { stdin: password, limit: (seconds + 180) * 1000, onLine },
+    { stdin: password, limit: (seconds + 180) * 1000, onLine, env: { CLIENT_PAUSE: String(pause) } },
   );
   if (code !== 0) throw new Error(`the client ended with ${code}: ${stdout}${stderr}`);
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientReport;
@@ -125,16 +132,23 @@ export async function client(
 export async function underLoad(
   work: (confirms: () => Promise<void>) => Promise<void>,
   password?: string,
+  options?: ClientOptions,
 ): Promise<ClientReport> {
   let started: (pid: string) => void = () => {};
   const pid = new Promise<string>((resolve) => {
     started = resolve;
   });
   let lines = 0;
-  const report = client(1200, undefined, password, (line) => {
-    lines += 1;
-    started(line);
-  });
+  const report = client(
+    1200,
+    undefined,
+    password,
+    (line) => {
+      lines += 1;
+      started(line);
+    },
+    options,
+  );
   const confirms = async () => {
     const wanted = lines + 2;
     assert.ok(await until(async () => lines >= wanted, Boolean, 180), 'the client gets no confirms');

@@ -50,10 +50,11 @@ export const pluginPorts: Side<readonly PluginPort[]> = {
       listeners
         .filter(({ protocol }) => protocol === (PROTOCOLS[plugin] ?? plugin))
         .map(({ port, proxyProtocol }) => ({ plugin, port, proxyProtocol }));
+    const switches = switchesOf(host, record?.things ?? [], context);
     const portsAfter = (plugin: Plugin, isSelected: (part: Part) => boolean) => {
       const isRunning = running(plugin).length > 0;
-      const change = switchesOf(`rabbitmq_${plugin}`, host, record?.things ?? [], context).findLast(
-        ({ part }) => isSelected(part),
+      const change = switches.findLast(
+        ({ part, names }) => names.includes(`rabbitmq_${plugin}`) && isSelected(part),
       );
       if (!(change?.enables ?? isRunning)) return [];
       const isCurrent = hasCurrentSettings(plugin, host, written);
@@ -76,13 +77,12 @@ function losesFirewallRule({ plugin, port }: PluginPort, host: HostView): boolea
   return managesFirewall(host) && removesLeftovers(host) && port !== wantedPorts(plugin, host)[0]?.port;
 }
 
-/** The parts that enable or disable a plugin, in the order of a run. */
+/** The parts that enable or disable plugins, in the order of a run. */
 function switchesOf(
-  name: string,
   host: HostView,
   made: readonly HostThing[],
   context: Context,
-): readonly { part: Part; enables: boolean }[] {
+): readonly { part: Part; enables: boolean; names: readonly string[] }[] {
   const wanted = pluginsFor(host, context);
   const recorded = removesLeftovers(host)
     ? made.flatMap((each) => (each.what === 'plugin' ? each.name : []))
@@ -100,7 +100,7 @@ function switchesOf(
     },
     { part: ENTITIES, enables: true, names: host.setting(entitiesSettings, 'rabbit_entities_plugins') },
     { part: LEFTOVERS, enables: false, names: recorded.filter((each) => !wanted.includes(each)) },
-  ].filter(({ names }) => names.includes(name));
+  ];
 }
 
 /** Whether rabbitmq.conf already has the plugin's listener settings from the variables. */

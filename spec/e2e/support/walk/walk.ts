@@ -2,13 +2,36 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ADMIN_CURL, BROKERS, underLoad, VIP } from '../cluster.ts';
-import { command, on, type Played, site, tasksWith, troubles, until } from '../lab.ts';
+import { ADMIN_CURL, BROKERS, VIP } from '../cluster.ts';
+import { command, on, tasksWith, until } from '../lab.ts';
 import { assertBecomes, clusterConfiguration, settledConfiguration } from './configuration.ts';
-import { type Stop, type Variables, walkOf } from './inventories.ts';
+import { siteWith, takeStep } from './step.ts';
+import { BACK_TO_START, type Stop } from './stops.ts';
 
-/** Its walk changes brokers and proxies, but restarts no broker: that takes too long for CI. */
-export const SEED = 6285;
+/** One cheap step of each kind. None restarts a broker, which takes too long for CI. */
+const SHORT_WALK: readonly Stop[] = [
+  {
+    kind: 'partial',
+    change: 'VRRP group set',
+    variables: { keepalived_auth_pass: 'walking' },
+    options: ['--role', 'keepalived-build', '--limit', 'hadoop001'],
+  },
+  { kind: 'bad', change: 'a wrong check port', variables: { keepalived_check_port: 8119 } },
+  {
+    kind: 'interrupted',
+    change: 'metrics set, policies set, plugins set',
+    variables: {
+      keepalived_auth_pass: 'walking',
+      haproxy_metrics_port: 8405,
+      rabbit_entities_policies: [
+        { name: 'short', pattern: '^short', priority: 5, definition: { 'max-length': 5 } },
+      ],
+      rabbit_entities_plugins: ['rabbitmq_shovel'],
+    },
+    changes: 5,
+  },
+  BACK_TO_START,
+];
 const BACKLOG = Array.from({ length: 20 }, (_, n) => `waiting ${n}`);
 
 const api = (method: string, path: string, body: object = {}) =>
@@ -17,17 +40,10 @@ const api = (method: string, path: string, body: object = {}) =>
     `${ADMIN_CURL} -sSf -X ${method} -d '${JSON.stringify(body)}' http://127.0.0.1:15672/api/${path}`,
   );
 
-/** Runs site.ts with more variables. It must succeed. */
-export async function siteWith(variables: Variables): Promise<Played> {
-  const played = await site(['-e', JSON.stringify(variables)]);
-  assert.equal(played.code, 0, `${JSON.stringify(variables)}\n${troubles(played)}`);
-  return played;
-}
-
 /** Adds hooks that make the certificates of a walk, and remove them. @returns their folder */
 export function useCertificates(): string {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-walk-'));
-  const addresses = [VIP, '192.0.2.201', '192.0.2.11', '192.0.2.12', '192.0.2.13'];
+  const addresses = [VIP, '192.0.2.201', '192.0.2.202', '192.0.2.11', '192.0.2.12', '192.0.2.13'];
   const names = [...BROKERS.map((host) => `DNS:${host}`), ...addresses.map((address) => `IP:${address}`)];
   const make = `for name in one two; do
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 -subj /CN=$name \
@@ -44,7 +60,7 @@ done`;
 /**
  * Applies one inventory after the other, while a client works through the virtual IP and messages wait in a queue. None may be
  * lost, and the last inventory must have converged.
- * @returns the client's longest wait for a confirm, in seconds
+ * @returns the client's longest wait for a confirm in steps without Ctrl-C, in seconds
  */
 export async function walk(stops: readonly Stop[]): Promise<number> {
   await api('PUT', 'queues/%2F/backlog', { durable: true });
@@ -56,17 +72,20 @@ export async function walk(stops: readonly Stop[]): Promise<number> {
       properties: { delivery_mode: 2 },
     });
   let [longest, total] = [0, 0];
-  for (const [at, { change, variables }] of stops.entries()) {
+  for (const [at, stop] of stops.entries()) {
     const started = performance.now();
-    const { confirmed, lost, reconnects, longestWait } = await underLoad(
-      async () => void (await siteWith(variables)),
+    const title = `${at + 1}. ${stop.change} (${stop.kind === 'partial' ? stop.options.join(' ') : stop.kind})`;
+    const { confirmed, lost, reconnects, longestWait, codes } = await takeStep(stop).catch(
+      (cause: unknown) => {
+        throw new Error(`step ${title} failed with ${JSON.stringify(stop.variables)}`, { cause });
+      },
     );
     const seconds = Math.round((performance.now() - started) / 1000);
     console.log(
-      `      ${at + 1}. ${change}: ${seconds} s, ${confirmed} confirmed, ${reconnects} reconnects, longest wait ${longestWait.toFixed(1)} s`,
+      `      ${title}: exit ${codes.join(', ')}; ${seconds} s, ${confirmed} confirmed, ${reconnects} reconnects, longest wait ${longestWait.toFixed(1)} s`,
     );
-    assert.equal(lost, 0, `lost messages after ${change}`);
-    longest = Math.max(longest, longestWait);
+    assert.equal(lost, 0, `lost messages in step ${title}`);
+    if (stop.kind !== 'interrupted') longest = Math.max(longest, longestWait);
     total += confirmed;
   }
   assert.ok(total > stops.length, `${total} confirmed messages`);
@@ -82,14 +101,12 @@ export async function walk(stops: readonly Stop[]): Promise<number> {
   return longest;
 }
 
-/** Adds a walk of five changes, for a lab on which site.ts has built the cluster. It ends where it began, which saves a fresh build. */
+/** Adds a short walk, for a lab on which site.ts has built the cluster. It ends where it began, which saves a fresh build. */
 export function describeWalk(): void {
-  describe('a random walk through inventories', () => {
-    const files = useCertificates();
-
+  describe('a walk through inventories', () => {
     it('loses no message, and leaves nothing behind when it returns to the first inventory', async () => {
       const first = await settledConfiguration(BROKERS);
-      await walk([...walkOf(SEED, 4, files), { change: 'all removed', variables: {} }]);
+      await walk(SHORT_WALK);
       await assertBecomes(() => clusterConfiguration(BROKERS), first);
     });
   });

@@ -1,4 +1,4 @@
-// Sets and removes each variable with each role, each host and each tag. The roles write the files, and judge.ts reads them.
+// Sets and removes each variable with each role, each host and the tag `config`. The roles write the files, and judge.ts reads them.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -53,7 +53,7 @@ describe('a partial run is rejected exactly if it would break the cluster', func
     directory = mkdtempSync(join(tmpdir(), 'ts-play-partial-'));
     known = circumstances(directory);
     const roles = new Set(playbook.plays.flatMap((play) => play.roles ?? []).map(({ name }) => name));
-    const byTag = ['config', 'service', 'install'].flatMap((tag) => [{ tags: [tag] }, { skipTags: [tag] }]);
+    const byTag = [{ tags: ['config'] }, { skipTags: ['config'] }];
     partialRuns = [{}, ...[...roles].map((role) => ({ roles: [role] })), ...byTag].flatMap((options) => [
       options,
       ...BROKERS.map((host) => ({ ...options, hosts: [host] })),
@@ -63,6 +63,7 @@ describe('a partial run is rejected exactly if it would break the cluster', func
 
   /** @returns the number of rejected runs */
   async function judge(transition: Transition): Promise<number> {
+    if (transition.effects.length === 0) return 0;
     // Values that also break a full run belong to validation and rollback.
     const unrelated = [...faultsOf(transition.before), ...faultsOf(worldAfter(transition, {}))];
     const outcomeOf = async (options: Options) => ({

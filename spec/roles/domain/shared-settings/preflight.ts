@@ -29,9 +29,10 @@ export class Preflight {
       ),
     );
     this.#hasGate = uses.some(({ gates }) => gates?.includes(sharedSettings));
-    const group = (name: string) =>
-      plays[0]?.views.group(name).map((host) => ({ ...host, selection: () => selection.of(host.name) })) ??
-      [];
+    const viewsOf = (name: string) =>
+      plays[0]?.views.group(name).map((host) => ({ ...host, selection: () => selection.of(host.name) }));
+    const groups = new Map(['all', 'brokers', 'proxies', 'pair'].map((name) => [name, viewsOf(name)]));
+    const group = (name: string) => groups.get(name) ?? [];
     this.context = {
       ...handoffContext(new Handoffs()),
       ...{
@@ -45,7 +46,7 @@ export class Preflight {
       query: async (hosts, fact) => {
         for (const { name } of hosts) this.queries.add(`${name}: ${fact.name}`);
         const reached = hosts.filter(({ name }) => !this.unreachable.has(name));
-        return new Map(reached.map(({ name }) => [name, answer(transition, name, fact)]));
+        return new Map(reached.map(({ name }) => [name, cachedAnswer(transition, name, fact)]));
       },
     };
   }
@@ -54,6 +55,16 @@ export class Preflight {
   async rejection(): Promise<string> {
     return this.#hasGate ? (await sharedSettings.check(this.context)).join('\n') : '';
   }
+}
+
+const answers = new WeakMap<Transition, Map<Fact<unknown>, Map<string, unknown>>>();
+
+function cachedAnswer<T>(transition: Transition, host: string, fact: Fact<T>): T {
+  const byFact = answers.get(transition) ?? new Map<Fact<unknown>, Map<string, unknown>>();
+  const byHost = byFact.get(fact) ?? new Map<string, unknown>();
+  answers.set(transition, byFact.set(fact, byHost));
+  if (!byHost.has(host)) byHost.set(host, answer(transition, host, fact));
+  return byHost.get(host) as T;
 }
 
 /** Brokers and the network are simulated. The scripts that read files really run. */
