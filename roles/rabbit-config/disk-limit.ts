@@ -53,7 +53,7 @@ function reasonFor(host: HostView, key: string, { free, memory, lines }: Space):
   const limit =
     key === ABSOLUTE ? bytesOf(value) : Number(value) * (override ? bytesOf(override.value) : memory);
   return limit >= free && !lines.includes(`${key} = ${value}`)
-    ? `${host.name}: ${key} = ${value} requires ${megabytes(limit)} of free disk space, but only ${megabytes(free)} is free. The disk alarm would block all publishers: lower the limit in rabbit_config_settings, or free disk space`
+    ? `${host.name}: ${key} = ${value} is ${megabytes(limit)}, but only ${megabytes(free)} is free, which would block all publishers: lower the limit in rabbit_config_settings, or free disk space`
     : undefined;
 }
 

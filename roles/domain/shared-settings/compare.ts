@@ -123,7 +123,7 @@ function valueAfter(end: ReadEnd, parts: readonly Part[]): unknown {
 async function isChanging(end: End): Promise<boolean> {
   const read = end.possible.length > 0 ? await withValues(end) : undefined;
   const value = read && valueAfter(read, end.possible);
-  return value !== undefined && (read?.isUnsettled === true || !isDeepStrictEqual(value, read?.deployed));
+  return value !== undefined && !isDeepStrictEqual(value, read?.deployed);
 }
 
 function causeOf(setting: SharedSetting, pair: Pair, a: ReadEnd, b: ReadEnd): Conflict['cause'] | undefined {

@@ -24,7 +24,7 @@ export const sharedSettings: Gate = {
     const hosts = unique([...site.brokers, ...site.proxies]);
     const comparison = new Comparison(site, context);
     const conflicts = await comparison.conflicts(currentSelection(hosts));
-    const reasons = [...new Set(conflicts.map((conflict) => reasonFor(conflict, conflicts)))];
+    const reasons = [...new Set(conflicts.flatMap((conflict) => reasonsFor(conflict, conflicts)))];
     if (conflicts.length === 0 || conflicts.some(({ cause }) => cause !== 'partial')) return reasons;
     const command = await workingCommand(comparison, hosts, conflicts);
     return [
@@ -39,18 +39,18 @@ function currentSelection(hosts: readonly HostView[]): Selection {
   return (host, part) => (part.needsAllHosts && isLimited ? 'excluded' : statusOf(host, part));
 }
 
-/** One message for all conflicts with the same setting and cause. */
-function reasonFor({ setting, cause }: Conflict, all: readonly Conflict[]): string {
+/** One message for all conflicts with the same setting and cause, followed by advice. */
+function reasonsFor({ setting, cause }: Conflict, all: readonly Conflict[]): readonly string[] {
   const alike = all.filter((each) => each.setting === setting && each.cause === cause);
   const [first, second] = ([0, 1] as const).map(
     (index) =>
       `${setting.sides[index].program} on ${few([...new Set(alike.map(({ pair }) => pair[index].name))])}`,
   );
   const advice = {
-    partial: undefined,
-    staged: setting.staged?.advice,
-    inventory: 'Their variables disagree too: correct the inventory',
-    unreachable: `One of the hosts does not answer: when it is back, run ts-play site.ts without --limit`,
+    partial: [],
+    staged: setting.staged?.advice ?? [],
+    inventory: ['their variables disagree too: correct the inventory'],
+    unreachable: ['one of these hosts does not answer: when it is back, run ts-play site.ts without --limit'],
   }[cause];
-  return `${first} would disagree with ${second} about ${setting.name}, so ${setting.otherwise}${advice ? `. ${advice}` : ''}`;
+  return [`${first} would disagree with ${second} about ${setting.name}, so ${setting.otherwise}`, ...advice];
 }

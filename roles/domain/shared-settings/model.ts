@@ -8,8 +8,6 @@ export type Context = Pick<GateContext, 'query' | 'group'>;
 export interface Values<V> {
   /** Read from the host. */
   readonly deployed: V | undefined;
-  /** The host has an unfinished change, so its program may still use an earlier value. */
-  readonly isUnsettled?: boolean;
   /** The value after a run of the selected parts. */
   after(isSelected: (part: Part) => boolean): V | undefined;
 }
@@ -58,8 +56,8 @@ export interface SharedSetting<A = unknown, B = unknown> {
   readonly staged?: {
     /** Whether a full run checks this pair. It must not cost a converged run a round trip. */
     appliesTo(pair: Pair): boolean;
-    /** How to make the change in stages. */
-    readonly advice: string;
+    /** How to make the change in stages, one clause each. */
+    readonly advice: readonly string[];
   };
 }
 
@@ -69,7 +67,6 @@ export function writtenSide<F, V>(side: {
   readonly part: Part;
   readonly fact: Fact<F>;
   isManaged?(host: HostView): boolean;
-  isUnsettled?(found: F): boolean;
   deployed(found: F, host: HostView): V | undefined;
   wanted(host: HostView, found: F, context: Context): V | undefined;
 }): Side<V> {
@@ -84,7 +81,6 @@ export function writtenSide<F, V>(side: {
       const deployed = side.deployed(found, host);
       return {
         deployed,
-        isUnsettled: side.isUnsettled?.(found) ?? false,
         after: (isSelected) => (isSelected(side.part) ? side.wanted(host, found, context) : deployed),
       };
     },

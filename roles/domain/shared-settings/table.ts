@@ -85,7 +85,7 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     isValidatedElsewhere: true,
     staged: {
       appliesTo: ([proxy]) => hasManagementCheck(proxy),
-      advice: 'First run ts-play site.ts --role haproxy-build -e haproxy_check=amqp, then ts-play site.ts',
+      advice: ['first run ts-play site.ts --role haproxy-build -e haproxy_check=amqp, then ts-play site.ts'],
     },
   }),
   row({
@@ -97,8 +97,10 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     isValidatedElsewhere: true,
     staged: {
       appliesTo: () => true,
-      advice:
-        'Leave the current user unchanged, add a second user with the tag monitoring to rabbit_entities_users, set haproxy_check_user and haproxy_check_password to it, and run ts-play site.ts. After that run, you can change or remove the first user',
+      advice: [
+        'leave the current user unchanged, and add a second user with the tag monitoring to rabbit_entities_users',
+        'set haproxy_check_user and haproxy_check_password to the second user, and run ts-play site.ts; then you can change or remove the first user',
+      ],
     },
   }),
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import {
+  ADMIN_CURL,
   BROKERS,
   type ClusterStatus,
   client,
@@ -100,6 +101,25 @@ export function itWorksInOperation(): void {
     await on('hadoop003', 'ip addr del 192.0.2.201/24 dev eth0');
     assert.match(troubles(played), /192\.0\.2\.201 belongs to another machine/);
     assert.deepEqual(tasksWith('changed', played), []);
+  });
+
+  it('warns in check mode about a policy that ends the mirroring of a queue', async () => {
+    const queue = (method: string) =>
+      on(
+        'hadoop003',
+        `${ADMIN_CURL} -sSf -X ${method} -d '{"durable":true}' http://127.0.0.1:15672/api/queues/%2F/invoices`,
+      );
+    const ttl = { name: 'ttl', pattern: '^inv', priority: 1, definition: { 'message-ttl': 1000 } };
+    await queue('PUT');
+    const played = await site([
+      '--check',
+      '--role',
+      'rabbit-entities',
+      '-e',
+      JSON.stringify({ rabbit_entities_policies: [ttl] }),
+    ]);
+    await queue('DELETE');
+    assert.match(played.stdout, /end the replication of a mirrored queue: invoices on \/ \(policy ttl\)/);
   });
 
   itNamesSabotages();

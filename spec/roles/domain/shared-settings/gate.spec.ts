@@ -82,7 +82,7 @@ describe('shared settings', function () {
       ],
     ] as const)
       it(`advises a second user for a full run that ${what}`, async () => {
-        assert.match(await rejection(from, to), /login of the management check.*add a second user/);
+        assert.match(await rejection(from, to), /login of the management check.*add a second user/s);
       });
 
     it('advises two runs for a new port of the management check', async () => {
@@ -91,13 +91,13 @@ describe('shared settings', function () {
         haproxy_check_port: 15680,
         rabbit_config_settings: { 'management.tcp.port': '15680' },
       };
-      assert.match(await rejection(ADMIN, moved), /First run .* -e haproxy_check=amqp/);
+      assert.match(await rejection(ADMIN, moved), /first run .* -e haproxy_check=amqp/);
     });
 
     it('rejects a VRRP change while the other proxy is unreachable', async () => {
       const run = await preflight({}, PASSWORD, { hosts: ['one'] });
       run.unreachable.add('two');
-      assert.match(await run.rejection(), /VRRP password.*does not answer/);
+      assert.match(await run.rejection(), /VRRP password.*does not answer/s);
     });
 
     it('rejects a new proxy with another password than its partner runs', async () => {
