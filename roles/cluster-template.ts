@@ -126,6 +126,7 @@ all:
     rabbit_admin_user: admin${addresses.size === 0 ? '' : `\n  hosts:${[...addresses].join('')}`}
 
 # The nodes of the RabbitMQ cluster. They must resolve each other's host names.
+# For maintenance of a broker or proxy: \`ts-play drain.ts --node HOST\`, then \`ts-play undrain.ts --node HOST\`.
 brokers:
   hosts:${members('brokers')}
 

@@ -5,6 +5,7 @@ import * as keepalivedBuild from './keepalived-build/index.ts';
 import * as proxyLeave from './operations/proxy-leave/index.ts';
 import * as rabbitBackup from './operations/rabbit-backup/index.ts';
 import * as rabbitBlueGreen from './operations/rabbit-blue-green/index.ts';
+import * as rabbitDrain from './operations/rabbit-drain/index.ts';
 import * as rabbitForget from './operations/rabbit-forget/index.ts';
 import * as rabbitGrow from './operations/rabbit-grow/index.ts';
 import * as rabbitLeave from './operations/rabbit-leave/index.ts';
@@ -40,6 +41,7 @@ export const shippedModules: Readonly<Record<string, object>> = {
   'ts-play/operations/proxy-leave': proxyLeave,
   'ts-play/operations/rabbit-backup': rabbitBackup,
   'ts-play/operations/rabbit-blue-green': rabbitBlueGreen,
+  'ts-play/operations/rabbit-drain': rabbitDrain,
   'ts-play/operations/rabbit-forget': rabbitForget,
   'ts-play/operations/rabbit-grow': rabbitGrow,
   'ts-play/operations/rabbit-leave': rabbitLeave,

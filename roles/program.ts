@@ -15,6 +15,8 @@ export const shipped: Shipped = {
     'status.ts': 'shows the state of the cluster and its problems',
     'scale-out.ts': 'adds a broker',
     'scale-in.ts': 'removes a broker or proxy',
+    'drain.ts': 'takes a broker or proxy out of service',
+    'undrain.ts': 'returns a drained host to service',
     'restart-rolling.ts': 'restarts the brokers one at a time',
     'reboot-rolling.ts': 'reboots the hosts one at a time',
     'upgrade-rolling.ts': 'upgrades the brokers one at a time',

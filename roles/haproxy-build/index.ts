@@ -15,15 +15,7 @@ import { keepsBrokers, passableCheck } from './keeps-brokers.ts';
 import { lintHaproxy } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { haproxyOrigin } from './recipe.ts';
-import {
-  addAccount,
-  admitClients,
-  build,
-  checkAnswers,
-  configureAndStart,
-  install,
-  openPorts,
-} from './steps.ts';
+import { admitClients, build, checkAnswers, rolling } from './steps.ts';
 import { configTask } from './tasks.ts';
 import { validateHaproxy } from './validate.ts';
 
@@ -54,9 +46,11 @@ export const haproxyBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step('install and start', together(openPorts, addAccount, install, configureAndStart)),
+    step('install and start', rolling.changeStandby),
+    step('change the active proxies', rolling.changeActive),
     // After the handlers, so these see the reloaded HAProxy.
-    step('send clients to the ready brokers', admitClients),
+    step('send clients to the ready brokers', together(rolling.resume, admitClients)),
+    step('watch the virtual IPs', rolling.commit),
     step('check that it answers', checkAnswers),
   ],
 });

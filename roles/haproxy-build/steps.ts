@@ -1,14 +1,16 @@
 import type { Step, StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
 import { answersFact } from '../domain/haproxy/facts/answers.ts';
-import { UNIT } from '../domain/haproxy/paths.ts';
+import { PID_FILE, UNIT } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
 import { versionedVars } from '../domain/haproxy/versions.ts';
 import { createdOnHost } from '../domain/made/on-host.ts';
 import { haproxyNeeds } from '../domain/protection/proxies.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
 import { routesOf } from '../domain/rabbitmq/rolling/links.ts';
-import { admitReady, currentAddresses } from '../domain/rabbitmq/rolling/switching.ts';
+import { admitReady, currentAddresses, followDrains } from '../domain/rabbitmq/rolling/switching.ts';
+import { type ProxySteps, proxySteps } from '../domain/rolling/proxy-steps.ts';
+import { together } from '../domain/together.ts';
 import { backendsOf } from './backends.ts';
 import { positionOf } from './hard-stop.ts';
 import { foreseeInterruptions, rememberInterruptions, warnAboutInterruptions } from './interruptions.ts';
@@ -17,15 +19,15 @@ import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
 
 export const build = provide('haproxy', haproxyOrigin);
 
-export const openPorts: Step<HaproxyVars> = (context) => protectionTasks(context, haproxyNeeds);
+const openPorts: Step<HaproxyVars> = (context) => protectionTasks(context, haproxyNeeds);
 
-export const addAccount: Step<HaproxyVars> = () => (host) => createdOnHost(host, accountTasks(host.vars));
+const addAccount: Step<HaproxyVars> = () => (host) => createdOnHost(host, accountTasks(host.vars));
 
 /** The program and its unit. */
-export const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).reload);
+const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).reload);
 
 /** The environment variables, the load balancing and the service. */
-export const configureAndStart: Step<HaproxyVars> = async (context) => {
+const configureAndStart: Step<HaproxyVars> = async (context) => {
   const [backends, versioned] = await Promise.all([
     backendsOf(context),
     versionedVars(context),
@@ -38,11 +40,18 @@ export const configureAndStart: Step<HaproxyVars> = async (context) => {
   };
 };
 
+export const rolling: ProxySteps<HaproxyVars> = proxySteps({
+  name: 'haproxy',
+  pidFile: PID_FILE,
+  configure: together(openPorts, addAccount, install, configureAndStart),
+  changeOf: async (context) => (await import('./change.ts')).haproxyChange(context),
+});
+
 /** The state of the servers that haproxy.cfg does not have: the addresses of host names, and who is drained. */
 export const admitClients: Step<HaproxyVars> = async (context) => {
   const routes = await routesOf(context, context.hosts);
-  const admitted = await admitReady(context, routes);
-  return ({ name }) => [...currentAddresses(routes, name), ...admitted(name)];
+  const [admitted, drained] = await Promise.all([admitReady(context, routes), followDrains(context, routes)]);
+  return ({ name }) => [...currentAddresses(routes, name), ...admitted(name), ...drained(name)];
 };
 
 export async function checkAnswers(context: StepContext<HaproxyVars>): Promise<void> {

@@ -44,8 +44,8 @@ const PRIVATE = { owner: 'root', group: 'root', mode: '0600' };
 const tags = ['config'];
 
 /**
- * The handlers of a host. Both do nothing if HAProxy was started after the change. The first one changes the running
- * HAProxy, and reloads it only if that is not possible.
+ * The handlers of a host. They do nothing if HAProxy was started after the change. `reload` and `renew` change the running
+ * HAProxy, and reload it only if that is not possible.
  */
 export function handlers(vars: HaproxyVars) {
   const origin = (...paths: readonly string[]): Origin => ({ service: 'haproxy', pidFile: PID_FILE, paths });
@@ -59,7 +59,12 @@ export function handlers(vars: HaproxyVars) {
   const port = vars.haproxy_health_port;
   const restart = notedRestart(restartOlder(origin(UNIT)));
   const reload = gentleReload(verifiedReload(reloadOlder(origin(...files))), files);
-  return { reload: inTurn(orRestart(reload, restart), port), restart: inTurn(restart, port) };
+  const update = inTurn(orRestart(reload, restart), port);
+  return {
+    reload: update,
+    renew: { ...update, name: 'load the certificate into haproxy' },
+    restart: inTurn(restart, port),
+  };
 }
 
 /**
@@ -161,13 +166,13 @@ ${program(vars)} -c -f ${candidate} -f ${USERS}`,
 
 /** Separate files for secrets. They are written before the configuration that refers to them. */
 function secretTasks(vars: HaproxyVars): readonly Task[] {
-  const { reload: notify } = handlers(vars);
+  const { reload: notify, renew } = handlers(vars);
   const pem = certificateOf(vars);
   const login = checkLogin(vars);
   const validate = (candidate: Script) => checkPem(program(vars), candidate);
   return [
     ...(pem
-      ? [file({ path: PEM, content: pem, ...PRIVATE, ...keepForeign, validate }, { notify, tags })]
+      ? [file({ path: PEM, content: pem, ...PRIVATE, ...keepForeign, validate }, { notify: renew, tags })]
       : []),
     ...(login
       ? [file({ path: CHECK_LOGIN, content: login, ...PRIVATE, ...keepForeign }, { notify, tags })]

@@ -4,12 +4,11 @@ import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/sett
 import { openFirewalls } from '../domain/protection/gate.ts';
 import { keepalivedNeeds } from '../domain/protection/proxies.ts';
 import { sharedSettings } from '../domain/shared-settings/gate.ts';
-import { together } from '../domain/together.ts';
 import { freeAddresses } from './free-addresses.ts';
 import { lintKeepalived } from './lint.ts';
 import { ownConfig, ownFiles } from './own-files.ts';
 import { keepalivedOrigin } from './recipe.ts';
-import { addAccount, build, checkAddresses, configureAndStart, install, openPorts } from './steps.ts';
+import { build, checkAddresses, repairAddresses, rolling } from './steps.ts';
 import { validateKeepalived } from './validate.ts';
 
 /** Installs and configures Keepalived, which keeps the virtual addresses on a host whose HAProxy works. */
@@ -30,7 +29,11 @@ export const keepalivedBuild = defineRole({
   ],
   steps: [
     step('download and compile', build.make),
-    step('install and start', together(openPorts, addAccount, install, configureAndStart)),
+    step('install and start', rolling.changeStandby),
+    step('change the active proxies', rolling.changeActive),
+    step('return the standby proxies to service', rolling.resume),
+    step('check for missing virtual IPs', repairAddresses),
+    step('watch the virtual IPs', rolling.commit),
     step('check the virtual addresses', checkAddresses),
   ],
 });

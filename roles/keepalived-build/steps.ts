@@ -1,36 +1,63 @@
-import type { Step, StepContext } from '../../lib/index.ts';
+import type { Step, StepBody, StepContext } from '../../lib/index.ts';
 import { provide } from '../domain/build/provide.ts';
-import { allVips } from '../domain/keepalived/instances.ts';
+import { allVips, virtualAddresses } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
-import { awaitVips } from '../domain/keepalived/vip.ts';
+import { addressFact, awaitVips, electionSeconds, misplaced } from '../domain/keepalived/vip.ts';
 import { createdOnHost } from '../domain/made/on-host.ts';
 import { keepalivedNeeds } from '../domain/protection/proxies.ts';
 import { protectionTasks } from '../domain/protection/step.ts';
+import { type ProxySteps, proxySteps } from '../domain/rolling/proxy-steps.ts';
+import { together } from '../domain/together.ts';
 import { checkClientPath } from './client-path.ts';
-import { UNIT } from './paths.ts';
+import { PID_FILE, UNIT } from './paths.ts';
 import { keepalivedOrigin } from './recipe.ts';
 import { askSites } from './site.ts';
 import { accountTasks, handlers, serviceTasks, unitTasks } from './tasks.ts';
 
 export const build = provide('keepalived', keepalivedOrigin, 'last');
 
-export const openPorts: Step<KeepalivedVars> = (context) => protectionTasks(context, keepalivedNeeds);
+const openPorts: Step<KeepalivedVars> = (context) => protectionTasks(context, keepalivedNeeds);
 
-export const addAccount: Step<KeepalivedVars> = () => (host) => createdOnHost(host, accountTasks(host.vars));
+const addAccount: Step<KeepalivedVars> = () => (host) => createdOnHost(host, accountTasks(host.vars));
 
 /** The program and its unit. */
-export const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).restart);
+const install = build.withUnit(UNIT, unitTasks, (vars) => handlers(vars).restart);
 
 /** The check of HAProxy, keepalived.conf and the service. */
-export const configureAndStart: Step<KeepalivedVars> = async (context) => {
+const configureAndStart: Step<KeepalivedVars> = async (context) => {
   const siteOf = await askSites(context);
   return (host) => serviceTasks(host, siteOf(host));
+};
+
+export const rolling: ProxySteps<KeepalivedVars> = proxySteps({
+  name: 'keepalived',
+  pidFile: PID_FILE,
+  configure: together(openPorts, addAccount, install, configureAndStart),
+  changeOf: async (context, proxies) => (await import('./change.ts')).keepalivedChange(context, proxies),
+});
+
+/** Brings back a virtual IP that no proxy has, although Keepalived runs. */
+export const repairAddresses: StepBody<KeepalivedVars> = async (context) => {
+  const { rollout, isStarting } = await rolling.progressOf(context);
+  if (context.check && (rollout || isStarting)) return;
+  const vips = virtualAddresses(context.hosts);
+  const seen = await context.query(context.playHosts, addressFact);
+  if (
+    seen.size < context.playHosts.length ||
+    misplaced(vips, seen).every(({ holders }) => holders.length > 0)
+  )
+    return;
+  const tasks = await (await import('./repair.ts')).repairTasks(context, vips);
+  return ({ name }) => (name === context.hosts[0]?.name ? tasks : []);
 };
 
 /** A proxy has each virtual address, and clients reach a broker through it. */
 export async function checkAddresses(context: StepContext<KeepalivedVars>): Promise<void> {
   const [first] = context.hosts;
   if (context.check || first === undefined) return;
-  await awaitVips(context, allVips(first.vars));
+  const { rollout, isStarting } = await rolling.progressOf(context);
+  // A Keepalived that has just started takes the addresses, too, if it does not hear the others.
+  const mayCollide = isStarting && !rollout && context.playHosts.length > 1;
+  await awaitVips(context, allVips(first.vars), mayCollide ? electionSeconds(context.playHosts) + 1 : 0);
   await checkClientPath(context);
 }

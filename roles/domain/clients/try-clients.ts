@@ -3,6 +3,7 @@ import { few } from '../few.ts';
 import { askGreetings, endpointTitle } from '../haproxy/facts/greeting.ts';
 import { haproxySettings, managesHaproxy } from '../haproxy/settings.ts';
 import { asDeployed } from './deployed.ts';
+import { drainStates } from '../rabbitmq/rolling/drained.ts';
 import { type Finding, isReached, judge, type Verdict } from './judge.ts';
 import { certificatesOf, loginOf, type Way, waysOf } from './tours.ts';
 import { askVisits, type Visit, type Visits } from './visits.ts';
@@ -50,6 +51,7 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
   const visitors = new Map([...brokers, ...ways.flatMap(behind)].map((host) => [host.name, host]));
   const certificates = certificatesOf([...visitors.values()]);
   for (const { name } of without) visitors.delete(name);
+  const drained = await drainStates(context, brokers);
   const omissions = new Set<string>();
   const answers = new Map<string, Visits>();
   const visit = async (host: HostView) => {
@@ -58,7 +60,7 @@ async function visitPorts(context: Context, scope: Scope): Promise<Clients> {
     const fronts = ways.filter((way) => behind(way).some(isSame)).map(({ proxies: _, ...target }) => target);
     const tour = {
       fronts,
-      withOwn: brokers.some(isSame),
+      withOwn: brokers.some(isSame) && !drained.get(host.name),
       certificates,
       ...(typeof login === 'object' && login),
     };

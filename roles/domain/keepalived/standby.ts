@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineFact, type HostView, type StepContext, sh } from '../../../lib/index.ts';
 import { fieldsOf } from '../fields.ts';
+import { isDrained } from '../rabbitmq/rolling/drained.ts';
 import { virtualAddresses } from './instances.ts';
 import { managesKeepalived } from './settings.ts';
 
@@ -12,6 +13,7 @@ interface Keepalived {
   readonly isFaulty: boolean;
   /** Whether the check script of keepalived-build fails. */
   readonly checkFails: boolean;
+  readonly isDrained: boolean;
   /** The addresses in keepalived.conf. */
   readonly configured: readonly string[];
 }
@@ -23,6 +25,7 @@ const askKeepalived = defineFact<Keepalived>({
 id=$(systemctl show -p InvocationID --value keepalived 2>/dev/null)
 [ -z "$id" ] || journalctl -q -o cat -n 500 "_SYSTEMD_INVOCATION_ID=$id" 2>/dev/null | grep -i 'entering [a-z]* state'
 timeout 3 /etc/keepalived/check_haproxy haproxy >/dev/null 2>&1 || echo check=fails
+if ${isDrained}; then echo drained=yes; fi
 sed -n 's/^ *\([0-9][0-9.]*\).*/address \1/p' /etc/keepalived/keepalived.conf 2>/dev/null`,
   parse({ stdout }) {
     const all = (pattern: RegExp) => [...stdout.matchAll(pattern)].map(([, first = '']) => first);
@@ -32,6 +35,7 @@ sed -n 's/^ *\([0-9][0-9.]*\).*/address \1/p' /etc/keepalived/keepalived.conf 2>
       processes: all(/^\d+ \(keepalived\) ([^Z])/gm),
       isFaulty: [...states.values()].includes('FAULT'),
       checkFails: fieldsOf(stdout).has('check'),
+      isDrained: fieldsOf(stdout).has('drained'),
       configured: all(/^address (.*)$/gm),
     };
   },
@@ -66,9 +70,10 @@ function isRecovering({ processes, isFaulty, checkFails }: Keepalived): boolean 
 
 function faultOf(
   host: HostView,
-  { processes, isFaulty, checkFails, configured }: Keepalived,
+  { processes, isFaulty, checkFails, configured, isDrained }: Keepalived,
 ): string | undefined {
-  if (processes.length === 0) return 'does not run';
+  if (processes.length === 0)
+    return isDrained ? `is drained: run ts-play undrain.ts --node ${host.name}` : 'does not run';
   if (processes.includes('T')) return 'is frozen';
   if (managesKeepalived(host)) {
     if (checkFails) return 'has a failing check of HAProxy';

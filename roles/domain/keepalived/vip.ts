@@ -1,36 +1,73 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { defineFact, type HostView, PlayError, type StepContext, sh } from '../../../lib/index.ts';
 import { type Address, parseAddresses } from './addresses.ts';
+import { keepalivedSettings } from './settings.ts';
 
-/** How long to wait until each virtual address is on one host. Milliseconds. */
-const TIMEOUT = 20_000;
+/** How long to wait until each virtual address is on one host. Seconds. */
+const TIMEOUT = 20;
+/** Milliseconds between two samples. */
 const INTERVAL = 500;
 
 /** Addresses by host. Hosts that did not answer are missing. */
 export type Seen = ReadonlyMap<string, readonly Address[]>;
 
+type Context = Pick<StepContext<unknown>, 'query' | 'playHosts' | 'warn'>;
+
+/** Seconds after which a backup takes over from a master that it does not hear. */
+export function electionSeconds(proxies: readonly HostView[]): number {
+  return Math.max(
+    0,
+    ...proxies.map(({ setting }) => 3 * setting(keepalivedSettings, 'keepalived_advert_int') + 1),
+  );
+}
+
+/** Seconds in which Keepalived notices a new result of its check, and another proxy takes over. */
+export function failoverSeconds(proxies: readonly HostView[]): number {
+  const checks = proxies.map(
+    ({ setting }) =>
+      setting(keepalivedSettings, 'keepalived_check_interval') *
+      Math.max(
+        setting(keepalivedSettings, 'keepalived_check_fall'),
+        setting(keepalivedSettings, 'keepalived_check_rise'),
+      ),
+  );
+  return Math.max(0, ...checks) + electionSeconds(proxies);
+}
+
 /**
  * Waits until each virtual address is on exactly one of the play's hosts, including those outside a limit.
+ * @param stableFor seconds for which that must stay true: Keepalived reacts to a change with a delay
  * @throws PlayError `failed` with the holders and Keepalived's state
  */
-export async function awaitVips<V>(context: StepContext<V>, vips: readonly string[]): Promise<void> {
-  const until = Date.now() + TIMEOUT;
-  // Keepalived moves the addresses by itself, so ask again for a fresh answer.
-  for (let fresh = false; ; fresh = true) {
-    const seen = await context.query(context.playHosts, { ...addressFact, fresh });
+export async function awaitVips(context: Context, vips: readonly string[], stableFor = 0): Promise<void> {
+  const within = TIMEOUT + stableFor;
+  const { wrong, unreachable } = await watchVips(context, vips, { within, stableFor });
+  if (wrong.length === 0) return;
+  // The host that does not answer may have the address.
+  if (unreachable.length === 0 || wrong.some(({ holders }) => holders.length > 0))
+    throw await vipError(context, wrong, within);
+  context.warn(
+    `the holder of ${wrong.map(({ vip }) => vip).join(', ')} is unknown: no answer from ${list(unreachable)}`,
+  );
+}
+
+/** Samples the addresses until they have been right for `stableFor` seconds, or are wrong after `within`. Returns the last sample. */
+export async function watchVips(
+  { query, playHosts }: Context,
+  vips: readonly string[],
+  { within, stableFor = 0 }: { readonly within: number; readonly stableFor?: number },
+): Promise<{ readonly wrong: readonly Misplaced[]; readonly unreachable: readonly HostView[] }> {
+  if (vips.length === 0) return { wrong: [], unreachable: [] };
+  const deadline = performance.now() + within * 1000;
+  let rightSince: number | undefined;
+  for (let fresh = stableFor > 0; ; fresh = true) {
+    const now = performance.now();
+    const seen = await query(playHosts, { ...addressFact, fresh });
     const wrong = misplaced(vips, seen);
-    if (wrong.length === 0) return;
-    if (Date.now() > until) {
-      const unreachable = context.playHosts.filter(({ name }) => !seen.has(name));
-      // The host that does not answer may have the address.
-      if (unreachable.length > 0 && wrong.every(({ holders }) => holders.length === 0)) {
-        context.warn(
-          `the holder of ${wrong.map(({ vip }) => vip).join(', ')} is unknown: no answer from ${list(unreachable)}`,
-        );
-        return;
-      }
-      throw await vipError(context, wrong);
-    }
-    await new Promise((resolve) => setTimeout(resolve, INTERVAL));
+    rightSince = wrong.length === 0 ? (rightSince ?? now) : undefined;
+    if (now >= (rightSince === undefined ? deadline : rightSince + stableFor * 1000))
+      return { wrong, unreachable: playHosts.filter(({ name }) => !seen.has(name)) };
+    await sleep(INTERVAL);
   }
 }
 
@@ -69,14 +106,14 @@ journalctl --unit=keepalived --no-pager --output=cat --lines=200 2>/dev/null |
   parse: ({ stdout }) => stdout,
 });
 
-async function vipError<V>(context: StepContext<V>, wrong: readonly Misplaced[]): Promise<PlayError> {
+async function vipError(context: Context, wrong: readonly Misplaced[], seconds: number): Promise<PlayError> {
   const states = await context.query(context.playHosts, stateFact);
   const [{ vip, holders } = { vip: '', holders: [] }] = wrong;
   return new PlayError({
     kind: 'failed',
     what:
       holders.length === 0
-        ? `no host took the virtual address ${vip} within ${TIMEOUT / 1000} s`
+        ? `no host took the virtual address ${vip} within ${seconds} s`
         : `the virtual address ${vip} is on ${holders.join(' and ')} at the same time`,
     why: [...states].map(([host, text]) => `${host}: ${text.replaceAll('\n', '; ')}`).join('\n'),
     next:

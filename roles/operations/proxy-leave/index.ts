@@ -16,6 +16,7 @@ import { hasWorkingServer } from '../../domain/haproxy/facts/servers.ts';
 import { haproxySettings, managesHaproxy } from '../../domain/haproxy/settings.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { awaitVips } from '../../domain/keepalived/vip.ts';
+import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { params } from './params.ts';
 
@@ -35,6 +36,7 @@ export const proxyLeave = defineOperation({
       if (!context.check) await awaitVips(context, virtualAddresses(context.hosts));
       return stopped('haproxy', host, await isReachable(context, host));
     }),
+    forgetDrain(host, 'proxy'),
   ],
 });
 

@@ -25,6 +25,7 @@ import { maintenance } from '../../domain/rabbitmq/tasks/maintenance.ts';
 import { membersReady } from '../../domain/rabbitmq/tasks/members-complete.ts';
 import { withoutMembers } from '../../domain/rabbitmq/tasks/without-members.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
+import { forgetDrain } from '../support/drain-forgotten.ts';
 import { refuseInPlay } from '../support/leaving.ts';
 import { leavesDeadLetters, readLeavingNode } from './gates.ts';
 import { isOurs, type LeavingNode } from './leaver.ts';
@@ -99,6 +100,7 @@ export const rabbitLeave = defineOperation({
       const acting = await context.received(actingHost, () => undefined);
       return ({ name }) => (name === acting ? tasks : []);
     }),
+    forgetDrain(node, 'broker'),
   ],
 });
 

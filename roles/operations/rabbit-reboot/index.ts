@@ -10,9 +10,9 @@ import {
 } from '../../../lib/index.ts';
 import { keepalived } from '../../domain/rabbitmq/rolling/components.ts';
 import { putBack } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { proxyGates } from '../support/proxy-gates.ts';
 import { rollOver } from '../support/roll.ts';
 import { haproxy, turnRecord } from './components.ts';
-import { proxyGates } from './gates.ts';
 import { params } from './params.ts';
 import { type Job, rebootSteps } from './steps.ts';
 

@@ -15,10 +15,12 @@ import {
   type VarsOf,
 } from '../../../lib/index.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
-import { keepalived, putBackHost } from '../../domain/rabbitmq/rolling/components.ts';
+import { keepalived } from '../../domain/rabbitmq/rolling/components.ts';
 import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
-import { controlled, proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
-import { closeToClients, drainSteps, isOnlyProxy } from '../../domain/rabbitmq/rolling/steps.ts';
+import { hasSubstitute } from '../../domain/rabbitmq/rolling/proxies.ts';
+import { brokerPhases, proxyPhases } from '../../domain/rabbitmq/rolling/turn.ts';
+import { leaveService, type Phases, returnToService } from '../../domain/rolling/sequence.ts';
+import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
 import { askIsDone, broker, haproxy, turnRecord } from './components.ts';
 import { askDnfNeedsReboot, askRebootReasons, askUpdates, systemUpdates } from './needs.ts';
 import type { params } from './params.ts';
@@ -36,9 +38,11 @@ interface Turn {
   readonly hasUpdates: boolean;
 }
 
+type PlannedTurn = Turn & { readonly phases: Phases };
+
 type Context = StepContext<NoVars>;
 
-const turns = defineHandoff<ReadonlyMap<string, Turn>>({
+const turns = defineHandoff<ReadonlyMap<string, PlannedTurn>>({
   name: 'hosts that are drained',
   from: 'the operation rabbit-reboot',
   scope: 'play',
@@ -47,7 +51,7 @@ const turns = defineHandoff<ReadonlyMap<string, Turn>>({
 /** The steps for one host at a time. A host that needs nothing stays in service. */
 export function rebootSteps(job: Job): readonly Step<NoVars>[] {
   const { proxy_group: proxyGroup } = job;
-  const forDue = (name: string, tasksOf: (context: Context, host: HostView, turn: Turn) => Tasks) =>
+  const forDue = (name: string, tasksOf: (context: Context, host: HostView, turn: PlannedTurn) => Tasks) =>
     step<NoVars>(name, async (context) => {
       const due = await context.received(turns);
       return eachHost(context, (host) => {
@@ -57,19 +61,19 @@ export function rebootSteps(job: Job): readonly Step<NoVars>[] {
     });
   return [
     step('see what the host needs', async (context) => {
-      const due = new Map<string, Turn>();
+      const due = new Map<string, PlannedTurn>();
       const layout = await eachHost(context, async (host) => {
         const turn = await turnOf(context, host, job);
-        if (turn) due.set(host.name, turn);
+        await noteRestarts(context, turn !== undefined && !isOnlyProxy(host, proxyGroup));
+        if (turn) due.set(host.name, { ...turn, phases: await phasesOf(context, host, proxyGroup) });
         // Check mode has not refreshed the package lists, so the task is unknown.
         return !turn && job.upgrade && context.check ? [systemUpdates()] : [];
       });
       context.handOff(turns, due);
       return layout;
     }),
-    ...drainSteps({ proxyGroup, due: (context) => context.received(turns) }, true),
+    forDue('take the host out of service', (_context, _host, { phases }) => leaveService(phases)),
     forDue('work on the drained host', (_context, host, { isAsked }) => [
-      ...(isOnlyProxy(host, proxyGroup) ? [] : closeToClients()),
       ...(job.upgrade ? [systemUpdates()] : []),
       ...((isAsked && job.tasks?.(host)) || []),
     ]),
@@ -78,12 +82,19 @@ export function rebootSteps(job: Job): readonly Step<NoVars>[] {
       ...(host.groups.includes(proxyGroup) ? [putBack(haproxy)] : []),
       ...(isOnlyProxy(host, proxyGroup) ? [] : [putBack(broker, { timeLimit: 900 })]),
     ]),
-    forDue('put the host back into service', async (context, host) =>
-      isOnlyProxy(host, proxyGroup)
-        ? [putBack(keepalived)]
-        : putBackHost(host, controlled(await proxyStates(context, proxyGroup)), context.check),
-    ),
+    forDue('put the host back into service', (_context, _host, { phases }) => returnToService(phases)),
   ];
+}
+
+/** The whole host goes down, so it must not even stand by for a virtual IP. */
+async function phasesOf(context: Context, host: HostView, proxyGroup: string): Promise<Phases> {
+  const isBroker = !isOnlyProxy(host, proxyGroup);
+  const survey = await surveyForOperation(context, proxyGroup, isBroker ? [host] : []);
+  const stopped =
+    survey.proxies.has(host.name) && hasSubstitute(host.name, survey.proxies) ? keepalived : undefined;
+  return isBroker
+    ? brokerPhases(host, survey, { components: { keepalived: stopped } })
+    : proxyPhases(host, survey, stopped);
 }
 
 type Tasks = readonly Task[] | Promise<readonly Task[]>;

@@ -2,7 +2,7 @@ import { defineOperation, step } from '../../../lib/index.ts';
 import { noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
-import { rollingSteps } from '../../domain/rabbitmq/rolling/steps.ts';
+import { rollingStep } from '../support/rolling-step.ts';
 import { params } from './params.ts';
 import { rolled, rolledHosts } from './progress.ts';
 
@@ -24,7 +24,7 @@ export const rabbitRestart = defineOperation({
       for (const name of done)
         context.warn(`${name} was already restarted by the interrupted run that this one continues`);
     }),
-    ...rollingSteps<true>({
+    rollingStep<true>({
       proxyGroup: proxy_group,
       async due(context) {
         const done = await rolledHosts(context, context.hosts);

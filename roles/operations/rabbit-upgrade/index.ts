@@ -8,8 +8,8 @@ import {
 } from '../../../lib/index.ts';
 import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
-import { rollingSteps } from '../../domain/rabbitmq/rolling/steps.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { rollingStep } from '../support/rolling-step.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
 
@@ -44,11 +44,10 @@ export const rabbitUpgrade = defineOperation({
         const [first] = targets.keys();
         return ({ name }) => [...(name === first ? saving : []), ...(targets.get(name)?.prepare ?? [])];
       }),
-      ...rollingSteps<Target>({
+      rollingStep<Target>({
         proxyGroup: proxy_group,
         due,
         action: (target) => [whileDown(`upgrade the broker to ${target.version}`, target.install)],
-        after: [],
       }),
     ];
   },

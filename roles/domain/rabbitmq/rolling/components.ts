@@ -16,7 +16,7 @@ import { leaveMaintenance, maintenanceMode } from '../scripts/maintenance.ts';
 import { writer } from '../writer/writer.ts';
 import { type Component, OUT_FOLDER, putBack, takeOut } from './out-of-service.ts';
 import { forgetOutdated } from './previous-settings.ts';
-import { seenUp, serverBehind } from './server.ts';
+import { serverBehind } from './server.ts';
 
 /** Keepalived on a proxy. When it stops, another proxy takes its addresses. */
 export const keepalived: Component = {
@@ -54,6 +54,18 @@ export const restarting: Component = {
   remove: forgetOutdated,
   restore: forgetOutdated,
 };
+
+export function restartRecorded(host: string): Task {
+  const warning = `${host} is left out of service: its broker may be drained or stopped, and any Keepalived on it stopped. Run the same command again, or: ts-play undrain.ts --node ${host}`;
+  return {
+    ...takeOut(restarting, { title: 'record that the broker restarts' }),
+    temporary: { id: host, warning },
+  };
+}
+
+export function recordRemoved(host: string): Task {
+  return { ...putBack(restarting, { title: 'remove the record of the restart' }), temporary: { id: host } };
+}
 
 /** Maintenance mode: the broker has no clients and leads no quorum queue. Not every version supports it. */
 export const maintenance: Component = {
@@ -121,37 +133,12 @@ const brokerBack = defineTask(brokerBackType);
 
 type Host = Parameters<typeof brokerOf>[0];
 
-/** Drains the broker in all proxies: it gets no new clients. */
-export function takeOutOfProxies(host: Host, proxies: readonly string[]): readonly Task[] {
-  return proxies.map((on) => takeOut(serverOn(brokerOf(host), on), { on }));
-}
-
-/**
- * Puts a host back into service after its broker was restarted. The broker comes first, then the proxies that send it
- * clients.
- * @param proofs tasks that must succeed before it gets clients
- */
-export function putBackHost(
-  host: Host,
-  proxies: readonly string[],
-  check: boolean,
-  proofs: readonly Task[] = [],
-): readonly Task[] {
-  return [
-    putBack(maintenance),
-    ...proofs,
-    ...proxies.map((on) => putBack(serverOn(brokerOf(host), on), { on })),
-    ...(check ? [] : proxies.map((on) => seenUp(brokerOf(host), on))),
-    putBack(keepalived),
-  ];
-}
-
 /**
  * Puts back everything that an earlier run took out of service and left there. Tasks that can't fail because of a
  * broken broker come first: HAProxy sends no clients to a broker that doesn't answer.
  */
 export function putBackAll(host: Host, proxies: readonly string[]): readonly Task[] {
-  return [...putBackParts(host, proxies), putBack(restarting, { title: 'remove the record of the restart' })];
+  return [...putBackParts(host, proxies), recordRemoved(host.name)];
 }
 
 /** The same, but the record of the restart stays. */

@@ -31,6 +31,8 @@ export interface Component {
   readonly claims?: Claims;
   /** Only in check mode: why it may be in service when its turn comes, although it is not now. */
   readonly mayReturn?: string | undefined;
+  /** Keeps it out of service after a reboot. With this script, a component that is already out is marked too. */
+  readonly persist?: Script;
   readonly remove: Script;
   /** Must also succeed if it is already back. */
   readonly restore: Script;
@@ -42,7 +44,7 @@ interface ServiceState {
   readonly marked: boolean;
 }
 
-const markOf = ({ id }: Component) => `${OUT_FOLDER}/${id}`;
+export const markOf = ({ id }: Pick<Component, 'id'>): string => `${OUT_FOLDER}/${id}`;
 const claimOf = ({ id }: Component) => `out of service: ${id}`;
 
 function serviceState(component: Component): Fact<ServiceState> {
@@ -73,12 +75,19 @@ export const takenOutType: TaskType<Component, ServiceState> = {
   },
   fact: serviceState,
   // What someone else took out stays out, and is not put back.
-  diff({ state }, { mayReturn }): readonly Change[] {
+  diff({ state, marked }, { mayReturn, persist }): readonly Change[] {
     if (state === 'in') return [{ what: 'state', from: 'in service', to: 'out' }];
+    if (persist && !marked) return [{ what: 'state', from: 'out', to: 'drained' }];
     if (mayReturn !== undefined) throw new Error(mayReturn);
     return [];
   },
-  apply: (component) => lines(sh`mkdir -p ${OUT_FOLDER}`, sh`: >${markOf(component)}`, component.remove),
+  apply: (component, _changes, { state }) =>
+    lines(
+      sh`mkdir -p ${OUT_FOLDER}`,
+      sh`: >${markOf(component)}`,
+      component.persist,
+      state === 'in' && component.remove,
+    ),
 };
 
 /** Whether one of the tasks that check mode did not apply takes the component out. */

@@ -10,6 +10,7 @@ import {
   step,
   type Task,
 } from '../../../../lib/index.ts';
+import { rollingSequence } from '../../rolling/sequence.ts';
 import { askHealth } from '../facts/health.ts';
 import { askBroker, isRunning, knownMembers, type Snapshot } from '../facts/snapshot.ts';
 import { noteRestarts } from '../leaders/steps.ts';
@@ -18,12 +19,11 @@ import { needsRestart, type RestartedWant, restarted, timesOf } from '../tasks/r
 import { afterProxies, type Wants } from './both-sides.ts';
 import { namesOn } from './links.ts';
 import { askUnfinished } from './previous-settings.ts';
-import { proxyStates } from './proxies.ts';
 import { repairTasks } from './repair.ts';
-import { warnAboutPausedQueues } from './steps.ts';
-import { beforeProxies, currentAddresses, isLagging, triedRoutes } from './switching.ts';
+import { type Survey, surveyOf, warnAboutTurns } from './survey.ts';
+import { beforeProxies, currentAddresses, isLagging } from './switching.ts';
 import { ownAlarms } from './trial.ts';
-import { deadLetterRefusal, loneTurnOf, runOn, turnOf } from './turn.ts';
+import { brokerPhases, deadLetterRefusal, runOn, standalonePhases } from './turn.ts';
 
 /** The files of members that can't restart before a later role has completed the cluster, by host. */
 const postponed = defineHandoff<Wants>({
@@ -83,81 +83,120 @@ function stepsFor<V>(
   const repair =
     (isFirst: boolean): StepBody<V> =>
     async (context) => {
-      if (context.check || (await wantsOf(context)).size === 0) return;
-      return tasksOfFirst(context, await repairTasks(context, proxyGroupOf(context), isFirst));
+      if (context.check) return;
+      const wants = await wantsOf(context);
+      if (wants.size === 0 && !(isFirst && mayPostpone)) return;
+      return tasksOfFirst(context, await repairTasks(context, proxyGroupOf(context), wants, isFirst));
     };
   const restart: StepBody<V> = async (context) => {
     const wants = await wantsOf(context);
     if (wants.size === 0) return;
-    const { hosts, check } = context;
-    const [nodes, outdated, unfinished] = await Promise.all([
-      context.query(hosts, askBroker),
-      outdatedOf(context, wants),
-      context.query(hosts, askUnfinished),
+    const due = await dueOf(context, wants, mayPostpone);
+    const brokers = [...due.members, ...due.singles];
+    if (brokers.length === 0) return;
+    const survey = await surveyOf(context, proxyGroupOf(context), brokers);
+    const [alone, turns] = await Promise.all([
+      standaloneTurns(context, due, survey),
+      memberTurns(context, due, survey),
     ]);
-    const missing = mayPostpone ? missingMembers(nodes) : [];
-    // No further broker gets the settings before the one that has them has served clients.
-    const untried = hosts.filter(
-      ({ name }) =>
-        wants.has(name) &&
-        unfinished.get(name) === 'untried' &&
-        (nodes.get(name)?.live?.running === true || missing.includes(name)),
-    );
-    const due = [...new Set([...untried, ...hosts.filter(({ name }) => outdated.has(name))])];
-    if (due.length === 0) return;
-    const members = due.filter(({ name }) => !isStandalone(nodes.get(name)));
-    const singles = due.filter((host) => !members.includes(host));
-    const [refusals, refusalsOfSingles, routes, health, logins] = await Promise.all([
-      deadLetterRefusal(context, members),
-      deadLetterRefusal(context, singles),
-      triedRoutes(context, proxyGroupOf(context)),
-      context.query(singles, askHealth),
-      check ? undefined : import('./kept-logins.ts').then(({ keptLogins }) => keptLogins(context, due)),
-    ]);
-    const turnFor = ({ name }: HostView) => {
-      const want = wants.get(name);
-      return {
-        check,
-        restart: want === undefined ? [] : [restarted(want)],
-        routes: routes.filter(({ broker }) => broker.name === name),
-        login: logins?.get(name),
-        hasAlarm: ownAlarms(health.get(name)).length > 0,
-        isUntried: untried.some((host) => host.name === name),
-      };
-    };
-    const alone: Layout<V> = (host) =>
-      singles.some(({ name }) => name === host.name)
-        ? [...refusalsOfSingles, ...loneTurnOf(host, turnFor(host))]
-        : [];
-    if (members.length === 0) return alone;
-    if (missing.length > 0) {
-      await postpone(context, postponed, members, wants, `${missing.join(', ')} is back in the cluster`);
-      return alone;
-    }
-    const first = beforeProxies(routes, members);
-    const now = members.filter((host) => untried.includes(host) || first.includes(host));
-    const later = members.filter((host) => !now.includes(host));
-    const lagging = namesOn('proxy', routes.filter(isLagging)).join(', ');
-    if (later.length > 0)
-      await postpone(context, afterProxies, later, wants, `the HAProxy of ${lagging} has its new settings`);
-    const [proxies] = await Promise.all([
-      proxyStates(context, proxyGroupOf(context)),
-      warnAboutPausedQueues(context, now),
-    ]);
-    await noteRestarts(context, later.length + refusals.length === 0);
-    const turns = now.flatMap((host, index) => {
-      const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
-      return turnOf(host, proxies, { ...turnFor(host), mayMove: check && index > 0, others });
-    });
-    const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
-    const all = tasksOfFirst(context, [...refusals, ...addresses, ...turns]);
-    return (host) => [...alone(host), ...all(host)];
+    const ofFirst = tasksOfFirst(context, turns);
+    return (host) => [...alone(host), ...ofFirst(host)];
   };
   return [
     step('finish an interrupted restart', repair(true)),
     step('restart outdated brokers', restart),
     step('recover from a failed restart', repair(false)),
   ];
+}
+
+/** The brokers that need a restart, in their order. */
+interface Due {
+  readonly wants: Wants;
+  readonly members: readonly HostView[];
+  readonly singles: readonly HostView[];
+  /** The brokers that an interrupted run has restarted, but not tested. */
+  readonly untried: ReadonlySet<string>;
+  /** The members that a later role brings back. */
+  readonly missing: readonly string[];
+}
+
+async function dueOf<V>(context: StepContext<V>, wants: Wants, mayPostpone: boolean): Promise<Due> {
+  const { hosts } = context;
+  const [nodes, outdated, unfinished] = await Promise.all([
+    context.query(hosts, askBroker),
+    outdatedOf(context, wants),
+    context.query(hosts, askUnfinished),
+  ]);
+  const missing = mayPostpone ? missingMembers(nodes) : [];
+  // No further broker gets the settings before the one that has them has served clients.
+  const untried = hosts.filter(
+    ({ name }) =>
+      wants.has(name) &&
+      unfinished.get(name) === 'untried' &&
+      (nodes.get(name)?.live?.running === true || missing.includes(name)),
+  );
+  const all = [...new Set([...untried, ...hosts.filter(({ name }) => outdated.has(name))])];
+  const members = all.filter(({ name }) => !isStandalone(nodes.get(name)));
+  const singles = all.filter((host) => !members.includes(host));
+  return { wants, members, singles, untried: new Set(untried.map(({ name }) => name)), missing };
+}
+
+function restartOf({ wants }: Due, host: string): readonly Task[] {
+  const want = wants.get(host);
+  return want === undefined ? [] : [restarted(want)];
+}
+
+async function standaloneTurns<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<Layout<V>> {
+  const [refusals, health] = await Promise.all([
+    deadLetterRefusal(context, due.singles),
+    context.query(due.singles, askHealth),
+  ]);
+  return (host) => {
+    const { name } = host;
+    if (!due.singles.some((each) => each.name === name)) return [];
+    const turn = {
+      change: restartOf(due, name),
+      isUntried: due.untried.has(name),
+      hasAlarm: ownAlarms(health.get(name)).length > 0,
+    };
+    return [...refusals, ...rollingSequence(standalonePhases(host, survey, turn))];
+  };
+}
+
+async function memberTurns<V>(context: StepContext<V>, due: Due, survey: Survey): Promise<readonly Task[]> {
+  const { wants, members, untried, missing } = due;
+  if (members.length === 0) return [];
+  if (missing.length > 0) {
+    await postpone(context, postponed, members, wants, `${missing.join(', ')} is back in the cluster`);
+    return [];
+  }
+  const { routes } = survey;
+  const { now, later } = orderOf(due, survey);
+  const lagging = namesOn('proxy', routes.filter(isLagging)).join(', ');
+  if (later.length > 0)
+    await postpone(context, afterProxies, later, wants, `the HAProxy of ${lagging} has its new settings`);
+  const [refusals] = await Promise.all([deadLetterRefusal(context, members), warnAboutTurns(survey, now)]);
+  await noteRestarts(context, later.length + refusals.length === 0);
+  const turns = now.flatMap((host, index) => {
+    const others = [...now.slice(index + 1), ...later].map(({ name }) => name);
+    const settings = { others, isUntried: untried.has(host.name) };
+    const turn = { change: restartOf(due, host.name), mayMove: context.check && index > 0, settings };
+    return runOn(host.name, rollingSequence(brokerPhases(host, survey, turn)));
+  });
+  const addresses = namesOn('proxy', routes).flatMap((on) => runOn(on, currentAddresses(routes, on)));
+  return [...refusals, ...addresses, ...turns];
+}
+
+/** The members that restart before and after the proxies change. Drained brokers come last: no client can test their settings. */
+function orderOf(
+  { members, untried }: Due,
+  { routes, drained }: Survey,
+): Record<'now' | 'later', readonly HostView[]> {
+  const rank = ({ name }: HostView) => (drained.get(name) ? 1 : 0);
+  const ordered = members.toSorted((a, b) => rank(a) - rank(b));
+  const first = beforeProxies(routes, ordered);
+  const now = ordered.filter((host) => untried.has(host.name) || first.includes(host));
+  return { now, later: ordered.filter((host) => !now.includes(host)) };
 }
 
 /**

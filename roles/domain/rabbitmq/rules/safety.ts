@@ -39,9 +39,36 @@ function lossOfQueues({ members, queues }: Health, leaving: readonly string[]): 
  */
 export function lossOfRestart(view: Health, leaving: readonly string[]): Reasons {
   const { members, up, queues } = view;
-  if (members.length > 2 || up.length < members.length) return lossOf(view, leaving);
+  if (members.length > 2 || up.length < members.length)
+    return withDrainedNodes(lossOf(view, leaving), view, leaving);
   const mirrored = queues?.filter(({ type }) => type === 'classic') ?? null;
   return lossOfQueues({ ...view, queues: mirrored }, leaving);
+}
+
+/** Why this node must not be drained. A drained host may be switched off for hours, so all drained nodes count as down. */
+export function risksOfDrain(view: Health | undefined): Reasons {
+  if (view === undefined) return ['the broker does not answer'];
+  const { node, members, draining } = view;
+  const leaving = [node, ...draining];
+  const losses = [
+    ...(members.every((member) => leaving.includes(member))
+      ? [`${node} is the last broker that accepts clients`]
+      : []),
+    ...(members.length > 2 ? lossOf(view, leaving) : lossOfQueues(view, leaving)),
+  ];
+  return [...clusterProblems([view]), ...withDrainedNodes(losses, view, [node])];
+}
+
+/** Adds the likely cause: maintenance mode stops a node's members of quorum queues. */
+function withDrainedNodes(losses: Reasons, { draining }: Health, leaving: readonly string[]): Reasons {
+  const others = losses.length === 0 ? [] : draining.filter((node) => !leaving.includes(node));
+  return [
+    ...losses,
+    ...others.map(
+      (node) =>
+        `${node} is in maintenance mode: ts-play undrain.ts --node HOST returns a drained host to service`,
+    ),
+  ];
 }
 
 /** Why the node that sees the cluster like this must not restart now: the conditions of a rolling restart. */

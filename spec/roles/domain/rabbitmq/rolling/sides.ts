@@ -90,7 +90,7 @@ export class Sides {
       "the cluster's health": () => packed(health()).stdout,
       'routes of dead letters': () => packed({ sources: [], exchanges: [], led: [] }).stdout,
       'how HAProxy connects to the brokers': () =>
-        [...this.names.map(line), ...[...this.drained].map((name) => `out ${name}`)].join('\n'),
+        [...this.names.map(line), ...[...this.drained].map((name) => `out server-${name}`)].join('\n'),
       'listeners of the broker': () => `${this.conf}\n${packed(wantedListeners(this.#running(host))).stdout}`,
       'whether the brokers answer the proxy': () =>
         [...script.matchAll(/(\w+\.\w+)'? '?(\d+)'? '?(true|false)\b/g)]

@@ -14,7 +14,7 @@ done`,
 });
 
 /** No proxy goes down unless it can come back, and another one can serve the clients. */
-export function proxyGates(proxyGroup: string): readonly Gate[] {
+export function proxyGates(proxyGroup: string, within = 60): readonly Gate[] {
   return [
     {
       name: 'HAProxy and Keepalived come back after a reboot',
@@ -30,7 +30,7 @@ export function proxyGates(proxyGroup: string): readonly Gate[] {
       name: 'another proxy is ready to take over',
       // Not in the preflight: a killed run may have left a Keepalived stopped.
       at: ['before', 'between'],
-      within: 60,
+      within,
       async check(context) {
         const proxies = context.group(proxyGroup);
         const others = proxies.filter(({ name }) => !context.next.some((host) => host.name === name));

@@ -1,0 +1,30 @@
+import { defineFact, sh } from '../../../lib/index.ts';
+
+/** The lines of keepalived.conf that decide whether proxies accept each other's advertisements. Addresses are peers or virtual IPs. */
+const SHARED =
+  /^ *(vrrp_instance |interface |virtual_router_id |advert_int |unicast_src_ip |[0-9]+[.][0-9]+[.])/;
+
+export function vrrpLines(config: string): readonly string[] {
+  return config
+    .split('\n')
+    .filter((line) => SHARED.test(line))
+    .map((line) => line.trim());
+}
+
+export const askVrrpLines = defineFact<readonly string[]>({
+  name: 'VRRP settings in keepalived.conf',
+  script: sh`grep -sE ${SHARED.source} /etc/keepalived/keepalived.conf || :`,
+  parse: ({ stdout }) => vrrpLines(stdout),
+});
+
+/** The virtual router id of each address in these lines. */
+export function routerIds(lines: readonly string[]): ReadonlyMap<string, string> {
+  const ids = new Map<string, string>();
+  let id = '';
+  for (const line of lines) {
+    id = /^virtual_router_id +(\d+)/.exec(line)?.[1] ?? id;
+    const [address] = /^[\d.]+/.exec(line) ?? [];
+    if (address !== undefined) ids.set(address, id);
+  }
+  return ids;
+}

@@ -1,0 +1,118 @@
+import {
+  defineFact,
+  flushHandlers,
+  lines,
+  type RoleHost,
+  reload,
+  replace,
+  restart,
+  type Script,
+  type StepContext,
+  sh,
+  type Task,
+} from '../../lib/index.ts';
+import { brokerOf } from '../domain/haproxy/facts/servers.ts';
+import {
+  ADMIN_UNIT,
+  CHECK_LOGIN,
+  CONFIG,
+  homeFolder,
+  PEM,
+  PROFILE,
+  UNIT,
+  USERS,
+} from '../domain/haproxy/paths.ts';
+import type { HaproxyVars } from '../domain/haproxy/settings.ts';
+import { CHECK_SCRIPT } from '../domain/keepalived/check-passes.ts';
+import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
+import { type Route, routesOf, tryRoutes } from '../domain/rabbitmq/rolling/links.ts';
+import { serverBehind } from '../domain/rabbitmq/rolling/server.ts';
+import type { ProxyChange } from '../domain/rolling/proxy-change.ts';
+import { ALWAYS } from '../domain/rolling/sequence.ts';
+import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
+import { verifiedReload } from './reload.ts';
+
+const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE];
+const CHECKED_ADDRESS = '/dev/tcp/127.0.0.1/';
+
+const askCheckedPort = defineFact<number | undefined>({
+  name: 'port that Keepalived checks',
+  script: sh`grep -sF ${CHECKED_ADDRESS} ${CHECK_SCRIPT} || :`,
+  parse: ({ stdout }) => Number(/\/(\d+) /.exec(stdout)?.[1]) || undefined,
+});
+
+/** How running proxies get a new configuration. A reload keeps their connections, so no virtual IP has to move. */
+export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<ProxyChange<HaproxyVars>> {
+  const [routes, checkedPorts] = await Promise.all([
+    routesOf(context, context.hosts),
+    context.query(context.hosts.filter(managesKeepalived), askCheckedPort),
+  ]);
+  const hasBroker = !context.check && (await isAnyBrokerServing(context, routes));
+  return {
+    isSimultaneous: false,
+    turnOf({ host, tasks }, heldVips) {
+      const following = checkFollows(host, checkedPorts.get(host.name));
+      return {
+        paths: [
+          ...FILES,
+          homeFolder(host.vars.haproxy_root),
+          ...(checkedPorts.get(host.name) ? [CHECK_SCRIPT] : []),
+        ],
+        change: [...tasks, flushHandlers(ALWAYS), ...following],
+        verify: [...listensForVips(host), ...(hasBroker ? reachesBroker(host, heldVips) : [])],
+        activate: activate(
+          routes.filter(({ proxy, isOut, isDrained }) => proxy.name === host.name && (isOut || isDrained)),
+        ),
+      };
+    },
+  };
+}
+
+/** While no broker serves clients, a failed connection says nothing about the new configuration. */
+async function isAnyBrokerServing(
+  context: StepContext<HaproxyVars>,
+  routes: readonly Route[],
+): Promise<boolean> {
+  const [tried, checked] = await Promise.all([
+    tryRoutes(context, routes),
+    context.query(context.playHosts, askCheckedBroker),
+  ]);
+  return (
+    [...checked.values()].includes(true) && tried.some(({ fault, wantedFault }) => !fault || !wantedFault)
+  );
+}
+
+/** Keepalived would release the virtual IPs before its own role has written the new health port. */
+function checkFollows(
+  { vars, setting }: RoleHost<HaproxyVars>,
+  checked: number | undefined,
+): readonly Task[] {
+  const port = vars.haproxy_health_port;
+  if (
+    checked === undefined ||
+    checked === port ||
+    (setting(keepalivedSettings, 'keepalived_check_port') ?? port) !== port
+  )
+    return [];
+  const edit = {
+    path: CHECK_SCRIPT,
+    match: `${CHECKED_ADDRESS}${checked} `,
+    with: `${CHECKED_ADDRESS}${port} `,
+  };
+  return [replace(edit, { title: `Keepalived checks port ${port}`, tags: ['config'] })];
+}
+
+/** @param drained the servers to drain again, because a reload resets their state */
+function activate(drained: readonly Route[]): Script {
+  return lines(
+    sh`systemctl is-active -q haproxy.service || restored=haproxy.service
+case $restored in
+  '') ;;
+  *.service*)
+    systemctl daemon-reload
+    ${restart('haproxy').script} ;;
+  *) ${verifiedReload(reload('haproxy')).script} ;;
+esac`,
+    ...drained.map(({ broker }) => serverBehind(brokerOf(broker)).remove),
+  );
+}

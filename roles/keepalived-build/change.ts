@@ -1,0 +1,125 @@
+import {
+  action,
+  flushHandlers,
+  type HostView,
+  lines,
+  PlayError,
+  reload,
+  restart,
+  type Script,
+  type StepContext,
+  sh,
+} from '../../lib/index.ts';
+import { checkPasses } from '../domain/keepalived/check-passes.ts';
+import { virtualAddresses } from '../domain/keepalived/instances.ts';
+import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
+import { keepalivedFaults } from '../domain/keepalived/standby.ts';
+import { awaitVips, failoverSeconds } from '../domain/keepalived/vip.ts';
+import { askVrrpLines, routerIds, vrrpLines } from '../domain/keepalived/vrrp-lines.ts';
+import { keepalived } from '../domain/rabbitmq/rolling/components.ts';
+import { type Component, markOf, putBack, takeOut } from '../domain/rabbitmq/rolling/out-of-service.ts';
+import {
+  isDue,
+  type ProxyBefore,
+  type ProxyChange,
+  type ProxyTurn,
+  withoutStart,
+} from '../domain/rolling/proxy-change.ts';
+import { ALWAYS } from '../domain/rolling/sequence.ts';
+import { keepalivedConfig } from './config.ts';
+import { ADMIN_UNIT, AUTH, CHECK, CONFIG, homeFolder, UNIT } from './paths.ts';
+import { askSites } from './site.ts';
+
+type Context = StepContext<KeepalivedVars>;
+type Before = ProxyBefore<KeepalivedVars>;
+
+/** A standby that waits for the active proxies. It has a mark of its own, so that no rolling restart starts it too early. */
+const waiting: Component = { ...keepalived, id: 'keepalived-waiting.1' };
+
+/**
+ * How running proxies get a new configuration. With different VRRP settings they would ignore each other, and each would take the
+ * virtual IPs. For such a change the standbys stop first and start last, and the active proxies reload at the same time.
+ */
+export async function keepalivedChange(
+  context: Context,
+  proxies: readonly Before[],
+): Promise<ProxyChange<KeepalivedVars>> {
+  const [siteOf, current] = await Promise.all([
+    askSites(context),
+    context.query(context.hosts, askVrrpLines),
+  ]);
+  const before = ({ host }: Before) => current.get(host.name) ?? [];
+  const after = (proxy: Before) =>
+    isWriting(proxy, CONFIG)
+      ? vrrpLines(keepalivedConfig(proxy.host.vars, siteOf(proxy.host)))
+      : before(proxy);
+  // After an interruption, the files don't show which settings a proxy has loaded.
+  const isSimultaneous = proxies.some(
+    (proxy) => proxy.isUnfinished || isWriting(proxy, AUTH) || before(proxy).join() !== after(proxy).join(),
+  );
+  return {
+    isSimultaneous,
+    vips: virtualAddresses(context.hosts),
+    turnOf(proxy, heldVips) {
+      const [from, to] = [routerIds(before(proxy)), routerIds(after(proxy))];
+      // A reload loses an address that moves to another virtual router that is running.
+      const needsRestart = heldVips.some(
+        (vip) => from.get(vip) !== to.get(vip) && [...from.values()].some((id) => id === to.get(vip)),
+      );
+      const mustWait =
+        isSimultaneous && heldVips.length === 0 && !proxy.isDrained && (isDue(proxy) || !proxy.isRunning);
+      return { ...turnOf(proxy, needsRestart), ...(mustWait && stoppedMeanwhile(proxy)) };
+    },
+    ...(!isSimultaneous && { observe }),
+  };
+}
+
+function isWriting({ differing }: Before, path: string): boolean {
+  return differing.some(({ claims }) => `file ${path}` in claims);
+}
+
+function turnOf({ host, tasks, isDrained }: Before, needsRestart: boolean): ProxyTurn {
+  const restarted = action(
+    { title: 'restart keepalived for the new router ids', run: restart('keepalived').script },
+    ALWAYS,
+  );
+  return {
+    paths: [CONFIG, AUTH, CHECK, UNIT, ADMIN_UNIT, homeFolder(host.vars.keepalived_root)],
+    change: [...tasks, flushHandlers(ALWAYS), ...(needsRestart ? [restarted] : [])],
+    verify: [checkPasses(host.name)],
+    resume: isDrained ? [] : [putBack(waiting, ALWAYS)],
+    activate: lines(
+      sh`systemctl daemon-reload`,
+      !isDrained && activate(needsRestart),
+      sh`rm -f ${markOf(waiting)}`,
+    ),
+  };
+}
+
+function stoppedMeanwhile({ tasks }: Before): Partial<ProxyTurn> {
+  const started = { ...waiting, restore: lines(sh`systemctl daemon-reload`, waiting.restore) };
+  return {
+    drain: [takeOut(waiting, ALWAYS)],
+    change: withoutStart(tasks),
+    resume: [putBack(started, ALWAYS), ...tasks.filter(({ type }) => type === 'service')],
+  };
+}
+
+function activate(needsRestart: boolean): Script {
+  return sh`systemctl is-active -q keepalived.service || restored=keepalived.service
+case $restored in
+  *.service* | */current*) ${restart('keepalived').script} ;;
+  *.conf*) ${(needsRestart ? restart : reload)('keepalived').script} ;;
+esac`;
+}
+
+/** A changed standby must not take a virtual IP that another proxy has, and must be able to take over. */
+async function observe(
+  context: Context,
+  changed: readonly HostView[],
+  vips: readonly string[],
+): Promise<void> {
+  await awaitVips(context, vips, failoverSeconds(context.playHosts));
+  const faults = [...(await keepalivedFaults(context, changed)).values()];
+  if (faults.length > 0) throw new PlayError({ kind: 'failed', what: faults.join('; ') });
+}

@@ -1,0 +1,58 @@
+import type { Gate } from '../../../lib/index.ts';
+import { virtualAddresses } from '../../domain/keepalived/instances.ts';
+import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
+import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
+import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
+import { notTheLastServer } from '../../domain/rabbitmq/rolling/last-server.ts';
+import { risksOfDrain } from '../../domain/rabbitmq/rules/safety.ts';
+import { proxyGates } from '../support/proxy-gates.ts';
+import { isOnlyProxy } from '../support/rolling-step.ts';
+
+/** Seconds for mirrors and a standby to become ready, for example directly after undrain.ts for another host. */
+const WITHIN = 15;
+
+/** The conditions under which clients can do without the host for a long time. */
+export function drainGates(node: string, proxyGroup: string): readonly Gate[] {
+  const forBroker = (gate: Gate): Gate => ({
+    ...gate,
+    check: (context) =>
+      context.next.every((host) => isOnlyProxy(host, proxyGroup)) ? [] : gate.check(context),
+  });
+  return [
+    canHandOver(node, proxyGroup),
+    ...proxyGates(proxyGroup, WITHIN),
+    ...[restartable(), keepsDeadLetters, notTheLastServer(node, proxyGroup), clusterSurvives(node)].map(
+      forBroker,
+    ),
+  ];
+}
+
+function canHandOver(node: string, proxyGroup: string): Gate {
+  return {
+    name: 'clients can move to another proxy',
+    at: ['preflight'],
+    check({ group }) {
+      const proxies = group(proxyGroup);
+      const own = proxies.find(({ name }) => name === node);
+      if (own === undefined) return [];
+      if (proxies.length === 1)
+        return [
+          `${node} is the only proxy: add another host to the group ${proxyGroup}, and run ts-play site.ts first`,
+        ];
+      return isOnlyProxy(own, proxyGroup) && virtualAddresses([own]).length === 0
+        ? [
+            `${node} has no virtual IP to move: take it out of the load balancer or the DNS record that sends clients to it`,
+          ]
+        : [];
+    },
+  };
+}
+
+function clusterSurvives(node: string): Gate {
+  return {
+    name: `the cluster can do without ${node}`,
+    at: ['before'],
+    within: WITHIN,
+    check: async ({ query }) => risksOfDrain((await query([{ name: node }], askHealth)).get(node)),
+  };
+}

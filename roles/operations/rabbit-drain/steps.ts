@@ -1,0 +1,143 @@
+import {
+  debug,
+  type HostView,
+  type NoVars,
+  PlayError,
+  type Step,
+  type StepContext,
+  service,
+  step,
+  type Task,
+  withResult,
+} from '../../../lib/index.ts';
+import { brokerOf } from '../../domain/haproxy/facts/servers.ts';
+import { managesHaproxy } from '../../domain/haproxy/settings.ts';
+import { virtualAddresses } from '../../domain/keepalived/instances.ts';
+import { keepalivedFaults } from '../../domain/keepalived/standby.ts';
+import { awaitVips, failoverSeconds } from '../../domain/keepalived/vip.ts';
+import { balanceSteps, noteRestarts } from '../../domain/rabbitmq/leaders/steps.ts';
+import { keepalived, putBackAll, putBackParts, serverOn } from '../../domain/rabbitmq/rolling/components.ts';
+import {
+  drainedBroker,
+  drainedKeepalived,
+  drainRecord,
+} from '../../domain/rabbitmq/rolling/drain-components.ts';
+import { drainStates, lasting } from '../../domain/rabbitmq/rolling/drained.ts';
+import { putBack, takeOut } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+import { askUnfinished } from '../../domain/rabbitmq/rolling/previous-settings.ts';
+import { controlled, proxyStates } from '../../domain/rabbitmq/rolling/proxies.ts';
+import { type Survey, surveyOf, withCurrentLinks } from '../../domain/rabbitmq/rolling/survey.ts';
+import { brokerPhases, proxyPhases } from '../../domain/rabbitmq/rolling/turn.ts';
+import {
+  failAfterRollback,
+  leaveService,
+  type Phases,
+  returnToService,
+} from '../../domain/rolling/sequence.ts';
+import { isOnlyProxy, surveyForOperation } from '../support/rolling-step.ts';
+
+type Context = StepContext<NoVars>;
+
+/** The first half of the rolling sequence. */
+export function drainSteps(proxyGroup: string): readonly Step<NoVars>[] {
+  return [
+    step('take the host out of service', async (context) => {
+      const brokers = context.hosts.filter((host) => !isOnlyProxy(host, proxyGroup));
+      const survey = await surveyForOperation(context, proxyGroup, brokers);
+      return (host) => {
+        const warning = `${host.name} is only partly drained. Run the same command again, or: ts-play undrain.ts --node ${host.name}`;
+        return unfinishedUntilEnd(leaveService(phasesOf(host, survey)), host, warning);
+      };
+    }),
+  ];
+}
+
+/** The second half of the rolling sequence. A host that fails its tests is drained again. */
+export function undrainSteps(proxyGroup: string): readonly Step<NoVars>[] {
+  return [
+    step('finish an interrupted restart', (context) => leftoverTasks(context, proxyGroup)),
+    step('return the host to service', async (context) => {
+      const [host] = context.hosts;
+      if (host === undefined || !(await drainStates(context, [host])).get(host.name)) return;
+      await noteRestarts(context, !isOnlyProxy(host, proxyGroup));
+      const survey = withCurrentLinks(await surveyOf(context, proxyGroup, []), () => true);
+      for (const { name } of context.group(proxyGroup).filter((proxy) => !survey.proxies.has(proxy.name)))
+        context.warn(`${name} does not answer: run ts-play site.ts when it is back`);
+      const warning = `${host.name} is only partly back in service: run the same command again`;
+      return () => unfinishedUntilEnd(returnToService(undrainPhases(host, survey)), host, warning);
+    }),
+    ...balanceSteps<NoVars>(false),
+  ];
+}
+
+function hasKeepalived(host: HostView, { proxyGroup }: Survey): boolean {
+  return host.groups.includes(proxyGroup) && virtualAddresses([host]).length > 0;
+}
+
+function phasesOf(host: HostView, survey: Survey): Phases {
+  const components = {
+    keepalived: hasKeepalived(host, survey) ? drainedKeepalived : undefined,
+    maintenance: drainedBroker,
+    server: (proxy: string) => lasting(serverOn(brokerOf(host), proxy)),
+    record: takeOut(drainRecord, { title: 'record that the host is drained' }),
+    removeRecord: putBack(drainRecord, { title: 'remove the record of the drain' }),
+  };
+  if (!isOnlyProxy(host, survey.proxyGroup)) return brokerPhases(host, survey, { components });
+  const { drain = [], resume = [] } = proxyPhases(host, survey, components.keepalived);
+  return { drain: [components.record, ...drain], resume, commit: [components.removeRecord] };
+}
+
+function undrainPhases(host: HostView, survey: Survey): Phases {
+  const { drain = [], change = [], resume = [], ...phases } = phasesOf(host, survey);
+  const hasHaproxy = host.groups.includes(survey.proxyGroup) && managesHaproxy(host);
+  const isWatched = hasKeepalived(host, survey) && !survey.context.check;
+  return {
+    ...phases,
+    change: [...(hasHaproxy ? [service({ name: 'haproxy', state: 'started' })] : []), ...change],
+    resume: [...resume, ...(isWatched ? standbyWatched(host, survey) : [])],
+    rollback: [...drain, failAfterRollback(`${host.name} stays drained`)],
+  };
+}
+
+/** The host may have missed a change of the VRRP settings while it was switched off. */
+function standbyWatched(host: HostView, { context, proxyGroup }: Survey): readonly Task[] {
+  const playHosts = context.group(proxyGroup);
+  const seconds = failoverSeconds(playHosts);
+  const next = 'run ts-play site.ts to update the drained host, then run this again';
+  return withResult(debug(`for ${seconds} s`, { title: 'watch the virtual IPs' }), async () => {
+    await awaitVips({ ...context, playHosts }, virtualAddresses([host]), seconds).catch((error: unknown) => {
+      throw error instanceof PlayError ? new PlayError({ ...error.toTrouble(), next }) : error;
+    });
+    const [what] = (await keepalivedFaults(context, [host])).values();
+    if (what !== undefined) throw new PlayError({ kind: 'failed', what, next });
+    return [];
+  });
+}
+
+/** Returns to service what an interrupted rolling change has left out. Untested settings keep their record, so that site.ts tests them. */
+async function leftoverTasks(
+  context: Context,
+  proxyGroup: string,
+): Promise<(host: HostView) => readonly Task[]> {
+  const [proxies, unfinished] = await Promise.all([
+    proxyStates(context, proxyGroup),
+    context.query(context.hosts, askUnfinished),
+  ]);
+  const untested = [...unfinished].flatMap(([name, state]) => (state && state !== 'begun' ? name : []));
+  for (const name of untested)
+    context.warn(`${name} has untested settings from an interrupted run: run ts-play site.ts`);
+  return (host) => {
+    if (isOnlyProxy(host, proxyGroup)) return [putBack(keepalived)];
+    return (untested.includes(host.name) ? putBackParts : putBackAll)(host, controlled(proxies));
+  };
+}
+
+/** A run that stops between the first change and the end of the tasks, or of their rollback, shows the warning. */
+function unfinishedUntilEnd(tasks: readonly Task[], { name }: HostView, warning: string): readonly Task[] {
+  const id = `drain of ${name}`;
+  const lastOfRollback = tasks.findLast(({ blocks, say }) => blocks?.[0]?.part === 'rescue' && !say);
+  return tasks.map((task) => ({
+    ...task,
+    temporary: task === tasks.at(-1) || task === lastOfRollback ? { id } : { id, warning },
+  }));
+}

@@ -1,0 +1,20 @@
+import { defineFact, type NoVars, type Step, sh, step } from '../../../lib/index.ts';
+import { drainedBroker, drainForgotten } from '../../domain/rabbitmq/rolling/drain-components.ts';
+import { isDrained } from '../../domain/rabbitmq/rolling/drained.ts';
+import { markOf } from '../../domain/rabbitmq/rolling/out-of-service.ts';
+
+const askDrainedAs = defineFact<string>({
+  name: 'what is drained on the host',
+  script: sh`if [ -e ${markOf(drainedBroker)} ]; then echo broker; elif ${isDrained}; then echo proxy; fi`,
+  parse: ({ stdout }) => stdout.trim(),
+});
+
+/** The last step for a host that leaves: it must not be drained when it is added again. A host that is both leaves as a broker last. */
+export function forgetDrain(node: string, leavesAs: 'broker' | 'proxy'): Step<NoVars> {
+  return step('forget that the host was drained', async ({ hosts, playHosts, group, query }) => {
+    if (hosts.length < playHosts.length) return;
+    const leaving = group('all').filter(({ name }) => name === node);
+    if ((await query(leaving, askDrainedAs)).get(node) !== leavesAs) return;
+    return ({ name }) => (name === hosts[0]?.name ? [drainForgotten(node)] : []);
+  });
+}
