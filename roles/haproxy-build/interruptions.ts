@@ -64,5 +64,5 @@ export function costOf(
 ): string {
   return how === 'restart'
     ? `HAProxy of ${name} was restarted, which ended all its connections: ${why}`
-    : `HAProxy of ${name} was reloaded: connections from before end after ${hardStopAfter(vars, position)} at the latest (haproxy_hard_stop_after): ${why}. Until then, only their heartbeats detect a lost broker`;
+    : `HAProxy of ${name} was reloaded: connections from before end after ${hardStopAfter(vars, position)} at the latest (haproxy_hard_stop_after), and until then only their heartbeats detect a lost broker: ${why}`;
 }

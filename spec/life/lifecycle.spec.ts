@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { describeBackups, describeRebootsForUpdates } from '../e2e/support/chores.ts';
 import { ADMIN_CURL, BROKERS, mainPids, rabbit } from '../e2e/support/cluster.ts';
+import { describeDrain } from '../e2e/support/drain.ts';
 import { lab, on, tasksWith, troubles } from '../e2e/support/lab.ts';
+import { itProtectsTheActiveProxy } from '../e2e/support/proxy-changes.ts';
 import { gateReasons, restartsUnderLoad, run } from '../e2e/support/rolling.ts';
 import { clusterLab } from '../e2e/support/snapshot.ts';
 
@@ -75,6 +77,8 @@ describe("a cluster's life cycle on real hosts", function () {
     assert.deepEqual(tasksWith('changed', await run('upgrade-rolling')), []);
   });
 
+  itProtectsTheActiveProxy();
+  describeDrain();
   describeBackups();
   describeRebootsForUpdates();
 

@@ -16,6 +16,7 @@ import {
   underLoad,
   vipHolders,
 } from '../e2e/support/cluster.ts';
+import { describeDrain } from '../e2e/support/drain.ts';
 import {
   LAB,
   lab,
@@ -28,6 +29,7 @@ import {
   tsPlay,
   until,
 } from '../e2e/support/lab.ts';
+import { describeProxyChanges } from '../e2e/support/proxy-changes.ts';
 import { describeFailedSettings, describeOneSide } from '../e2e/support/shared-settings.ts';
 import { clusterLab } from '../e2e/support/snapshot.ts';
 import { brokers, haproxyWith } from '../roles/haproxy-build/hosts.ts';
@@ -333,6 +335,8 @@ timeout 5 openssl s_client -quiet -connect 192.0.2.200:5674 ${flags} -CAfile ${p
     before(async () => assert.equal((await site()).code, 0));
     describeOneSide();
     describeFailedSettings();
+    describeDrain(true);
+    describeProxyChanges();
   });
 
   describeClients();

@@ -100,7 +100,9 @@ describe('a rolling reboot', () => {
     assert.deepEqual(
       titles.filter((title) => !title.includes('HAProxy of proxy')),
       [
+        'wait until the cluster can do without this broker',
         'wait until the HAProxy of both can do without both',
+        'record that the broker restarts',
         'take out keepalived',
         'take out both behind the HAProxy of both',
         'other brokers lead the queues that get dead letters',
@@ -115,9 +117,11 @@ describe('a rolling reboot', () => {
         'put back HAProxy',
         'put back the broker',
         "put back the broker's clients (maintenance mode)",
+        'wait until both has no alarm',
         'put back both behind the HAProxy of both',
         'wait until the HAProxy of both sees both up',
         'put back keepalived',
+        'remove the record of the restart',
       ],
     );
   });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { NoVars, Pending, Task } from '../../../../../lib/index.ts';
 import { isRescue } from '../../../../../lib/model/flow/block.ts';
+import { PlayError } from '../../../../../lib/util/errors.ts';
 import { notTheLastServer, othersServe } from '../../../../../roles/domain/rabbitmq/rolling/last-server.ts';
 import { routesOf } from '../../../../../roles/domain/rabbitmq/rolling/links.ts';
 import { lastRestarts, restartSteps } from '../../../../../roles/domain/rabbitmq/rolling/restart-steps.ts';
@@ -269,7 +270,11 @@ describe('a broker with new settings', () => {
     const reply = { code: 0, stdout: '', stderr: '' };
     assert.throws(() => first[2]?.assess(reply, []), /has a copy/);
     assert.deepEqual(first[2]?.assess({ ...reply, stdout: 'kept' }, []).changes, []);
-    assert.throws(() => first.at(-1)?.assess(reply, []), /a serves clients with its new settings/);
+    const cause = new PlayError({ kind: 'failed', what: 'timed out', why: 'disk alarm' });
+    assert.throws(() => first.at(-1)?.say?.(cause), {
+      what: /^a runs with its previous settings again/,
+      why: 'timed out\ndisk alarm',
+    });
     const late = three(HEADER);
     late.runs.set('c', PLAIN);
     assert.deepEqual(

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { backends, PROXIES, underLoad, vipHolders } from './cluster.ts';
+import { on, type Played, tasksWith, troubles } from './lab.ts';
+import { assertAllInService, gateReasons, run } from './rolling.ts';
+
+/** It is a broker and a proxy, and the host through which site.ts changes the cluster. */
+const HOST = 'hadoop001';
+
+async function succeeds(name: string, ...args: readonly string[]): Promise<Played> {
+  const played = await run(name, args);
+  assert.equal(played.code, 0, troubles(played));
+  return played;
+}
+
+async function assertDrained(): Promise<void> {
+  assert.equal(
+    await on(HOST, 'systemctl is-active keepalived rabbitmq-server; ss -Hltn sport = :5672'),
+    'inactive\nactive',
+  );
+  assert.deepEqual(await vipHolders(), ['hadoop002']);
+  for (const proxy of PROXIES) assert.match((await backends(proxy))[HOST] ?? '', /^(DRAIN|DOWN)/, proxy);
+}
+
+/** Adds tests of drain.ts and undrain.ts, for a lab on which site.ts has built the cluster. @param isThorough also changes the drained host */
+export function describeDrain(isThorough = false): void {
+  describe('a drained host', () => {
+    it('leaves service while a client loses no message', async () => {
+      const report = await underLoad(async (confirms) => {
+        await succeeds('drain', '--node', HOST);
+        await confirms();
+      });
+      assert.equal(report.lost, 0);
+      await assertDrained();
+    });
+
+    it('is left alone by site.ts', async () => {
+      assert.deepEqual(tasksWith('changed', await succeeds('site')), []);
+    });
+
+    it('is shown by status.ts', async () => {
+      assert.match((await run('status')).stdout, /hadoop001 is drained.*undrain\.ts --node hadoop001/);
+    });
+
+    if (isThorough) itStaysDrained();
+
+    it('returns to service', async () => {
+      await succeeds('undrain', '--node', HOST);
+      await assertAllInService();
+      assert.equal(await on(HOST, 'find /etc/systemd/system -name ts-play-drained.conf'), '');
+    });
+  });
+}
+
+function itStaysDrained(): void {
+  it('prevents the drain of a second broker', async () => {
+    const rejected = await run('drain', ['--node', 'hadoop003']);
+    assert.match(gateReasons(rejected), /no majority.*undrain\.ts/);
+    assert.deepEqual([rejected.code, tasksWith('changed', rejected)], [2, []]);
+  });
+
+  it('stays drained after a reboot', async () => {
+    await succeeds('reboot-rolling', '--always', '--limit', HOST);
+    await assertDrained();
+  });
+
+  it('stays drained while the proxies get new settings', async () => {
+    await succeeds('site', '-e', 'keepalived_auth_pass=other', '-e', 'haproxy_timeout_connect=6s');
+    await assertDrained();
+  });
+}
