@@ -1,4 +1,4 @@
-/** `ts-play/ansible`: the modules and roles of the Ansible that is installed on the controller. */
+/** `ts-play/ansible`: the modules, roles and playbooks of the Ansible that is installed on the controller. */
 import type { TaskWithData } from '../model/task.ts';
 import type { ModuleResult } from './module/result.ts';
 import { type ModuleOptions, moduleTask } from './module/task.ts';
@@ -35,4 +35,5 @@ export function ansibleModule<Name extends keyof AnsibleModules | (string & {})>
   return Object.assign(task, { hasData: true } as const);
 }
 
-export { type AnsibleRoleOptions, ansibleRole } from './role/ansible-role.ts';
+export { ansiblePlaybook } from './play/ansible-playbook.ts';
+export { type AnsibleRoleOptions, ansibleRole } from './play/ansible-role.ts';

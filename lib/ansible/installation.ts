@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
-import { ansibleProgram } from '../util/ansible-program.ts';
+import { ansibleEnvironment, ansibleProgram } from '../util/ansible-program.ts';
 import { inputError } from '../util/errors.ts';
 import { perRun } from '../util/run-scope.ts';
 import { type Computed, cached } from './catalog/cache.ts';
@@ -30,6 +30,7 @@ export const findAnsible: () => Installation = perRun(() => {
 function ask(program: string): Computed<Installation> {
   const { stdout, stderr, error } = spawnSync(program, ['--version'], {
     encoding: 'utf8',
+    env: ansibleEnvironment(),
     input: '',
     timeout: 120_000,
   });

@@ -26,5 +26,6 @@ export interface RunFlags extends Omit<RunRequest, 'playbook' | keyof VaultFlags
   readonly output?: Output;
   readonly listHosts?: boolean;
   readonly listTasks?: boolean;
+  readonly listTags?: boolean;
   readonly syntaxCheck?: boolean;
 }

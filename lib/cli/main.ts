@@ -122,8 +122,8 @@ async function runWithParams(given: string, args: readonly string[]): Promise<nu
   return exitCode || Number(process.exitCode ?? 0);
 }
 
-function worked({ listHosts, listTasks, syntaxCheck }: RunFlags, exitCode: number): boolean {
-  return !listHosts && !listTasks && !syntaxCheck && exitCode !== EXIT.input;
+function worked({ listHosts, listTasks, listTags, syntaxCheck }: RunFlags, exitCode: number): boolean {
+  return !listHosts && !listTasks && !listTags && !syntaxCheck && exitCode !== EXIT.input;
 }
 
 function codeOf(thrown: unknown, args: readonly string[]): number {

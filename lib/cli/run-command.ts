@@ -1,4 +1,5 @@
 import { expectedDurations } from '../journal/expected.ts';
+import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { EXIT } from '../model/results/exit-code.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import type { Output, Verbosity } from '../report/options.ts';
@@ -9,6 +10,7 @@ import type { RequestResult } from '../request/perform.ts';
 import { perform } from '../request/perform.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
+import { plannedTags } from '../run/prepare/steps/tags-of.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { quote } from '../util/sh.ts';
@@ -36,7 +38,7 @@ export interface RunCommand extends Pick<RequestContext, 'playbook' | 'executor'
 export async function runCommand(playbook: string, flags: RunFlags, command: RunCommand): Promise<number> {
   let output = outputOf(flags);
   try {
-    const isListed = flags.listHosts || flags.listTasks || flags.syntaxCheck;
+    const isListed = flags.listHosts || flags.listTasks || flags.listTags || flags.syntaxCheck;
     const fleet =
       flags.temporal === undefined || isListed
         ? undefined
@@ -68,9 +70,9 @@ export function outputOf({ output: given, verbose = 0, step }: RunFlags, setting
 
 async function printPrepared(
   { playbook, options }: Job,
-  { listHosts, listTasks }: RunFlags,
+  { listHosts, listTasks, listTags }: RunFlags,
 ): Promise<number> {
-  const isList = Boolean(listHosts || listTasks);
+  const isList = Boolean(listHosts || listTasks || listTags);
   const prepared = await prepareRun(
     playbook,
     { ...options, designOnly: true, syntaxCheck: true },
@@ -82,9 +84,15 @@ async function printPrepared(
   const warnings = prepared.warnings.events.map(({ host, text }) =>
     host === undefined ? text : `${host}: ${text}`,
   );
-  if (!isList) warnings.push(...unreadable(prepared.options.inventory));
+  // Ansible has variables and filters that ts-play's templates lack.
+  if (!isList && !isAnsiblePlaybook(options.playbookName ?? ''))
+    warnings.push(...unreadable(prepared.options.inventory));
   for (const text of warnings) writeErr(`warning: ${withoutSecrets(text)}\n`);
-  const lines = listHosts ? hostLines(prepared) : listTasks ? taskLines(plays) : syntaxLines(plays, options);
+  const lines = [
+    ...(listHosts ? hostLines(prepared) : listTasks ? taskLines(plays) : []),
+    ...(listTags ? [`tags: ${withoutSecrets((await plannedTags(prepared)).join(', '))}`] : []),
+    ...(isList ? [] : syntaxLines(plays, options)),
+  ];
   writeOut(`${lines.join('\n')}\n`);
   return EXIT.ok;
 }

@@ -1,5 +1,6 @@
 import { factBook } from '../inventory/facts/book.ts';
 import type { Inventory } from '../inventory/inventory.ts';
+import { isAnsiblePlaybook } from '../load/find-playbook.ts';
 import { plural } from '../report/text/numbers.ts';
 import type { RunOptions } from '../run/options.ts';
 import type { ListedPlay } from '../run/prepare/steps/listing.ts';
@@ -15,7 +16,7 @@ export function syntaxLines(
 ): readonly string[] {
   return [
     `no errors in ${playbookName}; no host was contacted`,
-    '  types: the playbook, and the files that it imports',
+    `  ${isAnsiblePlaybook(playbookName ?? '') ? 'syntax' : 'types'}: the playbook, and the files that it imports`,
     `  inventory: ${inventory.sources.join(', ') || 'a list of hosts'}, ${plural(inventory.hosts.size, 'host')}`,
     ...plays.map(
       ({ name, hosts }) =>

@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
-import { extname } from 'node:path';
+import { extname, resolve } from 'node:path';
 import { inputError, type PlayError } from '../util/errors.ts';
+import { isRegularPath } from '../util/files/folders.ts';
 import { interruptible, runSignal } from '../util/interrupt.ts';
 import { isMap } from '../util/kinds.ts';
 import { readAll } from '../util/mistakes.ts';
@@ -90,9 +91,13 @@ async function readInventory(given: readonly InventorySource[], options: LoadOpt
   draft.warnings.push(...(ansible?.warnings ?? []));
   const folders = await readFolders(draft, near, options.playbookFolder);
   const paths = sources.flatMap(({ given, files }) => (files === undefined ? [] : [given]));
+  const isForAnsible =
+    parts.every(({ kind }) => kind !== 'module' && kind !== 'data') && paths.every(isRegularPath);
   const inventory = inventoryOf(draft, {
     parts,
     sources: paths,
+    ansibleSources: isForAnsible ? sources.map(({ given, files }) => (files ? resolve(given) : given)) : [],
+    folderPaths: [...new Set(near.concat(options.playbookFolder ?? []).map((folder) => resolve(folder)))],
     folders: { ...folders, defaults: ansible?.vars, hashBehaviour },
   });
   keepPasswords(inventory.groups);

@@ -12,6 +12,10 @@ export interface Parts {
   /** The files and folders that were given. */
   readonly sources: readonly string[];
   readonly folders: VarsFolders;
+  /** The absolute paths and lists of hosts from which Ansible can read the same inventory, if there are any. */
+  readonly ansibleSources?: readonly string[];
+  /** The absolute paths of `folders`. */
+  readonly folderPaths?: readonly string[];
 }
 
 /** By the groups of an inventory: they stay the same object when its hosts get extra variables. */
@@ -48,5 +52,5 @@ export function partsOf({ groups }: Inventory): Parts | undefined {
 /** The same inventory with another text for one of its files. @throws PlayError `input` */
 export function withPart(made: Parts, part: Part): Inventory {
   const parts = made.parts.map((each) => (each.file === part.file ? part : each));
-  return inventoryOf(draftOf(parts), { ...made, parts });
+  return inventoryOf(draftOf(parts), { ...made, parts, ansibleSources: [] });
 }

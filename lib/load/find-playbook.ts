@@ -9,6 +9,11 @@ const CODE = /\.[cm]?[jt]sx?$/;
 const MOST_NAMES = 5;
 const SHIPPED = join(packageRoot, 'playbooks');
 
+/** Whether Ansible runs the playbook. */
+export function isAnsiblePlaybook(path: string): boolean {
+  return /\.ya?ml$/.test(path);
+}
+
 /** The path of the shipped playbook that `NAME.ts` or `playbooks/NAME.ts` means; undefined if a file of the user has that name. */
 export function shippedPlaybook(given: string): string | undefined {
   const path = join(SHIPPED, basename(given));
@@ -42,7 +47,7 @@ function isThere(path: string): boolean {
 
 /**
  * The absolute path of a playbook: the user's, or else a shipped one.
- * @throws PlayError `input` if it does not exist or is not a code file
+ * @throws PlayError `input` if it does not exist or is neither code nor YAML
  */
 export function findPlaybook(given: string): string {
   if (given === '')
@@ -53,7 +58,7 @@ export function findPlaybook(given: string): string {
   if (found.isDirectory()) throw isFolder(given, path);
   if (!found.isFile())
     throw inputError(`the playbook is not a regular file: ${given}`, { next: 'give the path of a .ts file' });
-  if (!CODE.test(path)) throw notCode(given, path);
+  if (!CODE.test(path) && !isAnsiblePlaybook(path)) throw notCode(given, path);
   return path;
 }
 
@@ -85,23 +90,11 @@ function isFolder(given: string, path: string): PlayError {
 }
 
 function notCode(given: string, path: string): PlayError {
-  const extension = extname(path);
-  const code = `${basename(path, extension)}.ts`;
-  const didYouMean = codeIn(dirname(path)).includes(code)
-    ? [`did you mean ${join(dirname(given), code)}?`]
-    : [];
-  if (extension !== '.yml' && extension !== '.yaml') {
-    return inputError(`the playbook is not a TypeScript file: ${given}`, {
-      next: didYouMean[0] ?? 'give the path of a .ts file',
-    });
-  }
-  return inputError(`the playbook is a YAML file: ${given}`, {
-    why: 'playbooks are written in TypeScript; YAML playbooks of Ansible are unsupported',
-    next: [
-      ...didYouMean,
-      `to write it in TypeScript, see ${join(packageRoot, 'docs', 'start/from-ansible.md')}`,
-      `if it is the inventory: ts-play site.ts -i ${given}`,
-    ].join('\n'),
+  const code = `${basename(path, extname(path))}.ts`;
+  return inputError(`the playbook is not a TypeScript file: ${given}`, {
+    next: codeIn(dirname(path)).includes(code)
+      ? `did you mean ${join(dirname(given), code)}?`
+      : 'give the path of a .ts file',
   });
 }
 

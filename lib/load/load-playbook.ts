@@ -4,7 +4,7 @@ import { ownFiles, sourceWarnings } from '../model/slips/odd-texts.ts';
 import { defaultCacheDir } from '../run/options.ts';
 import { inputError } from '../util/errors.ts';
 import { packageRoot } from '../util/package.ts';
-import { findPlaybook, shippedPlaybook } from './find-playbook.ts';
+import { findPlaybook, isAnsiblePlaybook, shippedPlaybook } from './find-playbook.ts';
 import { importCode } from './import-code.ts';
 import { withTypes } from './load-code.ts';
 import type { ShippedModules } from './loader.ts';
@@ -20,7 +20,7 @@ export interface LoadedPlaybook {
 }
 
 /**
- * Loads a TypeScript playbook; caches the compiled code in `cacheDir`.
+ * Loads a playbook; caches the compiled code in `cacheDir`.
  * @throws PlayError `input` with the place of an error that the playbook throws
  */
 export async function loadPlaybook(
@@ -28,6 +28,10 @@ export async function loadPlaybook(
   cacheDir: string,
   shipped: ShippedModules,
 ): Promise<LoadedPlaybook> {
+  if (isAnsiblePlaybook(path)) {
+    const { ansiblePlaybook } = await import('../ansible/play/ansible-playbook.ts');
+    return { path, playbook: { plays: ansiblePlaybook(path) }, files: [] };
+  }
   const modules = [await shipped.modules(), (await shipped.deprecatedModules?.()) ?? {}];
   const { exported, files } = await importCode(path, 'playbook', cacheDir, modules);
   if (!isPlaybook(exported)) {
@@ -48,6 +52,7 @@ export async function openPlaybook(given: string): Promise<LoadedPlaybook> {
   const path = findPlaybook(given);
   if (shippedPlaybook(given) !== undefined) loader().notice(`using the shipped playbook ${path}`);
   const cacheDir = defaultCacheDir();
+  if (isAnsiblePlaybook(path)) return loadPlaybook(path, cacheDir, loader());
   return withTypes(path, cacheDir, loadPlaybook(path, cacheDir, loader()), (loaded) =>
     misspeltVars(loaded.playbook, loaded.files),
   );

@@ -5,7 +5,7 @@ import type { Inventory } from '../inventory/inventory.ts';
 import { type InventorySource, loadInventory } from '../inventory/load.ts';
 import { inputError, type PlayError } from '../util/errors.ts';
 import { formatSize } from '../util/text/size.ts';
-import { playbookFolder } from './find-playbook.ts';
+import { isAnsiblePlaybook, playbookFolder } from './find-playbook.ts';
 import { loadCode } from './load-code.ts';
 import { loader, loadSeconds } from './loader.ts';
 
@@ -37,7 +37,7 @@ export async function openInventory(
       .filter((each) => typeof each === 'string')
       .map(announceLarge),
   );
-  const ansible = readAnsibleConfig();
+  const ansible = readAnsibleConfig(undefined, isAnsiblePlaybook(playbook));
   if (ansible.summary !== undefined) loader().notice(ansible.summary);
   const vars = new Map(ansible.vars);
   if (user !== undefined && vars.has('ansible_user'))

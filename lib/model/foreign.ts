@@ -1,58 +1,166 @@
-// A role that another program runs. Its step returns stand-ins for its tasks, which serve lists, tags and omissions. A run does not
-// converge them: it calls the program, lends it the hosts and reports what it does.
+// Roles and playbooks that another program runs. A run does not converge their tasks: it calls the program, lends it the hosts and
+// reports what it does. The step of such a role returns stand-ins for its tasks, which serve lists, tags and omissions.
+import type { ConnectionType } from '../connection/definition.ts';
 import type { WrittenVars } from '../inventory/vars/as-written.ts';
 import type { PlayError } from '../util/errors.ts';
+import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Reply } from './fact.ts';
 import type { Status } from './results/events.ts';
-import type { Change } from './task.ts';
+import type { Change, Task } from './task.ts';
 
 /** The program of a role. */
 export interface Foreign {
   /** Its name, for errors. Adjacent roles of one program run in one call. */
   readonly program: string;
+  /** Checks all its roles of one play, before any host is contacted. @returns warnings @throws PlayError `input` */
+  check(roles: readonly Foreign[], playbookFolder: string | undefined): readonly string[];
   /** Never called on trial. If it throws, all its hosts fail. */
-  run(job: ForeignJob): Promise<void>;
+  run(job: RolesJob): Promise<void>;
 }
 
-/** Adjacent roles on the hosts of one batch. */
-export interface ForeignJob {
-  readonly play: string;
-  /** With the tags of the play. */
-  readonly roles: readonly { readonly foreign: Foreign; readonly tags: readonly string[] }[];
+/** The key `foreignPlaybook` of a placeholder among the plays. The preparation of a run replaces it with the playbook's plays. */
+export interface ForeignPlaybook {
+  /** Starts the program, which contacts no host yet. @throws PlayError `input` */
+  open(context: ForeignContext): Promise<OpenPlaybook>;
+}
+
+export interface OpenPlaybook {
+  readonly plays: readonly ForeignPlay[];
+  /** Why it can be listed, but not run. */
+  readonly error: PlayError | undefined;
+  readonly warnings: readonly string[];
+  close(): Promise<void>;
+}
+
+/** A play of such a playbook. The program decides about its hosts, batches and failures. */
+export interface ForeignPlay {
+  readonly file: string;
+  readonly name: string;
+  readonly pattern: string;
+  /** The hosts that match before the run. Earlier plays can change them. */
   readonly hosts: readonly string[];
-  /** The hosts of all batches. */
-  readonly playHosts: readonly string[];
-  /** Those of them that have failed. */
-  readonly failedHosts: readonly string[];
+  readonly roles: readonly string[];
+  /** The tasks that the tags select, each with the index of its role. */
+  readonly tasks: readonly { readonly role: number | null; readonly title: string }[];
+  /** The names that `--start-at-task` can match. */
+  readonly startNames: readonly string[];
+  readonly tags: readonly string[];
+  /** Whether a run may find further tasks and tags. */
+  readonly hasIncludes: boolean;
+  readonly standIn: Task;
+  run(job: PlayJob): Promise<PlayResult>;
+}
+
+export interface PlayResult {
+  /** All hosts that later plays must leave out, including those of earlier plays. */
+  readonly failed: readonly string[];
+  /** Whether no later play may start. */
+  readonly isAborted: boolean;
+}
+
+/** Undefined for a typed play. */
+export function foreignPlayOf(play: object): ForeignPlay | undefined {
+  return (play as { readonly foreignPlay?: ForeignPlay }).foreignPlay;
+}
+
+/** The input of a run. */
+export interface ForeignContext {
   readonly inventory: {
-    readonly hosts: ReadonlyMap<string, { readonly vars: WrittenVars; readonly file?: string }>;
-    readonly groups: ReadonlyMap<string, readonly string[]>;
+    /** Absolute paths and lists of hosts. Empty if only ts-play can read one of them. */
+    readonly sources: readonly string[];
+    /** The directories whose `group_vars` and `host_vars` apply. */
+    readonly varsFolders: readonly string[];
     readonly playbookFolder: string | undefined;
+    readonly mergesMaps: boolean;
+    readonly groups: ReadonlyMap<string, readonly string[]>;
+    /** The hosts that the run reaches with the connection `local`. */
+    readonly localHosts: readonly string[];
+    /** The variables that are not in `varsFolders`. `common` has the variables of the group `all`. */
+    translate(): {
+      readonly hosts: ReadonlyMap<string, { readonly vars: WrittenVars; readonly file?: string }>;
+      readonly common: WrittenVars;
+    };
   };
   readonly extraVars: WrittenVars;
-  readonly become: boolean | string | undefined;
-  readonly user: string | undefined;
-  readonly strategy: 'linear' | 'free';
-  readonly forks: number;
+  /** The extra variables that the program can read from the user's files. */
+  readonly extraFiles: readonly (readonly [name: string, path: string])[];
+  readonly connections: readonly ConnectionType[];
+  readonly options: {
+    readonly limit?: string | undefined;
+    readonly forks?: number;
+    readonly check?: boolean;
+    readonly diff?: boolean;
+    readonly tags?: readonly string[];
+    readonly skipTags?: readonly string[];
+    readonly startAtTask?: string | undefined;
+    readonly user?: string;
+    readonly privateKeyFile?: string;
+    readonly become?: boolean | string;
+    readonly becomeMethod?: string;
+    readonly becomePassword?: Secret;
+    readonly signal?: AbortSignal;
+  };
+  vaultPasswords(): Promise<readonly Buffer[]>;
+}
+
+/** The connection variables of a task, as the program has evaluated them. */
+export type LoginVars = Readonly<Record<string, string | number | boolean | null>>;
+
+/** What the run lends to the program during one play. */
+export interface ForeignJob {
+  /** The hosts that have failed earlier. */
+  readonly removedHosts: readonly string[];
+  /** Whether it must begin at the task of `--start-at-task`. */
+  readonly hasStartTask: boolean;
   readonly check: boolean;
   readonly drift: boolean;
-  readonly diff: boolean;
-  readonly tags: readonly string[];
-  readonly skipTags: readonly string[];
-  /** Only if that task is one of these roles. */
-  readonly startAtTask: string | undefined;
   readonly signal: AbortSignal | undefined;
-  vaultPasswords(): Promise<readonly Buffer[]>;
-  /** Any host of the inventory. @throws PlayError for another name */
-  host(name: string): ForeignHost;
-  /** Reports that a task begins. @param role its index */
+  /** Any host, even if the inventory lacks it. @throws PlayError for an invalid variable */
+  host(name: string, login: LoginVars): ForeignHost;
+  resetConnection(host: string): void;
+  /** Reports that a task begins. @param role its index among the roles that run; a play's own tasks come last */
   begin(task: { host: string; role: number; title: string; tags: readonly string[] }): ForeignTask;
   /** Removes a host from the play for another reason than a task of its own. */
   drop(host: string, error: PlayError): void;
+  /** Reports hosts that have not failed, but were stopped because others have. */
+  halt(hosts: readonly string[]): void;
+  /** Shows each warning once in a run. */
   warn(text: string, host?: string): void;
-  /** Hides the value of a secret in all output. It may come from another copy of the library. */
-  hide(value: string): void;
+}
+
+export interface PlayJob extends ForeignJob {
+  /** Reports the hosts that the play matches now. @returns those that may run it */
+  start(hosts: readonly string[]): Promise<readonly string[]>;
+}
+
+/** Adjacent roles on the hosts of one batch. */
+export interface RolesJob extends ForeignJob {
+  readonly context: ForeignContext;
+  readonly play: string;
+  /** All roles that the program has in the play, with the play's tags, and the hosts that their conditions exclude. */
+  readonly roles: readonly {
+    readonly foreign: Foreign;
+    readonly tags: readonly string[];
+    readonly skippedHosts: readonly string[];
+  }[];
+  /** The indexes of the roles to run now. */
+  readonly selected: readonly number[];
+  readonly hosts: readonly string[];
+  /** The hosts of all batches. */
+  readonly playHosts: readonly string[];
+  /** How many more hosts may fail. */
+  readonly mayFail: number;
+  readonly keywords: {
+    readonly become?: boolean | string;
+    readonly remoteUser?: string;
+    readonly strategy?: 'linear' | 'free';
+    readonly anyErrorsFatal?: boolean;
+  };
+  /** The defaults in the play's schema. */
+  readonly playDefaults: WrittenVars;
+  /** The variables that the play's typed roles define on a host. */
+  roleDefaults(host: string): WrittenVars;
 }
 
 /** A host, over the run's connection. Outside of check mode, commands take its lease. Each function throws a PlayError. */
@@ -79,6 +187,8 @@ export interface ForeignTask {
   show(text: string): void;
   /** A host with a `failed` task leaves the play when the program has ended. */
   end(outcome: ForeignOutcome): Promise<void>;
+  /** Instead of `end`, if the host is unreachable. */
+  lose(error: PlayError): void;
 }
 
 export interface ForeignOutcome {

@@ -11,6 +11,7 @@ import { temporaryStates } from './converge/temporary-states.ts';
 import { eventError, redacting } from './emit.ts';
 import { closeRunning, openRunning, runEvent } from './open-running.ts';
 import type { RunOptions } from './options.ts';
+import { withForeignPrograms } from './prepare/foreign-playbooks.ts';
 import { type PreparedRun, prepareRun } from './prepare/prepare.ts';
 import { conversionWarnings } from './prepare/slips/masked-secrets.ts';
 import { findSecretFiles } from './prepare/steps/offline-layout.ts';
@@ -40,13 +41,15 @@ export async function execute(
   const started = performance.now();
   checkOptions(given);
   taskCache().enable();
-  return resultOf([given.onEvent], given.signal, async (listener, signal) => {
-    const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
-    if (prepared) return runPrepared(prepared, listener, signal, started);
-    const name = given.playbookName ?? requested.name ?? 'playbook';
-    const emit = redacting(listener, runRedactor());
-    for (const event of unbegunEvents(name, Boolean(given.check || given.drift), signal)) emit(event);
-  });
+  return resultOf([given.onEvent], given.signal, (listener, signal) =>
+    withForeignPrograms(async () => {
+      const prepared = await unlessAborted(signal, async () => unlocked(await prepareRun(requested, given)));
+      if (prepared) return runPrepared(prepared, listener, signal, started);
+      const name = given.playbookName ?? requested.name ?? 'playbook';
+      const emit = redacting(listener, runRedactor());
+      for (const event of unbegunEvents(name, Boolean(given.check || given.drift), signal)) emit(event);
+    }),
+  );
 }
 
 /** Asks for the passphrases of keys. */

@@ -1,6 +1,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { inputError } from './errors.ts';
+import { packageRoot } from './package.ts';
 
 /**
  * The absolute path of a program of the user's Ansible, such as `ansible-playbook`.
@@ -15,6 +16,14 @@ export function ansibleProgram(name: string, purpose = 'ts-play/ansible'): strin
     why: `${name} is not on PATH`,
     next: 'install it: apt install ansible, dnf install ansible-core, or pipx install --include-deps ansible',
   });
+}
+
+/** The environment for Ansible's programs. They reject `ANSIBLE_CONFIG=/dev/null`, so they get an empty file instead. */
+export function ansibleEnvironment(): NodeJS.ProcessEnv {
+  const { env } = process;
+  return env['ANSIBLE_CONFIG'] === '/dev/null'
+    ? { ...env, ANSIBLE_CONFIG: resolve(packageRoot, 'lib/ansible/empty.cfg') }
+    : env;
 }
 
 function isExecutable(path: string): boolean {

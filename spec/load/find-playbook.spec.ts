@@ -54,14 +54,9 @@ describe('findPlaybook', () => {
       assert.deepEqual(refused(name), [`the playbook is a folder: ~/${name}`, 'give the path of a .ts file']);
   });
 
-  it('refuses YAML and refers to the documentation', () => {
-    const [what, next = ''] = refused('old.yml');
-    assert.equal(what, 'the playbook is a YAML file: ~/old.yml');
-    assert.match(
-      next,
-      /^to write it in TypeScript, see .*\/docs\/start\/from-ansible\.md\nif it is the inventory: ts-play site\.ts -i ~\/old\.yml$/,
-    );
-    assert.match(refused('play.yaml')[1] ?? '', /^did you mean ~\/play\.ts\?\n/);
+  it('accepts YAML', () => {
+    for (const name of ['old.yml', 'play.yaml'])
+      assert.equal(findPlaybook(join(folder, name)), join(folder, name));
   });
 
   it('refuses other files', () => {

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import { findFile } from '../../inventory/ansible-cfg/file.ts';
+import { ansibleEnvironment } from '../../util/ansible-program.ts';
 import { inputError } from '../../util/errors.ts';
 import { findAnsible } from '../installation.ts';
 
@@ -39,6 +40,7 @@ export function askAnsible(script: string, given: unknown, folders: readonly str
   const { status, stdout, stderr, error } = spawnSync(python, ['-c', `${BEFORE}${script}\n${AFTER}`], {
     input: JSON.stringify({ site: dirname(folder), folders, given }),
     encoding: 'utf8',
+    env: ansibleEnvironment(),
     maxBuffer: 1 << 28,
     timeout: 300_000,
   });

@@ -6,7 +6,14 @@ import { addTemporalOptions } from '../options/temporal-options.ts';
 import { runCommand } from '../run-command.ts';
 
 /** Options of a run that make no sense for a look that changes nothing. */
-const LEFT_OUT = new Set(['--check', '--no-write', '--list-hosts', '--list-tasks', '--syntax-check']);
+const LEFT_OUT = new Set([
+  '--check',
+  '--no-write',
+  '--list-hosts',
+  '--list-tasks',
+  '--list-tags',
+  '--syntax-check',
+]);
 
 const HELP = `
 Changes nothing. Exit codes: 0 no drift, 2 drift or failed hosts, 4 unreachable hosts.

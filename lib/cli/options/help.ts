@@ -11,7 +11,7 @@ const OPTION_GROUPS = {
   'Vault:': 'vault-id vault-password-file ask-vault-pass',
   'Login:': 'user private-key ask-pass accept-new become become-user become-method ask-become-pass',
   'Output:': 'verbose output report junit',
-  'Without a run:': 'list-hosts list-tasks syntax-check',
+  'Without a run:': 'list-hosts list-tasks list-tags syntax-check',
   'Temporal:': 'temporal namespace queue slice worker-timeout detach',
 };
 

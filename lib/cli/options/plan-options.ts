@@ -9,6 +9,7 @@ const LEFT_OUT = new Set([
   '--resume',
   '--list-hosts',
   '--list-tasks',
+  '--list-tags',
   '--syntax-check',
 ]);
 /** Options that select tasks: a plan has its own. */

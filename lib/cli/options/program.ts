@@ -71,6 +71,7 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
     .option('--junit <file>', 'also write a JUnit report for CI servers', named)
     .option('--list-hosts', 'list the hosts of each play and stop')
     .option('--list-tasks', 'list the tasks of each play and stop')
+    .option('--list-tags', 'list the tags of the playbook and stop')
     .option('--syntax-check', 'check types, inventory and variables without contacting a host, and stop');
   if (!params.some((name) => /^type[-_]check$/.test(name)))
     program.option('--no-type-check', 'load TypeScript files without checking their types');

@@ -30,9 +30,14 @@ export interface AnsibleConfig {
   readonly warnings: readonly string[];
 }
 
-/** Reads Ansible's configuration. Without any, all parts are empty. @throws PlayError `input` for a malformed line or value */
+/**
+ * Reads Ansible's configuration. Without any, all parts are empty.
+ * @param isRunByAnsible Ansible runs all tasks, so only settings of connections can be without effect
+ * @throws PlayError `input` for a malformed line or value
+ */
 export function readAnsibleConfig(
   around: Surroundings = { cwd: process.cwd(), env: process.env },
+  isRunByAnsible = false,
 ): AnsibleConfig {
   const warnings: string[] = [];
   const found = findFile(around, (warning) => warnings.push(warning));
@@ -46,7 +51,8 @@ export function readAnsibleConfig(
     'defaults.inventory_ignore_extensions inventory.ignore_extensions ANSIBLE_INVENTORY_IGNORE',
     list,
   );
-  warnings.push(...unsupportedSettings(written, reader.known));
+  const ours = [...written].filter(([key]) => !isRunByAnsible || /connection|become/.test(key));
+  warnings.push(...unsupportedSettings(new Map(ours), reader.known));
   return { settings, vars, ignoredSuffixes, summary: summaryOf([...reader.used], file), warnings };
 }
 

@@ -1,13 +1,15 @@
 import { builtinConnections } from '../../connection/builtin.ts';
 import { Connections } from '../../connection/registry.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import { isTemplateRefusal } from '../../inventory/vars/evaluation.ts';
 import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { foreignPlayOf } from '../../model/foreign.ts';
 import type { Playbook } from '../../model/play.ts';
 import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { becomeUser } from './become.ts';
-import { draftPlan, type PlanDraft } from './plan.ts';
+import { draftPlan, type PlanDraft, type PlannedPlay } from './plan.ts';
 import { refuseStaticConflicts } from './static-conflicts.ts';
 import { refuseUnknownTags } from './steps/unknown-tags.ts';
 import { rejectUnsupported } from './unsupported.ts';
@@ -48,7 +50,9 @@ export async function checkInput(
   for (const play of plays) mistakes.attempt(() => refuseStaticConflicts(play, options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
-  const contacted = new Set([...plays.flatMap(({ hosts }) => hosts), ...locked]);
+  const hostsOf = ({ hosts, play }: PlannedPlay) =>
+    foreignPlayOf(play) ? hosts.filter((host) => !needsPlayVars(host, connections)) : hosts;
+  const contacted = new Set([...plays.flatMap(hostsOf), ...locked]);
   if (isChecked) {
     mistakes.refuse();
     return { plays, locked, connections, contacted };
@@ -59,12 +63,23 @@ export async function checkInput(
   }
   const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
     ofRun.attempt(() => becomeUser(host, play, options.become, connections, options));
-  for (const { hosts, play } of plays) for (const host of hosts) checkBecome(host, play.become);
+  for (const { hosts, play } of plays)
+    for (const host of foreignPlayOf(play) ? [] : hosts) checkBecome(host, play.become);
   for (const host of locked) checkBecome(host, true);
   mistakes.refuse();
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
     warn(`a run would be refused: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`);
   return { plays, locked, connections, contacted };
+}
+
+/** Whether a connection variable has a template that only the program of a play may be able to evaluate. */
+function needsPlayVars(host: InventoryHost, connections: Connections): boolean {
+  try {
+    connections.route(host);
+    return false;
+  } catch (thrown) {
+    return isTemplateRefusal(thrown);
+  }
 }
 
 function connectionsOf(playbook: Playbook, options: RunOptions): Connections {

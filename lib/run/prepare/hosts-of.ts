@@ -1,7 +1,9 @@
 import { loginVariable, withRemoteUser } from '../../connection/host-login.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import { partsOf } from '../../inventory/parts.ts';
 import { selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import { parseTerms } from '../../inventory/patterns/terms.ts';
+import { varsOf } from '../../inventory/vars/boolean-words.ts';
 import { bindHost } from '../../inventory/vars/templates.ts';
 import type { Lock, Play } from '../../model/play.ts';
 import { asPlayError, filePlace, inputError } from '../../util/errors.ts';
@@ -50,6 +52,13 @@ export function namedHost(name: string, inventory: Inventory): InventoryHost {
   if (host !== undefined) return host;
   if (name === CONTROLLER.name) return bindHost(CONTROLLER, inventory);
   throw inputError(`the inventory has no host ${name}`);
+}
+
+/** The same for another program, which can add hosts. Such a host has only the defaults of `ansible.cfg`. */
+export function foreignHost(name: string, inventory: Inventory): InventoryHost {
+  if (inventory.hosts.has(name) || name === CONTROLLER.name) return namedHost(name, inventory);
+  const vars = varsOf(partsOf(inventory)?.folders.defaults ?? new Map());
+  return bindHost({ ...CONTROLLER, name, vars, isDefault: () => true }, inventory);
 }
 
 /** The hosts where a lock is held. @throws PlayError `input` with the lock's name */

@@ -4,6 +4,7 @@ import { limitHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { overridden } from '../../inventory/vars/merge.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
+import { foreignPlayOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { RoleUse, ValidateContext } from '../../model/role.ts';
@@ -11,7 +12,14 @@ import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Selection } from '../options.ts';
-import { CONTROLLER, lockHosts, type MatchedHosts, playHosts, withPlayLogin } from './hosts-of.ts';
+import {
+  CONTROLLER,
+  foreignHost,
+  lockHosts,
+  type MatchedHosts,
+  playHosts,
+  withPlayLogin,
+} from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
 import { patternErrors } from './pattern-errors.ts';
 import { RunSelection } from './selection.ts';
@@ -88,6 +96,21 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const matching = patternErrors(playbook, planning);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
+    const foreign = foreignPlayOf(play)?.hosts.map((host) => foreignHost(host, inventory));
+    if (foreign) {
+      const none = foreign.length === 0 ? `"${play.hosts}" matches no host` : undefined;
+      const planned = {
+        name,
+        play,
+        hosts: foreign,
+        ...paceOf(foreign, play),
+        allHosts: [],
+        roles: [],
+        none,
+        views,
+      };
+      return selection.roles?.length ? [] : planned;
+    }
     const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
     return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning))) ?? [];
   });
@@ -108,11 +131,16 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       warn: (text: string) => warn(text),
       placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
     };
+    const foreign = play.roles.flatMap(({ use, vars }) => (vars.size > 0 && use.foreign) || []);
+    for (const text of mistakes.attempt(() => foreign[0]?.check(foreign, inventory.playbookFolder)) ?? [])
+      warn(text);
     for (const { use, vars, usesFacts } of play.roles)
       if (!usesFacts) mistakes.attempt(() => validateTogether(use, play, vars, context));
   }
-  const left = plays.filter(({ hosts }) => hosts.length > 0);
-  if (left.length === 0 && mistakes.error === undefined) mistakes.add(nothingToDo(plays, selection));
+  // Another program's play can get hosts during the run.
+  const left = plays.filter(({ hosts, play }) => hosts.length > 0 || foreignPlayOf(play));
+  if (left.every(({ hosts }) => hosts.length === 0) && mistakes.error === undefined)
+    mistakes.add(nothingToDo(plays, selection));
   // The lock is taken first, when only the login of a host's first play may exist.
   const first = new Map(
     left.toReversed().flatMap(({ hosts }) => hosts.map((host) => [host.name, host] as const)),

@@ -15,6 +15,7 @@ import { asRun } from '../as-run.ts';
 import { checkOptions } from '../check-options.ts';
 import type { RunOptions } from '../options.ts';
 import { type CheckedInput, checkInput } from './check-input.ts';
+import { withForeignPlays } from './foreign-playbooks.ts';
 import { makePlaybook } from './make.ts';
 import { checkPlaybookOptions } from './slips/playbook-options.ts';
 import { type ListedPlay, listPlays } from './steps/listing.ts';
@@ -80,7 +81,8 @@ export async function prepareRun(
     asked.drift ? { ...asked, check: true } : asked,
   );
   const warnings = new Warnings();
-  const playbook = checkPlaybookOptions(written, (text) => warnings.add(text));
+  const warn = (text: string) => warnings.add(text);
+  const playbook = await withForeignPlays(checkPlaybookOptions(written, warn), given, warn, isList);
   const extra = given.extraVars ?? noExtraVars;
   const mistakes = new Mistakes();
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));

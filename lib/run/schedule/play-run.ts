@@ -195,18 +195,18 @@ export class PlayRun {
     const [standIn] = laidOut.flatMap(({ tasks }) => tasks.get(chosen[0]?.name ?? '') ?? []);
     if (standIn === undefined) return new Set();
     const { runForeign } = await import('./foreign/run-foreign.ts');
-    await runForeign({
-      play: this.#play.name,
+    const halted = await runForeign({
       planned: this.#play,
-      stages: laidOut.map(({ stage }) => stage),
+      laidOut,
+      mayFail: (this.#batch.mayFail ?? Number.POSITIVE_INFINITY) - this.#hosts.failed.length,
       standIn,
       chosen,
       startsWithin: chosen.flatMap(omissions).some((why) => why !== undefined && why !== FINISHED),
       hosts: this.#hosts,
       shells,
       running: this.#running,
-      pendingChanges: (name) => this.#layouts.pendingChangesOf(name),
     });
+    for (const name of halted) this.#unfinished.add(name);
     return new Set(chosen);
   }
 

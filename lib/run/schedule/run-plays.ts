@@ -1,4 +1,5 @@
 import { factBook } from '../../inventory/facts/book.ts';
+import { foreignPlayOf } from '../../model/foreign.ts';
 import { allEnded } from '../../util/all-ended.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { type BranchOf, type Section, sectionsOf } from './branches.ts';
@@ -91,7 +92,15 @@ class PlayOrder {
   async #play(planned: PlannedPlay, removed: Set<string>, running: Running): Promise<void> {
     if (this.#over && !planned.play.always) return;
     this.#waiting.delete(planned);
-    const holds = await new Roll(planned, rollWork(planned, running, this.#reached), removed).run();
+    const foreign = foreignPlayOf(planned.play);
+    const holds = foreign
+      ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(
+          foreign,
+          planned,
+          running,
+          removed,
+        )
+      : await new Roll(planned, rollWork(planned, running, this.#reached), removed).run();
     running.options.signal?.throwIfAborted();
     if (holds || this.#over) return;
     this.#over = true;

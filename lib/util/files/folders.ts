@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 
 /** The names in a folder; none if it can't be read. */
@@ -13,4 +13,12 @@ export function entriesOf(folder: string): readonly string[] {
 /** False for a path that does not exist: reading it gives the better error. */
 export async function isFolder(path: string): Promise<boolean> {
   return (await stat(path).catch(() => undefined))?.isDirectory() ?? false;
+}
+
+/** Whether another process can read the same file or directory: a pipe and a file descriptor can't be passed by name. */
+export function isRegularPath(path: string): boolean {
+  const found = /^\/(?:dev\/(?:fd|stdin)|proc\/)/.test(path)
+    ? undefined
+    : statSync(path, { throwIfNoEntry: false });
+  return found !== undefined && (found.isFile() || found.isDirectory());
 }

@@ -36,7 +36,9 @@ def main(cache_source, request, *secrets):
         paths = python_paths()
         installed = stamps(paths)
         preload(cache.path(request['core']))
+        environment = {}
         for call in request['calls']:
+            environment = reload_environment(environment)
             own = [put(call, path, next(secrets).decode('utf-8')) for path in call['secrets']]
             enter(files.home(), files.home(request.get('login')), call.get('folder'))
             outcome = outcome_of(*run(call, request, cache))
@@ -68,6 +70,21 @@ def python_paths():
 
 def stamps(paths):
     return [os.path.exists(path) and os.stat(path).st_ctime_ns for path in paths]
+
+
+def reload_environment(earlier):
+    """Ansible starts sudo for each module, which reads /etc/environment if it has pam_env. Returns the file's variables."""
+    try:
+        with open('/etc/pam.d/sudo', 'rb') as pam, open('/etc/environment', 'rb') as file:
+            text = file.read() if 'SUDO_USER' in os.environ and re.search(br'(?m)^[^#\n]*pam_env', pam.read()) else b''
+    except OSError:
+        text = b''
+    settings = re.findall(br"""(?m)^[ \t]*(?:export )?(\w+)=(["']?)([^#\n\0]*?)\2(?:#.*)?$""", text)
+    current = {name: value for name, _, value in settings if name != b'PATH'}
+    for name in earlier:
+        os.environb.pop(name, None)
+    os.environb.update(current)
+    return current
 
 
 def enter(*folders):

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { ansibleProgram } from '../../../util/ansible-program.ts';
+import { ansibleEnvironment, ansibleProgram } from '../../../util/ansible-program.ts';
 import { currentVault } from '../../../vault/current.ts';
 import { answer } from '../script.ts';
 
@@ -62,7 +62,7 @@ export async function listWithAnsible(
           '-i',
           resolve(file),
         ],
-        env: { ...process.env, ...SETTINGS, ...vault.env },
+        env: { ...ansibleEnvironment(), ...SETTINGS, ...vault.env },
         command: ['ansible-inventory --list', ...base, '-i', file].join(' '),
         reason: (text) => [...messagesIn(text), ...collectionHint(name, text)].join('\n'),
       },

@@ -8,9 +8,14 @@ import { asPlayError } from '../../../util/errors.ts';
 import { isMap } from '../../../util/kinds.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 
-// The additional keys belong to WorkPlay, InProcessPlay and PlaybookMade.
+// The additional keys belong to WorkPlay, InProcessPlay, ForeignPlaybook and PlaybookMade.
 const PLAY: ObjectShape = {
-  fields: { ...OPTION_SHAPES.Play.fields, work: ['unknown'], inProcess: ['unknown'] },
+  fields: {
+    ...OPTION_SHAPES.Play.fields,
+    work: ['unknown'],
+    inProcess: ['unknown'],
+    foreignPlaybook: ['unknown'],
+  },
 };
 const PLAYBOOK: ObjectShape = { fields: { ...OPTION_SHAPES.Playbook.fields, inventory: ['unknown'] } };
 

@@ -1,5 +1,6 @@
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
+import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
 import { asPlayError, messageOf, PlayError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { RunOptions } from '../../options.ts';
@@ -43,7 +44,8 @@ type Warn = (text: string) => void;
 export function listPlays({ plays, options, extra }: Listing, warn?: Warn): Promise<readonly ListedPlay[]> {
   return Promise.all(
     plays.map(async (play) => {
-      const roles = [];
+      const foreign = foreignPlayOf(play.play);
+      const roles = foreign ? [...foreignRoles(foreign)] : [];
       let steps: { readonly name?: string; readonly tasks: readonly (string | null)[] }[] = [];
       for (const stage of stagesOf(play, { options, extra, tags: new TagBook(options) })) {
         const titles = await titlesOf(stage, play, options, warn);
@@ -56,6 +58,17 @@ export function listPlays({ plays, options, extra }: Listing, warn?: Warn): Prom
       return { name: play.name, pattern: play.play.hosts, hosts: play.hosts.map(({ name }) => name), roles };
     }),
   );
+}
+
+/** In the order of the run, so the play's own tasks can appear before and after its roles. */
+function foreignRoles({ roles, tasks }: ForeignPlay): ListedPlay['roles'] {
+  const listed: { name: string; tasks: string[] }[] = [];
+  for (const { role, title } of tasks) {
+    const name = roles[role ?? roles.length] ?? 'tasks';
+    if (listed.at(-1)?.name !== name) listed.push({ name, tasks: [] });
+    listed.at(-1)?.tasks.push(withoutSecrets(title));
+  }
+  return listed;
 }
 
 /** Each title once. Handlers are left out, because they run only after a change. */

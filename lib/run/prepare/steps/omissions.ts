@@ -56,6 +56,16 @@ export class Omissions {
     };
   }
 
+  /** For a play of another program: where it is, relative to the task to start at. */
+  position(play: PlannedPlay, titles: readonly string[]): 'before' | 'at' | 'after' {
+    const { startAtTask: wanted } = this.#options;
+    if (wanted === undefined || this.#first !== undefined) return 'after';
+    for (const title of titles) this.#titles.add(title);
+    if (!titles.includes(wanted) && !(wanted.includes('*') && titles.some(nameTest(wanted)))) return 'before';
+    this.#first = play;
+    return 'at';
+  }
+
   /** Why no task was run; undefined if the task to start at was found. */
   get mistake(): string | undefined {
     const { startAtTask: title } = this.#options;

@@ -20,7 +20,7 @@ import type { SecretFiles } from '../../schedule/hosts/secret-files.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { declaredVars } from '../vars/file-vars.ts';
 import { validateLate } from '../vars/late-vars.ts';
-import { taskHost, taskVars, withHostFacts } from '../vars/play-vars.ts';
+import { taskHost, taskVars, withHostFacts, withTaskHosts } from '../vars/play-vars.ts';
 import { asLayout, asTasks } from '../well-formed.ts';
 import { renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
 import { recording } from './step-context.ts';
@@ -99,8 +99,11 @@ export function stagesOf(
         title: `step ${index + 1} of role ${use.name} in play "${playName}"`,
         last: index === use.steps.length - 1,
         includes: (host) => vars.has(host.name),
-        vars: (host) => vars.get(host.name) ?? {},
-        step: withHostFacts(step),
+        vars: (host) =>
+          use.foreign
+            ? taskVars({ name: playName, roles: play.roles ?? [] }, host, extra, planned.views)
+            : (vars.get(host.name) ?? {}),
+        step: use.foreign ? withTaskHosts(step) : withHostFacts(step),
         use,
         owner: vars,
         index,

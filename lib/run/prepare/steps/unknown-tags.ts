@@ -1,5 +1,6 @@
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
+import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
@@ -24,6 +25,7 @@ export async function refuseUnknownTags(
   if (tags.unknownTags.length === 0) return;
   // Excluded roles and plays may have these tags.
   if ((options.roles ?? []).length > 0) return;
+  if (playbook.plays.some((play) => foreignPlayOf(play)?.hasIncludes)) return;
   const left = new Set(planned.map(({ play }) => play));
   if (playbook.plays.some((play) => !left.has(play) && canAddTags(play))) return;
   for (const each of planned) {
@@ -40,6 +42,7 @@ export async function refuseUnknownTags(
 
 /** Adds the tags of plays and roles, and those of tasks that don't depend on the host. */
 export function addDeclaredTags({ plays }: Playbook, tags: TagBook): void {
+  for (const play of plays) tags.add(foreignPlayOf(play)?.tags ?? []);
   for (const { tags: own = [], roles = [], tasks } of plays) {
     tags.add(own);
     for (const role of roles) tags.add(role.tags);

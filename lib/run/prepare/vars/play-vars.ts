@@ -3,6 +3,7 @@ import { addFacts } from '../../../inventory/facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
+import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
 import type { ParametricPlaybook, Play, Playbook, TaskHost } from '../../../model/play.ts';
 import type { Layout, Step } from '../../../model/step.ts';
@@ -47,6 +48,14 @@ export function withHostFacts(
   return () => (host) => layout(withFacts(host));
 }
 
+/** The step of another program's role. Its condition gets hosts with facts. */
+export function withTaskHosts(step: Step<CheckedVars>): Step<CheckedVars> {
+  return async (context) => {
+    const layout = (await step(context)) as (host: unknown) => ReturnType<Layout<CheckedVars>>;
+    return (host) => layout(taskHost(host));
+  };
+}
+
 /**
  * Refuses unknown variables in `-e`, but only if a play of the playbook declares its variables. Known are those of the
  * inventory and of the schemas of roles, plays and the playbook.
@@ -59,8 +68,13 @@ export function refuseUnknownExtraVars(
   extra: ExtraVars,
 ): void {
   const own = plays.flatMap(({ vars }) => (vars === undefined ? [] : [vars]));
-  // Nobody knows the variables of another program's role.
-  if (own.length === 0 || plays.some(({ roles = [] }) => roles.some(({ foreign }) => foreign))) return;
+  // Nobody knows the variables of another program's roles and plays.
+  if (
+    own.length === 0 ||
+    plays.some(foreignPlayOf) ||
+    plays.some(({ roles = [] }) => roles.some(({ foreign }) => foreign))
+  )
+    return;
   const ofRoles = plays.flatMap(({ roles = [] }) => roles).map(({ schema }) => schema);
   const schemas = [...own, ...ofRoles, ...('params' in requested ? [requested.params] : [])];
   const declared = new Set(

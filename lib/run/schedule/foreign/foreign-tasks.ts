@@ -1,25 +1,28 @@
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ForeignJob, ForeignTask } from '../../../model/foreign.ts';
+import type { ForeignJob, ForeignTask, LoginVars } from '../../../model/foreign.ts';
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { Task } from '../../../model/task.ts';
+import { asPlayError } from '../../../util/errors.ts';
+import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
-import type { PendingChanges } from '../../predict/pending-changes.ts';
-import type { Stage } from '../../prepare/steps/stage.ts';
-import type { Shells } from '../hosts/shells.ts';
+import { PendingChanges } from '../../predict/pending-changes.ts';
+import { foreignHost } from '../../prepare/hosts-of.ts';
+import type { PlannedPlay } from '../../prepare/plan.ts';
+import { Shells } from '../hosts/shells.ts';
 import type { PlayHosts } from '../play-hosts.ts';
 import type { Running } from '../running.ts';
 import { taskEvents } from '../task-events.ts';
+import { lentHost, withLoginVars } from './lent-host.ts';
 
-/** Where roles of another program run. */
+/** Where roles or a play of another program run. */
 export interface ForeignPlace {
-  readonly play: string;
-  readonly stages: readonly Stage[];
+  readonly planned: PlannedPlay;
+  readonly roles: readonly string[];
   /** Any of their stand-ins. */
   readonly standIn: Task;
   readonly hosts: PlayHosts;
   readonly shells: Shells;
   readonly running: Running;
-  pendingChanges(host: string): PendingChanges;
 }
 
 /** What a host has done so far. */
@@ -31,21 +34,100 @@ interface Trace {
   failed?: number;
 }
 
-/** Turns what another program tells of its tasks into events, predictions and records. */
+const warned = perRun(() => new Set<string>());
+
+/** Lends hosts to another program, and turns what it tells of its tasks into events, predictions and records. */
 export class ForeignTasks {
+  /** The hosts that were stopped because others failed. */
+  readonly halted = new Set<string>();
   readonly #place: ForeignPlace;
+  readonly #hosts: Map<string, InventoryHost>;
+  /** All logins by host and variables, and the last login of each host. */
+  readonly #logins = new Map<string, InventoryHost>();
+  readonly #lastLogins = new Map<string, InventoryHost>();
   readonly #traces = new Map<string, Trace>();
 
   constructor(place: ForeignPlace) {
     this.#place = place;
+    this.#hosts = new Map(place.planned.hosts.map((host) => [host.name, host]));
+    // The program does not tell of the tasks that it leaves out.
+    place.running.tags.add(place.running.options.skipTags ?? []);
   }
 
-  begin(host: InventoryHost, { role: at, title, tags }: Parameters<ForeignJob['begin']>[0]): ForeignTask {
-    const { play, stages, standIn, shells, running } = this.#place;
-    const role = stages[at]?.role ?? '';
+  get job(): Omit<ForeignJob, 'removedHosts' | 'hasStartTask'> {
+    const { shells, running } = this.#place;
+    const { check = false, drift = false, signal } = running.options;
+    return {
+      ...{ check, drift, signal },
+      host: (name, login) => lentHost(this.#login(name, login), shells, running),
+      resetConnection: (host) => running.pool.reset(host),
+      begin: (task) => this.#begin(task),
+      drop: (host, error) => this.#place.hosts.drop(host, error),
+      halt: (hosts) => {
+        for (const host of hosts) this.halted.add(host);
+      },
+      warn(text, host) {
+        if (!warned().has(`${host} ${text}`)) running.emit({ type: 'warning', text, ...(host && { host }) });
+        warned().add(`${host} ${text}`);
+      },
+    };
+  }
+
+  /** For `--step`. The changes are not known in advance, so each host gets one question. @returns the confirmed hosts */
+  async confirm(hosts: readonly string[], subject: string): Promise<readonly string[]> {
+    const { planned, roles, running } = this.#place;
+    const { confirm, check } = running.options;
+    if (confirm === undefined || check) return hosts;
+    const title = `all tasks of ${subject}`;
+    const proposal = {
+      play: planned.name,
+      role: roles[0] ?? '',
+      task: title,
+      changes: [{ what: 'run' }],
+      isRescue: false,
+    };
+    const confirmed: string[] = [];
+    for (const host of hosts) {
+      const answer = await confirm({ ...proposal, host }).catch((thrown: unknown) =>
+        asPlayError(thrown, 'failed'),
+      );
+      if (answer === true) confirmed.push(host);
+      else if (answer && answer.kind === 'aborted') throw answer;
+      else {
+        const outcome = answer
+          ? { status: 'failed' as const, error: answer }
+          : { status: 'skipped' as const };
+        await this.#begin({ host, role: 0, title, tags: [] }).end({ ...outcome, changes: [] });
+      }
+    }
+    return confirmed;
+  }
+
+  #host(name: string): InventoryHost {
+    return this.#hosts.get(name) ?? foreignHost(name, this.#place.running.options.inventory);
+  }
+
+  #login(name: string, vars: LoginVars): InventoryHost {
+    const key = JSON.stringify([name, vars]);
+    const host = this.#logins.get(key) ?? withLoginVars(this.#host(name), vars, this.#place.running);
+    this.#logins.set(key, host);
+    this.#lastLogins.set(name, host);
+    return host;
+  }
+
+  #begin({ host: name, role: at, title, tags }: Parameters<ForeignJob['begin']>[0]): ForeignTask {
+    const {
+      planned: { name: play },
+      roles,
+      standIn,
+      shells,
+      running,
+    } = this.#place;
+    const host = this.#host(name);
+    const role = roles[at] ?? '';
     const trace = this.#enter(host.name, role);
     trace.last = at;
-    running.tags.add(tags);
+    running.tags.merge({ known: tags, hasSeenTasks: true });
     const task = { ...standIn, title };
     // The program says itself what would change: a task may opt out of check mode.
     const events = { ...running, options: { ...running.options, check: false } };
@@ -54,16 +136,27 @@ export class ForeignTasks {
     if (!running.options.check) progress.applying();
     return {
       show: (text) => progress.show?.(text),
+      lose: (error) => {
+        // Nothing can be half done on a host that was never reached.
+        if (!running.options.check && running.pool.roundTrips(name) === 0) progress.applied();
+        this.#place.hosts.drop(name, error);
+      },
       end: async (outcome) => {
         const { status } = outcome;
         const durationMs = Math.round(performance.now() - started);
         if (status === 'failed') trace.failed ??= at;
-        if (status === 'would change' || status === 'unknown')
-          this.#place.pendingChanges(host.name).unknown({ ...task, isSelfContained: false });
-        if (status === 'changed' && !running.options.check && !trace.changed.has(role)) {
+        if (status === 'would change' || status === 'unknown') {
+          const pending = running.pendingChanges.get(name) ?? new PendingChanges();
+          running.pendingChanges.set(name, pending);
+          pending.unknown({ ...task, isSelfContained: false });
+        }
+        // A host that the program has not contacted, or that `ts-play undo` can't find, gets no record.
+        const login =
+          (this.#hosts.has(name) || running.options.inventory.hosts.has(name)) && this.#lastLogins.get(name);
+        if (status === 'changed' && !running.options.check && login && !trace.changed.has(role)) {
           trace.changed.add(role);
           // A record must not fail a run. The next command reports a lost host.
-          const record = await this.#record(host, role).catch(() => undefined);
+          const record = await this.#record(login, role).catch(() => undefined);
           if (record) progress.applying(record);
         }
         progress.done({ ...outcome, durationMs });
@@ -73,18 +166,28 @@ export class ForeignTasks {
 
   /** Ends the roles on a host. Until then each may still get a handler. */
   finish(host: string): void {
-    const { play, stages, hosts, running } = this.#place;
-    const { begun, last, failed = hosts.has(host) ? stages.length : last } = this.#traceOf(host);
-    for (const role of new Set(stages.map((stage) => stage.role))) {
-      const ok = stages.findLastIndex((stage) => stage.role === role) < failed;
+    const {
+      planned: { name: play },
+      roles,
+      hosts,
+      running,
+    } = this.#place;
+    const { begun, last, failed } = this.#traceOf(host);
+    const reached = failed ?? (hosts.has(host) && !this.halted.has(host) ? roles.length : last);
+    for (const role of new Set(roles)) {
+      // A play's own tasks can fail before its roles have begun.
+      const ok = roles.lastIndexOf(role) < reached && (roles[reached] !== 'tasks' || begun.has(role));
       if (ok) this.#enter(host, role);
       if (begun.has(role)) running.emit({ type: 'role-end', play, role, host, ok });
     }
-    if (failed < stages.length) hosts.leave(host);
+    if (failed !== undefined) hosts.leave(host);
   }
 
   #enter(host: string, role: string): Trace {
-    const { play, running } = this.#place;
+    const {
+      planned: { name: play },
+      running,
+    } = this.#place;
     const trace = this.#traceOf(host);
     if (!trace.begun.has(role)) running.emit({ type: 'role', play, role, host, tasks: [] });
     trace.begun.add(role);
@@ -99,8 +202,9 @@ export class ForeignTasks {
 
   /** Lets `ts-play undo` name the role among the things that it can't take back. */
   async #record(host: InventoryHost, role: string): Promise<RecordPlace | undefined> {
-    const { standIn, shells } = this.#place;
-    const task = { ...standIn, title: `role ${role}` };
+    const { standIn, planned, running } = this.#place;
+    const task = { ...standIn, title: role === 'tasks' ? `play ${planned.name}` : `role ${role}` };
+    const shells = new Shells({ ...planned, hosts: [host] }, running);
     const shell = await shells.of(host.name);
     const records = await shells.records(host.name, [], () => shell);
     const place = records.placeOf(task);

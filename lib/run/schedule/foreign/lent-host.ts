@@ -1,19 +1,44 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { loginVariable, withConnectionVars } from '../../../connection/host-login.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ForeignHost } from '../../../model/foreign.ts';
+import type { ForeignHost, LoginVars } from '../../../model/foreign.ts';
 import { uploadedPath } from '../../../model/task.ts';
 import { PlayError } from '../../../util/errors.ts';
+import { revealValue } from '../../../util/secrets/secret.ts';
 import { sh } from '../../../util/sh.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { Running } from '../running.ts';
+
+/** The host with the variables that differ from its own. Without any, the program shares the connection of typed tasks. */
+export function withLoginVars(
+  host: InventoryHost,
+  login: LoginVars,
+  { connections }: Running,
+): InventoryHost {
+  const differs = ([name, value]: readonly [string, unknown]) => {
+    try {
+      const own =
+        name === 'ansible_user' && !loginVariable(host)
+          ? connections.route(host).user
+          : revealValue(host.vars[name]);
+      return String(own) !== String(value);
+    } catch {
+      // Its template needs variables that only the program has.
+      return true;
+    }
+  };
+  return withConnectionVars(host, Object.fromEntries(Object.entries(login).filter(differs)));
+}
 
 /** A host for another program. It is contacted by the first call. */
 export function lentHost(
   host: InventoryHost,
   shells: Shells,
-  { connections, options }: Running,
+  { connections, options, pool }: Running,
 ): ForeignHost {
+  // The program may be waiting for the host to come up.
+  pool.allowRetry(host);
   const cut = (how: string) =>
     new PlayError({
       kind: 'failed',

@@ -1,110 +1,97 @@
+import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import { writtenHost, writtenVars } from '../../../inventory/vars/as-written.ts';
-import type { ForeignJob } from '../../../model/foreign.ts';
+import { asWritten, type Written, type WrittenVars } from '../../../inventory/vars/as-written.ts';
+import type { ForeignJob, RolesJob } from '../../../model/foreign.ts';
+import { withSecrets } from '../../../model/vars/values.ts';
 import { asPlayError } from '../../../util/errors.ts';
-import { currentVault } from '../../../vault/current.ts';
-import { namedHost } from '../../prepare/hosts-of.ts';
+import { foreignContext } from '../../prepare/foreign-context.ts';
+import { foreignHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
+import type { LaidOutStage } from '../layouts.ts';
 import { type ForeignPlace, ForeignTasks } from './foreign-tasks.ts';
-import { lentHost } from './lent-host.ts';
 
-interface ForeignBatch extends ForeignPlace {
-  readonly planned: PlannedPlay;
+interface ForeignBatch extends Omit<ForeignPlace, 'roles'> {
+  readonly laidOut: readonly LaidOutStage[];
   /** The hosts that have something to do. */
   readonly chosen: readonly InventoryHost[];
   /** Whether `--start-at-task` omits some of their tasks. */
   readonly startsWithin: boolean;
+  /** How many more hosts may fail. */
+  readonly mayFail: number;
 }
 
-/** Lets another program run adjacent roles. */
-export async function runForeign(batch: ForeignBatch): Promise<void> {
-  const { stages, hosts, running } = batch;
+/** Lets another program run adjacent roles. @returns the hosts that were stopped because too many others failed */
+export async function runForeign(batch: ForeignBatch): Promise<ReadonlySet<string>> {
+  const { laidOut, chosen, hosts, running } = batch;
   const { signal } = running.options;
-  const tasks = new ForeignTasks(batch);
-  // The program does not tell of the tasks that it leaves out.
-  running.tags.add(running.options.skipTags ?? []);
-  const confirmed: InventoryHost[] = [];
-  for (const host of batch.chosen) if (await isConfirmed(host, batch, tasks)) confirmed.push(host);
+  const roles = laidOut.map(({ stage }) => stage.role);
+  const tasks = new ForeignTasks({ ...batch, roles });
+  const confirmed = await tasks.confirm(
+    chosen.map(({ name }) => name),
+    roles.join(', '),
+  );
   try {
-    if (confirmed.length > 0) await stages[0]?.foreign?.run(jobOf({ ...batch, chosen: confirmed }, tasks));
+    if (confirmed.length > 0) await laidOut[0]?.stage.foreign?.run(jobOf(batch, confirmed, tasks));
   } catch (thrown) {
-    const error = asPlayError(thrown, 'failed', { role: stages[0]?.role });
+    const error = asPlayError(thrown, 'failed', { role: roles[0] });
     if (error.kind === 'aborted' || signal?.aborted) throw error;
-    for (const { name } of confirmed) hosts.drop(name, error);
+    for (const name of confirmed) hosts.drop(name, error);
   }
   signal?.throwIfAborted();
-  for (const { name } of batch.chosen) tasks.finish(name);
+  for (const { name } of chosen) tasks.finish(name);
+  return tasks.halted;
 }
 
-/** Nobody knows their changes in advance, so the question is about all of them. */
-async function isConfirmed(host: InventoryHost, batch: ForeignBatch, tasks: ForeignTasks): Promise<boolean> {
-  const { play, stages, running } = batch;
-  const { confirm, check } = running.options;
-  if (confirm === undefined || check) return true;
-  const title = `all tasks of ${stages.map(({ role }) => role).join(', ')}`;
-  const changes = [{ what: 'run' }];
-  const proposal = {
-    play,
-    role: stages[0]?.role ?? '',
-    host: host.name,
-    task: title,
-    changes,
-    isRescue: false,
-  };
-  const answer = await confirm(proposal).catch((thrown: unknown) => asPlayError(thrown, 'failed'));
-  if (answer === true) return true;
-  if (answer !== false && answer.kind === 'aborted') throw answer;
-  const outcome = answer ? { status: 'failed' as const, error: answer } : { status: 'skipped' as const };
-  await tasks.begin(host, { host: host.name, role: 0, title, tags: [] }).end({ ...outcome, changes: [] });
-  return false;
-}
-
-function jobOf(batch: ForeignBatch, tasks: ForeignTasks): ForeignJob {
-  const { planned, chosen, stages, hosts, shells, running } = batch;
-  const { options, emit } = running;
-  const { inventory } = options;
+function jobOf(batch: ForeignBatch, hosts: readonly string[], { job }: ForeignTasks): RolesJob {
+  const { planned, laidOut, mayFail, running } = batch;
   const { play } = planned;
-  const all = new Map([...inventory.hosts.values(), ...planned.hosts].map((host) => [host.name, host]));
-  const hostOf = (name: string) => all.get(name) ?? namedHost(name, inventory);
+  const roles = planned.roles.flatMap(({ use: { foreign, tags } }) => {
+    const laid = laidOut.find(({ stage }) => stage.foreign === foreign);
+    const skippedHosts = laid ? hosts.filter((name) => !laid.tasks.get(name)?.length) : [];
+    return foreign ? { foreign, tags: [...(play.tags ?? []), ...tags], skippedHosts } : [];
+  });
+  const defaults = Object.entries(play.vars?.properties ?? {}).flatMap(([name, schema]) =>
+    'default' in schema ? [[name, asWritten(withSecrets(schema.default, schema))] as const] : [],
+  );
   return {
+    ...job,
+    ...{ roles, hosts, mayFail },
+    context: foreignContext(
+      running.playbook,
+      { ...running.options, forks: batch.hosts.forks },
+      planned.hosts,
+    ),
     play: planned.name,
-    roles: stages.flatMap(({ foreign, tags = [] }) => (foreign ? { foreign, tags } : [])),
-    hosts: chosen.map(({ name }) => name),
+    selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.foreign)),
     playHosts: planned.hosts.map(({ name }) => name),
-    failedHosts: hosts.failed,
-    inventory: {
-      hosts: new Map([...all].map(([name, host]) => [name, writtenHost(host)])),
-      groups: inventory.groups,
-      playbookFolder: inventory.playbookFolder,
-    },
-    extraVars: writtenVars(running.extra.vars),
-    become: (play.become === true ? options.become || true : play.become) ?? options.become,
-    user: options.user,
-    strategy: play.strategy ?? 'linear',
-    forks: hosts.forks,
-    check: options.check ?? false,
-    drift: options.drift ?? false,
-    diff: options.diff ?? false,
-    tags: options.tags ?? [],
-    skipTags: options.skipTags ?? [],
-    startAtTask: batch.startsWithin ? options.startAtTask : undefined,
-    signal: options.signal,
-    vaultPasswords,
-    host: (name) => lentHost(hostOf(name), shells, running),
-    begin: (task) => tasks.begin(hostOf(task.host), task),
-    hide: (value) => running.redactor.learn(value),
-    drop: (host, error) => hosts.drop(host, error),
-    warn: (text, host) => emit({ type: 'warning', text, ...(host && { host }) }),
+    removedHosts: batch.hosts.failed,
+    hasStartTask: batch.startsWithin,
+    keywords: play,
+    playDefaults: new Map(defaults),
+    roleDefaults: (name) => roleDefaults(foreignHost(name, running.options.inventory), planned, job.warn),
   };
 }
 
-/** One that can't be read is an error only where a file needs it. */
-async function vaultPasswords(): Promise<readonly Buffer[]> {
-  const results = await Promise.allSettled(
-    currentVault().identities.map(async (identity) => {
-      if (identity.isSlow?.()) await identity.load?.();
-      return identity.password();
-    }),
+/** In Ansible, each role sees the defaults of the play's other roles. That must stay true when one of them is ported. */
+function roleDefaults(
+  host: InventoryHost,
+  { play, views }: PlannedPlay,
+  warn: ForeignJob['warn'],
+): WrittenVars {
+  const scope = views.scope(
+    host,
+    play.roles?.filter(({ foreign, selfContained }) => !foreign && !selfContained),
   );
-  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const defaults = new Map<string, Written>();
+  for (const name of Object.keys(scope.vars).filter((each) => !Object.hasOwn(host.vars, each))) {
+    const { missing } = factBook().attempt(() => {
+      const { value, template } = scope.entryOf(name) ?? { value: scope.vars[name], template: undefined };
+      if (value !== undefined) defaults.set(name, asWritten(value, template));
+    });
+    if (missing)
+      warn(
+        `Ansible roles do not see ${name}, because the typed role that sets it has not read its facts yet`,
+      );
+  }
+  return defaults;
 }

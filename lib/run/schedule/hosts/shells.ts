@@ -71,9 +71,12 @@ export class Shells {
       return { session: await open(undefined) };
     const own = becomeUser(host, this.#planned.play.become, options.become, connections, options);
     if (user === own?.user) return { session: await open(own) };
-    if (user !== 'root') return { session: await open(own?.user === 'root' ? own : undefined), as: user };
+    if (own?.user === 'root') return { session: await open(own), as: user };
     const vars = overlay(host.vars, { ansible_become: true, ansible_become_user: user });
-    return { session: await open(becomeUser({ ...host, vars }, user, undefined, connections, options)) };
+    const become = becomeUser({ ...host, vars }, user, undefined, connections, options);
+    // `as` needs sudo.
+    if (user !== 'root' && become?.method === 'sudo') return { session: await open(undefined), as: user };
+    return { session: await open(become) };
   }
 
   /** What records the changes of a step on a host. */

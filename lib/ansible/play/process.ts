@@ -1,0 +1,71 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onAbort } from '../../util/abort.ts';
+import { ansibleEnvironment, ansibleProgram } from '../../util/ansible-program.ts';
+import { killTree } from '../../util/kill-tree.ts';
+import { packageRoot, refuseBundled } from '../../util/package.ts';
+import { findAnsible } from '../installation.ts';
+import { type Answer, serve } from './socket.ts';
+
+/** For how many milliseconds its output is read after its end: a process of a local task may keep it open. */
+const DRAIN_MS = 500;
+/** The path of a Unix socket has about 100 bytes, and Python makes further ones below the workspace. */
+const LONGEST_TMP = 40;
+
+/** The files that Ansible loads from this package. @throws Error in a program's bundle */
+export function pythonFolder(): string {
+  refuseBundled();
+  return join(packageRoot, 'lib/ansible/play/python');
+}
+
+interface Launch {
+  readonly options: readonly string[];
+  /** None for roles, whose play is not a file. */
+  readonly playbook: string | undefined;
+  readonly answer: Answer;
+  readonly onStderr: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Runs `ansible-playbook` in a private directory until it ends or the signal aborts. @returns how it has ended */
+export async function runAnsible(launch: Launch): Promise<string> {
+  const workspace = mkdtempSync(join(tmpdir().length > LONGEST_TMP ? '/tmp' : tmpdir(), 'ts-play-ansible-'));
+  const remove = () => rmSync(workspace, { recursive: true, force: true, maxRetries: 3 });
+  process.once('exit', remove);
+  try {
+    cpSync(pythonFolder(), workspace, { recursive: true });
+    const close = await serve(join(workspace, 'socket'), launch.answer);
+    return await runPython(join(workspace, 'ts_play_main.py'), launch).finally(close);
+  } finally {
+    process.off('exit', remove);
+    remove();
+  }
+}
+
+async function runPython(main: string, { options, playbook, onStderr, signal }: Launch): Promise<string> {
+  signal.throwIfAborted();
+  const { python, package: folder } = findAnsible();
+  // Ansible requires an existing file, even if it does not read it.
+  const args = [main, dirname(folder), ansibleProgram('ansible-playbook'), ...options, playbook ?? main];
+  // In its own session it gets no Ctrl-C, and can't use the terminal.
+  const child = spawn(python, args, {
+    env: ansibleEnvironment(),
+    detached: true,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  child.stderr.setEncoding('utf8').on('data', onStderr);
+  const kill = () => killTree(child);
+  const release = onAbort([signal], kill);
+  process.prependOnceListener('exit', kill);
+  child.once('exit', () => setTimeout(kill, DRAIN_MS).unref());
+  try {
+    const [code, killedBy] = await once(child, 'close');
+    return killedBy ? `the signal ${killedBy}` : `exit code ${code}`;
+  } finally {
+    release();
+    process.off('exit', kill);
+  }
+}

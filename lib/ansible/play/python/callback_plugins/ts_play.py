@@ -1,0 +1,90 @@
+"""Tells ts-play about tasks and their results."""
+import json
+import sys
+
+from ansible.plugins.callback import CallbackBase
+from ts_play_outline import locate
+from ts_play_socket import ask, to_json
+
+
+def part(result, name):
+    """These attributes are public since 2.19."""
+    return getattr(result, name if hasattr(result, name) else '_' + name)
+
+
+def queue_manager():
+    """The caller of all callbacks. Only it knows which failures are rescued, and which hosts others have failed."""
+    frame = sys._getframe()
+    while not hasattr(frame.f_locals.get('self'), '_failed_hosts'):
+        frame = frame.f_back
+    return frame.f_locals['self']
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = 'stdout'
+    CALLBACK_NAME = 'ts_play'
+
+    def __init__(self, *args, **kwargs):
+        super().__init__(*args, **kwargs)
+        self._names = {}
+        self._rescued = {}
+        self._play = None
+
+    def v2_playbook_on_play_start(self, play):
+        self._play = play
+
+    def v2_playbook_on_task_start(self, task, is_conditional):
+        # Only now are the templates in its name evaluated.
+        self._names[task._uuid] = task.name
+
+    def v2_playbook_on_handler_task_start(self, task):
+        self._names[task._uuid] = task.name
+
+    def v2_runner_on_start(self, host, task):
+        ask(type='task', **self._describe(host, task))
+
+    def v2_runner_on_ok(self, result):
+        self._result('ok', result)
+
+    def v2_runner_on_skipped(self, result):
+        # Ansible counts no task of `meta`, and tells of one only if it is skipped.
+        if part(result, 'task').action.split('.')[-1] != 'meta':
+            self._result('skipped', result)
+
+    def v2_runner_on_failed(self, result, ignore_errors=False):
+        host = part(result, 'host').name
+        before, self._rescued[host] = self._rescued.get(host, 0), queue_manager()._stats.rescued.get(host, 0)
+        self._result('ignored' if ignore_errors else 'rescued' if self._rescued[host] > before else 'failed', result)
+
+    def v2_runner_on_unreachable(self, result):
+        is_lost = part(result, 'host').name in queue_manager()._unreachable_hosts
+        self._result('unreachable' if is_lost else 'ignored', result)
+
+    def _result(self, status, result):
+        task, data = part(result, 'task'), part(result, 'result')
+        self._handle_warnings(data)
+        data = {key: value for key, value in data.items() if key not in ('ansible_facts', 'invocation', 'exception')}
+        answer = ask(
+            type='result',
+            status=status,
+            # JSON has no NaN.
+            result=json.loads(to_json(data), parse_constant=str),
+            action=task.action.split('.')[-1],
+            isReal=task.check_mode is False,
+            notifies=task.notify or [],
+            **self._describe(part(result, 'host'), task)
+        )
+        if 'maxFailPercentage' in answer:
+            self._play.max_fail_percentage = answer['maxFailPercentage']
+
+    def _describe(self, host, task):
+        role, title = locate(task, self._play, self._names.get(task._uuid))
+        return dict(
+            host=host.name,
+            id=task._uuid,
+            role=role,
+            title=title,
+            tags=[str(tag) for tag in task.tags],
+            isHandler=type(task).__name__.startswith('Handler'),
+        )

@@ -1,0 +1,62 @@
+"""Loads a role as ansible-playbook does, and lists the tasks that are known without a host."""
+import os
+
+from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.block import Block
+from ansible.playbook.play import Play
+from ansible.vars.manager import VariableManager
+
+
+def tasks_in(blocks):
+    for each in blocks:
+        if isinstance(each, Block):
+            yield from tasks_in([*each.block, *each.rescue, *each.always])
+        elif not each.implicit:
+            yield each
+
+
+def as_list(value):
+    return [str(each) for each in (value if isinstance(value, list) else [value]) if each]
+
+
+def files_of(role):
+    yield role._role_path
+    for name in ('tasks', 'handlers', 'meta', 'defaults', 'vars'):
+        for folder, _, files in os.walk(os.path.join(role._role_path, name)):
+            yield folder
+            yield from (os.path.join(folder, file) for file in files)
+
+
+def answer(given):
+    constants.DEFAULT_ROLES_PATH = [*given['paths'], *constants.DEFAULT_ROLES_PATH]
+    data = DataLoader()
+    data.set_basedir(given['basedir'])
+    variables = VariableManager(loader=data, inventory=InventoryManager(loader=data, parse=False))
+    try:
+        play = Play.load({'hosts': 'all', 'roles': [{'role': given['name']}]}, variables, data)
+        tasks = list(tasks_in(play.compile()))
+        handlers = list(tasks_in(play.compile_roles_handlers() + play.handlers))
+    except AnsibleError as error:
+        return {'error': str(error), 'paths': constants.DEFAULT_ROLES_PATH}
+    top = play.get_roles()[0]
+    roles = [each for role in play.get_roles() for each in (role, *role.get_all_dependencies())]
+
+    def title(task):
+        own = task.name or task.action
+        return own if task._role._uuid == top._uuid else '%s : %s' % (task._role.get_name(), own)
+
+    return {
+        'tasks': [{'title': title(task), 'tags': [str(tag) for tag in task.tags]} for task in tasks],
+        'hasIncludes': any(task.action.split('.')[-1].startswith(('include_t', 'include_r')) for task in tasks),
+        'notifies': [name for task in tasks + handlers for name in as_list(task.notify)],
+        'handlers': [name for each in handlers for name in (each.name or '', each.get_name(), *as_list(getattr(each, 'listen', None)))],
+        'watched': [
+            *data._FILE_CACHE,
+            *([constants.CONFIG_FILE] if constants.CONFIG_FILE else []),
+            *(os.path.join(path, role.get_name()) for path in constants.DEFAULT_ROLES_PATH for role in roles),
+            *(file for role in roles for file in files_of(role)),
+        ],
+    }

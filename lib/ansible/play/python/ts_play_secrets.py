@@ -1,0 +1,83 @@
+"""Gives Ansible the passwords of the run, and reports everything that Ansible decrypts before it can be printed."""
+import base64
+import re
+
+import yaml
+from ansible.cli import CLI
+from ansible.parsing import vault
+from ansible.utils.display import Display
+from ts_play_hooks import HAS_DATA_TAGS, trusted, wrap
+from ts_play_socket import require
+
+# Larger files are payloads, for which Ansible shows no diff. In bytes.
+MAX_SEARCHED = 1 << 20
+JINJA = re.compile(r'\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}', re.S)
+
+
+def scalars_in(node, seen):
+    if id(node) in seen:
+        return []
+    seen.add(id(node))
+    if isinstance(node, yaml.ScalarNode):
+        return [node.value]
+    children = [value for _, value in node.value] if isinstance(node, yaml.MappingNode) else node.value
+    return [value for child in children for value in scalars_in(child, seen)]
+
+
+def secrets_in(text):
+    """The plaintext may be used as a whole or as variables, so its lines and its YAML values are both secrets."""
+    try:
+        documents = yaml.compose_all(text, Loader=getattr(yaml, 'CSafeLoader', yaml.SafeLoader))
+        values = [value for node in documents if isinstance(node, yaml.CollectionNode) for value in scalars_in(node, set())]
+    except yaml.YAMLError:
+        values = []
+    # A key without a value and a line such as `---` reveal nothing.
+    whole = [line for line in text.splitlines() if re.search(r'\w.*[^:]$', line)] if values else [text]
+    fragments = [part for value in values for part in JINJA.split(value) if len(part) >= 4]
+    return list({each for value in whole + values + fragments for each in (value, value.strip())})
+
+
+def report_decryptions():
+    reported = set()
+
+    @wrap(vault.VaultLib, 'decrypt_and_get_vault_id')
+    def decrypt(original, *args, **kwargs):
+        result = original(*args, **kwargs)
+        plain = result[0]
+        if len(plain) <= MAX_SEARCHED and b'\0' not in plain and plain not in reported:
+            require(type='hide', values=secrets_in(plain.decode('utf-8', 'replace')))
+            reported.add(plain)
+        return result
+
+
+def use_passwords(setup):
+    secrets = [('default', vault.VaultSecret(base64.b64decode(each))) for each in setup['vaultPasswords']]
+    if HAS_DATA_TAGS:
+        vault.VaultSecretsContext.initialize(vault.VaultSecretsContext(secrets))
+    CLI.setup_vault_secrets = staticmethod(lambda *args, **kwargs: secrets)
+    CLI.ask_passwords = staticmethod(lambda: (None, setup.get('becomePassword')))
+
+
+def accept_secret_tags():
+    """Lets Ansible read files that contain tags of ts-play, such as !secret-env."""
+    if HAS_DATA_TAGS:
+        from ansible._internal._yaml._loader import AnsibleLoader
+    else:
+        from ansible.parsing.yaml.loader import AnsibleLoader
+        from ts_play_vars import resolve_secrets_in_vars
+        resolve_secrets_in_vars()
+
+    def construct(loader, _suffix, node):
+        file = loader._origin.path if HAS_DATA_TAGS else loader._ansible_file_name
+        place = {'file': file or '-e', 'line': node.start_mark.line + 1}
+        return trusted(require(type='tag', tag=node.tag, text=node.value, place=place)['template'])
+
+    AnsibleLoader.add_multi_constructor('!secret', construct)
+
+
+def install(setup):
+    use_passwords(setup)
+    report_decryptions()
+    accept_secret_tags()
+    # A secret that is wrapped over two lines would not be recognized.
+    Display().columns = 10000

@@ -1,0 +1,54 @@
+import type { ForeignJob } from '../../model/foreign.ts';
+import { onAbort } from '../../util/abort.ts';
+import type { PlayMessage } from './messages.ts';
+import type { Progress } from './progress.ts';
+import type { AnsibleSession, PlayOrder, Stop } from './session.ts';
+import { Transport } from './transport.ts';
+
+interface PlayRun {
+  readonly job: ForeignJob;
+  readonly progress: Progress;
+  readonly order: PlayOrder;
+  /** Gets the hosts that the play matches. @returns those that must not run it */
+  exclude(hosts: readonly string[]): Promise<readonly string[]>;
+  /** Called for a host that has become unreachable. @returns the play's new `max_fail_percentage`, if it has one */
+  onUnreachable?(): number | undefined;
+}
+
+/** Runs one play of a playbook or of roles over the run's connections, and reports its tasks. @returns also Ansible's error output */
+export async function runPlay(
+  session: AnsibleSession,
+  run: PlayRun,
+): Promise<Stop & { readonly errors: string }> {
+  const { job, progress, order } = run;
+  const transport = new Transport(job, (host) => progress.titleOn(host));
+  const answer = async (message: PlayMessage, gone: AbortSignal): Promise<object> => {
+    switch (message.type) {
+      case 'hosts':
+        return { excluded: await run.exclude(message.hosts) };
+      case 'task':
+        progress.begin(message);
+        return {};
+      case 'result': {
+        const isLost = message.status === 'unreachable';
+        await progress.end(
+          message,
+          isLost ? transport.errorIn(JSON.stringify(message.result), message.host) : undefined,
+        );
+        return isLost ? { maxFailPercentage: run.onUnreachable?.() } : {};
+      }
+      case 'reset':
+        job.resetConnection(message.host);
+        return {};
+      default:
+        return transport.carry(message, gone);
+    }
+  };
+  const release = onAbort([job.signal], () => void session.close());
+  const stop = await session.play(order, answer).finally(release);
+  progress.warnOfHandlers(stop.type === 'exit' ? progress.hosts : (stop.failed ?? []));
+  job.signal?.throwIfAborted();
+  const { warnings, errors } = session.takeOutput();
+  for (const text of warnings) job.warn(text);
+  return { ...stop, errors };
+}

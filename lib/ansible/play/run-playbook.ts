@@ -1,0 +1,103 @@
+import { relative } from 'node:path';
+import type { ForeignContext, ForeignPlay, OpenPlaybook, PlayJob, PlayResult } from '../../model/foreign.ts';
+import { ansibleProgram } from '../../util/ansible-program.ts';
+import { inputError, PlayError } from '../../util/errors.ts';
+import { Mistakes } from '../../util/mistakes.ts';
+import { withoutSecrets } from '../../util/secrets/redact.ts';
+import type { PlayOutline } from './messages.ts';
+import { Progress } from './progress.ts';
+import { runPlay } from './run-play.ts';
+import { AnsibleSession } from './session.ts';
+import { standIn } from './stand-in.ts';
+
+/**
+ * Has Ansible load a playbook. The same process runs it later, so Ansible starts only once.
+ * @throws PlayError `input` if it can't be loaded
+ */
+export async function openPlaybook(path: string, context: ForeignContext): Promise<OpenPlaybook> {
+  const file = relative('.', path);
+  ansibleProgram('ansible-playbook', `the playbook ${file}`);
+  const session = new AnsibleSession(context, path);
+  const stop = await session.loaded;
+  const { warnings, errors } = session.takeOutput();
+  if (stop.type !== 'pause')
+    throw inputError(`Ansible can't load the playbook ${file}`, {
+      why: errors,
+      next: adviceFor(errors, file),
+    });
+  const outlines = stop.plays ?? [];
+  const problems = outlines.flatMap((outline) => outline.problems);
+  const mistakes = new Mistakes();
+  for (const { what, next, place } of problems.filter(({ isCertain }) => isCertain)) {
+    const [, source = path, line = 1] = /^(.+):(\d+)$/.exec(place) ?? [];
+    mistakes.add(inputError(what, { where: { file: relative('.', source), line: Number(line) }, next }));
+  }
+  const uncertain = problems.filter(({ isCertain }) => !isCertain);
+  return {
+    plays: outlines.map(
+      (outline, index): ForeignPlay => ({
+        ...outline,
+        file,
+        standIn: standIn(() => file),
+        // Events do not redact the names of plays.
+        name: outline.isNameTemplated ? withoutSecrets(outline.name) : outline.name,
+        run: (job) => runOutlined(session, outline, index, job),
+      }),
+    ),
+    error: mistakes.error,
+    warnings: [
+      ...warnings,
+      ...uncertain.map(
+        ({ what, next, place }) => `${relative('.', place)} fails if it runs: ${what}; ${next}`,
+      ),
+    ],
+    close: () => session.close(),
+  };
+}
+
+function adviceFor(errors: string, file: string): string {
+  if (/must be a list of plays/i.test(errors)) return `if it is the inventory: ts-play site.yml -i ${file}`;
+  if (/decrypt|vault secret/i.test(errors))
+    return 'give the password with --vault-password-file FILE or --ask-vault-pass';
+  if (/is undefined/.test(errors)) return 'set the variable with -e NAME=VALUE';
+  if (/was not found|couldn't resolve/i.test(errors))
+    return 'correct the name, or install it: ansible-galaxy install -r requirements.yml';
+  return `check it: ansible-playbook --syntax-check ${file}`;
+}
+
+async function runOutlined(
+  session: AnsibleSession,
+  { roles, tasks }: PlayOutline,
+  play: number,
+  job: PlayJob,
+): Promise<PlayResult> {
+  const progress = new Progress(job, (role) => role ?? roles.length);
+  let hosts: readonly string[] = [];
+  const stop = await runPlay(session, {
+    job,
+    progress,
+    order: { play, removed: job.removedHosts, continuing: [], hasStartTask: job.hasStartTask },
+    async exclude(all) {
+      hosts = await job.start(all);
+      // Ansible handles failed hosts itself: `meta: clear_host_errors` can revive them.
+      return all.filter((host) => !hosts.includes(host) && !job.removedHosts.includes(host));
+    },
+  });
+  if (stop.type === 'exit')
+    throw new PlayError({
+      kind: 'failed',
+      what: `ansible-playbook has ended with ${stop.how}`,
+      why: stop.errors,
+    });
+  const { failed = [] } = stop;
+  const isAborted = stop.type === 'end' && stop.isAborted;
+  const isUnstarted = (host: string) => isAborted && tasks.length > 0 && !progress.hosts.includes(host);
+  const stopped = hosts.filter(
+    (host) => !progress.failed.includes(host) && (failed.includes(host) || isUnstarted(host)),
+  );
+  // Without any failed task, the run would otherwise succeed.
+  if (progress.failed.length === 0)
+    progress.stop(isAborted ? hosts : stopped, stop.errors, 'Ansible has stopped the play');
+  else job.halt(stopped);
+  return { failed, isAborted };
+}

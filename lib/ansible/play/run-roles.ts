@@ -1,0 +1,110 @@
+import { resolve } from 'node:path';
+import type { Written } from '../../inventory/vars/as-written.ts';
+import type { Foreign, RolesJob } from '../../model/foreign.ts';
+import { Progress } from './progress.ts';
+import type { RoleSearch } from './role-outline.ts';
+import { runPlay } from './run-play.ts';
+import { AnsibleSession } from './session.ts';
+import { mapOf, type YamlWriter } from './yaml.ts';
+
+/** One call of `ansibleRole`. */
+export interface AnsibleRole extends Foreign, RoleSearch {
+  readonly vars: Written;
+  readonly varsFiles: readonly string[];
+  readonly gatherFacts: boolean | undefined;
+  /** A Jinja expression; or true if the engine has evaluated the condition for each host. */
+  readonly condition: string | boolean;
+  readonly become: boolean | string | undefined;
+}
+
+/** Runs adjacent roles in one `ansible-playbook`. */
+export async function runRoles(job: RolesJob): Promise<void> {
+  const { selected, hosts } = job;
+  const session = new AnsibleSession(job.context, (yaml) => rolesSetup(job, yaml));
+  const progress = new Progress(job, (role) =>
+    role !== null && selected.includes(role) ? selected.indexOf(role) : undefined,
+  );
+  let unreachable = 0;
+  const stop = await runPlay(session, {
+    job,
+    progress,
+    order: {
+      play: 0,
+      removed: job.removedHosts,
+      continuing: selected.includes(0) ? [] : hosts,
+      hasStartTask: job.hasStartTask,
+    },
+    exclude: async (all) => all.filter((host) => !hosts.includes(host)),
+    onUnreachable: () => maxFailPercentage(job, ++unreachable),
+  }).finally(() => session.close());
+  if (stop.type === 'exit')
+    return progress.stop(hosts, stop.errors, `ansible-playbook has ended with ${stop.how}`);
+  const stopped = hosts.filter((host) => stop.failed?.includes(host) && !progress.failed.includes(host));
+  if (progress.failed.length > job.mayFail) job.halt(stopped);
+  else
+    progress.stop(
+      stopped,
+      stop.errors || 'a task with run_once or any_errors_fatal has failed on another host',
+    );
+  if (selected.includes(job.roles.length - 1)) return;
+  for (const name of progress.finalHandlers)
+    job.warn(
+      `the handler "${name}" ran before the next typed role; Ansible would run it once, after the play's last role`,
+    );
+}
+
+/** Unlike `maxFailed`, Ansible's limit does not count unreachable hosts. */
+function maxFailPercentage({ mayFail, hosts }: RolesJob, unreachable: number): number | undefined {
+  return mayFail < hosts.length ? (100 * (mayFail - unreachable + 0.5)) / hosts.length : undefined;
+}
+
+function rolesSetup(job: RolesJob, yaml: YamlWriter): object {
+  // The engine joins only roles of one program.
+  const roles = job.roles.map(({ foreign }) => foreign as AnsibleRole);
+  const folders = [...new Set(roles.flatMap((role) => role.folders))];
+  const document = mapOf({
+    play: playOf(job, roles),
+    playDefaults: { pairs: [...job.playDefaults] },
+    roleDefaults: { pairs: job.hosts.map((host) => [host, { pairs: [...job.roleDefaults(host)] }]) },
+  });
+  const basedir = resolve(job.context.inventory.playbookFolder ?? folders[0] ?? '.');
+  return { folders, basedir, selected: job.selected, document: yaml.document(document) };
+}
+
+function playOf(job: RolesJob, roles: readonly AnsibleRole[]): Written {
+  const { strategy = 'linear', anyErrorsFatal, become, remoteUser } = job.keywords;
+  const gathering = job.selected.map((index) => roles[index]?.gatherFacts);
+  const limit = maxFailPercentage(job, 0);
+  return mapOf({
+    name: job.play,
+    // One pattern, because some callbacks read only the first.
+    hosts: job.playHosts.join(),
+    // Only this strategy stops at a limit.
+    strategy: limit !== undefined || anyErrorsFatal ? 'linear' : strategy,
+    max_fail_percentage: limit,
+    any_errors_fatal: anyErrorsFatal,
+    gather_facts: gathering.includes(false) ? false : gathering.find(Boolean),
+    remote_user: remoteUser,
+    ...becomeKeywords(become),
+    vars_files: { items: roles.flatMap(({ varsFiles }) => varsFiles.map((template) => ({ template }))) },
+    roles: { items: roles.map((role, index) => entryOf(role, job.roles[index])) },
+  });
+}
+
+function entryOf(
+  { name, vars, condition, become }: AnsibleRole,
+  { tags = [], skippedHosts = [] }: Partial<RolesJob['roles'][number]> = {},
+): Written {
+  const when = condition === true ? `inventory_hostname not in ${JSON.stringify(skippedHosts)}` : condition;
+  return mapOf({
+    role: name,
+    vars,
+    tags: { items: tags },
+    when: when ? { template: when } : undefined,
+    ...becomeKeywords(become),
+  });
+}
+
+function becomeKeywords(become: boolean | string | undefined): Readonly<Record<string, Written | undefined>> {
+  return typeof become === 'string' ? { become: true, become_user: become } : { become };
+}

@@ -1,0 +1,80 @@
+// What every `ansible-playbook` of a run gets: options, inventory, variables and passwords.
+import { dirname } from 'node:path';
+import { NAMES } from '../../connection/known-vars.ts';
+import type { Written } from '../../inventory/vars/as-written.ts';
+import type { ForeignContext } from '../../model/foreign.ts';
+import { mapOf, type YamlWriter } from './yaml.ts';
+
+const LOGIN_SETTINGS = [
+  'connection',
+  'address',
+  'port',
+  'user',
+  'keyFile',
+  'password',
+  'checking',
+  'args',
+  'timeout',
+] as const;
+
+/** The command line. It contains no variables, because other users can read it. */
+export function optionsOf({ options, inventory }: ForeignContext, isPlaybook: boolean): readonly string[] {
+  const { become } = options;
+  const all = {
+    inventory: inventory.sources,
+    // The hosts of roles are already limited.
+    limit: isPlaybook && options.limit,
+    forks: options.forks,
+    check: options.check,
+    diff: options.diff,
+    tags: options.tags,
+    'skip-tags': options.skipTags,
+    'start-at-task': options.startAtTask,
+    user: options.user,
+    'private-key': options.privateKeyFile,
+    become: Boolean(become),
+    'become-user': typeof become === 'string' && become,
+    'become-method': options.becomeMethod,
+  };
+  return Object.entries(all).flatMap(([name, values]) =>
+    [values].flat().flatMap((value) => (value === true ? `--${name}` : value ? `--${name}=${value}` : [])),
+  );
+}
+
+/** The data for the hooks in `python/`. */
+export async function setupOf(context: ForeignContext, yaml: YamlWriter): Promise<object> {
+  const { inventory, options, connections } = context;
+  const { sources, varsFolders, mergesMaps, localHosts } = inventory;
+  return {
+    ...{ sources, varsFolders, mergesMaps, localHosts },
+    hosts: inventory.groups.get('all') ?? [],
+    limit: options.limit,
+    extraVars: yaml.document({ pairs: [...context.extraVars] }),
+    extraFiles: context.extraFiles,
+    vaultPasswords: (await context.vaultPasswords()).map((password) => password.toString('base64')),
+    becomePassword: options.becomePassword?.reveal(),
+    connections: connections.flatMap(({ names }) => names),
+    loginVars: [
+      ...LOGIN_SETTINGS.flatMap((setting) => NAMES[setting]),
+      ...connections.flatMap(({ uses = [] }) => uses),
+      'lab_name',
+    ],
+    becomeVars: [...NAMES.becomeMethod, ...NAMES.becomePassword, ...NAMES.becomeProgram],
+  };
+}
+
+/** The inventory, if Ansible can't read its sources. */
+export function translatedInventory({ inventory }: ForeignContext): Written {
+  const { hosts, common } = inventory.translate();
+  const varsOf = (name: string): Written => {
+    const { vars = [], file = null } = hosts.get(name) ?? {};
+    return {
+      pairs: [...new Map([['inventory_file', file], ['inventory_dir', file && dirname(file)], ...vars])],
+    };
+  };
+  return mapOf({
+    hosts: { pairs: (inventory.groups.get('all') ?? []).map((name) => [name, varsOf(name)]) },
+    groups: { pairs: [...inventory.groups].map(([name, items]) => [name, { items }]) },
+    common: { pairs: [...common] },
+  });
+}

@@ -1,0 +1,89 @@
+import { isUtf8 } from 'node:buffer';
+import { readFile, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Reply } from '../../model/fact.ts';
+import type { ForeignJob } from '../../model/foreign.ts';
+import { asPlayError, type PlayError } from '../../util/errors.ts';
+import { perRun } from '../../util/run-scope.ts';
+import { type Script, sh } from '../../util/sh.ts';
+import type { CopyMessage, ExecMessage } from './messages.ts';
+import { entering, reloadEnvironment } from './surroundings.ts';
+
+/** Larger files are uploaded on a channel of their own, which costs more round trips. In bytes. */
+const INLINE = 512 * 1024;
+
+/** By host, the variables that /etc/environment has had during the run. */
+const environments = perRun(() => new Map<string, readonly string[]>());
+
+/** Carries Ansible's commands and files over the run's connections. */
+export class Transport {
+  readonly #job: ForeignJob;
+  readonly #titleOn: (host: string) => string;
+  /** The last error of each host. */
+  readonly #errors = new Map<string, PlayError>();
+
+  /** @param titleOn the task that runs on a host, for other runs */
+  constructor(job: ForeignJob, titleOn: (host: string) => string) {
+    this.#job = job;
+    this.#titleOn = titleOn;
+  }
+
+  /** @throws Error if the host can't be used: Ansible then takes it for unreachable */
+  async carry(message: ExecMessage | CopyMessage, signal: AbortSignal): Promise<Reply> {
+    try {
+      return await (message.type === 'exec' ? this.#exec(message, signal) : this.#copy(message, signal));
+    } catch (thrown) {
+      const error = asPlayError(thrown, 'failed', { host: message.host });
+      // The host is still usable, so `ignore_errors` and `rescue` apply.
+      if (error.what.startsWith('the host printed more')) return { code: 1, stdout: '', stderr: error.what };
+      this.#errors.set(message.host, error);
+      throw new Error(`${message.host}: ${error.what}`);
+    }
+  }
+
+  /** The error behind a text of Ansible. It is that of another host if the task was delegated. */
+  errorIn(text: string, host: string): PlayError | undefined {
+    const named = [...this.#errors].find(([name, { what }]) => text.includes(`${name}: ${what}`));
+    return named?.[1] ?? this.#errors.get(host);
+  }
+
+  async #exec(message: ExecMessage, signal: AbortSignal): Promise<Reply> {
+    const { host: name, command, stdin, user, flags, login, folder } = message;
+    const host = this.#job.host(name, login);
+    if (flags) this.#job.warn(`become_flags have no effect together with a become password: ${flags}`);
+    const known = environments().get(name) ?? [];
+    // The dots keep a last line break.
+    const script = sh`${entering(user, host.login, folder ?? undefined)}
+names=
+${user === null || user === host.login ? sh`:` : reloadEnvironment(known)}
+${printing(Buffer.from(stdin, 'base64'))} | ( eval ${command} )
+code=$?; printf .; printf '.%s' "$names" >&2; exit "$code"`;
+    const reply = await host.run({ title: this.#titleOn(name), script, user: user ?? undefined, signal });
+    const [, stderr = reply.stderr, names = ''] = /^(.*)\.((?: [a-z_]\w*)*)$/is.exec(reply.stderr) ?? [];
+    environments().set(name, [...new Set([...known, ...names.split(' ').slice(1)])]);
+    return { ...reply, stdout: reply.stdout.replace(/\.$/, ''), stderr };
+  }
+
+  async #copy(
+    { type, host: name, login, folder, local, ...rest }: CopyMessage,
+    signal: AbortSignal,
+  ): Promise<Reply> {
+    const remote = folder === null ? rest.remote : resolve(folder, rest.remote);
+    const host = this.#job.host(name, login);
+    const title = this.#titleOn(name);
+    if (type === 'get') {
+      const error = await host.get(remote, local).catch((thrown: unknown) => asPlayError(thrown, 'failed'));
+      if (error && error.kind !== 'failed') throw error;
+      return { code: error ? 1 : 0, stdout: '', stderr: error?.why ?? error?.what ?? '' };
+    }
+    if ((await stat(local)).size > INLINE) return host.put(title, local, remote);
+    return host.run({ title, script: sh`${printing(await readFile(local))} >${remote}`, signal });
+  }
+}
+
+/** A command that prints these bytes. They are in no process's arguments. */
+function printing(bytes: Buffer): Script {
+  return isUtf8(bytes) && !bytes.includes(0)
+    ? sh`printf %s ${bytes.toString()}`
+    : sh`printf %s ${bytes.toString('base64')} | base64 -d`;
+}

@@ -1,0 +1,76 @@
+import { resolve } from 'node:path';
+import { builtinConnections } from '../../connection/builtin.ts';
+import { localConnection } from '../../connection/types/local.ts';
+import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
+import { partsOf } from '../../inventory/parts.ts';
+import { type Written, writtenHost, writtenVars } from '../../inventory/vars/as-written.ts';
+import { extraVarPlace, noExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { writtenVar } from '../../inventory/vars/templates.ts';
+import type { ForeignContext } from '../../model/foreign.ts';
+import type { Playbook } from '../../model/play.ts';
+import { isRegularPath } from '../../util/files/folders.ts';
+import { revealValue } from '../../util/secrets/secret.ts';
+import { currentVault } from '../../vault/current.ts';
+import type { RunOptions } from '../options.ts';
+
+/** The input of a run for another program. @param playHosts may include the implicit `localhost` */
+export function foreignContext(
+  playbook: Playbook,
+  options: RunOptions,
+  playHosts: readonly InventoryHost[] = [],
+): ForeignContext {
+  const { inventory, extraVars: extra = noExtraVars } = options;
+  const { ansibleSources = [], folderPaths = [], folders } = partsOf(inventory) ?? {};
+  const mergesMaps = folders?.hashBehaviour === 'merge';
+  const isLocal = ({ vars }: InventoryHost) =>
+    localConnection.names.includes(String(revealValue(writtenVar(vars, 'ansible_connection').value)));
+  return {
+    inventory: {
+      sources: ansibleSources,
+      varsFolders: folderPaths,
+      playbookFolder: inventory.playbookFolder,
+      mergesMaps,
+      groups: inventory.groups,
+      localHosts: [...inventory.hosts.values(), ...playHosts].filter(isLocal).map(({ name }) => name),
+      translate: () => translate(inventory, mergesMaps || folderPaths.length === 0),
+    },
+    extraVars: writtenVars(extra.vars),
+    extraFiles: Object.keys(mergesMaps ? {} : extra.vars).flatMap((name) => {
+      const { file, line } = extraVarPlace(extra, name);
+      return file && line && isRegularPath(file) ? [[name, resolve(file)] as const] : [];
+    }),
+    connections: [...builtinConnections, ...(playbook.connections ?? []), ...(options.connections ?? [])],
+    options,
+    vaultPasswords,
+  };
+}
+
+/** @param isComplete also includes the variables of `group_vars` and `host_vars` */
+function translate(
+  inventory: Inventory,
+  isComplete: boolean,
+): ReturnType<ForeignContext['inventory']['translate']> {
+  const common = new Map<string, Written>();
+  const hosts = [...inventory.hosts].map(([name, host]) => {
+    const written = writtenHost(host);
+    const vars = new Map<string, Written>();
+    for (const [variable, value] of written.vars) {
+      const from = host.definitions(variable).at(-1)?.from ?? '';
+      if (from === 'group all') common.set(variable, value);
+      if (isComplete || !/^group all$|(?:group|host)_vars\//.test(from)) vars.set(variable, value);
+    }
+    return [name, { ...written, vars }] as const;
+  });
+  return { hosts: new Map(hosts), common };
+}
+
+/** A password that can't be read is an error only where a file needs it. */
+async function vaultPasswords(): Promise<readonly Buffer[]> {
+  const results = await Promise.allSettled(
+    currentVault().identities.map(async (identity) => {
+      if (identity.isSlow?.()) await identity.load?.();
+      return identity.password();
+    }),
+  );
+  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+}

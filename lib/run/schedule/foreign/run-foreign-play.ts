@@ -1,0 +1,79 @@
+import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
+import { asPlayError } from '../../../util/errors.ts';
+import { foreignHost } from '../../prepare/hosts-of.ts';
+import type { PlannedPlay } from '../../prepare/plan.ts';
+import { Shells } from '../hosts/shells.ts';
+import { PlayHosts } from '../play-hosts.ts';
+import type { Running } from '../running.ts';
+import { ForeignTasks } from './foreign-tasks.ts';
+
+/**
+ * Lets another program run one play of its playbook.
+ * @param removed the hosts that later plays must not use; it is updated
+ * @returns whether later plays may start
+ */
+export async function runForeignPlay(
+  foreign: ForeignPlay,
+  planned: PlannedPlay,
+  running: Running,
+  removed: Set<string>,
+): Promise<boolean> {
+  const { name: play } = planned;
+  const { emit, options } = running;
+  const position = running.omissions.position(planned, foreign.startNames);
+  const hostsOf = (names: readonly string[]) =>
+    new PlayHosts(
+      play,
+      names.map((name) => foreignHost(name, options.inventory)),
+      running,
+      1,
+    );
+  const place = {
+    planned,
+    running,
+    roles: [...foreign.roles, 'tasks'],
+    standIn: foreign.standIn,
+    shells: new Shells(planned, running),
+    hosts: hostsOf([]),
+  };
+  const tasks = new ForeignTasks(place);
+  let started: readonly string[] = [];
+  const begin = (matched: readonly string[]) => {
+    started = matched.filter((name) => !removed.has(name));
+    place.hosts = hostsOf(started);
+    emit({ type: 'play', play, hosts: started });
+    return started;
+  };
+  const fail = (thrown: unknown) => {
+    const error = asPlayError(thrown, 'failed');
+    if (error.kind === 'aborted' || place.hosts.left.length === 0) running.stop(error);
+    options.signal?.throwIfAborted();
+    place.hosts.dropAll(error);
+  };
+  const start = async (matched: readonly string[]) =>
+    (await tasks.confirm(begin(matched), play).catch(fail)) ?? [];
+  running.tags.merge({ known: foreign.tags, hasSeenTasks: !foreign.hasIncludes });
+  const isOmitted = position === 'before' || isFinished(foreign, running);
+  if (isOmitted) begin(foreign.hosts);
+  const job = { ...tasks.job, start, removedHosts: [...removed], hasStartTask: position === 'at' };
+  const result = isOmitted ? undefined : await foreign.run(job).catch(fail);
+  for (const name of started) tasks.finish(name);
+  if (result) removed.clear();
+  for (const name of [...(result?.failed ?? place.hosts.failed), ...tasks.halted]) removed.add(name);
+  const unfinished = [...tasks.halted];
+  if (unfinished.length > 0)
+    tasks.job.warn(
+      `play "${play}" stops: ${place.hosts.failed.join(', ')} failed; hosts not finished: ${unfinished.join(', ')}`,
+    );
+  emit({ type: 'play-end', play, ...(unfinished.length > 0 && { unfinished }) });
+  return isOmitted || result?.isAborted === false;
+}
+
+/** For `resume`. Later plays may need the facts of earlier ones, so a playbook is skipped only if all its plays have finished. */
+function isFinished({ file }: ForeignPlay, { playbook, options: { finished } }: Running): boolean {
+  return playbook.plays.every((play) => {
+    const other = foreignPlayOf(play);
+    if (other?.file !== file) return true;
+    return other.hosts.length > 0 && other.hosts.every((host) => finished?.(play.name, host, 'tasks'));
+  });
+}
