@@ -24,6 +24,13 @@ export const TICKET = 'ticket';
 export const BY_NAME = '#';
 /** The most bytes of one input, result or heartbeat. Temporal refuses 2 MB. */
 export const MOST_PAYLOAD = 1_900_000;
+/** The most bytes of all current heartbeats of a run. Temporal terminates a workflow whose mutable state exceeds 8 MB. */
+const MOST_HEARTBEATS = 6_000_000;
+
+/** The most bytes of one checkpoint. @param share how many parts of the run may be running at the same time */
+export function checkpointLimit(share = 1): number {
+  return Math.min(MOST_PAYLOAD, Math.floor(MOST_HEARTBEATS / share));
+}
 /** After so many seconds without a heartbeat, a worker counts as lost. */
 export const WORKER_TIMEOUT = 20;
 /** How many seconds a run waits for the first sign of a worker. */

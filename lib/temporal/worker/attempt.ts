@@ -1,6 +1,6 @@
 import type { BatchResult } from '../../run/schedule/running.ts';
 import { inputError, PlayError } from '../../util/errors.ts';
-import { type Fingerprint, MOST_PAYLOAD, type Outcomes, VERSION } from '../protocol.ts';
+import { checkpointLimit, type Fingerprint, type Outcomes, VERSION } from '../protocol.ts';
 import { pack, unpack } from '../sealed.ts';
 import type { AttemptInfo, Services, Stop } from './process/messages.ts';
 
@@ -44,6 +44,8 @@ export class Attempt {
   readonly checkpoint: Checkpoint;
   /** Counts from 1. */
   readonly number: number;
+  /** How many parts of the run may be running at the same time. Their checkpoints share one size limit. */
+  share = 1;
   readonly #cancel = new AbortController();
   readonly #handover = new AbortController();
   #current: Promise<unknown> = Promise.resolve();
@@ -91,8 +93,8 @@ export class Attempt {
     this.#next ??= this.#current.then(() => {
       this.#next = undefined;
       const packed = pack(this.checkpoint);
-      if (packed.length <= MOST_PAYLOAD) return this.worker.save(packed);
-      const next = 'make several runs with --limit, or smaller slices with --slice';
+      if (packed.length <= checkpointLimit(this.share)) return this.worker.save(packed);
+      const next = 'make several runs with --limit, or much smaller slices with --slice';
       this.stop(inputError("the progress of these hosts is too large for Temporal's heartbeats", { next }));
       return false;
     });

@@ -1,5 +1,6 @@
 // An attempt begins at the first task of its part. But a task that has finished must not run again: `file` absent would remove
 // what a later action has written. So each attempt stores how far its hosts have come, before it begins the next change.
+
 import { hostname } from 'node:os';
 import type { Task } from '../../model/task.ts';
 import { replyOf } from '../../run/converge/continuation.ts';
@@ -8,6 +9,7 @@ import { CONTROLLER } from '../../run/prepare/hosts-of.ts';
 import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
+import { checkpointLimit } from '../protocol.ts';
 import type { Attempt } from './attempt.ts';
 import { Batches, failedBefore } from './batches.ts';
 import type { Once } from './once.ts';
@@ -16,8 +18,8 @@ import { Verdicts } from './verdicts.ts';
 
 /** A step or a task has finished without a change; a task has changed something, or is about to. */
 const [OK, CHANGED, BEGUN] = ['o', 'c', 'b'];
-/** So many changes of finished steps are kept, to show them if their events were lost. A heartbeat may have 2 MB. */
-const MOST_CHANGES = 20_000;
+/** Changes of finished steps are kept, to show them if their events were lost: one for this many bytes of the checkpoint's limit. */
+const BYTES_PER_CHANGE = 95;
 
 type Outcome = Awaited<ReturnType<AroundTask>>;
 const NEW_TASK: Outcome = {
@@ -45,7 +47,7 @@ export class Finished {
 
   constructor(attempt: Attempt) {
     this.#attempt = attempt;
-    this.#replies = new Replies(attempt.checkpoint);
+    this.#replies = new Replies(attempt.checkpoint, attempt.share);
     const onNote = () => {
       this.#noted += 1;
     };
@@ -182,7 +184,8 @@ export class Finished {
         if (hasFailed) throw failedBefore(host);
         for (const key of [listKey, trialKey]) delete own[key];
         note(keyOf(step), OK);
-        const isKept = (key: string) => own[key] === CHANGED && this.#changes <= MOST_CHANGES;
+        const isKept = (key: string) =>
+          own[key] === CHANGED && this.#changes * BYTES_PER_CHANGE <= checkpointLimit(this.#attempt.share);
         for (const key of keys) if (!isKept(key)) delete own[key];
       },
     };

@@ -1,7 +1,9 @@
 // The function of `withResult` can set a variable that later tasks use. So each attempt calls it, with the reply of the first.
+
 import type { KeyObject } from 'node:crypto';
 import type { Reply } from '../../model/fact.ts';
 import { runRedactor } from '../../util/secrets/redact.ts';
+import { checkpointLimit } from '../protocol.ts';
 import { decrypt, encrypt, publicKeyOf, userKey } from '../sealed.ts';
 import type { Checkpoint } from './attempt.ts';
 
@@ -15,11 +17,14 @@ export class Replies {
   readonly #checkpoint: Checkpoint;
   readonly #earlier = new Map<string, Reply>();
   readonly #unused = new Set<string>();
+  readonly #limit: number;
   #key: KeyObject | undefined;
   #size = 0;
   #isLost = false;
 
-  constructor(checkpoint: Checkpoint) {
+  /** @param share how many parts of the run may be running at the same time */
+  constructor(checkpoint: Checkpoint, share = 1) {
+    this.#limit = Math.min(MOST_SIZE, checkpointLimit(share) / 2);
     this.#checkpoint = checkpoint;
     for (const [name, text] of Object.entries(checkpoint.replies ?? {})) {
       this.#key ??= userKey();
@@ -51,7 +56,7 @@ export class Replies {
     const text = isPublic ? encrypt({ code, stdout, stderr }, publicKeyOf(this.#key)) : '';
     this.#size += name.length + text.length;
     this.#checkpoint.replies =
-      isPublic && this.#size <= MOST_SIZE ? Object.assign(replies, { [name]: text }) : { [LOST]: '' };
+      isPublic && this.#size <= this.#limit ? Object.assign(replies, { [name]: text }) : { [LOST]: '' };
   }
 
   /** Notes that this attempt will not come to the replies whose names begin so. */

@@ -18,6 +18,7 @@ export async function reported(
   attempt: Attempt,
 ): Promise<PartResult> {
   const { checkpoint, number } = attempt;
+  attempt.share = part.share;
   const outbox = new Outbox(attempt, part, loaded.ticket.key);
   const listener = (event: RunEvent) => outbox.add(event);
   if (number > 1)

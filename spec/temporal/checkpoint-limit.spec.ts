@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { Attempt } from '../../lib/temporal/worker/attempt.ts';
+import type { Services } from '../../lib/temporal/worker/process/messages.ts';
+
+function isStored(share: number): Promise<boolean> {
+  const worker = { save: async (_packed: string) => true } as Services;
+  const attempt = new Attempt({ run: 'r', activityId: 'a', queue: 'q', attempt: 1, left: undefined }, worker);
+  attempt.share = share;
+  attempt.checkpoint.replies = { large: randomBytes(150_000).toString('base64') };
+  return attempt.save();
+}
+
+describe('a checkpoint of 200 kB', () => {
+  it('is stored if few parts run together', async () => assert.equal(await isStored(10), true));
+  it("is rejected if as many as run together would exceed Temporal's 8 MB", async () =>
+    assert.equal(await isStored(50), false));
+});
