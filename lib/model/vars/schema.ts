@@ -30,6 +30,8 @@ export type Schema =
       readonly maxLength?: number;
       /** `secret`: the value becomes a {@link Secret}. */
       readonly format?: 'secret';
+      /** Also accepts a number or a boolean, and converts it to a string. */
+      readonly coerce?: boolean;
     }
   | {
       readonly type: 'array';

@@ -10,6 +10,8 @@ export interface Broken {
   /** The keys that lead to the wrong part. */
   readonly keys: readonly string[];
   readonly next?: string | undefined;
+  /** The keys of the value's other wrong parts. */
+  readonly others?: readonly (readonly string[])[];
 }
 
 const UNION = /^(?:anyOf|oneOf)$/;
@@ -43,6 +45,19 @@ export function brokenRule(first: ErrorObject, errors: readonly ErrorObject[]): 
     error,
     keys,
     rule: isChoice && keyword === 'enum' ? `${rule}: ${params['allowedValues'].join(', ')}` : rule,
+  };
+}
+
+/** Adds the other wrong parts. Errors inside a union are left out, because they may belong to a member that was not meant. */
+export function withOtherParts(broken: Broken, errors: readonly ErrorObject[]): Broken {
+  const others = errors.filter(
+    ({ instancePath, schemaPath }) =>
+      !`${broken.error.instancePath}/`.startsWith(`${instancePath}/`) &&
+      !/\/(?:anyOf|oneOf)\//.test(schemaPath),
+  );
+  return {
+    ...broken,
+    others: [...new Map(others.map((each) => [each.instancePath, keysOf(each)])).values()],
   };
 }
 

@@ -9,7 +9,7 @@ import { fromText } from './from-text.ts';
 import type { Schema, VarsSchema } from './schema.ts';
 import { mapParts, membersFor, membersOf, partOf, partsOf } from './schema-parts.ts';
 import { adviceFor } from './value-advice.ts';
-import { type Broken, brokenRule } from './value-problem.ts';
+import { type Broken, brokenRule, withOtherParts } from './value-problem.ts';
 
 /** Why a value doesn't match its schema, in parts of a sentence. */
 export interface ValueProblem {
@@ -89,7 +89,7 @@ function firstError(value: unknown, schema: Schema): Broken | undefined {
   const validate = validators.get(rules) ?? ajv.compile({ ...schema, default: undefined });
   validators.set(rules, validate);
   const errors = validate(value) ? [] : (validate.errors ?? []);
-  if (errors[0] !== undefined) return brokenRule(errors[0], errors);
+  if (errors[0] !== undefined) return withOtherParts(brokenRule(errors[0], errors), errors);
   if (/"(?:any|one)Of"/.test(rules)) addUnionDefaults(value, schema);
   return undefined;
 }
@@ -111,7 +111,9 @@ function problemOf(name: string, property: Property, broken: Broken, given: unkn
   // The value of a misspelt key may be a secret that the schema does not know as one.
   const shown = error.keyword === 'additionalProperties' ? '' : `it is ${shownValue(given, property)}`;
   const why = [shown, property.description].filter(Boolean).join('; ');
-  return { name, missing: false, path: [name, ...keys].join('.'), keys, rule, why, next };
+  const pathOf = (part: readonly string[]) => [name, ...part].join('.');
+  const others = broken.others?.length ? `; also correct ${broken.others.map(pathOf).join(', ')}` : '';
+  return { name, missing: false, path: pathOf(keys), keys, rule, why, next: next + others };
 }
 
 function shownValue(value: unknown, schema: Schema): string {
@@ -127,6 +129,7 @@ function shownValue(value: unknown, schema: Schema): string {
  */
 function plain(value: unknown, schema: Schema | undefined): unknown {
   if (schema === undefined) return mapParts(value, (part) => plain(part, undefined));
+  if (schema.type === 'string' && schema.coerce && isCoercible(value)) return String(value);
   const members = membersFor(schema, value);
   if (!(value instanceof Secret))
     return mapParts(value, (part, key) => plain(part, members.flatMap((each) => partOf(each, key) ?? [])[0]));
@@ -136,6 +139,11 @@ function plain(value: unknown, schema: Schema | undefined): unknown {
   const typed = isString ? text : fromText(text, schema);
   recordStrings(withSecrets(typed, schema));
   return typed;
+}
+
+/** A number is not if it may have lost digits, or would be written with an exponent. */
+function isCoercible(value: unknown): boolean {
+  return typeof value === 'boolean' || (typeof value === 'number' && /^-?[\d.]{1,15}$/.test(String(value)));
 }
 
 function recordStrings(value: unknown): void {

@@ -16,7 +16,7 @@ import { type StepMode, type StepView, stepContext } from '../prepare/steps/step
 import { PlayFacts } from './hosts/play-facts.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { PlayHosts } from './play-hosts.ts';
-import { differingTasks, readFact } from './read-facts.ts';
+import { differingTasks, type OnUnread, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
 
 /** A step, and the tasks that it returned for each host. */
@@ -132,7 +132,7 @@ export class Layouts {
   }
 
   /** The mode of a run: queries read the hosts, and a host of the batch that can't be read fails. */
-  mode(place: ReturnType<typeof placeOf>, shells: Shells): StepMode {
+  mode(place: ReturnType<typeof placeOf>, shells: Shells, onUnread?: OnUnread): StepMode {
     const { emit, handoffs } = this.#running;
     const read = async <T>(name: string, fact: Fact<T>) => {
       try {
@@ -141,6 +141,7 @@ export class Layouts {
         const error = asPlayError(thrown, 'failed', place);
         if (error.kind === 'aborted') throw error;
         this.#hosts.drop(name, error);
+        onUnread?.(name, error);
         return [];
       }
     };

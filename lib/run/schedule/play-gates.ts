@@ -1,6 +1,7 @@
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Gate, GateMoment } from '../../model/flow/gate.ts';
 import { isInProcessPlay } from '../../model/in-process.ts';
+import type { PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { taskCache } from '../prepare/steps/task-cache.ts';
@@ -29,8 +30,9 @@ export async function checkPlayGates(
   // Check mode changes nothing, so a gate can't judge the state after a batch. Only the first checks are useful.
   if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
   const { name, roles, views, allHosts } = planned;
+  const unread = new Map<string, PlayError>();
   const context = {
-    ...new PlayRun(planned, [], running).gateFunctions(),
+    ...new PlayRun(planned, [], running).gateFunctions((host, error) => unread.set(host, error)),
     moment,
     next: next.map((host) => views.of(host)),
     roles: roles.map(({ use }) => use.name),
@@ -42,7 +44,11 @@ export async function checkPlayGates(
     playHosts: allHosts,
     group: (group: string) => views.group(group),
   };
-  return checkGates(name, gates, context, running);
+  const holds = await checkGates(name, gates, context, running);
+  // A gate sees only that an answer is missing, and no task follows that would report the cause.
+  for (const [host, { what, why, next: remedy }] of holds ? [] : unread)
+    running.emit({ type: 'warning', host, text: [what, why, remedy].filter(Boolean).join('; ') });
+  return holds;
 }
 
 /**

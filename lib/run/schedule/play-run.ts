@@ -20,6 +20,7 @@ import { type BatchOptions, type LaidOutStage, Layouts } from './layouts.ts';
 import { type AheadStep, type Ask, lookAhead } from './look-ahead.ts';
 import { MadeChanges } from './made-changes.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
+import type { OnUnread } from './read-facts.ts';
 import type { BatchResult, Running } from './running.ts';
 
 /** The time limit of the look-ahead in seconds. It must not delay a run, for example while a service is starting. */
@@ -108,8 +109,8 @@ export class PlayRun {
   }
 
   /** The functions that gates use to read hosts. A host that can't be read is only missing from the result. */
-  gateFunctions(): Pick<StepContext<CheckedVars>, 'query'> & HandoffContext {
-    const { query, handOff, received } = this.#layouts.mode({ role: 'gates' }, this.#shells);
+  gateFunctions(onUnread: OnUnread): Pick<StepContext<CheckedVars>, 'query'> & HandoffContext {
+    const { query, handOff, received } = this.#layouts.mode({ role: 'gates' }, this.#shells, onUnread);
     return { query, handOff, received };
   }
 

@@ -5,6 +5,9 @@ import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';
 
+/** Receives the error of a host that a query could not read. */
+export type OnUnread = (host: string, error: PlayError) => void;
+
 /** The tasks that are not in their desired state on a host. Running them later reuses the answers. */
 export async function differingTasks(
   { query }: Pick<StepMode, 'query'>,

@@ -13,6 +13,7 @@ import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
 import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
+import { perRun } from '../../../util/run-scope.ts';
 import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
@@ -303,11 +304,24 @@ function variableError(reading: Reading, problem: ValueProblem): PlayError {
       next: `set ${name} in the inventory${role.kind === 'play' ? '' : ', in the playbook'} or with -e ${name}=…`,
     });
   }
-  return inputError(`variable ${problem.path} of ${kind} ${role.name} ${problem.rule}`, {
+  return inputError(`variable ${problem.path} of ${kind} ${reportingRole(reading, name)} ${problem.rule}`, {
     where: { host: host.name, ...placeOf(problem, reading) },
     why: problem.why || undefined,
     next: problem.next,
   });
+}
+
+/** By host and by the schema of a variable: the first role that has rejected its value. */
+const reporters = perRun(() => new WeakMap<InventoryHost, Map<Schema, string>>());
+
+/** Roles that share a variable report a wrong inventory value under the name of the first one, so that it is one error. */
+function reportingRole({ role, host }: Reading, name: string): string {
+  const schema = role.schema.properties[name];
+  if (schema === undefined || role.given[name] !== undefined || role.source?.files) return role.name;
+  const known = reporters().get(host) ?? new Map<Schema, string>();
+  const first = known.get(schema) ?? role.name;
+  reporters().set(host, known.set(schema, first));
+  return first;
 }
 
 /** The place of the wrong part of a value. */

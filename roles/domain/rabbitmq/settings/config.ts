@@ -91,10 +91,10 @@ export const vars = {
     },
     rabbit_config_settings: {
       type: 'object',
-      additionalProperties: { type: 'string' },
+      additionalProperties: { type: 'string', coerce: true },
       default: {},
       description:
-        'More lines for rabbitmq.conf, such as `heartbeat: "30"`. Diffs show them, so names of secrets, such as `default_pass`, are refused: use `rabbit_config_secret_settings`.',
+        'More lines for rabbitmq.conf, such as `heartbeat: 30`. Diffs show them, so names of secrets, such as `default_pass`, are refused: use `rabbit_config_secret_settings`.',
     },
     rabbit_config_secret_settings: {
       type: 'object',
