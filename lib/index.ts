@@ -166,6 +166,7 @@ export { resetConnection } from './tasks/commands/reset-connection.ts';
 export { type FileOrigin, fileOrigins } from './tasks/files/support/origins.ts';
 export { atomicWrite } from './tasks/files/support/replace.ts';
 export * from './tasks/index.ts';
+export { packageTransaction } from './tasks/packages/package-transaction.ts';
 export { type DownloadOptions, downloadTo } from './tasks/support/download.ts';
 export {
   formatError,

@@ -30,6 +30,8 @@ export interface PackageRepositoryWant {
   readonly suite?: string | undefined;
   /** apt: the components of the suite. Default `main`. */
   readonly components?: readonly string[] | undefined;
+  /** apt: the architectures whose package lists are read, such as `amd64`. Default: the host's architectures. */
+  readonly architectures?: readonly string[] | undefined;
   /**
    * The packages to install from this repository; `erlang-*` is possible. It has priority for them, and provides other
    * packages only if no other repository has them. Default: all packages, without priority.
@@ -90,6 +92,7 @@ function validate(want: PackageRepositoryWant): void {
   validateUrl('a repository', url);
   for (const each of [...(suite === undefined ? [] : [suite]), ...components])
     validateName('suite or component', each, /^[A-Za-z0-9./][A-Za-z0-9./_-]*$/);
+  for (const each of want.architectures ?? []) validateName('architecture', each, /^[a-z0-9][a-z0-9-]*$/);
   for (const each of packages) validateName('package', each, /^[A-Za-z0-9*][A-Za-z0-9+._*-]*$/);
   if (want.series !== undefined) {
     validateName('series', want.series, /^\d+(\.\d+)*$/);

@@ -400,6 +400,7 @@ export const SHAPES: Readonly<Record<Name, ObjectShape>> = {
       key: ['string'],
       suite: ['string'],
       components: [{ items: ['string'] }],
+      architectures: [{ items: ['string'] }],
       packages: [{ items: ['string'] }],
       series: ['string'],
       state: [{ literal: 'present' }, { literal: 'absent' }],

@@ -63,13 +63,14 @@ printf '%s\n' "$rules" >"$stage/preferences/"${each.name}`,
 }
 
 /** Without the key. */
-function source({ url, suite = '/', components = ['main'] }: Repository): string {
+function source({ url, suite = '/', components = ['main'], architectures = [] }: Repository): string {
   return [
     'Types: deb',
     `URIs: ${url}`,
     `Suites: ${suite}`,
     // A path instead of a suite has no components.
     ...(suite.endsWith('/') ? [] : [`Components: ${components.join(' ')}`]),
+    ...(architectures.length > 0 ? [`Architectures: ${architectures.join(' ')}`] : []),
     '',
   ].join('\n');
 }

@@ -9,6 +9,8 @@ const LAST = 199;
 export function dnfRepository(manager: 'dnf' | 'yum', want: Repository): RepositoryFiles {
   if (want.suite !== undefined || want.components !== undefined)
     throw new Error(`a repository of ${manager} has neither suite nor components: leave them out`);
+  if (want.architectures !== undefined)
+    throw new Error(`a repository of ${manager} has no architectures: put the architecture into its url`);
   const keyring = `/etc/pki/rpm-gpg/${want.name}.asc`;
   const content = sections(want, keyring);
   const ids = [...content.matchAll(/^\[(.*)\]$/gm)].map(([, id]) => id);

@@ -8,6 +8,7 @@ export interface Repository {
   readonly key: string;
   readonly suite?: string | undefined;
   readonly components?: readonly string[] | undefined;
+  readonly architectures?: readonly string[] | undefined;
   readonly packages?: readonly string[] | undefined;
   readonly series?: string | undefined;
 }
