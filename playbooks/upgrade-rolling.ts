@@ -1,7 +1,6 @@
 import { action, defineParametricPlaybook } from 'ts-play';
 import { rollOver } from 'ts-play/operations/rabbit-restart';
 import {
-  brokerPackage,
   canUpgrade,
   featureFlags,
   rabbitUpgrade,
@@ -15,7 +14,11 @@ export default defineParametricPlaybook({
   name: 'upgrade-rolling',
   description:
     'Upgrades the brokers one at a time. Each broker is drained first. If the run is interrupted, run it again to continue.',
-  examples: ['-i inventory.yml --check', '-i inventory.yml --version 4.1.8'],
+  examples: [
+    '-i inventory.yml --check',
+    '-i inventory.yml --version 4.1.8',
+    `-i inventory.yml --refresh -e '{"packages":["rabbitmq-server","erlang-base"]}'`,
+  ],
   params: {
     type: 'object',
     additionalProperties: false,
@@ -33,7 +36,7 @@ export default defineParametricPlaybook({
           ...(refresh ? [action({ title: 'update the package lists', run: updateLists })] : []),
         ],
       },
-      gates: [canUpgrade(brokerPackage(params.packages), params.version)],
+      gates: [canUpgrade(params.packages, params.version)],
       roles: [rabbitUpgrade(params)],
       last: { tasks: [featureFlags({}, { once: true })] },
       proxyGroup: params.proxy_group,

@@ -118,7 +118,7 @@ function tasksFor(
 }
 
 function withoutFixedType(names: readonly string[], host: HostView): readonly string[] {
-  const queues = host.setting(entitiesSettings, 'rabbit_entities_queues').map(queue);
+  const queues = host.setting(entitiesSettings, 'rabbit_entities_queues').map((each) => queue(each));
   const fixed = new Set([...declared(host), ...queues].map(({ fixesTypeOf }) => fixesTypeOf));
   return names.filter((name) => !fixed.has(name));
 }

@@ -1,5 +1,5 @@
 import { validateAll } from '../../lib/index.ts';
-import { everReaches, OPERATOR_KEYS } from '../domain/rabbitmq/capabilities.ts';
+import { everReaches, isNumericKey, OPERATOR_KEYS } from '../domain/rabbitmq/capabilities.ts';
 import type { Vars } from '../domain/rabbitmq/settings/policy.ts';
 
 /** Refuses settings that are wrong for every version of RabbitMQ. Runs before any host is contacted. */
@@ -70,7 +70,7 @@ function wrongValue({ ha_policy_definition: definition }: Vars): string | undefi
   for (const [key, value] of Object.entries<unknown>(definition)) {
     if (Object.hasOwn(OWN_KEYS, key))
       return `ha_policy_definition can't set ${key}: use ${OWN_KEYS[key]} instead`;
-    if (OPERATOR_KEYS.includes(key) && !Number.isInteger(value))
+    if (isNumericKey(key) && !Number.isInteger(value))
       return `${key} in ha_policy_definition must be a whole number without quotes, but it is ${JSON.stringify(value)}`;
     if (typeof value === 'object' && !Array.isArray(value))
       return `${key} in ha_policy_definition needs a text, a number or a list, but it is ${JSON.stringify(value)}`;

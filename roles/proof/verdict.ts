@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { check, defineOperation, file, sh, step } from '../../lib/index.ts';
+import { check, defineOperation, file, inputError, sh, step } from '../../lib/index.ts';
 import { ledgerOf } from './ledger/ledger.ts';
 import { renderPage } from './ledger/page.ts';
 import type { RunRecord } from './ledger/record.ts';
@@ -13,6 +13,13 @@ export const proofVerdict = defineOperation({
   description:
     'Writes the ledger of the proof as a report, as JSON and as a web page. Fails when a message was lost.',
   params: verdictParams,
+  validate(_params, _hosts, { designOnly }) {
+    if (designOnly || process.platform === 'linux') return;
+    throw inputError(`prove.ts needs a Linux controller, and this one runs ${process.platform}`, {
+      why: 'its test clients and its ledger run as tasks on the controller, and tasks need Linux',
+      next: 'run it in a Linux container or virtual machine that reaches the hosts and the virtual IP',
+    });
+  },
   steps: ({ ledger: folder, runs: names }) => [
     step('write the ledger', async (context) => {
       const [controller] = context.hosts;

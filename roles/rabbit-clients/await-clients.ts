@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HostView, StepContext } from '../../lib/index.ts';
+import { connectionInfo, connectionLines } from '../domain/clients/connection-info.ts';
 import { findingsOf, tryClients } from '../domain/clients/try-clients.ts';
 import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { configSettings } from '../domain/rabbitmq/settings/config.ts';
@@ -8,7 +9,7 @@ import { configSettings } from '../domain/rabbitmq/settings/config.ts';
 const PAUSE = 2000;
 
 /**
- * Tries clients until none fails, and warns of what is doubtful.
+ * Tries clients until none fails, and warns of what is doubtful. If they work, reports how to connect.
  * @param seconds for HAProxy to notice which brokers are up
  * @returns why clients fail, one sentence each
  */
@@ -33,6 +34,10 @@ export async function awaitClients<V>(context: StepContext<V>, seconds: number):
     const broken = findingsOf(ports, 'broken');
     if (broken.length === 0 || isLast) {
       for (const text of [...omissions, ...findingsOf(ports, 'doubt')]) warn(text);
+      const info =
+        broken.length === 0 && connectionInfo(backends.length > 0 ? backends : context.playHosts, proxies);
+      if (info)
+        context.report({ title: 'how to connect', text: connectionLines(info).join('\n'), data: info });
       return broken;
     }
     await sleep(PAUSE);

@@ -1,6 +1,5 @@
 import { defineTask } from '../../lib/index.ts';
-import { askPlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 
 /** Disables plugins on a node. */
 export const pluginsOff = defineTask<{ readonly names: readonly string[] }, Plugins | undefined>({
@@ -22,5 +21,9 @@ export const pluginsOff = defineTask<{ readonly names: readonly string[] }, Plug
     }
     return gone.map((name) => ({ what: name, from: 'enabled', to: 'disabled' }));
   },
-  apply: (_want, changes) => writer.disablePlugins(changes.map(({ what }) => what)),
+  apply: (_want, changes, state) =>
+    disablePlugins(
+      state,
+      changes.map(({ what }) => what),
+    ),
 });

@@ -1,20 +1,26 @@
-import { check, defineFact, line, type Step, sh, type Task } from '../../lib/index.ts';
+import { check, line, type Step, sh, type Task } from '../../lib/index.ts';
 import { madeOnHost } from '../domain/made/on-host.ts';
 import { brokersOf } from '../domain/rabbitmq/brokers.ts';
 import { hostOfNode } from '../domain/rabbitmq/facts/node-names.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
+import { askHostsFile, cloudInitWarnings } from './hosts-file.ts';
 
 /** Each broker must find the others by the host names in their node names. */
 export const resolveHostNames: Step<Vars> = async (context) => {
   const writing = context.hosts.filter(({ vars }) => vars.rabbit_hosts_entries);
   const [nodes, files] = await Promise.all([brokersOf(context), context.query(writing, askHostsFile)]);
+  const entries = context.playHosts.flatMap(({ name, address }) => {
+    const node = nodes.get(name)?.node;
+    return node === undefined ? [] : { address, hostname: hostOfNode(node) };
+  });
+  for (const text of cloudInitWarnings(files, entries)) context.warn(text);
   return (host) =>
     context.playHosts.flatMap(({ name, address }) => {
       const node = nodes.get(name)?.node;
       if (node === undefined) return [];
       const hostname = hostOfNode(node);
       if (!host.vars.rabbit_hosts_entries) return [resolves(hostname)];
-      const rows = files.get(host.name) ?? [];
+      const rows = files.get(host.name)?.rows ?? [];
       const isNew = !rows.some((row) => row.length === 2 && row[1] === hostname);
       const made = () => isNew && ({ what: 'hosts entry', name: hostname } as const);
       return [
@@ -23,13 +29,6 @@ export const resolveHostNames: Step<Vars> = async (context) => {
       ];
     });
 };
-
-/** The lines of /etc/hosts: an address, then its names. */
-const askHostsFile = defineFact<readonly (readonly string[])[]>({
-  name: 'entries of /etc/hosts',
-  script: sh`cat /etc/hosts`,
-  parse: ({ stdout }) => stdout.split('\n').map((row) => row.replace(/#.*/, '').trim().split(/\s+/)),
-});
 
 /** Whether the first line with the name has the right address and other names. A line above it would change `hostname -f`. */
 function isAlias(rows: readonly (readonly string[])[], hostname: string, address: string): boolean {

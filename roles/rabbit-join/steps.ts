@@ -16,6 +16,7 @@ import {
   foundingHost,
   preferredHosts,
 } from '../domain/rabbitmq/rules/founding-node.ts';
+import { unknownSeriesWarnings } from '../domain/rabbitmq/rules/versions.ts';
 import { BROKER_SERVICE } from '../domain/rabbitmq/scripts/commands.ts';
 import type { Vars } from '../domain/rabbitmq/settings/join.ts';
 import { ableToBoot } from '../domain/rabbitmq/tasks/able-to-boot.ts';
@@ -89,6 +90,8 @@ export const join: StepBody<Vars> = async (context) => {
   const { hosts, playHosts, check, warn } = context;
   const answers = await brokersOf(context);
   const founding = foundingOf(playHosts);
+  for (const text of unknownSeriesWarnings([...answers.values()].flatMap(({ live }) => live?.version ?? [])))
+    warn(text);
   // Checked again: brokers that were stopped before can only now report their data.
   refuseConflict(answers, founding);
   const nodes = candidates(answers, hosts);

@@ -3,8 +3,7 @@ import { few } from '../domain/few.ts';
 import { noteOnHost } from '../domain/made/on-host.ts';
 import type { Thing } from '../domain/rabbitmq/entities/thing.ts';
 import { brokerReader } from '../domain/rabbitmq/erlang/reader.ts';
-import { askPlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
-import { writer } from '../domain/rabbitmq/writer/writer.ts';
+import { askPlugins, disablePlugins, type Plugins } from '../domain/rabbitmq/tasks/plugins.ts';
 import { deletedBefore } from './deleted.ts';
 import type { Context } from './scope.ts';
 
@@ -59,8 +58,11 @@ export const withoutPlugins = defineTask<Want, Plugins | undefined>({
     const implied = wanted.filter((name) => state && name in state.running && !state.enabled.includes(name));
     return lines(
       noteOnHost(implied.map((name) => ({ what: 'plugin', name }))),
-      implied.length > 0 && writer.enablePlugins(implied),
-      writer.disablePlugins(changes.map(({ what }) => what)),
+      disablePlugins(
+        state,
+        changes.map(({ what }) => what),
+        implied,
+      ),
     );
   },
 });

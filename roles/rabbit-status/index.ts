@@ -1,4 +1,5 @@
 import { check, defineRole, sh, step, type Task } from '../../lib/index.ts';
+import { connectionInfo } from '../domain/clients/connection-info.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import { underwayOn } from '../domain/migration/progress/unfinished.ts';
@@ -17,15 +18,17 @@ import { classify } from '../domain/rabbitmq/rules/classify.ts';
 import { clustersOf, foundingCluster } from '../domain/rabbitmq/rules/clusters.ts';
 import { foundingOf } from '../domain/rabbitmq/rules/founding.ts';
 import { chooseFounder, founderView, ordered } from '../domain/rabbitmq/rules/founding-node.ts';
-import { peerFaults, peersOf } from '../domain/rabbitmq/rules/peers.ts';
+import { peersOf } from '../domain/rabbitmq/rules/peers.ts';
 import { askAdmission } from './admission.ts';
-import { ALARM_ADVICE } from './alarms.ts';
+import { adviceFor } from './advice.ts';
 import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
-import { partitionOf } from './partitions.ts';
+import { connectionFaults } from './connections.ts';
+import { askNeedrestart } from './needrestart.ts';
 import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
+import type { Seen } from './seen.ts';
 import { type Status, statusOf } from './status.ts';
 import { wantedPlugins } from './unlike.ts';
 import { vars } from './vars.ts';
@@ -46,7 +49,10 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const unready = await query(playHosts, askUnready);
+      const [unready, needrestart] = await Promise.all([
+        query(playHosts, askUnready),
+        query([...playHosts, ...proxies], askNeedrestart),
+      ]);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
       const greetings = pathsOf(context, proxies, clients);
       const [health, answers, disks, fronts, checklists, admissions, paths, migration, logins] =
@@ -81,14 +87,16 @@ export const rabbitStatus = defineRole({
       );
       const running = ready.filter(({ name }) => health.get(name)?.running);
       const [deadLetters] = (await query(running.slice(0, 1), askDeadLetters)).values();
-      const status = statusOf({
+      const seen: Seen = {
+        connect: connectionInfo(playHosts, proxies),
+        needrestart,
         deadLetters,
         brokers: context.playHosts.map(({ name }) => name),
         proxies: proxies.map(({ name }) => name),
         health: ordered(context.playHosts, health),
         hosts,
         took,
-        connections: peerFaults(connections, peers),
+        connections: await connectionFaults(context, connections, peers),
         forgotten: forgottenOf(ordered(context.playHosts, snapshots)),
         checklists,
         plugins: wantedPlugins(context),
@@ -110,24 +118,23 @@ export const rabbitStatus = defineRole({
         migration,
         accepted: own?.rabbit_status_accept ?? [],
         wantsLimits: own?.rabbit_status_queue_limits ?? false,
-      });
+      };
+      const status = statusOf(seen);
       context.report({ title: 'STATUS', text: renderStatus(status), data: status });
       const [first] = context.hosts;
-      const hasAlarm = [...health.values()].some(({ alarms }) => alarms.length > 0);
-      const next = partitionOf(ordered(playHosts, health))?.next ?? (hasAlarm ? ALARM_ADVICE : undefined);
-      return ({ name }) => (name === first?.name ? [healthCheck(status, next)] : []);
+      return ({ name }) => (name === first?.name ? [healthCheck(status, adviceFor(seen, status))] : []);
     }),
   ],
 });
 
 /** Fails if the cluster has problems, so that the exit code shows it. */
-function healthCheck({ wrong }: Status, next: string | undefined): Task {
+function healthCheck({ wrong }: Status, next: string): Task {
   return check({
     that: 'the cluster is healthy',
     // All facts were read before.
     probe: sh`:`,
     holds: () => wrong.length === 0 || wrong.join('\n'),
-    next: next ?? 'run ts-play site.ts, which repairs what it can and reports the rest',
+    ...(next && { next }),
   });
 }
 

@@ -1,3 +1,4 @@
+import { connectionLines } from '../domain/clients/connection-info.ts';
 import { PROTOCOLS } from '../domain/clients/judge.ts';
 import { few } from '../domain/few.ts';
 import type { Policy } from '../domain/rabbitmq/facts/snapshot.ts';
@@ -24,6 +25,7 @@ export function renderStatus(status: Status): string {
     ...proxies.map(({ host, servers }) => `proxy    ${host}: ${serversLine(servers)}`),
     ...proxies.flatMap(({ host, page }) => (page === null ? [] : [`stats    ${host}: ${page}`])),
     ...vips.map(({ address, holders }) => `address  ${address} on ${holders.join(' and ') || 'no host'}`),
+    ...(status.connect ? connectionLines(status.connect) : []),
     ...portLines(status.ports),
     ...status.losses.map(
       ({ host, costs }) => `loss of  ${host}: costs ${costs.map(({ what }) => what).join(', ') || nothing}`,

@@ -1,3 +1,4 @@
+import type { ConnectionInfo } from '../domain/clients/connection-info.ts';
 import type { Clients } from '../domain/clients/try-clients.ts';
 import type { ProxyHost } from '../domain/haproxy/facts/stats.ts';
 import type { Underway } from '../domain/migration/progress/unfinished.ts';
@@ -43,6 +44,9 @@ export interface Seen {
   readonly unready: ReadonlyMap<string, Unready | undefined>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
   readonly paths: Paths;
+  readonly connect?: ConnectionInfo | undefined;
+  /** The services that needrestart may restart. */
+  readonly needrestart?: ReadonlyMap<string, readonly string[]>;
   readonly clients?: Clients;
   readonly deadLetters?: DeadLetters | undefined;
   readonly migration?: Underway;

@@ -1,3 +1,4 @@
+import type { ConnectionInfo } from '../domain/clients/connection-info.ts';
 import type { Verdict } from '../domain/clients/judge.ts';
 import { few } from '../domain/few.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
@@ -12,12 +13,15 @@ import { checklistNotes } from '../domain/rabbitmq/rules/checklist.ts';
 import { divergence } from '../domain/rabbitmq/rules/divergence.ts';
 import { isTooSmall, targetSize } from '../domain/rabbitmq/rules/queue-members.ts';
 import { clusterProblems, isUnreplicated } from '../domain/rabbitmq/rules/safety.ts';
+import { unknownSeriesWarnings } from '../domain/rabbitmq/rules/versions.ts';
 import { WEAK_COOKIE_NOTE } from '../domain/rabbitmq/rules/weak-cookie.ts';
 import { refusals } from './admission.ts';
 import { alarmsOf } from './alarms.ts';
 import { clientFindings } from './clients.ts';
 import { clocks, cookies, fileSystems } from './hosts.ts';
+import { fullFrontends } from './limits.ts';
 import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
+import { needrestartNotes } from './needrestart.ts';
 import { partitionOf, partitionRisks } from './partitions.ts';
 import type { Seen } from './seen.ts';
 import { unlikeBrokers } from './unlike.ts';
@@ -54,6 +58,7 @@ export interface Status {
   readonly ports: readonly Omit<Verdict, 'findings'>[];
   readonly disabledFlags: readonly string[];
   readonly losses: readonly Loss[];
+  readonly connect?: ConnectionInfo | undefined;
   /** Problems, one sentence each. */
   readonly wrong: readonly string[];
   /** Findings that may be intended. */
@@ -102,6 +107,7 @@ export function statusOf(seen: Seen): Status {
     ports: (seen.clients?.ports ?? []).map(({ findings: _, ...port }) => port),
     disabledFlags,
     losses,
+    connect: seen.connect,
     wrong: [
       ...(seen.migration ? describeUnderway(seen.migration) : []),
       ...(partition ? [`${partition.what}. ${partition.next}`] : []),
@@ -112,11 +118,11 @@ export function statusOf(seen: Seen): Status {
       ),
       ...alarmsOf(view, seen),
       ...disconnected(views),
-      ...seen.connections,
       ...[...divergence(seen.live.filter(({ node }) => !partition?.stale.includes(node)))].map(
         ([node, what]) => `${node} differs from the other members: ${what}`,
       ),
       ...nodes.flatMap((node) => nodeProblem(node, seen) ?? []),
+      ...seen.connections,
       ...(view?.running && view.queues === null ? ['the queues could not be listed'] : []),
       ...refusals(seen.admissions),
       ...unknownMembers(seen, views),
@@ -126,6 +132,7 @@ export function statusOf(seen: Seen): Status {
       ...(degraded.length > MAX_QUEUES
         ? [`${degraded.length - MAX_QUEUES} more queues have missing replicas`]
         : []),
+      ...fullFrontends(seen),
       ...fronts(seen),
       ...vips
         .filter(({ holders }) => holders.length !== 1)
@@ -138,6 +145,8 @@ export function statusOf(seen: Seen): Status {
       ...clients.remarks,
       ...([...seen.hosts.values()].some(({ isCookieWeak }) => isCookieWeak) ? [WEAK_COOKIE_NOTE] : []),
       ...versions(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
+      ...unknownSeriesWarnings(nodes.flatMap(({ rabbitmq }) => rabbitmq ?? [])),
+      ...needrestartNotes(seen.needrestart),
       ...unlike.notes,
       ...(single.length > 0 ? [`${single.length} queues are on one node only: ${few(single)}`] : []),
       ...(seen.wantsLimits ? unlimited(queues) : []),
@@ -200,7 +209,7 @@ function disconnected(views: readonly Health[]): readonly string[] {
 }
 
 /** Running members of the cluster that are not in the inventory. */
-function unknownMembers({ health, brokers }: Seen, views: readonly Health[]): readonly string[] {
+export function unknownMembers({ health, brokers }: Seen, views: readonly Health[]): readonly string[] {
   // Such a member may be on a host that did not answer.
   if (health.size < brokers.length) return [];
   const known = new Set([...health.values()].map(({ node }) => node));

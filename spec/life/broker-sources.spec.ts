@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/util/package.ts';
-import { NEW, OLD, type Sources, serveSources } from '../e2e/support/broker-sources.ts';
+import { NEW, OLD, offerErlangUpdate, type Sources, serveSources } from '../e2e/support/broker-sources.ts';
 import { BROKERS, brokerVersions, freshLab, rabbit } from '../e2e/support/cluster.ts';
 import { LAB, lab, on, type Played, play, SITE, tasksWith, troubles } from '../e2e/support/lab.ts';
 
@@ -37,7 +37,12 @@ describe('a broker from another source than the distribution', function () {
       'systemctl kill -s KILL rabbitmq-server; apt-mark unhold rabbitmq-server >/dev/null; apt-get -y purge rabbitmq-server >/dev/null 2>&1; rm -rf /var/lib/rabbitmq',
     );
 
-  function run(playbook: string, hosts: readonly string[], vars: Readonly<Record<string, unknown>>) {
+  function run(
+    playbook: string,
+    hosts: readonly string[],
+    vars: Readonly<Record<string, unknown>>,
+    args: readonly string[] = [],
+  ) {
     const inventory = join(folder, 'hosts.json.yml');
     const all = {
       vars: {
@@ -53,7 +58,7 @@ describe('a broker from another source than the distribution', function () {
       },
     };
     writeFileSync(inventory, JSON.stringify({ all }));
-    return play(playbook, [], { inventory });
+    return play(playbook, args, { inventory });
   }
   const upgrade = join(packageRoot, 'playbooks', 'upgrade-rolling.ts');
 
@@ -127,6 +132,17 @@ describe('a broker from another source than the distribution', function () {
     await succeeds(run(SITE, [SINGLE], from(sources.sums.get(name))));
     assert.deepEqual(await succeeds(run(SITE, [SINGLE], from(sources.sums.get(name)))), []);
     assert.deepEqual(await brokerVersions([SINGLE]), [OLD]);
+  });
+
+  it('installs an update of Erlang alone', async () => {
+    await offerErlangUpdate(SINGLE);
+    await succeeds(
+      run(upgrade, [SINGLE], { rabbit_version: OLD }, [
+        '-e',
+        '{"packages":["rabbitmq-server","erlang-base"]}',
+      ]),
+    );
+    assert.match(await on(SINGLE, 'dpkg -l erlang-base'), /^hi +erlang-base +\S+\+update /m);
   });
 
   it('builds a cluster from a tarball, and upgrades it one broker at a time', async () => {

@@ -1,4 +1,6 @@
-/** A range of RabbitMQ versions as `MAJOR.MINOR`. Includes `since`, excludes `until`; without one it is open on that side. */
+import { compareVersions } from './rules/versions.ts';
+
+/** A range of RabbitMQ versions. Includes `since`, excludes `until`; without one it is open on that side. */
 interface Span {
   readonly since?: string;
   readonly until?: string;
@@ -22,11 +24,13 @@ export type Capability = keyof typeof CAPABILITIES;
 interface Key extends Span {
   /** The first version that accepts the key in an operator policy. */
   readonly operator?: string;
+  readonly isString?: true;
   readonly classic?: Span | false;
   readonly quorum?: Span | false;
 }
 
 const MIRRORS: Key = { until: '4.0', quorum: false };
+const DELAYED_RETRY: Key = { since: '4.3', operator: '4.3.1' };
 const STREAMS: Key = { since: '3.9', classic: false, quorum: false };
 
 /** The keys of a policy's definition. Other keys may belong to plugins, so only the broker checks them. */
@@ -39,7 +43,11 @@ const KEYS: Readonly<Record<string, Key>> = {
   'ha-promote-on-failure': MIRRORS,
   'queue-master-locator': { quorum: false },
   'queue-mode': { quorum: false },
-  'queue-version': { since: '3.10', operator: '3.13' },
+  'queue-version': { since: '3.10', operator: '3.12.7' },
+  overflow: { operator: '3.12.7', isString: true },
+  'delayed-retry-type': { ...DELAYED_RETRY, isString: true },
+  'delayed-retry-min': DELAYED_RETRY,
+  'delayed-retry-max': DELAYED_RETRY,
   // In 3.9 it was only for streams, without `balanced`.
   'queue-leader-locator': { since: '3.9', classic: { since: '4.0' }, quorum: { since: '3.10' } },
   'target-group-size': { since: '3.13', operator: '3.13', classic: false },
@@ -89,15 +97,15 @@ export function takesOperatorKey(version: string, key: string): boolean {
 /** The keys that at least one version accepts in an operator policy. */
 export const OPERATOR_KEYS: readonly string[] = Object.keys(KEYS).filter((key) => KEYS[key]?.operator);
 
-function within(version: string, { since, until }: Span): boolean {
-  return (
-    (since === undefined || number(version) >= number(since)) &&
-    (until === undefined || number(version) < number(until))
-  );
+/** Whether the value of a key of {@link OPERATOR_KEYS} is a whole number. The other keys take a string. */
+export function isNumericKey(key: string): boolean {
+  return OPERATOR_KEYS.includes(key) && !KEYS[key]?.isString;
 }
 
-/** Converts a version such as `3.13.7` to a number for comparisons. A pre-release counts as its release. */
-function number(version: string): number {
-  const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
-  return major * 1000 + minor;
+/** A pre-release is treated as its release. */
+function within(version: string, { since, until }: Span): boolean {
+  return (
+    (since === undefined || compareVersions(version, since) >= 0) &&
+    (until === undefined || compareVersions(version, until) < 0)
+  );
 }

@@ -28,9 +28,10 @@ export const proxyLeave = defineOperation({
   params,
   validate: ({ host }, _hosts, { playHosts }) => refuseInPlay(playHosts, host),
   steps: ({ host }) => [
-    step('move the virtual addresses away', async (context) =>
-      stopped('keepalived', host, await isReachable(context, host)),
-    ),
+    step('move the virtual addresses away', async (context) => {
+      warnWithoutStandby(context, host);
+      return stopped('keepalived', host, await isReachable(context, host));
+    }),
     step('stop HAProxy', async (context) => {
       // HAProxy may only stop once new clients use the other proxies.
       if (!context.check) await awaitVips(context, virtualAddresses(context.hosts));
@@ -39,6 +40,16 @@ export const proxyLeave = defineOperation({
     forgetDrain(host, 'proxy'),
   ],
 });
+
+function warnWithoutStandby(
+  { playHosts: [last, standby], warn }: StepContext<NoVars>,
+  leaving: string,
+): void {
+  if (last === undefined || standby !== undefined) return;
+  warn(
+    `without ${leaving}, ${last.name} is the only proxy and has no standby: if it fails, no client can connect. status.ts reports this as a problem until you add a second proxy, or add address to rabbit_status_accept`,
+  );
+}
 
 /** Stops and disables a service. An unreachable host needs no task. */
 function stopped(name: string, on: string, reachable: boolean): Layout<NoVars> {

@@ -5,6 +5,7 @@ import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
 import { sourceOf } from './source.ts';
+import { verifyBackup } from './verify.ts';
 
 /** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
 export const rabbitBackup = defineOperation({
@@ -42,10 +43,11 @@ export const rabbitBackup = defineOperation({
           `${last.path} is of another cluster, and restore.ts takes it only by its name after this backup`,
         );
       const path = check ? undefined : inFolder(to, 'failed', (folder) => saveBackup(folder, document, tag));
+      verifyBackup(path, document);
       const listed = Object.entries(counts).map(([kind, count]) => `${kind}: ${count}`);
       report({
         title: `definitions of ${host}`,
-        text: `${path ? `saved as ${path}` : `would be saved in ${resolve(to)}`}\n${listed.join(', ')}; no messages`,
+        text: `${path ? `saved as ${path}` : `would be saved in ${resolve(to)}`}\n${listed.join(', ')}; no messages\nverified: restore.ts can read it`,
         data: { host, path: path ?? null, counts },
       });
     }),

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { inputError, messageOf } from '../../../lib/index.ts';
-import { definedEntities } from '../../domain/rabbitmq/entities/definitions.ts';
 import { listed } from '../../domain/rabbitmq/facts/growth.ts';
 import { type QueueHealth, queueTitle } from '../../domain/rabbitmq/facts/health.ts';
-import { BACKUP_FORMAT, type Backup, backupsIn, tagOf } from '../support/backups.ts';
+import { readRestorable } from '../support/backup-reader.ts';
+import { type Backup, backupsIn, tagOf } from '../support/backups.ts';
 
 /** Definitions from the controller. */
 export interface Chosen {
@@ -35,12 +35,7 @@ export function readBackup(from: string, file: string | undefined): Chosen {
 }
 
 function validated(document: string): string {
-  const entities = definedEntities(document);
-  const { ts_play_backup: format = BACKUP_FORMAT } = JSON.parse(document) as {
-    readonly ts_play_backup?: unknown;
-  };
-  if (format !== BACKUP_FORMAT) throw new Error(`a newer ts-play has written it, in format ${format}`);
-  if (entities.length === 0) throw new Error('it contains no definitions');
+  readRestorable(document);
   return document;
 }
 

@@ -8,11 +8,14 @@ import {
   sh,
   step,
 } from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
 import { clusterOf, runningMembers } from '../../domain/rabbitmq/cluster-step.ts';
-import { definedEntities, definitions } from '../../domain/rabbitmq/entities/definitions.ts';
+import { definitions } from '../../domain/rabbitmq/entities/definitions.ts';
 import { askEntities, entityTask } from '../../domain/rabbitmq/entities/entity.ts';
 import { completeCluster } from '../../domain/rabbitmq/gates/one-cluster.ts';
 import { BEFORE_RESTORE, definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
+import { readRestorable } from '../support/backup-reader.ts';
+import { recordAdministrator } from './administrator.ts';
 import { readBackup } from './backup.ts';
 import { clusterIdOf, compare, describe, otherCluster } from './lost.ts';
 import { refuseLacking } from './needs.ts';
@@ -40,7 +43,11 @@ export const rabbitRestore = defineOperation({
         from === undefined ? await onHosts(context, file) : onController(context, acting, from, file);
       if (source === undefined) return;
       const { host, path, document } = source;
-      const entities = definedEntities(document);
+      const { entities, exclusiveQueues } = readRestorable(document);
+      if (exclusiveQueues.length > 0)
+        context.warn(
+          `the bindings of ${few(exclusiveQueues)} are not restored: the file lacks these queues, as exports omit exclusive queues`,
+        );
       const held = askEntities(entities);
       const state = (await query([{ name: acting }], held)).get(acting);
       if (state === undefined) return;
@@ -68,6 +75,7 @@ export const rabbitRestore = defineOperation({
       const tasks = [
         ...(replaces ? definitionsFirst(context, members, BEFORE_RESTORE) : []),
         entityTask({ entity, held: () => held }),
+        ...recordAdministrator(context, { host: cluster.host, members, restored, state }),
       ];
       return ({ name }) => (name === acting ? tasks : []);
     }),

@@ -17,9 +17,12 @@ theirs(Kept, Name) ->
     case erpc:call(Kept, rabbit_amqqueue, lookup, [Name]) of
         {ok, Queue} -> Queue;
         _ ->
-            case erpc:call(Kept, rabbit_amqqueue, not_found_or_absent_dirty, [Name]) of
+            try erpc:call(Kept, rabbit_amqqueue, not_found_or_absent_dirty, [Name]) of
                 {absent, Queue, _} -> Queue;
                 not_found -> none
+            catch error:{exception, undef, _} ->
+                % RabbitMQ 3.8 does not export that function.
+                hd(erpc:call(Kept, mnesia, dirty_read, [rabbit_durable_queue, Name]) ++ [none])
             end
     end.
 
@@ -38,6 +41,7 @@ move(Kept, Queue) ->
             First -> with_channel(Kept, Vhost, fun(To) ->
                 refuse_overflow(Kept, Queue, target(Kept, Queue)),
                 amqp_channel:call(To, {'confirm.select', false}),
+                confirms:track(To),
                 amqp_channel:register_return_handler(To, self()),
                 Count = pump(First, From, To, Queue),
                 logger:warning("ts-play: moved ~b messages of ~ts to ~s", [Count, title(Queue), Kept])
@@ -87,7 +91,7 @@ pump(Batch, From, To, Queue) ->
     {resource, _, queue, Name} = amqqueue:get_name(Queue),
     [ok = amqp_channel:call(To, {'basic.publish', 0, <<>>, Name, true, false}, without_copies(Message))
      || {_, Message} <- Batch],
-    IsConfirmed = amqp_channel:wait_for_confirms(To, 120) =:= true,
+    IsConfirmed = confirms:are_positive(To, 120),
     IsReturned = receive {{'basic.return', _, _, _, _}, _} -> true after 0 -> false end,
     (IsReturned orelse not IsConfirmed) andalso fail(["the other side did not take the messages of ", title(Queue)]),
     ok = amqp_channel:call(From, {'basic.ack', element(1, lists:last(Batch)), true}),

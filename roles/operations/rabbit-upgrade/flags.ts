@@ -5,6 +5,8 @@ import { writer } from '../../domain/rabbitmq/writer/writer.ts';
 
 /** Facts that may prevent an upgrade. */
 export interface Flags {
+  /** The lists that are empty only because their query failed. */
+  readonly unknown?: readonly string[];
   /** Stable feature flags that are not enabled. */
   readonly disabled: readonly string[];
   /** The different versions of the running nodes. */
@@ -30,6 +32,7 @@ export const featureFlagsType: TaskType<Record<never, never>, Flags | undefined>
   fact: () => askFlags(),
   diff(flags) {
     if (flags === undefined) throw new Error('the broker does not answer');
+    if (flags.unknown?.includes('disabled')) throw new Error('the broker did not list its feature flags');
     // With mixed versions, the older nodes could not read the data of the newer ones.
     if (flags.versions.length > 1) return [];
     return flags.disabled.map((name) => ({ what: name, from: 'disabled', to: 'enabled' }));

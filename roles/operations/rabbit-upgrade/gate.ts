@@ -1,27 +1,31 @@
-import { type Gate, type GateContext, type HostView, sh } from '../../../lib/index.ts';
+import { type Gate, type HostView, sh } from '../../../lib/index.ts';
 import { answersOf } from '../../domain/migration/answer.ts';
 import { noMigrationInPlace } from '../../domain/migration/progress/unfinished.ts';
-import { erlangAfter } from '../../domain/rabbitmq/install/erlang.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
 import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
 import { askFlags, type Flags } from './flags.ts';
 import { choose } from './offer.ts';
+import { brokerPackage } from './packages.ts';
 import { pathProblem } from './path.ts';
+import { type PlanContext, planUpgrade } from './plan.ts';
 import { askUsage, refusedBy } from './refused.ts';
 
-/** Every node can be upgraded to the wanted version, and the cluster is ready for it. */
-export function canUpgrade(packageName: string, version: string | undefined): Gate {
+/**
+ * Every node can be upgraded to the wanted version, and the cluster is ready for it.
+ * @param packageName the broker's package, or all packages to upgrade with the broker's first
+ */
+export function canUpgrade(packageName: string | readonly string[], version: string | undefined): Gate {
   return {
     name: 'the upgrade to the new version is possible',
     at: ['before'],
     async check(context) {
       const { playHosts, query } = context;
       const [checked, [known], usage, migrating] = await Promise.all([
-        Promise.all(playHosts.map((host) => checkHost({ query }, host, packageName, version))),
+        Promise.all(playHosts.map((host) => checkHost(context, host, [packageName].flat(), version))),
         answersOf(context, playHosts, askFlags),
         query(
           playHosts.filter((host) => !host.setting(joinSettings, 'rabbit_allow_refused_clients')),
-          askUsage(),
+          askUsage.answer(),
         ),
         noMigrationInPlace.check(context),
       ]);
@@ -30,22 +34,27 @@ export function canUpgrade(packageName: string, version: string | undefined): Ga
       if (next === undefined || known === undefined) return reasons;
       const refused = refusedBy(
         next,
-        [...usage.values()].filter((each) => each !== undefined),
+        [...usage.values()].flatMap(({ value }) => value ?? []),
       );
-      return [...new Set([...reasons, ...unready(known, next), ...refused])];
+      const unchecked = [...usage].flatMap(([host, answer]) =>
+        answer.state === 'failed'
+          ? `the clients of ${host} could not be checked (${answer.why}). To upgrade anyway: -e rabbit_allow_refused_clients=true`
+          : [],
+      );
+      return [...new Set([...reasons, ...unready(known, next), ...refused, ...unchecked])];
     },
   };
 }
 
 /** The version that a host gets, unless it has it already; and why it can't. */
 async function checkHost(
-  { query }: Pick<GateContext, 'query'>,
+  context: PlanContext,
   host: HostView,
-  packageName: string,
+  names: readonly string[],
   given: string | undefined,
 ): Promise<{ readonly target?: string; readonly problem?: string }> {
   const { name } = host;
-  const choice = await choose({ query }, host, packageName, given);
+  const choice = await choose(context, host, brokerPackage(names), given);
   if (choice === undefined) return {};
   const { wanted, version, next: target } = choice;
   const { installed, available } = choice.offer;
@@ -56,28 +65,27 @@ async function checkHost(
       : `version ${version} is not available on ${name}: ${installed} is installed, and its package lists have ${available.join(', ') || 'nothing'}; add the repository that has it to rabbit_source, or update the lists with -e refresh=true`;
     return { problem };
   }
-  if (target === installed) return {};
   const problem =
     pathProblem(installed, target) ??
-    (await erlangAfter({ query }, host, packageName, {
-      version: target,
-      source: wanted?.source ?? { kind: 'repositories', repositories: [] },
-    }));
+    (await planUpgrade(context, host, names, { ...choice, next: target })).problem;
   return {
-    target: plainVersion(target),
+    ...(target === installed ? {} : { target: plainVersion(target) }),
     ...(problem === undefined ? {} : { problem: `${name}: ${problem}` }),
   };
 }
 
 /** What has to be done before the upgrade, one sentence each. */
 export function unready(
-  { disabled, versions, khepri, mirrored, mirroring }: Flags,
+  { disabled, versions, khepri, mirrored, mirroring, unknown = [] }: Flags,
   to: string,
 ): readonly string[] {
   const from = versions[0] ?? to;
   const into4 = compareVersions(to, '4') >= 0 && compareVersions(from, '4') < 0;
   const needsKhepri = compareVersions(to, '4.3') >= 0 && compareVersions(from, '4.3') < 0;
   return [
+    ...(unknown.length > 0
+      ? ['the feature flags, queues or policies could not be read: see the log of the broker']
+      : []),
     ...(needsKhepri && !khepri
       ? [
           `${to} keeps its metadata only in Khepri, and this cluster still uses Mnesia: move it first, while all nodes run: rabbitmqctl enable_feature_flag khepri_db`,

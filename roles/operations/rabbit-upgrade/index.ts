@@ -10,6 +10,7 @@ import { runningHosts } from '../../domain/rabbitmq/gates/cluster.ts';
 import { whileDown } from '../../domain/rabbitmq/rolling/components.ts';
 import { definitionsFirst } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { rollingStep } from '../support/rolling-step.ts';
+import { warnOfErlangUpdate } from './erlang-update.ts';
 import { params } from './params.ts';
 import { type Target, targetsOf } from './target.ts';
 
@@ -40,6 +41,7 @@ export const rabbitUpgrade = defineOperation({
     return [
       step('download the new version', async (context) => {
         const targets = await due(context);
+        await warnOfErlangUpdate(context, packages);
         const saving = targets.size > 0 ? await beforeFirst(context) : [];
         const [first] = targets.keys();
         return ({ name }) => [...(name === first ? saving : []), ...(targets.get(name)?.prepare ?? [])];
@@ -47,7 +49,7 @@ export const rabbitUpgrade = defineOperation({
       rollingStep<Target>({
         proxyGroup: proxy_group,
         due,
-        action: (target) => [whileDown(`upgrade the broker to ${target.version}`, target.install)],
+        action: (target) => [whileDown(target.title, target.install)],
       }),
     ];
   },

@@ -1,4 +1,4 @@
-import { atomicWrite, lines, type Script, sh } from '../../../lib/index.ts';
+import { atomicWrite, lines, packageTransaction, type Script, sh } from '../../../lib/index.ts';
 import { BROKER_HOME, BROKER_USER } from '../../domain/rabbitmq/scripts/commands.ts';
 
 /** The broker's package, which is the first one. @throws RangeError if the list is empty */
@@ -7,34 +7,8 @@ export function brokerPackage([first]: readonly string[]): string {
   return first;
 }
 
-/** Runs the script of the host's package manager. */
-function withManager(scripts: { readonly apt: Script; readonly dnf: Script }): Script {
-  return sh`if command -v apt-get >/dev/null; then
-${scripts.apt}
-elif command -v dnf >/dev/null; then
-${scripts.dnf}
-else
-  echo 'this host has neither apt-get nor dnf' >&2
-  exit 1
-fi`;
-}
-
 /** Shell code that refreshes the package lists. */
-export const updateLists: Script = withManager({
-  apt: sh`apt-get update -q`,
-  dnf: sh`dnf -q --refresh makecache`,
-});
-
-/** Downloads what {@link install} installs, while the broker still runs. @param packages as for {@link install} */
-export function downloadPackages(packages: readonly string[]): Script {
-  return withManager({
-    // After an interrupted installation apt refuses to download. The packages are there, and {@link install} repairs it.
-    apt: sh`if [ -z "$(ls -A /var/lib/dpkg/updates 2>/dev/null)" ]; then
-  ${aptInstall(packages, ['--download-only'])}
-fi`,
-    dnf: dnfInstall(packages, ['--downloadonly']),
-  });
-}
+export const updateLists: Script = packageTransaction.refresh();
 
 /**
  * Debian's package replaces a cookie of 20 capital letters, which Erlang creates, by a new one, and then starts the broker.
@@ -59,35 +33,15 @@ fi`;
  * @param packages names, names with a version as in `rabbitmq-server=4.1.2-1`, or paths of files
  */
 export function install(packages: readonly string[]): Script {
+  // RPM packages keep the cookie, and don't start a stopped broker.
+  const onDebian = (script: Script) => sh`if command -v apt-get >/dev/null; then
+${script}
+fi`;
   return lines(
-    withManager({
-      apt: lines(
-        holdCookie,
-        // dpkg forgets the hold of a package that it replaces.
-        sh`held=$(apt-mark showhold)
-DEBIAN_FRONTEND=noninteractive dpkg --configure -a </dev/null`,
-        aptInstall(packages, ['-o', 'Dpkg::Options::=--force-confold']),
-        sh`if [ -n "$held" ]; then apt-mark hold $held >/dev/null; fi`,
-        restoreCookie,
-      ),
-      // Its packages keep the cookie, and don't start a stopped broker.
-      dnf: dnfInstall(packages, []),
-    }),
+    onDebian(holdCookie),
+    packageTransaction.install(packages),
+    onDebian(restoreCookie),
     // The package may have changed the unit file.
     sh`systemctl daemon-reload`,
   );
-}
-
-/**
- * `upgrade` needs installed packages, and `install` leaves those as they are that are named without a version. dnf 5 accepts options
- * of a command only after it.
- */
-function dnfInstall(packages: readonly string[], options: readonly string[]): Script {
-  const verb = packages.some((each) => each.startsWith('/')) ? 'install' : 'upgrade';
-  const specs = packages.map((each) => each.replace('=', '-'));
-  return sh`dnf -y --setopt=disable_excludes=main --setopt=install_weak_deps=False ${verb} ${options} ${specs} </dev/null`;
-}
-
-function aptInstall(packages: readonly string[], options: readonly string[]): Script {
-  return sh`DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends --allow-change-held-packages --ignore-hold ${options} ${packages} </dev/null`;
 }

@@ -3,7 +3,11 @@ import {
   action,
   download,
   type HostView,
+  lines,
+  type PackageFileWant,
+  PlayError,
   packageRepository,
+  packageTransaction,
   type RoleUse,
   type Script,
   type StepContext,
@@ -11,16 +15,20 @@ import {
   step,
   type Task,
 } from '../../../lib/index.ts';
+import { few } from '../../domain/few.ts';
 import { CURRENT, versionFolder } from '../../domain/rabbitmq/install/paths.ts';
-import { onHost, type Source, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
+import { onHost, wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { unpackTasks } from '../../domain/rabbitmq/install/tarball.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { choose } from './offer.ts';
-import { brokerPackage, downloadPackages, install } from './packages.ts';
+import { brokerPackage, install } from './packages.ts';
+import { type PlanContext, planUpgrade } from './plan.ts';
 
 /** What to install on a host. */
 export interface Target {
+  /** The broker's version afterwards. */
   readonly version: string;
+  readonly title: string;
   /** While the broker still serves clients: a slow or broken mirror costs no time without it. */
   readonly prepare: readonly Task[];
   /** While it is stopped. */
@@ -30,55 +38,77 @@ export interface Target {
 /** For package files until they are installed. */
 const FILES = '/var/cache/ts-play/packages';
 
-/** Hosts without the wanted version. */
+/** The hosts on which any of the packages has an update. @throws PlayError `failed` if a host must not get it */
 export async function targetsOf(
-  { hosts, query }: Pick<StepContext<unknown>, 'hosts' | 'query'>,
+  context: PlanContext & Pick<StepContext<unknown>, 'hosts'>,
   names: readonly string[],
   version: string | undefined,
 ): Promise<ReadonlyMap<string, Target>> {
   const targets = await Promise.all(
-    hosts.map(async (host) => {
-      const { offer, wanted, next } = (await choose({ query }, host, brokerPackage(names), version)) ?? {};
-      return next === undefined || next === offer?.installed
-        ? []
-        : [[host.name, targetOf(wanted?.source, names, next)] as const];
+    context.hosts.map(async (host) => {
+      const target = await targetOf(context, host, names, version);
+      return target ? [[host.name, target] as const] : [];
     }),
   );
   return new Map(targets.flat());
 }
 
-function targetOf(source: Source | undefined, names: readonly string[], version: string): Target {
-  switch (source?.kind) {
-    case 'tarball':
-      return {
-        version,
-        prepare: unpackTasks(source.file, version),
-        install: sh`ln -sfn ${versionFolder(version)} ${CURRENT}`,
-      };
-    case 'packages': {
-      const files = source.files.map(({ path, url = '', sha256 }) => ({
-        source: path === undefined ? { url } : { path },
-        sha256,
-        to: `${FILES}/${posix.basename(path ?? new URL(url).pathname)}`,
-      }));
-      const paths = files.map(({ to }) => to);
-      return {
-        version,
-        prepare: files.map((file) => download(file, { timeLimit: 1800 })),
-        install: sh`${install(paths)}
-rm -f -- ${paths}`,
-      };
-    }
-    default: {
-      const packages = [`${brokerPackage(names)}=${version}`, ...names.slice(1)];
-      const run = downloadPackages(packages);
-      return {
-        version,
-        prepare: [action({ title: `download ${version}`, run }, { timeLimit: 1800 })],
-        install: install(packages),
-      };
-    }
-  }
+async function targetOf(
+  context: PlanContext,
+  host: HostView,
+  names: readonly string[],
+  given: string | undefined,
+): Promise<Target | undefined> {
+  const choice = await choose(context, host, brokerPackage(names), given);
+  if (choice?.next === undefined) return undefined;
+  const { next: version, offer, wanted } = choice;
+  const { packages, files, versions, problem } = await planUpgrade(context, host, names, {
+    ...choice,
+    next: version,
+  });
+  if (problem !== undefined)
+    throw new PlayError({ kind: 'failed', what: `${host.name} can't be upgraded`, why: problem });
+  const isNew = version !== offer.installed;
+  const updates = few([...versions].map((each) => each.join(' ')));
+  const parts = [
+    ...(packages.length > 0 ? [fromRepositories(packages, isNew ? version : updates)] : []),
+    ...(files.length > 0 ? [fromFiles(files)] : []),
+    ...(isNew && wanted?.source.kind === 'tarball' ? [fromTarball(wanted.source.file, version)] : []),
+  ];
+  if (parts.length === 0) return undefined;
+  return {
+    version,
+    title: isNew ? `upgrade the broker to ${version}` : `install ${updates}`,
+    prepare: parts.flatMap(({ prepare }) => prepare),
+    install: lines(...parts.map((part) => part.install)),
+  };
+}
+
+type Part = Pick<Target, 'prepare' | 'install'>;
+
+function fromRepositories(packages: readonly string[], label: string): Part {
+  const run = packageTransaction.download(packages);
+  return {
+    prepare: [action({ title: `download ${label}`, run }, { timeLimit: 1800 })],
+    install: install(packages),
+  };
+}
+
+function fromFiles(given: readonly PackageFileWant[]): Part {
+  const files = given.map(({ path, url = '', sha256 }) => ({
+    source: path === undefined ? { url } : { path },
+    sha256,
+    to: `${FILES}/${posix.basename(path ?? new URL(url).pathname)}`,
+  }));
+  const paths = files.map(({ to }) => to);
+  return {
+    prepare: files.map((file) => download(file, { timeLimit: 1800 })),
+    install: lines(install(paths), sh`rm -f -- ${paths}`),
+  };
+}
+
+function fromTarball(file: PackageFileWant, version: string): Part {
+  return { prepare: unpackTasks(file, version), install: sh`ln -sfn ${versionFolder(version)} ${CURRENT}` };
 }
 
 /** Tells the host about the repositories of its variable `rabbit_source`, before the gate looks for versions. */

@@ -109,3 +109,23 @@ cd /srv/sources
 index >Packages
 systemd-run -q --unit=sources python3 -m http.server 8000 -d /srv/sources
 printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(LC_ALL=C date -Ru)" "$(sha256sum <Packages | cut -d' ' -f1)" "$(stat -c %s Packages)"`;
+
+/** Offers the host's Erlang packages with a higher revision, which ends in `+update`, as a security update does. */
+export const offerErlangUpdate = (host: string) =>
+  on(
+    host,
+    `set -e
+mkdir /srv/erlang-update; cd /srv/erlang-update
+version=$(dpkg-query -W -f '\${Version}' erlang-base)
+for name in $(dpkg-query -W -f '\${Package} \${Version}\\n' | grep -F " $version" | cut -d' ' -f1); do
+  mkdir -p $name/DEBIAN
+  dpkg -L $name | tar -c --no-recursion --ignore-failed-read -T - --exclude=/lib 2>/dev/null | tar -x -C $name
+  dpkg -s $name | sed "/^Status:/d; s/$version/&+update/g" >$name/DEBIAN/control
+  for script in preinst postinst prerm postrm; do cp /var/lib/dpkg/info/$name.$script $name/DEBIAN/$script 2>/dev/null || :; done
+  dpkg-deb -Znone -b $name $name.deb >/dev/null
+  dpkg-deb -f $name.deb
+  printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' $name.deb $(stat -c %s $name.deb) $(sha256sum $name.deb | cut -d' ' -f1)
+done >Packages
+echo 'deb [trusted=yes] file:/srv/erlang-update ./' >/etc/apt/sources.list.d/erlang-update.list
+apt-get -q update`,
+  );

@@ -6,6 +6,8 @@ import { parse, stringify } from 'yaml';
 import type { Verdict } from '../../../roles/domain/migration/report/model.ts';
 import { FRONT_PORT } from '../../e2e/support/cluster.ts';
 import { INVENTORY, LAB, lab, on, type Played, tsPlay } from '../../e2e/support/lab.ts';
+import { describeBackups } from '../single-broker/backups.ts';
+import { describeInternals } from '../single-broker/internals.ts';
 import { differences, explanation } from './estate/compare.ts';
 import { generate } from './estate/generator.ts';
 import type { Job, Observation } from './estate/model.ts';
@@ -91,9 +93,7 @@ function assertNone(unexplained: readonly string[]): void {
   assert.fail(lines.join('\n'));
 }
 
-describe('a migrated estate and its twin on the old cluster', function () {
-  this.timeout('60m');
-
+function migrationTests(): void {
   const folder = mkdtempSync(join(tmpdir(), 'ts-play-estate-'));
   const inventory = join(folder, 'inventory.yml');
   const { run, succeeds } = playbooksOn(inventory);
@@ -143,18 +143,33 @@ describe('a migrated estate and its twin on the old cluster', function () {
   }
 
   before(async () => {
-    await lab('down');
-    await lab('up', '--hosts', '1');
-    await lab('up', '--hosts', '2', '--image', 'trixie');
     writeFileSync(inventory, described());
     await succeeds('site');
     await on(OLD, 'rabbitmq-plugins -q enable rabbitmq_consistent_hash_exchange');
   });
-  after(async () => {
-    rmSync(folder, { recursive: true, force: true });
-    await lab('down');
-  });
+  after(() => rmSync(folder, { recursive: true, force: true }));
 
   it('differ only as the report of blue-green.ts says', () => compare(OLD, 'blue-green'));
   it('differ only as the report of migrate-queues.ts says', () => compare(NEW, 'migrate-queues'));
+}
+
+describe('one broker with RabbitMQ 3.10 and one with 4.x', function () {
+  this.timeout('60m');
+
+  before(async () => {
+    await lab('down');
+    await lab('up', '--hosts', '1');
+    await lab('up', '--hosts', '2', '--image', 'trixie');
+  });
+  after(() => lab('down'));
+
+  for (const [version, host, address] of [
+    ['3.10', OLD, '192.0.2.11'],
+    ['4.x', NEW, '192.0.2.12'],
+  ] as const)
+    describe(`on ${version}`, () => {
+      describeInternals(host);
+      describeBackups(host, address);
+    });
+  describe('a migrated estate and its twin on the old cluster', migrationTests);
 });

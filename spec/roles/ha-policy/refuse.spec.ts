@@ -64,6 +64,8 @@ describe('the check for one version', () => {
       ['4.0.5', { ha_policy_definition: { 'queue-master-locator': 'min-masters' } }],
       ['4.0.5', { ha_policy_definition: { 'dead-letter-exchange': 'x', 'a-plugins-key': 'y' } }],
       ['4.0.5', { ha_policy_apply_to: 'quorum_queues', ha_policy_delivery_limit: -1 }],
+      ['3.12.8', { ha_policy_operator: { overflow: 'reject-publish' } }],
+      ['4.3.1', { ha_policy_operator: { 'delayed-retry-type': 'all', 'delayed-retry-min': 9 } }],
       ['3.13.7', { ha_policy_operator: { 'target-group-size': 3, 'max-length': 9 } }],
       ['3.12.1', { ha_policy_apply_to: 'classic_queues', ha_policy_delivery_limit: -1 }],
     ];

@@ -4,7 +4,9 @@ import type { Finding } from '../../../roles/domain/clients/judge.ts';
 import type { Checklist } from '../../../roles/domain/rabbitmq/facts/checklist.ts';
 import type { Health, QueueHealth } from '../../../roles/domain/rabbitmq/facts/health.ts';
 import type { Snapshot } from '../../../roles/domain/rabbitmq/facts/snapshot.ts';
+import { adviceFor } from '../../../roles/rabbit-status/advice.ts';
 import { alarmsOf } from '../../../roles/rabbit-status/alarms.ts';
+import { connectionFaults } from '../../../roles/rabbit-status/connections.ts';
 import { rabbitStatus } from '../../../roles/rabbit-status/index.ts';
 import { renderStatus } from '../../../roles/rabbit-status/render.ts';
 import type { Seen } from '../../../roles/rabbit-status/seen.ts';
@@ -516,4 +518,51 @@ describe('the status of three brokers', () => {
     );
     assert.match(remarks('pause_minority', 'any', mirrored(members)), /^mirrored queues can lose .*: q; /);
   });
+});
+
+describe('the advice of the status', () => {
+  const advice = (over: Partial<Seen>) => adviceFor(seen(over), statusOf(seen(over)));
+  const views = (over: Partial<Health>) => ({
+    health: new Map(['a', 'b'].map((host) => [host, health(host, over)])),
+  });
+  const full = [{ frontend: 'rabbitmq_cluster', limit: 5 }];
+  const atLimit = {
+    fronts: new Map([['a', { servers: { a: 'UP' }, addresses: ['192.0.2.200'], full }]]),
+    paths: { faults: ['no AMQP greeting'], ready: new Map() },
+  };
+
+  for (const [what, over, expected] of [
+    ['a stopped broker', views({ up: [a] }), /^run ts-play site\.ts/],
+    ['a single proxy', { accepted: ['cluster', 'queues'] }, /^add a second proxy/],
+    ['queues without enough replicas', { accepted: ['cluster', 'address'] }, /^replicate the named queues/],
+    ['a full HAProxy', atLimit, /^close connections or raise/],
+    ['unknown health', views({ unknown: ['alarms'] }), /^these problems need manual action/],
+  ] as const)
+    it(`fits ${what}`, () => assert.match(advice(over), expected));
+
+  it('names the limit of a full HAProxy', () =>
+    assert.match(wrong(atLimit)[0] ?? '', /limit of 5 .*haproxy_maxconn$/));
+
+  it('notes an unknown series of RabbitMQ', () => {
+    assert.match(statusOf(seen(views({ version: '9.0.1' }))).remarks.join(), /RabbitMQ 9\.0 is newer than/);
+  });
+
+  for (const isRunning of [true, false])
+    it(`${isRunning ? 'suspects a' : 'suspects no'} firewall for a closed port of a broker that ${isRunning ? 'runs' : 'has stopped'}`, async () => {
+      const answered = isRunning ? packed(health('b')) : reply('');
+      const view = {
+        addresses: [],
+        resolved: new Map([['b', ['192.0.2.2']]]),
+        closed: [{ hostname: 'b', port: 25672, why: 'refused' }],
+      };
+      const faults = await connectionFaults(
+        {
+          playHosts: [known('b', '192.0.2.2')],
+          query: async (hosts, fact) => new Map(hosts.map(({ name }) => [name, fact.parse(answered)])),
+        },
+        new Map([['a', view]]),
+        [{ host: 'b', hostname: 'b', ports: [25672] }],
+      );
+      assert.equal(/firewalls/.test(faults.join()), isRunning);
+    });
 });

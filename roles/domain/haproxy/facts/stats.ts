@@ -17,6 +17,8 @@ export interface ProxyHost {
   /** Undefined when HAProxy did not answer. */
   readonly servers: Readonly<Record<string, string>> | undefined;
   readonly addresses: readonly string[];
+  /** The frontends that have reached their connection limit, if any. */
+  readonly full?: readonly { readonly frontend: string; readonly limit: number }[];
 }
 
 /** The stats page of a proxy. The login is `user:password`. */
@@ -62,7 +64,13 @@ function parseState(stdout: string, isWanted?: (address: string) => boolean): Pr
         return state.startsWith('UP') || !isUp(server) ? [] : [[`${proxy}/${server}`, state] as const];
       return [[isWanted ? `${proxy}/${server}` : server, state] as const];
     });
+  const full = table.flatMap((row) => {
+    const [frontend = '', kind] = row;
+    const limit = Number(cell(row, 'slim'));
+    return kind === 'FRONTEND' && limit > 0 && Number(cell(row, 'scur')) >= limit ? { frontend, limit } : [];
+  });
   return {
+    ...(full.length > 0 && { full }),
     servers: columns === undefined ? undefined : Object.fromEntries(servers),
     addresses: rows('address'),
   };

@@ -104,10 +104,9 @@ stuck(#{item := {Vhost, Name, _, _, _}, left := Left}) ->
 carry(Bases, {Vhost, Name, ToVhost, To, _}, Batch) ->
     call(Bases, ToVhost, {'confirm.select', false}),
     Channel = channels:channel(Bases, ToVhost),
-    amqp_channel:register_confirm_handler(Channel, self()),
+    confirms:track(Channel),
     Last = forward(Vhost, Name, Channel, inlet(To), Batch, none),
-    IsConfirmed = (catch amqp_channel:wait_for_confirms(Channel, {stall_seconds(), second})) =:= true,
-    case has_no_refusal(IsConfirmed) of
+    case confirms:are_positive(Channel, stall_seconds()) of
         _ when Last =:= none -> ok;
         true -> call(local(), Vhost, {'basic.ack', Last, true});
         false -> fail(["the messages of ", called(Vhost, Name), " are not confirmed: ", why_stuck()])
@@ -121,14 +120,6 @@ forward(Vhost, Name, Channel, Inlet, Left, Last) ->
             amqp_channel:cast(Channel, {'basic.publish', 0, Inlet, Key, false, false}, Message),
             forward(Vhost, Name, Channel, Inlet, Left - 1, Tag);
         _ -> Last
-    end.
-
-%% wait_for_confirms overlooks a refusal that came before it was called.
-has_no_refusal(SoFar) ->
-    receive
-        {'basic.ack', _, _} -> has_no_refusal(SoFar);
-        {'basic.nack', _, _, _} -> has_no_refusal(false)
-    after 0 -> SoFar
     end.
 
 %% One shovel holds at most 500 messages or 32 MiB in memory.

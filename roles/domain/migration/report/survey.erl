@@ -39,10 +39,7 @@ plugins(IsFull) ->
     All = fun() -> [element(2, One) || IsFull, One <- rabbit_plugins:list(rabbit_plugins:plugins_dir())] end,
     #{enabled => attempt(Enabled, []), available => attempt(All, [])}.
 
-default_type(Vhost) ->
-    try text(maps:get(default_queue_type, vhost:get_metadata(rabbit_vhost:lookup(Vhost))))
-    catch _:_ -> null
-    end.
+default_type(Vhost) -> try queue_types:own(Vhost) catch _:_ -> null end.
 
 exchanges(Vhost) ->
     [#{vhost => Vhost, name => text(Name), type => Type, durable => Durable, auto_delete => AutoDelete,
@@ -106,7 +103,7 @@ queue(Queue, Info) ->
 exact(_, 0) -> 0;
 exact(Queue, Count) ->
     try rabbit_quorum_queue = amqqueue:get_type(Queue),
-        Query = fun rabbit_fifo:query_messages_total/1,
+        Query = {rabbit_fifo, query_messages_total, []},
         {ok, Total, _} = ra:consistent_query(amqqueue:get_pid(Queue), Query, 2000),
         Total
     catch _:_ -> Count
@@ -137,8 +134,7 @@ clients(Up, Vhosts, Consuming) ->
     % MQTT and AMQP 1.0 consume without a channel, and their processes end if they are asked like one.
     IsChannel = maps:from_list(rows(Up, channel_created)),
     Pids = lists:usort([element(2, element(1, Row)) || Row <- Consuming]),
-    Channels = infos(rabbit_channel, [{Pid, [Pid, [connection, global_prefetch_count]]}
-                                      || Pid <- Pids, is_map_key(Pid, IsChannel)]),
+    Channels = channel_infos([Pid || Pid <- Pids, is_map_key(Pid, IsChannel)]),
     Consumers = group([{proplists:get_value(connection, Info, Pid),
                         #{queue => text(Name), exclusive => element(2, Row) =:= true,
                           globalQos => number(global_prefetch_count, Info) > 0,
@@ -148,6 +144,11 @@ clients(Up, Vhosts, Consuming) ->
     [Client#{consumers => maps:get(Pid, Consumers, [])}
      || {Pid, Info} <- rows(Up, connection_created), lists:member(field(vhost, Info), Vhosts),
         Client <- [client(Info)], not is_ours(Client)].
+
+%% A channel rejects the whole query if its version has no global prefetch count.
+channel_infos(Pids) ->
+    Full = infos(rabbit_channel, [{Pid, [Pid, [connection, global_prefetch_count]]} || Pid <- Pids]),
+    maps:merge(Full, infos(rabbit_channel, [{Pid, [Pid, [connection]]} || map_size(Full) =:= 0, Pid <- Pids])).
 
 client(Info) ->
     Words = fun(Keys) ->

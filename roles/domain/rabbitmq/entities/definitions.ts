@@ -14,7 +14,7 @@ type Item = Readonly<Record<string, unknown>>;
 
 /** Converts one item of a definitions file to an entity, by the keys of the file. */
 const KINDS: Readonly<
-  Record<string, (item: Item, version: string) => Entity | readonly Entity[] | undefined>
+  Record<string, (item: Item, version: string, hasPairs: boolean) => Entity | readonly Entity[] | undefined>
 > = {
   vhosts(item) {
     const metadata = table(item['metadata']);
@@ -23,9 +23,10 @@ const KINDS: Readonly<
       name: text(item, 'name'),
       description: typeof description === 'string' ? description : undefined,
       tags: tags === undefined ? undefined : tagsOf(tags),
+      ...(metadata['protected_from_deletion'] === true && { isProtected: true }),
       // A broker without a default queue type exports the string 'undefined'.
       default_queue_type:
-        typeof default_queue_type === 'string' && default_queue_type !== 'undefined'
+        typeof default_queue_type === 'string' && !['undefined', ''].includes(default_queue_type)
           ? default_queue_type
           : undefined,
     });
@@ -46,10 +47,10 @@ const KINDS: Readonly<
   parameters: (item) =>
     definedParameter({ ...texts(item, 'vhost', 'component', 'name'), value: item['value'] }),
   // The id of the exported cluster, and its record of what ts-play made, must not be copied to this one.
-  global_parameters: (item, version) =>
+  global_parameters: (item, _version, hasPairs) =>
     item['name'] === 'internal_cluster_id' || item['name'] === MADE_PARAMETER
       ? undefined
-      : exportedParameter({ name: text(item, 'name'), value: item['value'] }, version !== 'undefined'),
+      : exportedParameter({ name: text(item, 'name'), value: item['value'] }, hasPairs),
   policies: (item) =>
     definedPolicy({
       ...texts(item, 'vhost', 'name', 'pattern'),
@@ -71,13 +72,16 @@ const KINDS: Readonly<
   queues: (item) =>
     text(item, 'name').startsWith('amq.')
       ? serverNamed(text(item, 'name'))
-      : queue({
-          ...texts(item, 'vhost', 'name'),
-          type: typeof item['type'] === 'string' ? item['type'] : undefined,
-          durable: flag(item, 'durable', true),
-          auto_delete: flag(item, 'auto_delete', false),
-          arguments: table(item['arguments']),
-        }),
+      : queue(
+          {
+            ...texts(item, 'vhost', 'name'),
+            type: typeof item['type'] === 'string' ? item['type'] : undefined,
+            durable: flag(item, 'durable', true),
+            auto_delete: flag(item, 'auto_delete', false),
+            arguments: table(item['arguments']),
+          },
+          { keepsArguments: true },
+        ),
   bindings: (item) =>
     item['destination_type'] !== 'exchange' && text(item, 'destination').startsWith('amq.')
       ? serverNamed(text(item, 'destination'))
@@ -123,9 +127,11 @@ function serverNamed(name: string): Entity {
 export function definedEntities(document: string): readonly Entity[] {
   const sections = parse(document);
   const version = String(sections['rabbitmq_version'] ?? sections['rabbit_version']);
+  // Only rabbitmqctl writes objects as lists of pairs.
+  const hasPairs = version !== 'undefined' && !('ts_play_export' in sections);
   const entities = new Map<string, Entity>();
   for (const [key, make] of Object.entries(KINDS)) {
-    for (const entity of listed(key, sections[key] ?? [], (item) => make(item, version))) {
+    for (const entity of listed(key, sections[key] ?? [], (item) => make(item, version, hasPairs))) {
       const [thing = entity.title] = Object.keys(entity.claims);
       // As in the broker, a later item replaces an earlier one, unless that can't be changed.
       if (!entities.has(thing) || !['queues', 'exchanges'].includes(key)) entities.set(thing, entity);

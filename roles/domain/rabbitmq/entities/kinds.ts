@@ -54,7 +54,7 @@ export function presentKinds(own: Vars): Kinds {
       definedPolicy({ ...rest, 'apply-to': apply_to }),
     ),
     exchanges: own.rabbit_entities_exchanges.map(exchange),
-    queues: own.rabbit_entities_queues.map(queue),
+    queues: own.rabbit_entities_queues.map((each) => queue(each)),
     bindings: own.rabbit_entities_bindings.map(binding),
   };
 }

@@ -9,18 +9,28 @@ import {
   type Queue,
   queueType,
 } from '../facts/entities.ts';
+import { compareVersions } from '../rules/versions.ts';
 import { claimOf } from './claim.ts';
 import { partsThatDiffer, same } from './compare.ts';
 import { absent, type Entity } from './entity.ts';
 
 export type WantedQueue = Omit<Queue, 'type'> & { readonly type?: string | undefined };
 
-/** A queue. If it exists with other properties it is refused, because they can only be set when a queue is created. */
-export function queue(given: WantedQueue): Entity {
+/**
+ * A queue. If it exists with other properties it is refused, because they can only be set when a queue is created.
+ * With `keepsArguments`, `x-queue-type` is added only if the broker needs it.
+ */
+export function queue(given: WantedQueue, { keepsArguments = false } = {}): Entity {
   const { vhost, name } = given;
   const wanted = withoutType(given);
-  const table =
-    wanted.type === undefined ? wanted.arguments : { ...wanted.arguments, 'x-queue-type': wanted.type };
+  const argumentsFor = ({ version }: Entities) => {
+    // Later versions may give an imported queue the default type of its virtual host.
+    const isImplied = wanted.type === 'classic' && version !== null && compareVersions(version, '3.11') < 0;
+    if (keepsArguments && isImplied && !('x-queue-type' in given.arguments)) return given.arguments;
+    return wanted.type === undefined
+      ? wanted.arguments
+      : { ...wanted.arguments, 'x-queue-type': wanted.type };
+  };
   return {
     title: `queue ${name} on ${vhost}`,
     claims: { [claimOf('queue', vhost, name)]: JSON.stringify(wanted) },
@@ -45,11 +55,19 @@ export function queue(given: WantedQueue): Entity {
     },
     differences: ({ queues }) =>
       found(queues, given) ? [] : [{ what: 'queue', from: 'absent', to: wanted.type ?? 'present' }],
-    edits: () => [
+    edits: (state) => [
       {
         do: 'import',
         definitions: {
-          queues: [{ vhost, name, durable: given.durable, auto_delete: given.auto_delete, arguments: table }],
+          queues: [
+            {
+              vhost,
+              name,
+              durable: given.durable,
+              auto_delete: given.auto_delete,
+              arguments: argumentsFor(state),
+            },
+          ],
         },
       },
     ],

@@ -11,6 +11,8 @@ export interface WantedVhost {
   readonly description?: string | undefined;
   readonly tags?: readonly string[] | undefined;
   readonly default_queue_type?: string | undefined;
+  /** From a definitions file: it is created with deletion protection. */
+  readonly isProtected?: boolean;
 }
 
 /** A virtual host. Omitted properties stay unchanged. */
@@ -47,6 +49,7 @@ export function vhost(wanted: WantedVhost): Entity {
       const metadata = {
         description,
         tags,
+        ...(wanted.isProtected && { protected_from_deletion: true }),
         ...(type === undefined ? {} : { default_queue_type: queueType(type) }),
       };
       return [

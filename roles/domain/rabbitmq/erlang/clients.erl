@@ -39,4 +39,5 @@ admission() ->
           [V || V <- rabbit_vhost:list_names(), {true, _} <- [rabbit_vhost_limit:is_over_connection_limit(V)]]
       end)}.
 
-ask(Fun) -> [Item || rabbit:is_running(), Item <- prelude:within(2000, Fun, [])].
+%% Null if the query fails.
+ask(Fun) -> case rabbit:is_running() of true -> prelude:within(5000, Fun, null); false -> [] end.

@@ -1,6 +1,7 @@
 %% What the programs for a broker share.
 -module(prelude).
--export([attempt/2, running/2, within/3, text/1, texts/1, field/2, as_map/1, has_prefix/2, actor/0]).
+-export([attempt/2, running/2, within/3, query_lists/2,
+         text/1, texts/1, field/2, as_map/1, has_prefix/2, actor/0]).
 
 %% The result of Fun, or Default if it fails, as a function does that this version of RabbitMQ lacks.
 attempt(Fun, Default) ->
@@ -13,6 +14,13 @@ running(Fun, Default) ->
 %% Like attempt/2, but also Default if Fun takes longer, as when it asks a process that hangs.
 within(Milliseconds, Fun, Default) ->
     case rpc:call(node(), erlang, apply, [Fun, []], Milliseconds) of {badrpc, _} -> Default; Result -> Result end.
+
+%% Runs queries that return lists, and maps their keys to the results. A failed query gives an empty list.
+%% If State is `running`, its key is also listed under `unknown`, so that it is not taken for "none".
+query_lists(State, Queries) ->
+    Results = [{Key, try Query() catch _:_ -> failed end} || {Key, Query} <- Queries],
+    maps:from_list([{unknown, [Key || State =:= running, {Key, Result} <- Results, not is_list(Result)]}
+                    | [{Key, if is_list(Result) -> Result; true -> [] end} || {Key, Result} <- Results]]).
 
 %% An atom or a string as a string of JSON. Anything else, and null, stays as it is.
 text(null) -> null;

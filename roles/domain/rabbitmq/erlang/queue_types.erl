@@ -1,12 +1,18 @@
 %% What depends on the default queue type of a virtual host.
 -module(queue_types).
--export([state/2, held/2, depending/1]).
+-export([own/1, state/2, held/2, depending/1]).
+
+%% The default type that a virtual host sets, or null. An export and import can store "no type" as a string.
+own(Vhost) ->
+    case prelude:text(vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost))) of
+        None when None =:= <<"undefined">>; None =:= <<>> -> null;
+        Type -> Type
+    end.
 
 state(Vhost, Wanted) ->
-    Set = fun() -> vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost)) end,
     #{running => prelude:running(fun() -> true end, false),
       exists => prelude:attempt(fun() -> rabbit_vhost:exists(Vhost) end, false),
-      set => case prelude:attempt(Set, undefined) of undefined -> null; Type -> prelude:text(Type) end,
+      set => try own(Vhost) catch _:_ -> null end,
       held => prelude:attempt(fun() -> held(Vhost, Wanted) end, null)}.
 
 %% The queues that clients could not declare again if the default type became Wanted. If a declaration has
@@ -29,17 +35,16 @@ held(Vhost, Wanted) ->
 depending(Wanted) ->
     try
         true = rabbit:is_running(),
-        [held(Vhost, Wanted) || Vhost <- rabbit_vhost:list_names(),
-                                vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost)) =:= undefined]
+        [held(Vhost, Wanted) || Vhost <- rabbit_vhost:list_names(), own(Vhost) =:= null]
     catch _:_ -> []
     end.
 
 default_type(Vhost) ->
     try short(rabbit_vhost:default_queue_type(Vhost, rabbit_classic_queue))
     catch _:_ ->
-        try short(vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost))) of
-            <<"undefined">> -> <<"classic">>;
-            Type -> Type
+        try own(Vhost) of
+            null -> <<"classic">>;
+            Type -> short(Type)
         catch _:_ -> <<"classic">>
         end
     end.

@@ -86,6 +86,11 @@ const together: JointProbe = {
 /** A condition that follows a {@link Reader.script}: the broker has answered, and its application runs. */
 export const saidRunning: Script = sh`case $answer in *:END-RUNNING*) ;; *) false ;; esac`;
 
+/** Prints the result of a reader's fact as JSON on the host. Fails without a message if there is no result. */
+export function printedJson({ script }: Fact<unknown>): Script {
+  return sh`{ ( ${script} ) | tr -d '", \n' | grep 'TSPLAY:[^!]' | sed 's/^.*TSPLAY://; s/:END.*//' | base64 -d | gzip -dc | grep .; } 2>/dev/null`;
+}
+
 /** Many gates, steps and tasks parse the same reply. */
 const unpacked = new WeakMap<Reply, Answer<unknown>>();
 

@@ -1,7 +1,7 @@
 %% A cluster's metadata: `Entities` of entities.ts. It has all entities of the kinds that are few, but only
 %% the requested queues, exchanges and bindings. Null is what a version can't report.
 -module(entities).
--export([read/1]).
+-export([read/1, plain/1]).
 -import(prelude, [text/1, field/2]).
 
 read(#{<<"queues">> := Queues, <<"exchanges">> := Exchanges, <<"bindings">> := Bindings,
@@ -42,10 +42,7 @@ vhost(Name) ->
           %% Some versions of rabbitmqctl store them as one text.
           Tags -> binary:split(text(Tags), <<",">>, [global, trim_all])
       end,
-      defaultQueueType => case maps:get(default_queue_type, Metadata, undefined) of
-          undefined -> null;
-          Type -> text(Type)
-      end}.
+      defaultQueueType => try queue_types:own(Name) catch _:_ -> null end}.
 
 with_limits(#{name := Name} = User) ->
     {ok, Record} = rabbit_auth_backend_internal:lookup_user(Name),

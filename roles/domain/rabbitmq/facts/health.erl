@@ -22,22 +22,23 @@ with_queues(List) ->
     State = cluster:state(),
     {IsUp, Runs} = {State =/= booting, State =:= running},
     Up = try cluster:up() catch _:_ -> [] end,
-    #{node => node(),
+    Store = try true = Runs andalso rabbit_khepri:is_enabled(), khepri catch _:_ -> mnesia end,
+    Lists = prelude:query_lists(State, [
+        {members, fun() -> [_ | _] = texts(cluster:members()) end},
+        {partitions, fun() -> true = IsUp, partitions(Store) end},
+        {alarms, fun() -> true = IsUp, lists:map(fun alarm/1, rabbit_alarm:get_alarms()) end},
+        {draining, fun() -> true = Runs, draining(Up) end},
+        {flags, fun() -> [#{name => Flag, enabled => rabbit_feature_flags:is_enabled(Flag)}
+                          || Runs, Flag <- maps:keys(rabbit_feature_flags:list(all))] end}]),
+    Lists#{
+      node => node(),
       version => try text(rabbit_misc:version()) catch _:_ -> null end,
       erlang => text(erlang:system_info(otp_release)),
       running => Runs,
       clusterName => try true = IsUp, text(rabbit_nodes:cluster_name()) catch _:_ -> null end,
-      members => try texts(cluster:members()) catch _:_ -> [] end,
       up => Up,
       ram => cluster:ram(),
-      store => try true = Runs andalso rabbit_khepri:is_enabled(), khepri catch _:_ -> mnesia end,
-      partitions => try true = IsUp, texts(rabbit_node_monitor:partitions()) catch _:_ -> [] end,
-      alarms => try true = IsUp, lists:map(fun alarm/1, rabbit_alarm:get_alarms()) catch _:_ -> [] end,
-      draining => try [Node || Runs, Node <- Up, rabbit_maintenance:is_being_drained_consistent_read(Node)]
-      catch _:_ -> [] end,
-      flags => try [#{name => Flag, enabled => rabbit_feature_flags:is_enabled(Flag)}
-                    || Runs, Flag <- maps:keys(rabbit_feature_flags:list(all))]
-      catch _:_ -> [] end,
+      store => Store,
       certificate => try text(proplists:get_value(certfile, application:get_env(rabbit, ssl_options, []), null))
       catch _:_ -> null end,
       queues => try
@@ -47,6 +48,16 @@ with_queues(List) ->
           ByName = maps:from_list(lists:zip(lists:map(fun amqqueue:get_name/1, Listed), Listed)),
           [queue(Queue, Alive) || Queue <- maps:values(ByName)]
       catch _:_ -> null end}.
+
+%% Only Mnesia stays partitioned. RabbitMQ 4.3 has neither Mnesia nor this function.
+partitions(Store) ->
+    try texts(rabbit_node_monitor:partitions()) catch error:undef when Store =:= khepri -> [] end.
+
+%% Early releases of 3.8 have no maintenance mode.
+draining(Up) ->
+    try [Node || Node <- Up, rabbit_maintenance:is_being_drained_consistent_read(Node)]
+    catch error:undef -> true = lists:prefix("3.8.", rabbit_misc:version()), []
+    end.
 
 alarm({{resource_limit, What, Node}, _}) -> #{what => What, node => Node};
 alarm(What) when is_atom(What) -> #{what => What, node => null};

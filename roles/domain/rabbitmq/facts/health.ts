@@ -34,6 +34,8 @@ export interface Health
   /** Nodes in maintenance mode. */
   readonly draining: readonly string[];
   readonly flags: readonly { readonly name: string; readonly enabled: boolean }[];
+  /** The lists that are empty only because their query failed on a running node, such as `alarms`. */
+  readonly unknown?: readonly string[];
   /** Path of the certificate for clients; null without TLS. */
   readonly certificate: string | null;
   /** Null when they could not be listed. */

@@ -43,10 +43,7 @@ live() ->
       operatorPolicies => try true = IsUp, cluster:operator_policies() catch _:_ -> null end,
       defaultQueueTypes => try
           true = IsUp,
-          maps:from_list([{Vhost, case vhost:get_default_queue_type(rabbit_vhost:lookup(Vhost)) of
-              undefined -> null;
-              Type -> text(Type)
-          end} || Vhost <- rabbit_vhost:list_names()])
+          maps:from_list([{Vhost, queue_types:own(Vhost)} || Vhost <- rabbit_vhost:list_names()])
       catch _:_ -> null end,
       migrated => try true = IsUp, migrated:vhosts() catch _:_ -> null end,
       queues => try true = IsUp, length(rabbit_amqqueue:list()) catch _:_ -> null end,

@@ -1,7 +1,7 @@
 import { type Fact, type GateContext, type HostView, packageOf, packagePlan } from '../../../../lib/index.ts';
 import { erlangProblem } from '../rules/erlang-versions.ts';
 import { plainVersion, seriesOf } from '../rules/versions.ts';
-import { askInstalled, ERLANG } from './installed.ts';
+import { askInstalled, ERLANG, isErlangRuntime } from './installed.ts';
 import type { Source, Wanted } from './source.ts';
 
 /** The versions that an installation would add or replace, or why it is impossible. */
@@ -22,7 +22,7 @@ export async function erlangAfter(
 ): Promise<string | undefined> {
   const { manager = 'apt', erlang } = (await query([host], askInstalled(name))).get(host.name) ?? {};
   const files = source.kind === 'packages' ? source.files.map(packageOf) : [];
-  const given = files.find((file) => /^(esl-)?erlang(-base)?$/.test(file.name))?.version;
+  const given = files.find((file) => isErlangRuntime(file.name))?.version;
   // Packages depend on Erlang, so the plan has it. An unpacked broker or a file uses what is there.
   const plan =
     source.kind === 'repositories'
@@ -65,7 +65,8 @@ function remedy(source: Source): string {
   return 'correct rabbit_version; or let the host reach these repositories, or a copy in rabbit_source.mirror; or remove them from the files that somebody added by hand';
 }
 
-function orProblem(plan: Fact<ReadonlyMap<string, string>>): Fact<Plan> {
+/** Returns a plan's error as its result, because a gate gets no answer from a fact that fails. */
+export function orProblem(plan: Fact<ReadonlyMap<string, string>>): Fact<Plan> {
   return {
     ...plan,
     parse(reply) {

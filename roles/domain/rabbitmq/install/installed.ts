@@ -5,6 +5,11 @@ import { CURRENT } from './paths.ts';
 /** The package that all other packages of Erlang need in the same version, by package manager. */
 export const ERLANG = { apt: 'erlang-base', dnf: 'erlang' } as const;
 
+/** Whether a package contains the Erlang runtime, so that its version is the Erlang version. */
+export function isErlangRuntime(name: string): boolean {
+  return /^(esl-)?erlang(-base(-hipe)?|-erts)?$/.test(name);
+}
+
 /** The broker and the Erlang that a host has. */
 export interface Installed {
   readonly manager: 'apt' | 'dnf' | undefined;

@@ -43,6 +43,7 @@ export const installVars = {
             url: { type: 'string', minLength: 1 },
             key: { type: 'string', minLength: 1 },
             suite: { type: 'string', minLength: 1 },
+            architectures: { type: 'array', items: { type: 'string' } },
             components: names,
             packages: names,
             series: { type: 'string', minLength: 1 },

@@ -39,9 +39,18 @@ export interface Layout {
 export function layoutFor(platform: Platform, upstream: Upstream, version: string | undefined): Layout {
   const { id, arch, base } = platform;
   const instead = 'give the files of RabbitMQ and Erlang as rabbit_source.packages';
-  if (arch !== 'x86_64' && upstream.mirror === undefined)
-    throw new Error(`RabbitMQ's repositories are only for x86_64, not ${arch}: ${instead}`);
   const isRpm = isRedHat(platform);
+  const suite = base?.codename ?? '';
+  const isOtherArch = arch !== 'x86_64' && upstream.mirror === undefined;
+  if (isOtherArch && (isRpm || WITH_ERLANG.includes(suite))) {
+    const launchpad =
+      base?.id === 'ubuntu'
+        ? ", or list RabbitMQ's Erlang PPA on Launchpad in rabbit_source.repositories"
+        : '';
+    throw new Error(
+      `RabbitMQ's Erlang repositories are only for x86_64, not ${arch}: ${instead}${launchpad}`,
+    );
+  }
   const release = isRpm ? enterpriseRelease(platform) : base && `${base.id}/${base.codename}`;
   if (release === undefined)
     throw new Error(
@@ -50,7 +59,8 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
   const root = (upstream.mirror ?? `https://${isRpm ? 'yum1' : 'deb1'}.rabbitmq.com`).replace(/\/+$/, '');
   const erlang = { name: ERLANG_REPOSITORY, packages: ['erlang*'], series: erlangSeries(version) };
   const server = { name: SERVER_REPOSITORY, packages: ['rabbitmq-server'] };
-  const suite = base?.codename ?? '';
+  // The broker's package runs on every architecture, but only the list for amd64 has it.
+  const lists = isOtherArch && { architectures: ['amd64'] };
   const keys = KEYS.slice(0, isRpm ? undefined : 1);
   return {
     repositories: isRpm
@@ -62,7 +72,7 @@ export function layoutFor(platform: Platform, upstream: Upstream, version: strin
           ...(WITH_ERLANG.includes(suite)
             ? [{ ...erlang, url: `${root}/rabbitmq-erlang/${release}`, suite }]
             : []),
-          { ...server, url: `${root}/rabbitmq-server/${release}`, suite },
+          { ...server, ...lists, url: `${root}/rabbitmq-server/${release}`, suite },
         ],
     keyUrls: keys.map(([file]) => `${(upstream.keys ?? KEY_FOLDER).replace(/\/+$/, '')}/${file}`),
     fingerprints: upstream.fingerprints?.map((each) => each.toUpperCase()) ?? keys.map(([, print]) => print),

@@ -5,18 +5,30 @@ import { isTooSmall, targetSize } from './queue-members.ts';
 export type Reasons = readonly string[];
 
 /**
- * Network partitions, members that are down, and alarms.
+ * Network partitions, members that are down, alarms, and health queries that failed.
  * @param without nodes that may be down
  */
 export function clusterProblems(views: readonly Health[], without: readonly string[] = []): Reasons {
   const partitions = views.flatMap(({ node, partitions: others }) =>
     others.length > 0 ? [`${node} is cut off from ${others.join(', ')}: a network partition`] : [],
   );
-  const [view] = views;
-  if (view === undefined) return ['no broker answers'];
+  if (views.length === 0) return ['no broker answers'];
+  const view = views.find(({ members }) => members.length > 0);
+  if (view === undefined) return ['the health of the cluster is unknown: no broker lists its members'];
   const down = view.members.filter((node) => !view.up.includes(node) && !without.includes(node));
   const alarms = view.alarms.map(({ what, node }) => `${node ?? 'the cluster'} has an alarm: ${what}`);
-  return [...new Set([...partitions, ...down.map((node) => `${node} is down`), ...alarms])];
+  return [
+    ...new Set([...partitions, ...down.map((node) => `${node} is down`), ...alarms, ...unknownHealth(views)]),
+  ];
+}
+
+/** One reason for each node on which a health query failed. */
+export function unknownHealth(views: readonly Health[]): Reasons {
+  return views.flatMap(({ node, version, unknown = [] }) =>
+    unknown.length > 0
+      ? `the health of ${node} is unknown: the query for ${unknown.join(', ')} failed; see the broker's log, and check that this ts-play supports RabbitMQ ${version}`
+      : [],
+  );
 }
 
 /** Majorities and mirrors that would be lost while these nodes are down. */

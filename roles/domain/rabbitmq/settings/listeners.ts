@@ -25,14 +25,18 @@ export interface Listening {
   readonly ssl: readonly string[];
 }
 
-export function amqpListeners(host: HostView): readonly string[] {
+export function amqpListening(host: HostView): Listening {
   const hasTls = host.setting(configSettings, 'rabbit_config_tls_certificate') !== undefined;
   const { tcp, ssl } = inSettings(host, '');
-  return [
-    ...(tcp.length > 0 ? tcp : (host.setting(configSettings, 'rabbit_config_listeners') ?? ['5672'])),
-    ...ssl,
-    ...(hasTls ? host.setting(configSettings, 'rabbit_config_tls_listeners') : []),
-  ];
+  return {
+    tcp: tcp.length > 0 ? tcp : (host.setting(configSettings, 'rabbit_config_listeners') ?? ['5672']),
+    ssl: [...ssl, ...(hasTls ? host.setting(configSettings, 'rabbit_config_tls_listeners') : [])],
+  };
+}
+
+export function amqpListeners(host: HostView): readonly string[] {
+  const { tcp, ssl } = amqpListening(host);
+  return [...tcp, ...ssl];
 }
 
 /** Those that a plugin has if it is enabled. */

@@ -109,6 +109,10 @@ export const vars = {
     },
     ha_policy_operator: {
       type: 'object',
+      properties: {
+        overflow: { type: 'string', enum: ['drop-head', 'reject-publish', 'reject-publish-dlx'] },
+        'delayed-retry-type': { type: 'string' },
+      },
       additionalProperties: { type: 'integer' },
       default: {},
       examples: [{ 'max-length': 100000 }, { 'message-ttl': 60000 }],

@@ -8,6 +8,7 @@ import {
   sh,
   type Task,
 } from '../../../../lib/index.ts';
+import { brokerReader, printedJson } from '../erlang/reader.ts';
 import { brokerWord } from '../erlang/writer.ts';
 import { writer } from '../writer/writer.ts';
 
@@ -45,11 +46,16 @@ chmod 700 ${SAVED_FOLDER}`,
     ),
 });
 
-/** The tool may print warnings first. The broker ignores the additional key when it imports the file. */
+const askExport = brokerReader<[], unknown>('definitions:export', { name: 'definitions', timeLimit: 300 });
+
+/**
+ * Prints the definitions. If definitions.erl fails, RabbitMQ's tool exports them; it may print warnings first. The broker ignores
+ * the additional keys when it imports the file.
+ */
 export function printDefinitions(): Script {
   return sh`${brokerWord<[]>('words:cluster_id')()}
 case $answer in stopped | silent | failed | *[!A-Za-z0-9_-]*) id= ;; *) id=$answer ;; esac
-all=$( ${writer.exportDefinitions()} )
+all=$( ${printedJson(askExport())} ) || all=$( ${writer.exportDefinitions()} )
 printf '%s\n' "$all" | sed -n '/^{/,$p' | sed "1s/^{/{\"cluster_id\":\"$id\",/" | grep '' ||
   { echo 'rabbitmqctl export_definitions has printed no definitions' >&2; exit 1; }`;
 }

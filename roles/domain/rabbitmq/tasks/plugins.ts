@@ -1,4 +1,4 @@
-import { defineTask, type HostView, sh, type Task } from '../../../../lib/index.ts';
+import { defineTask, type HostView, lines, type Script, sh, type Task } from '../../../../lib/index.ts';
 import { madeOnHost } from '../../made/on-host.ts';
 import { brokerReader } from '../erlang/reader.ts';
 import { askBroker, isRunning, type Snapshot } from '../facts/snapshot.ts';
@@ -32,6 +32,22 @@ export const plugins = defineTask<{ readonly names: readonly string[] }, Snapsho
 /** The same for plugins that variables want. Those that it enables are recorded, so that they go with their variable. */
 export function recordedPlugins(host: HostView, names: readonly string[]): Task {
   return madeOnHost(host, plugins({ names }), ({ what: name }) => ({ what: 'plugin', name }));
+}
+
+/**
+ * Disables plugins on a running node. Falls back to the tool, because RabbitMQ's own packages don't let the broker write to
+ * /etc/rabbitmq.
+ * @param kept plugins that run only as dependencies and must keep running
+ */
+export function disablePlugins(
+  state: Plugins | undefined,
+  names: readonly string[],
+  kept: readonly string[] = [],
+): Script {
+  if (state === undefined) throw new Error('the broker is not running');
+  const byBroker = lines(kept.length > 0 && writer.enablePlugins(kept), writer.disablePlugins(names));
+  const remaining = [...state.enabled, ...kept].filter((name) => !names.includes(name));
+  return sh`( ${byBroker} ) 2>/dev/null || ${writer.setPluginsByTool(remaining)}`;
 }
 
 function missing(names: readonly string[], state: Snapshot): readonly string[] {

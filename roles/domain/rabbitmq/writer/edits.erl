@@ -26,9 +26,9 @@ check({error_string, Why}) -> error(prelude:text(Why));
 check(_) -> ok.
 
 edit(#{<<"do">> := <<"import">>, <<"definitions">> := Parts}, _) ->
-    Kinds = prelude:texts([users, vhosts, permissions, exchanges, topic_permissions, global_parameters,
-                           policies, parameters, queues, bindings]),
-    import(Parts) =:= ok orelse [blame(Kind, maps:get(Kind, Parts)) || Kind <- Kinds, is_map_key(Kind, Parts)];
+    {Late, Early} = lists:partition(fun follows_queues/1, maps:get(<<"parameters">>, Parts, [])),
+    import_or_blame(Parts#{<<"parameters">> => Early}),
+    Late =:= [] orelse import_or_blame(#{<<"parameters">> => Late});
 edit(#{<<"do">> := <<"tags">>, <<"user">> := User, <<"tags">> := Tags}, Me) ->
     rabbit_auth_backend_internal:set_tags(User, [binary_to_atom(Tag, utf8) || Tag <- Tags], Me);
 edit(#{<<"do">> := <<"limits">>, <<"user">> := User, <<"limits">> := Limits}, Me) ->
@@ -37,6 +37,17 @@ edit(#{<<"do">> := <<"enable">>, <<"flag">> := Flag}, _) ->
     rabbit_feature_flags:enable(binary_to_atom(Flag, utf8));
 edit(#{<<"do">> := <<"remove">>, <<"what">> := What} = Edit, Me) ->
     remove(What, maps:get(<<"vhost">>, Edit, none), maps:get(<<"name">>, Edit, none), Edit, Me).
+
+%% The broker imports parameters before queues. But a shovel declares missing queues with default properties,
+%% and a virtual host may have had more queues than its limit allows.
+follows_queues(#{<<"component">> := <<"vhost-limits">>, <<"vhost">> := Vhost}) ->
+    not is_list(catch rabbit_runtime_parameters:lookup(Vhost, <<"vhost-limits">>, <<"limits">>));
+follows_queues(#{<<"component">> := Component}) -> Component =:= <<"shovel">>.
+
+import_or_blame(Parts) ->
+    Kinds = prelude:texts([users, vhosts, permissions, exchanges, topic_permissions, global_parameters,
+                           policies, parameters, queues, bindings]),
+    import(Parts) =:= ok orelse [blame(Kind, maps:get(Kind, Parts)) || Kind <- Kinds, is_map_key(Kind, Parts)].
 
 import(Parts) -> try check(rabbit_definitions:import_parsed(Parts)) catch _:Why -> {failed, Why} end.
 

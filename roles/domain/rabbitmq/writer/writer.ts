@@ -2,6 +2,7 @@ import { type Script, sh } from '../../../../lib/index.ts';
 import { brokerWriter } from '../erlang/writer.ts';
 import type { Named, Policy } from '../facts/entities.ts';
 import { tool } from '../scripts/commands.ts';
+import { findBroker } from '../scripts/process.ts';
 import type { MetadataEdit } from './edits.ts';
 
 /** Operator policies limit what normal policies can set. */
@@ -29,6 +30,16 @@ const commandsOf =
   (name: string) =>
   (verb: string, values: readonly string[] = [], options: Options = {}): Script =>
     tool(name, ...argumentsOf(verb, values, options));
+
+/**
+ * A package's broker needs the distribution's script: it knows the plugin directories, which RabbitMQ's own script on Debian 13
+ * does not. Unlike the distribution's other scripts it runs as root and passes its arguments on unchanged.
+ */
+function pluginsTool(verb: string, names: readonly string[], isForeign: boolean): Script {
+  return isForeign
+    ? tool('rabbitmq-plugins', ...argumentsOf(verb, names))
+    : sh`LC_ALL=C.UTF-8 /usr/sbin/rabbitmq-plugins ${argumentsOf(verb, names)} 9>&-`;
+}
 
 const PUBLIC = { isPublic: true };
 const ctl = commandsOf('rabbitmqctl');
@@ -83,14 +94,12 @@ export const writer = {
   case $said in *error:*) printf '%s\n' "$said" >&2; false ;; esac
 }`,
 
-  /**
-   * Also for a broker that is down. A package's broker needs the distribution's script: it knows the folders of the plugins, which
-   * RabbitMQ's own script on Debian 13 does not. Unlike the distribution's other scripts it passes its arguments on unchanged.
-   */
+  /** Also for a broker that is down. */
   enablePluginsByTool: (names: readonly string[], isForeign: boolean) =>
-    isForeign
-      ? tool('rabbitmq-plugins', ...argumentsOf('enable', names))
-      : sh`LC_ALL=C.UTF-8 /usr/sbin/rabbitmq-plugins ${argumentsOf('enable', names)} 9>&-`,
+    pluginsTool('enable', names, isForeign),
+  /** Enables exactly these plugins. The tool's `disable` would also disable the plugins that depend on the named ones. */
+  setPluginsByTool: (names: readonly string[]) => sh`{ ${findBroker}
+if [ -n "$broker_pid" ]; then ${pluginsTool('set', names, true)}; else ${pluginsTool('set', names, false)}; fi; }`,
   enableFeatureFlag: (name: string) => ctl('enable_feature_flag', [name]),
   /** Prints the definitions, maybe after warnings. */
   exportDefinitions: () => ctl('export_definitions', ['-']),

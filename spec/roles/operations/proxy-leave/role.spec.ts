@@ -36,6 +36,10 @@ describe('the operation proxy-leave', () => {
     assert.deepEqual((await step(1, ['p1'])).tasks, [{ title: 'service haproxy stopped', ...on }]);
   });
 
+  it('warns that the last proxy has no standby', async () => {
+    assert.match((await step(0, ['p1'])).warnings.join(), /p2 is the only proxy and has no standby/);
+  });
+
   it('skips a host that can’t be reached', async () => {
     const { tasks, warnings } = await step(0, []);
     assert.deepEqual(tasks, []);

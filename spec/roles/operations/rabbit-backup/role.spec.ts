@@ -81,6 +81,22 @@ describe('backups of the definitions', () => {
   afterEach(() => rmSync(root, { recursive: true }));
   const backup = (given?: Given) => play(rabbitBackup({ to }), given);
 
+  for (const [what, sections, why] of [
+    ['a damaged item', { queues: [{ vhost: '/' }] }, /"queues", item 1/],
+    [
+      'a binding without its exchange',
+      { bindings: [{ vhost: '/', source: 'hidden', destination: 'q' }] },
+      /hidden on \//,
+    ],
+  ] as const)
+    it(`don't include a file with ${what}`, async () => {
+      await assert.rejects(backup({ reply: exported(JSON.stringify(sections)) }), {
+        what: /\.json\.rejected$/,
+        why,
+      });
+      assert.deepEqual([backupsIn(to).length, readdirSync(to).length], [0, 1]);
+    });
+
   it('are private files, each of them new and last, also after one from the future', async () => {
     await backup();
     const future = join(to, `definitions-29990101-000000.000-${tagOf('one')}.json`);

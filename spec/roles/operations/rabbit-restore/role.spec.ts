@@ -63,6 +63,7 @@ async function restore(
   const changes = task?.assess(packed(entities(state)), []).changes.map(({ what }) => what) ?? [];
   return {
     changes,
+    last: task?.title,
     first: tasks.slice(0, -1).map(({ title }) => title),
     text: reports.map((report) => report.text).join('\n'),
     read,
@@ -72,6 +73,18 @@ async function restore(
 describe('the operation rabbit-restore', () => {
   const lost = ['user app', 'policy ha on /', 'queue orders on /'];
   const changedPolicy = { ...policy, definition: { a: 2 } };
+
+  it("records the administrator's restored password, so that site.ts may change it", async () => {
+    const users = [{ ...user('admin', 'newer', []), limits: {} }];
+    const { last } = await restore(
+      { changed: true },
+      { users },
+      undefined,
+      nodes,
+      document.replace('"app"', '"admin"'),
+    );
+    assert.equal(last, 'record the password of admin');
+  });
 
   it('lists what is missing since the newest file, and puts it back', async () => {
     const { changes, text, read } = await restore({});

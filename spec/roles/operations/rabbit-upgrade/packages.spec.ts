@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { downloadPackages, install } from '../../../../roles/operations/rabbit-upgrade/packages.ts';
+import { packageTransaction } from '../../../../lib/index.ts';
+import { install } from '../../../../roles/operations/rabbit-upgrade/packages.ts';
 import { inEveryShell } from '../../../support/sandbox.ts';
 
 inEveryShell('the installation of packages', (box) => {
@@ -35,6 +36,17 @@ rm -f @ROOT@${COOKIE}; echo new >@ROOT@${COOKIE}`,
     );
   });
 
+  it("waits for dpkg's lock, and suspends needrestart", async () => {
+    for (const name of ['dpkg', 'apt-mark', 'sleep']) box().standIn(name);
+    box().standIn(
+      'apt-get',
+      `[ -e @ROOT@/tried ] || { : >@ROOT@/tried; echo 'E: Could not get lock' >&2; exit 100; }
+echo "suspended=$NEEDRESTART_SUSPEND"`,
+    );
+    const { code, stdout } = await box().run(packageTransaction.install(['erlang-base']), { setE: true });
+    assert.deepEqual([code, stdout], [0, 'suspended=1']);
+  });
+
   it('is possible with dnf 4 and 5, after a download', async () => {
     box().standIn('systemctl');
     // Like dnf 5, which accepts these options only after the command.
@@ -48,7 +60,7 @@ rm -f @ROOT@${COOKIE}; echo new >@ROOT@${COOKIE}`,
 done`,
     );
     for (const script of [
-      downloadPackages(['rabbitmq-server=4.1.0-1']),
+      packageTransaction.download(['rabbitmq-server=4.1.0-1']),
       install(['/srv/x-1-1.noarch.rpm']),
     ]) {
       const { code, stderr } = await box().run(script, { setE: true });

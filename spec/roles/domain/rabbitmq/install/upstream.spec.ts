@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { GateContext } from '../../../../../lib/index.ts';
+import { aptRepository } from '../../../../../lib/tasks/packages/managers/apt-repository.ts';
 import { parsePlatform } from '../../../../../roles/domain/build/platform.ts';
 import { keysIn } from '../../../../../roles/domain/rabbitmq/install/fingerprints.ts';
 import { canInstall } from '../../../../../roles/domain/rabbitmq/install/gate.ts';
@@ -95,6 +96,19 @@ describe("RabbitMQ's own repositories", () => {
     assert.deepEqual(urls(line('debian', '13', '', 'trixie', 'aarch64'), 'http://192.0.2.1/'), [
       'http://192.0.2.1/rabbitmq-server/debian/trixie',
     ]);
+  });
+
+  it("offer the broker on arm64 where Erlang is the distribution's", () => {
+    const [only] = layoutFor(
+      parsePlatform(line('debian', '13', '', 'trixie', 'aarch64')),
+      {},
+      undefined,
+    ).repositories;
+    assert.ok(only);
+    assert.match(
+      String(aptRepository({ ...only, key: '' }).files.at(-1)?.content),
+      /^Architectures: amd64$/m,
+    );
   });
 
   it('are refused for other platforms', () => {

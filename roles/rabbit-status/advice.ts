@@ -1,0 +1,48 @@
+import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
+import { unknownHealth } from '../domain/rabbitmq/rules/safety.ts';
+import { refusals } from './admission.ts';
+import { ALARM_ADVICE } from './alarms.ts';
+import { fullFrontends } from './limits.ts';
+import { lossProblems } from './losses.ts';
+import { partitionOf } from './partitions.ts';
+import type { Risk, Seen } from './seen.ts';
+import { type Status, unknownMembers } from './status.ts';
+
+const REDUNDANCY: Readonly<Record<Risk, string>> = {
+  cluster: 'add brokers with ts-play scale-out.ts until there are at least three, two of them disc nodes',
+  queues:
+    'replicate the named queues: use quorum queues with three members; or, before RabbitMQ 4.0, add ha-mode to the matching policy with the highest priority, which is the only one that applies',
+  address: 'add a second proxy to the inventory as a standby',
+};
+
+/**
+ * What to do first. It is site.ts only if a problem is a deviation from the inventory. Causes that site.ts can't remove take
+ * precedence, because other problems follow from them.
+ */
+export function adviceFor(seen: Seen, { wrong, losses }: Status): string {
+  const partition = partitionOf(seen.health);
+  if (partition) return partition.next;
+  if ([...seen.health.values()].some(({ alarms }) => alarms.length > 0)) return ALARM_ADVICE;
+  if (fullFrontends(seen).length > 0)
+    return 'close connections or raise the named limit of HAProxy, then check the status again';
+  const [risky, manual] = [lossProblems(losses, seen.accepted), manualProblems(seen)];
+  const problems = wrong.filter((text) => !risky.includes(text));
+  if (problems.some((text) => !manual.includes(text)))
+    return 'run ts-play site.ts, which repairs what it can and reports the rest';
+  if (problems.length > 0)
+    return 'these problems need manual action: resolve each one, then check the status again';
+  const risks = new Set(losses.flatMap(({ costs }) => costs.map(({ risk }) => risk)));
+  return [...risks].flatMap((risk) => (seen.accepted.includes(risk) ? [] : REDUNDANCY[risk])).join('; ');
+}
+
+/** The problems that site.ts can't repair. */
+function manualProblems(seen: Seen): readonly string[] {
+  const views = [...seen.health.values()];
+  return [
+    ...(seen.migration ? describeUnderway(seen.migration) : []),
+    ...unknownHealth(views),
+    ...unknownMembers(seen, views),
+    ...refusals(seen.admissions),
+    ...seen.connections,
+  ];
+}
