@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import type { NoVars, RoleHost, RoleUse, StepContext, Task } from '../../../../lib/index.ts';
+import { isRescue } from '../../../../lib/model/flow/block.ts';
+import type { Health } from '../../../../roles/domain/rabbitmq/facts/health.ts';
+import { risksOfDrain } from '../../../../roles/domain/rabbitmq/rules/safety.ts';
+import { onNode, rabbitDrain, rabbitUndrain } from '../../../../roles/operations/rabbit-drain/index.ts';
+import { knownHost } from '../../../known-host.ts';
+import { context } from '../../domain/rabbitmq/nodes.ts';
+import { a, b, health, queue } from '../../domain/rabbitmq/views.ts';
+
+const vars = { keepalived_vips: ['192.0.2.200'], keepalived_install: 'keep' };
+const proxies = ['p', 'q'].map((name): RoleHost<NoVars> => ({ ...knownHost(name, { groups: ['proxies'], vars }), vars: {} }));
+const node = { node: 'p' };
+
+function contextOf(answers: Readonly<Record<string, string>>, group = proxies): StepContext<NoVars> {
+  const all: typeof answers = { 'state of the proxy': 'haproxy\nkeepalived', 'readiness of Keepalived': '7 (keepalived) S', ...answers };
+  const query: StepContext<NoVars>['query'] = async (asked, fact) =>
+    new Map(asked.map(({ name }) => [name, fact.parse({ code: 0, stdout: all[fact.name] ?? '', stderr: '' })]));
+  return context(proxies.slice(0, 1), {}, { query, group: (name) => (name === 'proxies' ? group : []) }).context;
+}
+
+async function reasons(run: StepContext<NoVars>): Promise<string> {
+  const all = (rabbitDrain(node).gates ?? []).map((gate) => gate.check({ ...run, moment: 'before', next: run.hosts, roles: [] }));
+  return (await Promise.all(all)).flat().join('\n');
+}
+
+async function tasksOf({ steps }: RoleUse, run: StepContext<NoVars>): Promise<readonly Task[]> {
+  const tasks: Task[] = [];
+  for (const step of steps) tasks.push(...run.hosts.flatMap(await step(run)));
+  return tasks;
+}
+
+describe('the drain of a proxy', () => {
+  const DRAIN = ['record that the host is drained', 'take out keepalived'];
+  const titles = (tasks: readonly Task[]) => tasks.map(({ title }) => title);
+
+  it('is accepted with a ready standby', async () => assert.equal(await reasons(contextOf({})), ''));
+
+  it('is rejected for the only proxy', async () => {
+    assert.match(await reasons(contextOf({}, proxies.slice(0, 1))), /^p is the only proxy/);
+  });
+
+  it('is rejected while the other proxy is drained', async () => {
+    assert.match(await reasons(contextOf({ 'readiness of Keepalived': 'drained=yes' })), /undrain\.ts --node q/);
+  });
+
+  it('is rejected for an unknown host', () => {
+    const groups = new Map([['proxies', ['p', 'q']]]);
+    assert.throws(() => onNode({ groups }, { node: 'all', proxy_group: 'proxies' }, []), { next: 'set --node to one of: p, q' });
+  });
+
+  it('touches no broker', async () => {
+    assert.deepEqual(titles(await tasksOf(rabbitDrain(node), contextOf({}))), DRAIN);
+  });
+
+  it('is repeated if the host fails its tests in undrain.ts', async () => {
+    const tasks = await tasksOf(rabbitUndrain(node), contextOf({ 'whether the host is drained': 'drained' }));
+    assert.deepEqual(titles(tasks.filter(isRescue)), [...DRAIN, 'report the rollback']);
+  });
+});
+
+describe('the drain of a broker', () => {
+  const pair = { members: [a, b], up: [a, b], queues: [] };
+  const CASES: Readonly<Record<string, readonly [Partial<Health>, RegExp]>> = {
+    'is accepted for one of three': [{}, /^$/],
+    'can be repeated': [{ draining: [a] }, /^$/],
+    'is accepted for one of two without quorum queues': [pair, /^$/],
+    'is rejected for the second of three': [{ draining: [b] }, /no majority.*undrain\.ts/],
+    'is rejected for the second of two': [{ ...pair, draining: [b] }, /last broker/],
+    'is rejected if a quorum queue would stop': [{ ...pair, queues: [queue({ members: [a, b], online: [a, b] })] }, /1 of 2 members left/],
+  };
+  for (const [title, [view, reason]] of Object.entries(CASES))
+    it(title, () => assert.match(risksOfDrain(health(view)).join(), reason));
+});
