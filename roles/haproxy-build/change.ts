@@ -4,7 +4,6 @@ import {
   lines,
   type RoleHost,
   reload,
-  replace,
   restart,
   type Script,
   type StepContext,
@@ -23,12 +22,14 @@ import {
   USERS,
 } from '../domain/haproxy/paths.ts';
 import type { HaproxyVars } from '../domain/haproxy/settings.ts';
-import { CHECK_SCRIPT } from '../domain/keepalived/check-passes.ts';
-import { keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
+import { CHECK, checkScriptTask } from '../domain/keepalived/check-script.ts';
+import { priorities, rankOf } from '../domain/keepalived/priority.ts';
+import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { type Route, routesOf, tryRoutes } from '../domain/rabbitmq/rolling/links.ts';
 import { serverBehind } from '../domain/rabbitmq/rolling/server.ts';
 import type { ProxyChange } from '../domain/rolling/proxy-change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
+import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
 import { verifiedReload } from './reload.ts';
 
@@ -37,7 +38,7 @@ const CHECKED_ADDRESS = '/dev/tcp/127.0.0.1/';
 
 const askCheckedPort = defineFact<number | undefined>({
   name: 'port that Keepalived checks',
-  script: sh`grep -sF ${CHECKED_ADDRESS} ${CHECK_SCRIPT} || :`,
+  script: sh`grep -sF ${CHECKED_ADDRESS} ${CHECK} || :`,
   parse: ({ stdout }) => Number(/\/(\d+) /.exec(stdout)?.[1]) || undefined,
 });
 
@@ -51,12 +52,16 @@ export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<
   return {
     isSimultaneous: false,
     turnOf({ host, tasks }, heldVips) {
-      const following = checkFollows(host, checkedPorts.get(host.name));
+      const following = checkFollows(
+        host,
+        checkedPorts.get(host.name),
+        rankOf(host.name, priorities(context.playHosts)),
+      );
       return {
         paths: [
           ...FILES,
           homeFolder(host.vars.haproxy_root),
-          ...(checkedPorts.get(host.name) ? [CHECK_SCRIPT] : []),
+          ...(checkedPorts.get(host.name) ? [CHECK] : []),
         ],
         change: [...tasks, flushHandlers(ALWAYS), ...following],
         verify: [...listensForVips(host), ...(hasBroker ? reachesBroker(host, heldVips) : [])],
@@ -84,22 +89,14 @@ async function isAnyBrokerServing(
 
 /** Keepalived would release the virtual IPs before its own role has written the new health port. */
 function checkFollows(
-  { vars, setting }: RoleHost<HaproxyVars>,
+  host: RoleHost<HaproxyVars>,
   checked: number | undefined,
+  rank: number,
 ): readonly Task[] {
-  const port = vars.haproxy_health_port;
-  if (
-    checked === undefined ||
-    checked === port ||
-    (setting(keepalivedSettings, 'keepalived_check_port') ?? port) !== port
-  )
-    return [];
-  const edit = {
-    path: CHECK_SCRIPT,
-    match: `${CHECKED_ADDRESS}${checked} `,
-    with: `${CHECKED_ADDRESS}${port} `,
-  };
-  return [replace(edit, { title: `Keepalived checks port ${port}`, tags: ['config'] })];
+  const port = host.vars.haproxy_health_port;
+  const wanted = host.setting(keepalivedSettings, 'keepalived_check_port') ?? port;
+  if (checked === undefined || checked === port || wanted !== port) return [];
+  return [checkScriptTask({ ...host, vars: varsOf<KeepalivedVars>(host, keepalivedSettings) }, rank)];
 }
 
 /** @param drained the servers to drain again, because a reload resets their state */

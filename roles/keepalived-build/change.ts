@@ -11,6 +11,7 @@ import {
   sh,
 } from '../../lib/index.ts';
 import { checkPasses } from '../domain/keepalived/check-passes.ts';
+import { CHECK } from '../domain/keepalived/check-script.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepalivedFaults } from '../domain/keepalived/standby.ts';
@@ -27,7 +28,7 @@ import {
 } from '../domain/rolling/proxy-change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { keepalivedConfig } from './config.ts';
-import { ADMIN_UNIT, AUTH, CHECK, CONFIG, homeFolder, UNIT } from './paths.ts';
+import { ADMIN_UNIT, AUTH, CONFIG, homeFolder, UNIT } from './paths.ts';
 import { askSites } from './site.ts';
 
 type Context = StepContext<KeepalivedVars>;

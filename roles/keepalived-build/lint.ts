@@ -2,16 +2,16 @@ import { isIPv4 } from 'node:net';
 import type { Finding, LintUse, RoleHost } from '../../lib/index.ts';
 import { haproxySettings, managesHaproxy } from '../domain/haproxy/settings.ts';
 import { sharesNetwork } from '../domain/keepalived/addresses.ts';
+import { checkPort } from '../domain/keepalived/check-script.ts';
 import { instancesOf, instancesOn, MAIN } from '../domain/keepalived/instances.ts';
 import { readSite, type Site } from '../domain/keepalived/model.ts';
 import { parseKeepalived, type Statement } from '../domain/keepalived/parse.ts';
+import { priorities, rankOf } from '../domain/keepalived/priority.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { compareVersions } from '../domain/rabbitmq/rules/versions.ts';
 import { HAPROXY, statusOf } from '../domain/shared-settings/parts.ts';
 import { wantedHealthPorts } from '../domain/shared-settings/sides/haproxy.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
-import { priorities, rankOf } from './priority.ts';
-import { checkPort } from './tasks.ts';
 import { lintAgreement } from './vrrp/agreement.ts';
 import { lintVrrp } from './vrrp/judge.ts';
 

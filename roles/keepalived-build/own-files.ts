@@ -1,12 +1,13 @@
 import { onlyOwnConfig } from '../domain/build/other-config.ts';
+import { CHECK } from '../domain/keepalived/check-script.ts';
+import { priorities } from '../domain/keepalived/priority.ts';
 import { type KeepalivedVars, keepalivedSettings, managesKeepalived } from '../domain/keepalived/settings.ts';
 import { onlyOwnFiles } from '../domain/own-files.ts';
 import { withoutPasswords } from '../domain/passwords.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { keepalivedAuth, keepalivedConfig } from './config.ts';
 import { networkFact } from './network.ts';
-import { ADMIN_UNIT, AUTH, CHECK, CONFIG, PID_FILE, program, UNIT } from './paths.ts';
-import { priorities } from './priority.ts';
+import { ADMIN_UNIT, AUTH, CONFIG, PID_FILE, program, UNIT } from './paths.ts';
 import { siteOf } from './site.ts';
 import { keepalivedUnit } from './unit.ts';
 

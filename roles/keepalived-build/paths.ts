@@ -5,7 +5,6 @@ export const CONFIG_DIR = '/etc/keepalived';
 export const CONFIG = `${CONFIG_DIR}/keepalived.conf`;
 /** Contains the password, so that {@link CONFIG} can be shown. */
 export const AUTH = `${CONFIG_DIR}/auth.conf`;
-export const CHECK = `${CONFIG_DIR}/check_haproxy`;
 /** Not /etc/systemd/system, which is for administrators: a unit in that folder can't be masked. */
 export const UNIT_DIR = '/usr/local/lib/systemd/system';
 export const UNIT = `${UNIT_DIR}/keepalived.service`;

@@ -10,14 +10,13 @@ import {
 } from '../../lib/index.ts';
 import { ownUnitLoaded } from '../domain/build/own-unit.ts';
 import { type Origin, reloadOlder, restartOlder } from '../domain/build/refresh.ts';
-import { haproxySettings } from '../domain/haproxy/settings.ts';
+import { checkScriptTask } from '../domain/keepalived/check-script.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { keepForeign } from '../domain/own-files.ts';
-import { type Check, checkScript, keepalivedAuth, keepalivedConfig, type Site } from './config.ts';
+import { keepalivedAuth, keepalivedConfig, type Site } from './config.ts';
 import {
   ADMIN_UNIT,
   AUTH,
-  CHECK,
   CONFIG,
   CONFIG_DIR,
   homeFolder,
@@ -97,15 +96,7 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
   const { vars } = host;
   const { reload } = handlers(vars);
   return [
-    file(
-      {
-        path: CHECK,
-        content: checkScript(checkOf(host, site.rank)),
-        ...ownedByRoot('0755'),
-        ...keepForeign,
-      },
-      { tags },
-    ),
+    checkScriptTask(host, site.rank),
     file(
       {
         path: AUTH,
@@ -127,25 +118,4 @@ export function serviceTasks(host: RoleHost<KeepalivedVars>, site: Site): readon
     ),
     service({ name: 'keepalived', state: 'started', enabled: true }, { tags: ['service'] }),
   ];
-}
-
-/**
- * While HAProxy has no broker, the check fails often enough to count. The next proxy's fails only when this one can hold the
- * addresses again, even if this one noticed later that all brokers are down.
- */
-export function checkOf(host: RoleHost<KeepalivedVars>, rank: number): Check {
-  const { keepalived_check_interval: interval, keepalived_check_fall: fall } = host.vars;
-  const release = (fall + 1) * interval;
-  const recovery = host.vars.keepalived_check_rise * interval;
-  const later = Math.ceil(host.setting(haproxySettings, 'haproxy_check_inter') / 1000) + interval;
-  return {
-    port: checkPort(host),
-    after: host.setting(haproxySettings, 'haproxy_health_grace') + rank * (release + recovery + later),
-    release,
-  };
-}
-
-/** The health port of HAProxy: keepalived_check_port, otherwise the host's haproxy_health_port. */
-export function checkPort(host: RoleHost<KeepalivedVars>): number {
-  return host.vars.keepalived_check_port ?? host.setting(haproxySettings, 'haproxy_health_port');
 }

@@ -3,10 +3,10 @@ import { validateSource } from '../domain/build/source.ts';
 import { haproxySettings } from '../domain/haproxy/settings.ts';
 import { isVip } from '../domain/keepalived/addresses.ts';
 import { allVips, instancesOf } from '../domain/keepalived/instances.ts';
+import { priorities } from '../domain/keepalived/priority.ts';
 import type { KeepalivedVars } from '../domain/keepalived/settings.ts';
 import { globalDefs } from './config.ts';
 import { certainOutages } from './lint.ts';
-import { priorities } from './priority.ts';
 import { keepalivedRecipe } from './recipe.ts';
 
 type Hosts = readonly RoleHost<KeepalivedVars>[];

@@ -1,15 +1,13 @@
 import { sh, type Task, until } from '../../../lib/index.ts';
 import { ALWAYS } from '../rolling/sequence.ts';
-
-/** The script with which Keepalived checks HAProxy. */
-export const CHECK_SCRIPT = '/etc/keepalived/check_haproxy';
+import { CHECK } from './check-script.ts';
 
 /** Waits until Keepalived's check succeeds. While it fails, the host can't hold a virtual IP. */
 export function checkPasses(host: string): Task {
   return until(
     {
       that: `Keepalived's check of HAProxy passes on ${host}`,
-      probe: sh`timeout 3 ${CHECK_SCRIPT} haproxy 2>&1`,
+      probe: sh`timeout 3 ${CHECK} haproxy 2>&1`,
       holds: ({ code, stdout }) =>
         code === 0 || stdout.split('\n').at(-1) || 'HAProxy does not report that it is healthy',
       within: 5,

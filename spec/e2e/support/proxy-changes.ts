@@ -73,12 +73,15 @@ export function describeProxyChanges(): void {
 
     it('is rolled back on both proxies if they no longer hear each other', async () => {
       await onProxies(
-        'ip rule add to 192.0.2.0/24 ipproto 112 blackhole; ip rule add to 192.0.2.0/24 ipproto 255 blackhole',
+        'ip link add isolated type veth peer name nowhere; ip addr add 198.51.100.1/24 dev isolated; ip link set isolated up; ip link set nowhere up',
       );
       try {
-        await rollsBack({ keepalived_unicast: true }, /is on hadoop001 and hadoop002 at the same time/);
+        await rollsBack(
+          { keepalived_interface: 'isolated' },
+          /is on hadoop001 and hadoop002 at the same time/,
+        );
       } finally {
-        await onProxies('ip rule del ipproto 112; ip rule del ipproto 255');
+        await onProxies('ip link del isolated');
       }
     });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
-import { checkScript } from '../../../roles/keepalived-build/config.ts';
+import { checkScript } from '../../../roles/domain/keepalived/check-script.ts';
 
 async function check(port: number, ...args: readonly string[]): Promise<number> {
   const child = spawn('bash', ['-s', '--', ...args], { stdio: ['pipe', 'ignore', 'ignore'] });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { secret } from '../../../lib/index.ts';
 import { prioritiesOf } from '../../../roles/domain/keepalived/instances.ts';
+import { priorities } from '../../../roles/domain/keepalived/priority.ts';
 import type { KeepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
 import { keepalivedBuild } from '../../../roles/keepalived-build/index.ts';
-import { priorities } from '../../../roles/keepalived-build/priority.ts';
 import { validateKeepalived } from '../../../roles/keepalived-build/validate.ts';
 import { knownHost } from '../../known-host.ts';
 import { holder, proxies } from './hosts.ts';

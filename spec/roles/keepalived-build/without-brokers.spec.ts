@@ -3,10 +3,9 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { promisify } from 'node:util';
+import { type Check, checkOf, checkScript } from '../../../roles/domain/keepalived/check-script.ts';
+import { priorities, rankOf } from '../../../roles/domain/keepalived/priority.ts';
 import type { KeepalivedVars } from '../../../roles/domain/keepalived/settings.ts';
-import { type Check, checkScript } from '../../../roles/keepalived-build/config.ts';
-import { priorities, rankOf } from '../../../roles/keepalived-build/priority.ts';
-import { checkOf } from '../../../roles/keepalived-build/tasks.ts';
 import { holder, proxies } from './hosts.ts';
 
 const SECONDS = 90;

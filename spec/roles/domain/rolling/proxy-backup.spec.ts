@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { sh } from '../../../../lib/index.ts';
 import { backUp, discardBackup, restoreBackup } from '../../../../roles/domain/rolling/proxy-backup.ts';
 import { applyOnce, converge, inEveryShell } from '../../../support/sandbox.ts';
@@ -8,7 +16,8 @@ inEveryShell("the backup of a proxy's configuration", (box) => {
   const at = (name: string) => box().path(name);
   const read = (name: string) => readFileSync(at(name), 'utf8');
   const save = () => applyOnce(box(), backUp('haproxy', 'p', ['config', 'key', 'new', 'current'].map(at)));
-  const restore = () => converge(box(), restoreBackup('haproxy', 'p', sh`printf %s "$restored" >${at('restored')}`));
+  const restore = () =>
+    converge(box(), restoreBackup('haproxy', 'p', sh`printf %s "$restored" >${at('restored')}`));
 
   beforeEach(async () => {
     box().rebase('/var/lib/ts-play');
@@ -24,7 +33,10 @@ inEveryShell("the backup of a proxy's configuration", (box) => {
     writeFileSync(at('new'), '');
     symlinkSync('.', at('current'));
     await restore();
-    assert.deepEqual([read('config'), statSync(at('key')).mode & 0o777, existsSync(at('new')), readlinkSync(at('current'))], ['good', 0o600, false, 'first']);
+    assert.deepEqual(
+      [read('config'), statSync(at('key')).mode & 0o777, existsSync(at('new')), readlinkSync(at('current'))],
+      ['good', 0o600, false, 'first'],
+    );
   });
 
   it('reports only the files that differed', async () => {

@@ -8,7 +8,8 @@ import { context } from '../rabbitmq/nodes.ts';
 
 const VIPS = ['192.0.2.200', '192.0.2.201'];
 const task = (title: string, type = 'file'): Task => ({ ...debug('', { title }), type });
-const addresses = (vips: readonly string[]) => vips.map((vip) => `2: eth0    inet ${vip}/24 scope global eth0`).join('\n');
+const addresses = (vips: readonly string[]) =>
+  vips.map((vip) => `2: eth0    inet ${vip}/24 scope global eth0`).join('\n');
 
 interface World {
   readonly names: readonly string[];
@@ -20,15 +21,28 @@ interface World {
   readonly isConverged?: boolean;
 }
 
-function contextOf(names: readonly string[], stdoutOf: (host: string, fact: string) => string): StepContext<NoVars> {
-  const hosts = names.map((name): RoleHost<NoVars> => ({ ...knownHost(name, { vars: { keepalived_vips: VIPS } }), vars: {} }));
+function contextOf(
+  names: readonly string[],
+  stdoutOf: (host: string, fact: string) => string,
+): StepContext<NoVars> {
+  const hosts = names.map(
+    (name): RoleHost<NoVars> => ({ ...knownHost(name, { vars: { keepalived_vips: VIPS } }), vars: {} }),
+  );
   const query: StepContext<NoVars>['query'] = async (asked, fact) =>
-    new Map(asked.map(({ name }) => [name, fact.parse({ code: 0, stdout: stdoutOf(name, fact.name), stderr: '' })]));
+    new Map(
+      asked.map(({ name }) => [name, fact.parse({ code: 0, stdout: stdoutOf(name, fact.name), stderr: '' })]),
+    );
   return context(hosts, {}, { query }).context;
 }
 
 /** Runs the steps. @returns for each step the tasks that ran, as host and first word */
-async function rolled({ names, holders, failing, state = 'running', isConverged }: World): Promise<readonly string[][]> {
+async function rolled({
+  names,
+  holders,
+  failing,
+  state = 'running',
+  isConverged,
+}: World): Promise<readonly string[][]> {
   const steps = proxySteps<NoVars>({
     name: 'keepalived',
     pidFile: '/run/pid',
@@ -36,17 +50,32 @@ async function rolled({ names, holders, failing, state = 'running', isConverged 
     changeOf: async () => ({
       isSimultaneous: false,
       vips: [],
-      turnOf: ({ tasks }) => ({ paths: [], activate: sh`:`, change: tasks, verify: [task('test')], resume: [task('resume')] }),
+      turnOf: ({ tasks }) => ({
+        paths: [],
+        activate: sh`:`,
+        change: tasks,
+        verify: [task('test')],
+        resume: [task('resume')],
+      }),
     }),
   });
-  const base = contextOf(names, (host, fact) => (fact === 'IPv4 addresses' ? addresses(VIPS.filter((_, index) => holders[index] === host)) : state));
+  const base = contextOf(names, (host, fact) =>
+    fact === 'IPv4 addresses' ? addresses(VIPS.filter((_, index) => holders[index] === host)) : state,
+  );
   const alive = new Set(base.hosts);
   const log: string[][] = [];
   for (const step of [steps.changeStandby, steps.changeActive, steps.resume, steps.commit]) {
-    const layout = await step({ ...base, hosts: [...alive], differing: async (_, tasks) => (isConverged ? [] : tasks) });
+    const layout = await step({
+      ...base,
+      hosts: [...alive],
+      differing: async (_, tasks) => (isConverged ? [] : tasks),
+    });
     log.push(
       [...alive].flatMap((host) => {
-        const words = (inRescue: boolean) => layout(host).flatMap((each) => (isRescue(each) === inRescue ? `${host.name} ${each.title.split(' ')[0]}` : []));
+        const words = (inRescue: boolean) =>
+          layout(host).flatMap((each) =>
+            isRescue(each) === inRescue ? `${host.name} ${each.title.split(' ')[0]}` : [],
+          );
         const failed = words(false).findIndex((word) => word === failing || word.endsWith('check'));
         if (failed < 0) return words(false);
         alive.delete(host);
@@ -58,14 +87,24 @@ async function rolled({ names, holders, failing, state = 'running', isConverged 
 }
 
 /** One to three proxies, with every placement of two virtual IPs. */
-const WORLDS: readonly World[] = ['a', 'ab', 'abc'].flatMap(([...names]) => names.flatMap((first) => names.map((second) => ({ names, holders: [first, second] }))));
+const WORLDS: readonly World[] = ['a', 'ab', 'abc'].flatMap(([...names]) =>
+  names.flatMap((first) => names.map((second) => ({ names, holders: [first, second] }))),
+);
 
 describe('a rolling change of the proxies', () => {
   it('rolls back every proxy, wherever it fails', async () => {
     for (const world of WORLDS)
-      for (const failing of world.names.flatMap((name) => ['write', 'test', 'resume'].map((word) => `${name} ${word}`))) {
-        const ends = (await rolled({ ...world, failing })).flat().filter((word) => /restore|discard/.test(word));
-        assert.deepEqual(ends.sort(), world.names.map((name) => `${name} restore`), JSON.stringify([world, failing]));
+      for (const failing of world.names.flatMap((name) =>
+        ['write', 'test', 'resume'].map((word) => `${name} ${word}`),
+      )) {
+        const ends = (await rolled({ ...world, failing }))
+          .flat()
+          .filter((word) => /restore|discard/.test(word));
+        assert.deepEqual(
+          ends.sort(),
+          world.names.map((name) => `${name} restore`),
+          JSON.stringify([world, failing]),
+        );
       }
   });
 
@@ -73,7 +112,11 @@ describe('a rolling change of the proxies', () => {
     for (const world of WORLDS)
       for (const standby of world.names.filter((name) => !world.holders.includes(name))) {
         const log = (await rolled({ ...world, failing: `${standby} test` })).flat();
-        assert.deepEqual(world.holders.filter((name) => log.includes(`${name} write`)), [], JSON.stringify(world));
+        assert.deepEqual(
+          world.holders.filter((name) => log.includes(`${name} write`)),
+          [],
+          JSON.stringify(world),
+        );
       }
   });
 
@@ -86,11 +129,17 @@ describe('a rolling change of the proxies', () => {
     'adds nothing to a converged run': [{ isConverged: true }, 'write start'],
     'adds nothing to a first run': [{ state: '' }, 'write start'],
     'does not start a drained service': [{ state: 'drained' }, 'back write test resume discard'],
-    'tests what an interrupted run has written': [{ state: 'running unfinished', isConverged: true }, 'back write start test resume discard'],
+    'tests what an interrupted run has written': [
+      { state: 'running unfinished', isConverged: true },
+      'back write start test resume discard',
+    ],
   };
   for (const [title, [world, words]] of Object.entries(CASES))
     it(title, async () => {
-      assert.deepEqual((await rolled({ names: ['a'], holders: [], ...world })).flat(), words.split(' ').map((word) => `a ${word}`));
+      assert.deepEqual(
+        (await rolled({ names: ['a'], holders: [], ...world })).flat(),
+        words.split(' ').map((word) => `a ${word}`),
+      );
     });
 });
 
@@ -98,6 +147,8 @@ describe('the watch of the virtual IPs', () => {
   it('does not trust its first sample', async () => {
     const samples = [addresses(VIPS)];
     const run = contextOf(['a'], () => samples.shift() ?? addresses(VIPS.slice(1)));
-    assert.deepEqual((await watchVips(run, VIPS, { within: 0, stableFor: 60 })).wrong, [{ vip: VIPS[0], holders: [] }]);
+    assert.deepEqual((await watchVips(run, VIPS, { within: 0, stableFor: 60 })).wrong, [
+      { vip: VIPS[0], holders: [] },
+    ]);
   });
 });

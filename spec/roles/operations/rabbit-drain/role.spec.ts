@@ -9,18 +9,29 @@ import { context } from '../../domain/rabbitmq/nodes.ts';
 import { a, b, health, queue } from '../../domain/rabbitmq/views.ts';
 
 const vars = { keepalived_vips: ['192.0.2.200'], keepalived_install: 'keep' };
-const proxies = ['p', 'q'].map((name): RoleHost<NoVars> => ({ ...knownHost(name, { groups: ['proxies'], vars }), vars: {} }));
+const proxies = ['p', 'q'].map(
+  (name): RoleHost<NoVars> => ({ ...knownHost(name, { groups: ['proxies'], vars }), vars: {} }),
+);
 const node = { node: 'p' };
 
 function contextOf(answers: Readonly<Record<string, string>>, group = proxies): StepContext<NoVars> {
-  const all: typeof answers = { 'state of the proxy': 'haproxy\nkeepalived', 'readiness of Keepalived': '7 (keepalived) S', ...answers };
+  const all: typeof answers = {
+    'state of the proxy': 'haproxy\nkeepalived',
+    'readiness of Keepalived': '7 (keepalived) S',
+    ...answers,
+  };
   const query: StepContext<NoVars>['query'] = async (asked, fact) =>
-    new Map(asked.map(({ name }) => [name, fact.parse({ code: 0, stdout: all[fact.name] ?? '', stderr: '' })]));
-  return context(proxies.slice(0, 1), {}, { query, group: (name) => (name === 'proxies' ? group : []) }).context;
+    new Map(
+      asked.map(({ name }) => [name, fact.parse({ code: 0, stdout: all[fact.name] ?? '', stderr: '' })]),
+    );
+  return context(proxies.slice(0, 1), {}, { query, group: (name) => (name === 'proxies' ? group : []) })
+    .context;
 }
 
 async function reasons(run: StepContext<NoVars>): Promise<string> {
-  const all = (rabbitDrain(node).gates ?? []).map((gate) => gate.check({ ...run, moment: 'before', next: run.hosts, roles: [] }));
+  const all = (rabbitDrain(node).gates ?? []).map((gate) =>
+    gate.check({ ...run, moment: 'before', next: run.hosts, roles: [] }),
+  );
   return (await Promise.all(all)).flat().join('\n');
 }
 
@@ -41,12 +52,17 @@ describe('the drain of a proxy', () => {
   });
 
   it('is rejected while the other proxy is drained', async () => {
-    assert.match(await reasons(contextOf({ 'readiness of Keepalived': 'drained=yes' })), /undrain\.ts --node q/);
+    assert.match(
+      await reasons(contextOf({ 'readiness of Keepalived': 'drained=yes' })),
+      /undrain\.ts --node q/,
+    );
   });
 
   it('is rejected for an unknown host', () => {
     const groups = new Map([['proxies', ['p', 'q']]]);
-    assert.throws(() => onNode({ groups }, { node: 'all', proxy_group: 'proxies' }, []), { next: 'set --node to one of: p, q' });
+    assert.throws(() => onNode({ groups }, { node: 'all', proxy_group: 'proxies' }, []), {
+      next: 'set --node to one of: p, q',
+    });
   });
 
   it('touches no broker', async () => {
@@ -67,7 +83,10 @@ describe('the drain of a broker', () => {
     'is accepted for one of two without quorum queues': [pair, /^$/],
     'is rejected for the second of three': [{ draining: [b] }, /no majority.*undrain\.ts/],
     'is rejected for the second of two': [{ ...pair, draining: [b] }, /last broker/],
-    'is rejected if a quorum queue would stop': [{ ...pair, queues: [queue({ members: [a, b], online: [a, b] })] }, /1 of 2 members left/],
+    'is rejected if a quorum queue would stop': [
+      { ...pair, queues: [queue({ members: [a, b], online: [a, b] })] },
+      /1 of 2 members left/,
+    ],
   };
   for (const [title, [view, reason]] of Object.entries(CASES))
     it(title, () => assert.match(risksOfDrain(health(view)).join(), reason));
