@@ -6,13 +6,14 @@ import { root } from './lab.mjs';
 
 const folder = join(root, 'spec', 'bench', 'ansible');
 
-/** Installs Debian's package of Ansible with its collections, if it is missing. */
+/** Installs Debian's package of Ansible with its collections, and Mitogen, if they are missing. */
 export async function ensureAnsible(say) {
   const present = () =>
     execute('ansible-galaxy', ['collection', 'list', 'community.rabbitmq'], { codes: [0, 1, 5] }).then(
       ({ stdout }) => /^community\.rabbitmq\s+\d/m.test(stdout),
       () => false,
     );
+  await ensurePackage('ansible-mitogen');
   if (await present()) return;
   say('installing Ansible (apt-get install ansible)');
   for (const name of ['ansible', 'openssh-client']) await ensurePackage(name);
@@ -51,13 +52,13 @@ export class Ansible {
     await rm(this.#home, { recursive: true, force: true });
   }
 
-  /** Runs the playbook. @returns wall-clock milliseconds and the number of changes that it reports */
-  async play() {
+  /** Runs a playbook. @returns wall-clock milliseconds and the number of changes that it reports */
+  async play({ playbook = 'site.yml', vars = {}, env: more = {} } = {}) {
     await mkdir(this.#home, { recursive: true });
     const inventory = join(this.#home, 'hosts.yml');
     await writeFile(inventory, hosts(this.#lab.sshConfig));
-    const { env } = this;
-    const argv = ['ansible-playbook', '-i', inventory, join(folder, 'site.yml')];
+    const env = { ...this.env, ...more };
+    const argv = ['ansible-playbook', '-i', inventory, '-e', JSON.stringify(vars), join(folder, playbook)];
     const { ms, code, stdout, stderr } = await this.#lab.enter(argv, { env, codes: [0, 1, 2, 4, 8] });
     if (code !== 0) throw new Error(whatFailed(code, stdout, stderr));
     return { ms, changed: sum(stdout, 'changed'), tasks: sum(stdout, 'ok') };

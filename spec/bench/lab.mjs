@@ -1,16 +1,24 @@
 // The benchmark's labs, created with the command line.
-import { readFile } from 'node:fs/promises';
+
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { execute } from './execute.mjs';
 
 /** The folder of the project. */
 export const root = fileURLToPath(new URL('../..', import.meta.url));
-const cli = join(root, 'lib', 'bin.mjs');
 
-/** Runs ts-play. */
+/** Runs ts-play. Its options are those of `execute`, and `clone` for another checkout, and `nodeOptions`. */
 export function tsPlay(args, options) {
-  return execute(process.execPath, [cli, ...args], { cwd: root, ...options });
+  const { clone = root, nodeOptions = [] } = options ?? {};
+  return execute(process.execPath, [...nodeOptions, join(clone, 'lib/bin.mjs'), ...args], {
+    cwd: clone,
+    ...options,
+  });
 }
 
 export const names = ['hadoop001', 'hadoop002', 'hadoop003'];
@@ -40,6 +48,29 @@ export class Lab {
       seconds: 900,
     });
     if (!this.#packages) await Promise.all(names.map((host) => this.#booted(host)));
+  }
+
+  /** Calls `setUp` on new hosts, unless this benchmark or one with `--keep` has done so. @returns the result of that call */
+  async setUpOnce(setUp) {
+    // Deleted together with the lab.
+    const file = join(this.sshConfig, '..', 'bench-set-up.1.json');
+    this.#up = existsSync(file) && (await this.exec(names[0], 'true').then(Boolean, () => false));
+    if (this.#up) await this.delay(0);
+    else {
+      await this.up();
+      await writeFile(file, JSON.stringify(await setUp()));
+    }
+    return JSON.parse(await readFile(file, 'utf8'));
+  }
+
+  /** Listens on a port of the controller that leads to a host's sshd, with the lab's delay. @returns the lines for ssh_config */
+  async relay(host) {
+    const { labEndpoint } = await import(join(root, 'dist/lib/connection/lab/endpoint.js'));
+    const server = createServer({ noDelay: true }, async (client) => {
+      pipeline(client, await labEndpoint(this.name).dial(host, 22), client, () => {});
+    });
+    await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+    return `Host ${host}\nHostName 127.0.0.1\nPort ${server.address().port}\nHostKeyAlias ${host}\nHost *\n`;
   }
 
   /** Three new hosts. */

@@ -3,7 +3,7 @@ import os from 'node:os';
 import { execute } from './execute.mjs';
 import { tsPlay } from './lab.mjs';
 
-/** Describes the machine of the benchmark, as lines of text without host names. */
+/** Describes the machine of the benchmark, without host names, and the version of ts-play. */
 export async function describeMachine() {
   const first = async (command, args) => {
     const { stdout, stderr } = await execute(command, args);
@@ -11,14 +11,17 @@ export async function describeMachine() {
   };
   const release = /^PRETTY_NAME="?(.*?)"?$/m.exec(await readFile('/etc/os-release', 'utf8'))?.[1];
   const [ansible, collections, ssh, own] = await Promise.all([
-    first('ansible', ['--version']),
-    first('dpkg-query', ['-W', 'ansible']),
+    first('ansible', ['--version']).catch(() => 'no Ansible'),
+    execute('dpkg-query', ['-W', 'ansible', 'ansible-mitogen'], { codes: [0, 1] }),
     first('ssh', ['-V']),
     tsPlay(['--version']).then(({ stdout }) => stdout.trim()),
   ]);
-  return [
+  const lines = [
     `${os.cpus().length} cores (${os.cpus()[0]?.model.trim()}), ${Math.round(os.totalmem() / 2 ** 30)} GiB memory`,
     `${release}, Linux ${os.release()}, Node ${process.versions.node}, ${ssh.split(',')[0]}`,
-    `ts-play ${own}; ${ansible.replace(/[[\]]/g, '')}, package ${collections.replace('\t', ' ')}`,
+    [ansible.replace(/[[\]]/g, ''), ...(collections.stdout.match(/.+\t.+/g) ?? [])]
+      .join(', package ')
+      .replaceAll('\t', ' '),
   ];
+  return { version: own, machine: lines.join('; ') };
 }

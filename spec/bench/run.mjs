@@ -1,20 +1,25 @@
 // `npm run bench`: compares ts-play with Ansible, with the floor and with its own targets, in one run.
-//   --only NAME   one part: first-run, floor, converged, latency, ad-hoc, many-hosts, size, growth, version, loading,
-//                 tree, large-file, file-tasks, ansible-modules, ansible-role, fleet-ssh, fleet-simulated (repeatable)
+//   --only NAME   one of the parts below (repeatable)
 //   --pairs N     rounds of each comparison; each part has its own default
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+//   --baseline DIRECTORY   a built clone of another version, which floor and floor-far measure in the same rounds
+//   --prepare     only builds the clusters for floor, floor-far and converged, and keeps them; the machine need not be idle
+//   --keep        leaves the labs running, so that the next benchmark reuses these clusters
+//   --save        stores each part's rows in results.json, from which `npm run generate` writes the tables
+import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { benchmarkTable, saveResult } from '../../lib/dev/benchmark-results.mjs';
 import { prepareClone } from '../../lib/launch/setup.mjs';
 import { Ansible, ensureAnsible } from './ansible.mjs';
 import { ansibleModules } from './changes/ansible-modules.mjs';
 import { filesAgainstTree, fileTasks } from './changes/file-tasks.mjs';
 import { largeFile } from './changes/large-file.mjs';
 import { smallFiles } from './changes/tree.mjs';
+import { ansibleCluster, baselineCluster, tsPlayCluster } from './clusters.mjs';
 import { interrupt } from './execute.mjs';
 import { fleetOverSsh, simulatedFleet } from './fleet/parts.mjs';
-import { Lab, root } from './lab.mjs';
+import { Lab } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
@@ -23,10 +28,9 @@ import { againstFloor, converged, rounds as convergedRounds } from './parts/conv
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
 import { latency, rounds as latencyRounds } from './parts/latency.mjs';
-import { manyHosts, rounds as manyHostsRounds } from './parts/many-hosts.mjs';
+import { manyHosts, rounds as manyHostsRounds, someHosts } from './parts/many-hosts.mjs';
 import { size } from './parts/size.mjs';
 import { loading, loadingRounds, startUp, versionRounds } from './parts/start-up.mjs';
-import { markdown } from './table.mjs';
 
 const parts = {
   tree: { measure: smallFiles, rounds: 5, lab: true },
@@ -36,11 +40,13 @@ const parts = {
   'ansible-modules': { measure: ansibleModules, rounds: 5, lab: true },
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
-  floor: { measure: againstFloor, rounds: 15, lab: true },
-  converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true },
+  floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
+  'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },
+  converged: { measure: converged, rounds: convergedRounds, peer: true, lab: true, clusters: true },
   latency: { measure: latency, rounds: latencyRounds, lab: true },
   'ad-hoc': { measure: adHoc, rounds: adHocRounds, lab: true },
-  'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, peer: true, lab: true },
+  'many-hosts': { measure: manyHosts, rounds: manyHostsRounds, lab: true },
+  'some-hosts': { measure: someHosts, rounds: 3, peer: true, lab: true },
   'fleet-ssh': { measure: fleetOverSsh, rounds: 3, lab: true },
   'fleet-simulated': { measure: simulatedFleet, rounds: 1 },
   growth: { measure: growth, rounds: growthRounds },
@@ -53,7 +59,7 @@ const say = (text) => process.stderr.write(`bench: ${text}\n`);
 
 function usage(text) {
   process.stderr.write(
-    `${text}\nusage: npm run bench -- [--only ${Object.keys(parts).join('|')}]… [--pairs N]\n`,
+    `${text}\nusage: npm run bench -- [--only ${Object.keys(parts).join('|')}]… [--pairs N] [--baseline DIRECTORY] [--prepare] [--keep] [--save]\n`,
   );
   process.exit(1);
 }
@@ -61,19 +67,26 @@ function usage(text) {
 function options() {
   try {
     const { values } = parseArgs({
-      options: { only: { type: 'string', multiple: true, default: [] }, pairs: { type: 'string' } },
+      options: {
+        only: { type: 'string', multiple: true, default: [] },
+        pairs: { type: 'string' },
+        baseline: { type: 'string' },
+        prepare: { type: 'boolean' },
+        keep: { type: 'boolean' },
+        save: { type: 'boolean' },
+      },
     });
     for (const name of values.only) if (!(name in parts)) usage(`there is no part "${name}"`);
     const pairs = values.pairs === undefined ? undefined : Number(values.pairs);
     if (pairs !== undefined && !(Number.isInteger(pairs) && pairs > 0))
       usage('--pairs takes a positive whole number');
-    return { only: values.only, pairs };
+    return { ...values, pairs };
   } catch (error) {
     return usage(error.message);
   }
 }
 
-const { only, pairs } = options();
+const { only, pairs, baseline, prepare, keep = prepare, save } = options();
 try {
   lock();
 } catch (error) {
@@ -85,6 +98,7 @@ const temp = await mkdtemp(join(os.tmpdir(), 'ts-play-bench-'));
 const labs = {
   lab: new Lab('bench', temp),
   peerLab: new Lab('bench-ansible', temp),
+  baselineLab: new Lab('bench-baseline', temp),
   bareLab: new Lab('bench-bare', temp, 'python3,rsync'),
 };
 let exitCode = 0;
@@ -97,31 +111,43 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   });
 }
 
+async function prepareClusters(bench) {
+  await tsPlayCluster(bench);
+  await baselineCluster(bench);
+  if (chosen.some(([name]) => name === 'converged')) await ansibleCluster(bench);
+  return [];
+}
+
+/** Measures the chosen parts, and prints their table. @returns their rows */
+async function measureParts(bench) {
+  const about = await describeMachine();
+  const all = [];
+  for (const [name, { measure, rounds, lab, clusters }] of chosen) {
+    say(`${name} …`);
+    // Idle brokers take CPU time from other parts.
+    if (lab && !clusters && !keep) for (const idle of [labs.peerLab, labs.baselineLab]) await idle.down();
+    const own = await measure({ ...bench, rounds: pairs ?? rounds });
+    const rows = own.map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds }));
+    for (const { what, figure, measured, against } of rows)
+      say(`${what}: ${figure}; ${measured}; ${against}`);
+    if (save)
+      saveResult(name, { ...about, rows: rows.map(({ met: _met, target: _target, ...kept }) => kept) });
+    all.push(...rows);
+  }
+  process.stdout.write(`${benchmarkTable([{ ...about, rows: all }])}\n`);
+  if (save) say('saved in spec/bench/results.json; update the tables with: npm run generate');
+  return all;
+}
+
 try {
   await prepareClone();
   if (chosen.some(([, { lab }]) => lab) && process.getuid?.() !== 0)
     throw new Error('labs need root: run it as root');
   if (chosen.some(([, { peer }]) => peer)) await ensureAnsible(say);
-  const rows = [];
-  for (const [name, { measure, rounds }] of chosen) {
-    say(`${name} …`);
-    const own = await measure({ ...labs, temp, rounds: pairs ?? rounds, say });
-    for (const { what, figure, measured, against } of own) say(`${what}: ${figure}; ${measured}; ${against}`);
-    rows.push(...own.map((each) => ({ ...each, rounds: each.rounds ?? pairs ?? rounds })));
-  }
-  const table = markdown(rows);
-  process.stdout.write(`${table}\n`);
-  if (only.length === 0) {
-    const command = pairs === undefined ? 'npm run bench' : `npm run bench -- --pairs ${pairs}`;
-    const page = join(root, 'docs', 'measurements.md');
-    const notes = [`\`${command}\``, ...(await describeMachine())].map((line) => `- ${line}\n`).join('');
-    const results = /(?<=<!-- benchmark -->\n).*(?=<!-- \/benchmark -->)/s;
-    await writeFile(
-      page,
-      (await readFile(page, 'utf8')).replace(results, () => `${table}\n\n${notes}`),
-    );
-    say('written to docs/measurements.md');
-  }
+  // Node.js would parse these certificates at each start, which is no cost of ts-play.
+  delete process.env.NODE_EXTRA_CA_CERTS;
+  const bench = { ...labs, baseline: baseline && resolve(baseline), temp, say };
+  const rows = prepare ? await prepareClusters(bench) : await measureParts(bench);
   for (const { what, figure, target } of rows.filter(({ met }) => !met)) {
     say(`${what}: ${figure}, but it must be ${target}`);
     exitCode ||= 2;
@@ -132,7 +158,7 @@ try {
 } finally {
   for (const lab of Object.values(labs)) {
     await new Ansible(lab, temp).forget();
-    if (chosen.some(([, part]) => part.lab)) await lab.down().catch((error) => say(error.message));
+    if (!keep && chosen.some(([, part]) => part.lab)) await lab.down().catch((error) => say(error.message));
   }
   await rm(temp, { recursive: true, force: true });
   unlock();

@@ -16,11 +16,11 @@ export function times(values) {
 
 /**
  * @param {{ what: string, measured: string, against: string, figure: number, bound: 'least' | 'most', target: number,
- *   unit: string, rounds?: number, repeats?: 'measured' | 'against' | undefined }} given `bound` says which side of the target is
- *   good. `repeats` names the side whose job has its time in another row, so that the table has one time for each job
+ *   unit: string, rounds?: number, headline?: string }} given `bound` says which side of the target is good. `headline` is the
+ *   row's title in the README
  * @returns a row; `figure` and `target` are in `unit`
  */
-export function row({ what, measured, against, figure, bound, target, unit, rounds, repeats }) {
+export function row({ what, measured, against, figure, bound, target, unit, rounds, headline }) {
   const met = bound === 'least' ? figure >= target : figure <= target;
   return {
     what,
@@ -30,24 +30,11 @@ export function row({ what, measured, against, figure, bound, target, unit, roun
     target: `${bound === 'least' ? '≥' : '≤'} ${target}${unit}`,
     met,
     rounds,
-    repeats,
+    headline,
   };
 }
 
 function amount(value, unit) {
+  if (Number.isInteger(value)) return `${value}${unit}`;
   return `${value < 10 ? value.toFixed(2) : value.toFixed(1)}${unit}`;
-}
-
-const titles = ['', 'ts-play', 'compared with', 'result', 'rounds'];
-
-/** The rows as a Markdown table. */
-export function markdown(rows) {
-  const cells = rows.map((each) => [
-    each.what,
-    each.repeats === 'measured' ? '' : each.measured,
-    each.repeats === 'against' ? each.against.replace(/: [^:]*$/, '') : each.against,
-    `**${each.figure}**`,
-    each.rounds,
-  ]);
-  return [titles, titles.map(() => '---'), ...cells].map((line) => `| ${line.join(' | ')} |`).join('\n');
 }

@@ -62,7 +62,6 @@ export default definePlaybook({ plays: [{ name: 'modules', hosts: 'all', tasks: 
     const speeds = Object.entries({ Ansible: 5, Mitogen: 1 }).map(([name, target]) =>
       row({
         what,
-        repeats: name === 'Mitogen' ? 'measured' : undefined,
         measured: times(took.ours),
         against: `${name}: ${times(took[name])}`,
         figure: ratio(took[name], took.ours),

@@ -2,7 +2,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ansible } from '../ansible.mjs';
-import { ensurePackage } from '../execute.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 import { HOST, nearAndFar, TARGET } from './route.mjs';
@@ -60,7 +59,6 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
 
 /** Tasks that each write a new file. @param {import('./route.mjs').Bench} bench */
 export async function fileTasks(bench, count = 200) {
-  await ensurePackage('ansible-mitogen');
   const files = Array.from({ length: count }, (_, n) => ({
     path: `${TARGET}/${n}.conf`,
     content: `port=${n}\n`,
@@ -104,7 +102,6 @@ export default definePlaybook({ plays: [{ name: 'files', hosts: 'all', tasks: ${
     return Object.entries({ Ansible: 20, Mitogen: 1 }).map(([name, target]) =>
       row({
         what: `${count} \`file\` tasks that all change, ${route.delay} ms away`,
-        repeats: name === 'Mitogen' ? 'measured' : undefined,
         measured: `${times(took.ours)}; round trips: ${trips}`,
         against: `${name}${some === count ? '' : `, extrapolated from ${some} tasks`}: ${times(took[name])}`,
         figure: ratio(took[name], took.ours),

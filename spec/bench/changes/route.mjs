@@ -1,10 +1,7 @@
 // @ts-check
 // One host, reached by all programs with the same ssh_config and over the same path.
-import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream';
 import { execute } from '../execute.mjs';
 import { root } from '../lab.mjs';
 
@@ -61,25 +58,15 @@ export class Route {
 export async function nearAndFar(bench, measure) {
   const lab = bench.bareLab;
   await lab.up();
-  const { labEndpoint } = await import(join(root, 'dist/lib/connection/lab/endpoint.js'));
-  const relay = createServer({ noDelay: true }, async (client) => {
-    pipeline(client, await labEndpoint(lab.name).dial(HOST, 22), client, () => {});
-  });
-  await once(relay.listen(0, '127.0.0.1').unref(), 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (relay.address());
-  try {
-    const rows = [];
-    for (const delay of DELAYS) {
-      const route = new Route(bench, delay);
-      const far = delay === 0 ? '' : `HostName 127.0.0.1\nPort ${port}\nHostKeyAlias ${HOST}\n`;
-      await writeFile(route.config, `${far}Include ${lab.sshConfig}\n`);
-      const vars = { ansible_user: 'root', ansible_ssh_common_args: `-F ${route.config}` };
-      await writeFile(route.inventory, JSON.stringify({ all: { hosts: { [HOST]: vars } } }));
-      await lab.delay(delay);
-      rows.push(...(await measure(route)));
-    }
-    return rows;
-  } finally {
-    relay.close();
+  const rows = [];
+  for (const delay of DELAYS) {
+    const route = new Route(bench, delay);
+    const far = delay === 0 ? '' : await lab.relay(HOST);
+    await writeFile(route.config, `${far}Include ${lab.sshConfig}\n`);
+    const vars = { ansible_user: 'root', ansible_ssh_common_args: `-F ${route.config}` };
+    await writeFile(route.inventory, JSON.stringify({ all: { hosts: { [HOST]: vars } } }));
+    await lab.delay(delay);
+    rows.push(...(await measure(route)));
   }
+  return rows;
 }

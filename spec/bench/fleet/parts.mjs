@@ -48,7 +48,6 @@ export async function fleetOverSsh({ lab, temp, rounds }) {
   return [
     row({
       what: `20 converged tasks on ${HOSTS} hosts, through Temporal and two workers`,
-      repeats: 'against',
       measured: times(workers),
       against: `a local run: ${times(local)}`,
       figure: ratio(workers, local),

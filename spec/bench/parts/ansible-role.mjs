@@ -36,7 +36,6 @@ export async function ansibleRole({ bareLab: lab, temp: folder, rounds }) {
       target: 1.2,
       unit: "× Ansible's time",
       rounds,
-      repeats: undefined,
     }),
   ];
 }

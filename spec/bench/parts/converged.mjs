@@ -1,80 +1,130 @@
-import { join } from 'node:path';
-import { Ansible } from '../ansible.mjs';
+// @ts-check
+import { MITOGEN } from '../changes/file-tasks.mjs';
+import { ansibleCluster, baselineCluster, tsPlayCluster } from '../clusters.mjs';
+import { execute } from '../execute.mjs';
 import { prepareFloor } from '../floor.mjs';
-import { alternate, ratio } from '../measure.mjs';
-import { play } from '../site.mjs';
-import { assertComplete } from '../standing.mjs';
-import { row, times } from '../table.mjs';
+import { alternate, median, ratio } from '../measure.mjs';
+import { row, time, times } from '../table.mjs';
+
+/**
+ * @typedef {import('../clusters.mjs').Bench} Bench
+ * @typedef {import('../clusters.mjs').Rerun} Rerun
+ */
 
 export const rounds = 3;
 
-const unchanged = (what, run) => async () => {
-  const { ms, changed } = await run();
-  if (changed > 0) throw new Error(`${what} changed ${changed} things on converged hosts`);
-  return ms;
-};
+/** @param {Rerun[]} runs @param {'ms' | 'cpuMs' | 'roundTrips'} key */
+const valuesOf = (runs, key) => runs.map((run) => run[key]);
 
-/** Builds the cluster if the lab has none. @returns a function that measures a rerun */
-async function prepareRerun({ lab, temp, say }) {
-  const cache = join(temp, 'cache');
-  await lab.up();
-  say('converged rerun: ts-play sets up its lab');
-  await play(lab, cache);
-  await assertComplete(lab);
-  const rerun = unchanged('ts-play', () => play(lab, cache));
-  // The first run of each tool fills its caches.
-  await rerun();
-  return rerun;
-}
-
-/** The job on converged hosts, against its probes in one script. */
-export async function againstFloor(bench) {
-  const tsPlay = await prepareRerun(bench);
-  const floor = await prepareFloor(bench.lab, bench.temp);
+/** The job on converged hosts, against its probes in one script and against the baseline. @param {Bench} bench */
+export async function againstFloor(bench, delay = 0) {
+  const current = await tsPlayCluster(bench);
+  const baseline = await baselineCluster(bench);
+  const labs = baseline ? [bench.lab, bench.baselineLab] : [bench.lab];
+  const floor = await prepareFloor(bench.lab, bench.temp, delay > 0);
   await floor();
-  const measurements = await alternate({ floor, tsPlay }, bench.rounds);
+  /** @type {{ own: Rerun[], earlier: Rerun[] }} */
+  const { own, earlier } = { own: [], earlier: [] };
+  /** @param {() => Promise<Rerun>} rerun @param {Rerun[]} runs */
+  const logged = (rerun, runs) => async () => {
+    const run = await rerun();
+    runs.push(run);
+    return run.ms;
+  };
+  for (const lab of labs) await lab.delay(delay);
+  const { floor: floorMs = [] } = await alternate(
+    { floor, own: logged(current.rerun, own), ...(baseline && { earlier: logged(baseline.rerun, earlier) }) },
+    bench.rounds,
+  );
+  for (const lab of labs) await lab.delay(0);
+  const what = `Converged rerun against the floor, ${delay} ms away`;
+  const first = floorRow(what, own, floorMs, 1.7);
+  if (baseline === undefined) return [first];
+  const name = (
+    await execute('git', ['rev-parse', '--short', 'HEAD'], { cwd: bench.baseline })
+  ).stdout.trim();
+  const rows = [first, floorRow(`The same with ${name}`, earlier, floorMs, Number.POSITIVE_INFINITY)];
+  if (delay > 0) return rows;
+  const tripsOf = (/** @type {Rerun[]} */ runs) => median(valuesOf(runs, 'roundTrips'));
+  rows.push(
+    cpuRow(own, earlier, name),
+    tripsRow('Converged rerun', tripsOf(own), `${name}: ${tripsOf(earlier)}`, 2),
+  );
+  if (current.firstRun.hasCompiled || baseline.firstRun.hasCompiled) return rows;
+  const against = `${name}: ${baseline.firstRun.roundTrips}`;
   return [
-    row({
-      what: 'Converged rerun against the floor',
-      measured: times(measurements.tsPlay),
-      against: `three parallel \`ssh HOST sh -s\`: ${times(measurements.floor)}`,
-      figure: ratio(measurements.tsPlay, measurements.floor),
-      bound: 'most',
-      target: 1.7,
-      unit: '× the floor',
-    }),
+    ...rows,
+    { ...tripsRow('First run, build in the cache', current.firstRun.roundTrips, against, 50), rounds: 1 },
   ];
 }
 
-/** The job on converged hosts. Each tool has its own lab, because the two tools create different states. */
+/** @param {string} what @param {Rerun[]} runs @param {number[]} floorMs @param {number} target */
+function floorRow(what, runs, floorMs, target) {
+  const phases = Object.keys(runs[0]?.phases ?? {}).map(
+    (name) => `${name} ${time(median(runs.map((run) => run.phases[name])))}`,
+  );
+  return row({
+    what,
+    measured: `${times(valuesOf(runs, 'ms'))}: ${phases.join('; ')}`,
+    against: `three parallel \`ssh HOST sh -s\`: ${times(floorMs)}`,
+    figure: ratio(valuesOf(runs, 'ms'), floorMs),
+    bound: 'most',
+    target,
+    unit: '× the floor',
+  });
+}
+
+/** @param {Rerun[]} own @param {Rerun[]} earlier @param {string} name */
+function cpuRow(own, earlier, name) {
+  return row({
+    what: 'Converged rerun: CPU time of the controller',
+    measured: times(valuesOf(own, 'cpuMs')),
+    against: `${name}: ${times(valuesOf(earlier, 'cpuMs'))}`,
+    figure: ratio(valuesOf(own, 'cpuMs'), valuesOf(earlier, 'cpuMs')),
+    bound: 'most',
+    target: 1,
+    unit: '×',
+  });
+}
+
+/** @param {string} job @param {number} figure @param {string} against @param {number} target */
+function tripsRow(job, figure, against, target) {
+  const what = `${job}: round trips of the busiest host`;
+  return row({
+    what,
+    measured: String(figure),
+    against,
+    figure,
+    bound: 'most',
+    target,
+    unit: ' round trips',
+  });
+}
+
+/** The job on converged hosts, against Ansible with and without Mitogen. @param {Bench} bench */
 export async function converged(bench) {
-  const { peerLab, temp, rounds: count, say } = bench;
-  const ansible = new Ansible(peerLab, temp);
-  const rerun = await prepareRerun(bench);
-  await peerLab.up();
-  say('converged rerun: Ansible sets up its lab');
-  await ansible.play();
-  await assertComplete(peerLab);
-  const measurements = await alternate(
-    {
-      ansible: unchanged('Ansible', () => ansible.play()),
-      tsPlay: rerun,
-    },
-    count,
+  const { rerun } = await tsPlayCluster(bench);
+  const ansible = await ansibleCluster(bench);
+  const peer = async (env = {}) => {
+    const { ms, changed } = await ansible.play({ env });
+    if (changed > 0) throw new Error(`Ansible changed ${changed} things on converged hosts`);
+    return ms;
+  };
+  const took = await alternate(
+    { Ansible: peer, own: async () => (await rerun()).ms, Mitogen: () => peer(MITOGEN) },
+    bench.rounds,
   );
   await ansible.forget();
-  await peerLab.down();
-  const measured = times(measurements.tsPlay);
-  return [
+  return Object.entries({ Ansible: 30, Mitogen: 1 }).map(([name, target]) =>
     row({
-      what: 'Converged rerun against Ansible',
-      repeats: 'measured',
-      measured,
-      against: `Ansible: ${times(measurements.ansible)}`,
-      figure: ratio(measurements.ansible, measurements.tsPlay),
+      what: `Converged rerun against ${name}`,
+      headline: 'run it again, without changes',
+      measured: times(took.own),
+      against: `${name}: ${times(took[name])}`,
+      figure: ratio(took[name], took.own),
       bound: 'least',
-      target: 25,
+      target,
       unit: '× faster',
     }),
-  ];
+  );
 }

@@ -78,10 +78,12 @@ export async function firstRun({ lab, peerLab, temp, rounds: count, say }) {
       unit: '× faster',
     });
   return [
-    compare('First run on fresh hosts', took.built, 2.5),
+    {
+      ...compare('First run on fresh hosts', took.built, 2.5),
+      headline: 'build the cluster, with two programs compiled from source',
+    },
     row({
       what: 'First run against its longest chain',
-      repeats: 'measured',
       measured: times(took.built),
       against: `only installing the compilers and compiling both sources: ${times(took.chain)}`,
       figure: ratio(took.built, took.chain),

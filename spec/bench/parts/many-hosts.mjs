@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Ansible } from '../ansible.mjs';
 import { names, root } from '../lab.mjs';
 import { alternate, median, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
@@ -52,7 +53,7 @@ echo 'MaxStartups 100' >/etc/ssh/sshd_config.d/bench.conf && systemctl reload ss
 }
 
 /** Boots the lab, and writes the playbook and the inventories of one and of all hosts. @returns their paths */
-export async function manyHostsProject(lab, temp) {
+export async function manyHostsProject(lab, temp, count = HOSTS) {
   await lab.up();
   const path = (name) => join(temp, name);
   const sshConfig = path('ssh_config');
@@ -70,7 +71,7 @@ export async function manyHostsProject(lab, temp) {
     return path(name);
   };
   const one = await inventoryOf('one.json', 1);
-  const many = await inventoryOf('many.json', HOSTS);
+  const many = await inventoryOf('many.json', count);
   await writeFile(path('many.ts'), PLAYBOOK);
   return { playbook: path('many.ts'), one, many, sshConfig };
 }
@@ -79,7 +80,6 @@ export async function manyHostsProject(lab, temp) {
 export async function manyHosts({ lab, temp, rounds: count, say }) {
   const { one, many, sshConfig } = await manyHostsProject(lab, temp);
   const path = (name) => join(temp, name);
-  await writeFile(path('many.yml'), ANSIBLE);
   await writeFile(path('many.sh'), SCRIPT);
   await writeFile(path('list'), `${addresses.join('\n')}\n`);
 
@@ -100,7 +100,6 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
     return ms;
   };
   const logins = `xargs -a ${path('list')} -P ${FORKS} -I{} sh -c 'ssh -F ${sshConfig} {} sh -s <${path('many.sh')}'`;
-  const ansible = ['ansible-playbook', '-i', many, '-f', String(FORKS), path('many.yml')];
   await play(one);
 
   say(`${HOSTS} hosts: OpenSSH`);
@@ -113,20 +112,6 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
   const memory = median(used.map(({ megabytes }) => megabytes));
   await play(one);
   const small = used.at(-1).megabytes;
-  say(`${HOSTS} hosts: Ansible, which takes about 20 minutes`);
-  const env = {
-    ANSIBLE_PIPELINING: 'true',
-    ANSIBLE_HOME: path('home'),
-    // One task on all hosts takes longer than the default of 60 s. The connections end with the lab.
-    ANSIBLE_SSH_ARGS: '-o ControlMaster=auto -o ControlPersist=10m',
-  };
-  const peer = await alternate(
-    {
-      tsPlay: () => converged(many),
-      ansible: async () => (await lab.enter(ansible, { env, seconds: 7200 })).ms,
-    },
-    1,
-  );
   await lab.down();
   const what = `${TASKS} converged tasks on`;
   return [
@@ -157,14 +142,36 @@ export async function manyHosts({ lab, temp, rounds: count, say }) {
       target: 0.3,
       unit: ' MB',
     }),
+  ];
+}
+
+/** The same tasks against Ansible, on few hosts: for 500 it needs over 20 minutes in each round. */
+export async function someHosts({ bareLab: lab, temp, rounds: count }, hosts = 10) {
+  const { playbook, one, many } = await manyHostsProject(lab, temp, hosts);
+  await writeFile(`${playbook}.yml`, ANSIBLE);
+  const { env } = new Ansible(lab, temp);
+  const tsPlay = [process.execPath, join(root, 'lib/bin.mjs'), playbook, '--output', 'json'];
+  const converged = (argv) => async () => {
+    const { ms, stdout } = await lab.enter([...argv, '-i', many], { env: argv === tsPlay ? {} : env });
+    if (/changed(?:=|":)[1-9]/.test(stdout))
+      throw new Error(`${argv[0]} changed something on converged hosts`);
+    return ms;
+  };
+  await lab.enter([...tsPlay, '-i', one]);
+  const took = await alternate(
+    { tsPlay: converged(tsPlay), ansible: converged(['ansible-playbook', `${playbook}.yml`]) },
+    count,
+  );
+  await lab.down();
+  return [
     row({
-      what: 'The same against Ansible',
-      repeats: 'measured',
-      measured: times(peer.tsPlay),
-      against: `Ansible: ${times(peer.ansible)}`,
-      figure: ratio(peer.ansible, peer.tsPlay),
+      what: `${TASKS} converged tasks on ${hosts} hosts`,
+      headline: `${TASKS} tasks without changes on ${hosts} addresses of one sshd`,
+      measured: times(took.tsPlay),
+      against: `Ansible: ${times(took.ansible)}`,
+      figure: ratio(took.ansible, took.tsPlay),
       bound: 'least',
-      target: 40,
+      target: 20,
       unit: '× faster',
     }),
   ];

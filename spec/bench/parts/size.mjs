@@ -70,7 +70,6 @@ export async function size({ lab, temp, rounds, say }) {
     }),
     row({
       what: 'Converged rerun with 2,000 queues',
-      repeats: 'against',
       measured: times(full),
       against: `without entities: ${times(empty)}`,
       figure: median(full) / median(empty),

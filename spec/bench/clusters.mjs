@@ -1,0 +1,66 @@
+// @ts-check
+// Converged clusters. Each tool and each version has its own lab, because they create different states.
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Ansible } from './ansible.mjs';
+import { root } from './lab.mjs';
+import { play } from './site.mjs';
+import { assertComplete } from './standing.mjs';
+
+/**
+ * @typedef {import('./lab.mjs').Lab} Lab
+ * @typedef {{ lab: Lab, peerLab: Lab, baselineLab: Lab, baseline?: string, temp: string, rounds: number,
+ *   say: (text: string) => void }} Bench
+ * @typedef {{ ms: number, cpuMs: number, roundTrips: number, phases: Record<string, number> }} Rerun
+ */
+
+const PHASES = ['--import', pathToFileURL(join(root, 'spec/bench/phases.mjs')).href];
+
+/** The round trips of the busiest host. @param {{ hosts: Record<string, { roundTrips: number }> }} recap */
+const roundTripsOf = ({ hosts }) => Math.max(...Object.values(hosts).map(({ roundTrips }) => roundTrips));
+
+/** Builds the cluster with a clone of ts-play, unless the lab has it. @param {Bench} bench */
+export async function tsPlayCluster(bench, lab = bench.lab, clone = root) {
+  const cache = process.env['TS_PLAY_CACHE'] ?? join(bench.temp, 'cache');
+  const site = () => play(lab, cache, 'playbooks/site.ts', [], { clone, nodeOptions: PHASES });
+  /** @type {{ roundTrips: number, hasCompiled: boolean }} */
+  const firstRun = await lab.setUpOnce(async () => {
+    bench.say(`building the cluster in lab ${lab.name}`);
+    const { recap, events } = await site();
+    await assertComplete(lab);
+    return { roundTrips: roundTripsOf(recap), hasCompiled: events.some(({ task }) => /^build /.test(task)) };
+  });
+  // Fills the caches, and applies what has changed in the clone since the set-up.
+  await site();
+  /** @returns {Promise<Rerun>} */
+  const rerun = async () => {
+    const { ms, changed, recap, stderr } = await site();
+    if (changed > 0) throw new Error(`ts-play changed ${changed} things in the converged lab ${lab.name}`);
+    return { ms, roundTrips: roundTripsOf(recap), ...JSON.parse(stderr.slice(stderr.lastIndexOf('\n'))) };
+  };
+  return { firstRun, rerun };
+}
+
+/** The same with the clone of `--baseline`, if there is one. @param {Bench} bench */
+export async function baselineCluster(bench) {
+  return bench.baseline === undefined ? undefined : tsPlayCluster(bench, bench.baselineLab, bench.baseline);
+}
+
+/** Builds the cluster with Ansible, unless the lab has it. It takes the compiled programs from ts-play's cluster. @param {Bench} bench */
+export async function ansibleCluster({ lab, peerLab, temp, say }) {
+  const ansible = new Ansible(peerLab, temp);
+  await peerLab.setUpOnce(async () => {
+    say(`building the cluster in lab ${peerLab.name}`);
+    for (const name of ['haproxy', 'keepalived']) {
+      const { stdout } = await lab.exec('hadoop001', `base64 /usr/app/${name}/current/sbin/${name}`);
+      await writeFile(join(temp, name), Buffer.from(stdout, 'base64'));
+    }
+    await ansible.play({ playbook: 'seed.yml', vars: { programs: temp } });
+    await ansible.play();
+    await assertComplete(peerLab);
+    return {};
+  });
+  await ansible.play({ playbook: 'warm-up.yml' });
+  return ansible;
+}
