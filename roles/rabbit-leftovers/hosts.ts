@@ -16,7 +16,7 @@ import { needsRestart, timesOf } from '../domain/rabbitmq/tasks/restarted.ts';
 import { withoutEntry } from './hosts-entry.ts';
 import { CONF, isTlsFile, TLS, unlistedOn } from './listed-on-host.ts';
 import { pluginsInUse, withoutPlugins } from './plugins.ts';
-import { type Context, isWhole } from './scope.ts';
+import { type Context, hasCurrentPorts, isWhole } from './scope.ts';
 
 /** Removes what the record of each host has and its variables do not list. */
 export async function onHosts(context: Context): Promise<Layout<Vars> | undefined> {
@@ -28,6 +28,11 @@ export async function onHosts(context: Context): Promise<Layout<Vars> | undefine
     })),
   );
   if (found.every(({ things }) => things.length === 0) || !isWhole(context)) return undefined;
+  if (
+    !hasCurrentPorts(context) &&
+    found.some(({ things }) => things.some(({ what }) => what === 'firewall rule'))
+  )
+    context.warn('firewall rules that the inventory no longer needs stay until a full run: ts-play site.ts');
   const tasks = new Map(
     await Promise.all(
       found.map(async ({ host, things }) => [host.name, await tidy(host, things, context)] as const),
@@ -81,6 +86,7 @@ async function removalOf(
       // The role rabbit-join restarts the broker as long as this is recorded.
       return (await hasRead(LIMITS, host, context)) ? [limitAbsent()] : undefined;
     case 'firewall rule': {
+      if (!hasCurrentPorts(context)) return undefined;
       const { port, from } = thing;
       return [firewall({ ...(port ? { port } : { protocol: 'vrrp' }), from, state: 'absent' })];
     }

@@ -1,5 +1,6 @@
 import type { HostView, StepContext } from '../../lib/index.ts';
 import type { Vars } from '../domain/made/settings.ts';
+import { BROKER_CONFIG, HAPROXY, isLeftOut, JOIN, KEEPALIVED } from '../domain/shared-settings/parts.ts';
 
 export type Context = StepContext<Vars>;
 
@@ -19,4 +20,11 @@ export function isWhole({ hosts, playHosts, warn }: Context): boolean {
   if (missing.length > 0)
     warn(`what the inventory no longer lists stays until a run succeeds on ${missing.join(', ')} too`);
   return missing.length === 0;
+}
+
+/** Whether the run includes all roles that open or use ports. Otherwise an old firewall rule may still carry traffic. */
+export function hasCurrentPorts({ playHosts }: Context): boolean {
+  return !playHosts.some((host) =>
+    [BROKER_CONFIG, JOIN, HAPROXY, KEEPALIVED].some((part) => isLeftOut(host, part)),
+  );
 }

@@ -4,7 +4,7 @@ import { haproxySettings, managesHaproxy } from '../haproxy/settings.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { managesKeepalived } from '../keepalived/settings.ts';
 import type { Context } from '../shared-settings/model.ts';
-import { BROKER_CONFIG, HAPROXY, KEEPALIVED, type Part, statusOf } from '../shared-settings/parts.ts';
+import { BROKER_CONFIG, HAPROXY, isLeftOut, KEEPALIVED } from '../shared-settings/parts.ts';
 import { deployedHaproxy } from '../shared-settings/sides/haproxy.ts';
 import { deployedKeepalived } from '../shared-settings/sides/keepalived.ts';
 import { roleThatEnables } from '../shared-settings/sides/users.ts';
@@ -19,9 +19,6 @@ interface Deployed {
   /** Why something cannot be tested, one sentence each. */
   readonly omissions: readonly string[];
 }
-
-const isExcluded = (host: HostView, part: Part): boolean =>
-  ['excluded', 'uncertain'].includes(statusOf(host, part));
 
 /**
  * After a partial run, the inventory may have ports, addresses, certificates and passwords that no host uses yet. The client test
@@ -42,19 +39,19 @@ export async function asDeployed(
   const view = (host: HostView) =>
     withOverrides(host, {
       ...new Map(ofProxies).get(host.name),
-      ...(isExcluded(host, BROKER_CONFIG) && { rabbit_config_tls_certificate: undefined }),
+      ...(isLeftOut(host, BROKER_CONFIG) && { rabbit_config_tls_certificate: undefined }),
       ...(omissions.length > 0 && { rabbit_clients_login: false }),
     });
   return { view, omissions };
 }
 
 async function proxyOverrides(context: Context, proxy: HostView): Promise<Overrides> {
-  const keepsVips = isExcluded(proxy, KEEPALIVED) && managesKeepalived(proxy);
+  const keepsVips = isLeftOut(proxy, KEEPALIVED) && managesKeepalived(proxy);
   const vips = keepsVips
     ? ((await deployedKeepalived(proxy, context))?.vips ?? [])
     : virtualAddresses([proxy]);
   const ofKeepalived = keepsVips ? { keepalived_vips: vips, keepalived_instances: [] } : {};
-  if (!isExcluded(proxy, HAPROXY) || !managesHaproxy(proxy)) return ofKeepalived;
+  if (!isLeftOut(proxy, HAPROXY) || !managesHaproxy(proxy)) return ofKeepalived;
   const { fronts = [], addresses = [], isRunning = false } = (await deployedHaproxy(proxy, context)) ?? {};
   const portOf = (name: string) => fronts.find(({ variable }) => variable === name)?.port;
   return {
@@ -73,7 +70,7 @@ async function pendingLogin(context: Context, brokers: readonly HostView[]): Pro
   const login = brokers[0] && loginOf(brokers[0]);
   if (brokers[0] === undefined || typeof login !== 'object') return [];
   const role = await roleThatEnables(login, brokers[0], context, (part) =>
-    brokers.every((host) => isExcluded(host, part)),
+    brokers.every((host) => isLeftOut(host, part)),
   );
   return role === undefined
     ? []

@@ -1,5 +1,6 @@
 import { defineFact, sh } from '../../../lib/index.ts';
 import { fieldsOf } from '../fields.ts';
+import { backupDirectory } from '../rolling/proxy-change.ts';
 import { type Instance, readSite } from './model.ts';
 import { parseKeepalived } from './parse.ts';
 
@@ -9,6 +10,8 @@ export interface DeployedKeepalived {
   readonly instances: readonly Instance[];
   /** All virtual IPs, without prefixes. */
   readonly vips: readonly string[];
+  /** Whether an interrupted run has left a change unfinished. */
+  readonly isUnfinished: boolean;
   /** The SHA-256 of the VRRP password. */
   readonly password: string | undefined;
   /** The port on which it checks HAProxy. */
@@ -22,6 +25,7 @@ export const askDeployedKeepalived = defineFact<DeployedKeepalived | undefined>(
   name: 'deployed configuration of Keepalived',
   script: sh`d=/etc/keepalived
 if grep -qs '^# Written by ts-play' "$d/keepalived.conf"; then
+  if [ -d ${backupDirectory('keepalived')} ]; then echo unfinished=yes; fi
   echo "password=$(sed -n 's/^ *auth_pass //p' "$d/auth.conf" | tr -d '"\n' | sha256sum | cut -d' ' -f1)"
   sed -n 's|.*/dev/tcp/127.0.0.1/\([0-9]*\).*|port=\1|p' "$d/check_haproxy"
   sed -e '/^# From keepalived_extra_config/,$d' -e 's/auth_pass[[:space:]]*[^[:space:]]*//' "$d/keepalived.conf"
@@ -39,6 +43,7 @@ function parse(output: string): DeployedKeepalived {
   return {
     instances,
     vips: instances.flatMap(({ vips }) => vips.map(withoutPrefix)),
+    isUnfinished: fields.has('unfinished'),
     password: fields.get('password'),
     checkPort: Number(fields.get('port')) || undefined,
     unicast: source === undefined ? undefined : { source, peers: peers.match(/\S+/g) ?? [] },

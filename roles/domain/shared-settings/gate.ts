@@ -50,7 +50,9 @@ function reasonsFor({ setting, cause }: Conflict, all: readonly Conflict[]): rea
     partial: [],
     staged: setting.staged?.advice ?? [],
     inventory: ['their variables disagree too: correct the inventory'],
-    unreachable: ['one of these hosts does not answer: when it is back, run ts-play site.ts without --limit'],
+    unreachable: [
+      'one of these hosts does not answer: run ts-play site.ts without --limit, preferably when that host is back',
+    ],
   }[cause];
   return [`${first} would disagree with ${second} about ${setting.name}, so ${setting.otherwise}`, ...advice];
 }

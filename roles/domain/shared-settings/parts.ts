@@ -28,3 +28,8 @@ export function statusOf(host: HostView, { role, tags }: Part): Status {
 export function mayRun(host: HostView, part: Part): boolean {
   return statusOf(host, part) !== 'excluded';
 }
+
+/** Whether the playbook has these tasks for a host, but the run may skip them. */
+export function isLeftOut(host: HostView, part: Part): boolean {
+  return ['excluded', 'uncertain'].includes(statusOf(host, part));
+}

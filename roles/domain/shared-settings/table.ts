@@ -1,23 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
 import { listensOn } from '../haproxy/facts/greeting.ts';
+import { serverName } from '../haproxy/names.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import type { Relation, SharedSetting, Side } from './model.ts';
 import { bothWays, clusterMembers, partnerProxies, proxyAndBroker, sameProxy } from './relations.ts';
 import { acceptsNode, cookie, nodeTls, tickTime } from './sides/brokers.ts';
+import { allows, openBrokerPorts, openClientPorts } from './sides/firewalls.ts';
 import {
   bindAddresses,
   clientPorts,
+  destinations,
   hasManagementCheck,
   healthPorts,
   managementCheckLogin,
   managementCheckPort,
   nonlocalBind,
-  openClientPorts,
   usedPluginPorts,
 } from './sides/haproxy.ts';
 import {
   advertInterval,
   checkedPort,
+  hasUnfinishedChange,
   preemption,
   unicastPeers,
   unicastSource,
@@ -103,6 +106,14 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
       ],
     },
   }),
+  row({
+    name: 'the open ports (rabbit_firewall)',
+    between: proxyAndBroker,
+    sides: [destinations, openBrokerPorts],
+    agree: (used, open, [, broker]) =>
+      used.every(({ server, port }) => server !== serverName(broker.name) || allows(open, port)),
+    otherwise: BROKERS_DOWN,
+  }),
 
   row({
     name: 'the health port (haproxy_health_port, keepalived_check_port)',
@@ -136,7 +147,7 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     name: 'the open ports (rabbit_firewall)',
     between: sameProxy,
     sides: [clientPorts, openClientPorts],
-    agree: (fronts, open) => fronts.every(({ port }) => open.includes(port)),
+    agree: (fronts, open) => fronts.every(({ port }) => allows(open, port)),
     otherwise: 'the firewall would block clients',
   }),
 
@@ -159,6 +170,12 @@ export const SHARED_SETTINGS: readonly SharedSetting[] = [
     partnerProxies,
     preemption,
     'a proxy without brokers could keep the virtual IPs',
+  ),
+  equal(
+    'the settings of an interrupted change',
+    partnerProxies,
+    hasUnfinishedChange,
+    'several hosts might take the same virtual IP',
   ),
   equal('unicast (keepalived_unicast)', partnerProxies, usesUnicast, SPLIT_BRAIN),
   row({

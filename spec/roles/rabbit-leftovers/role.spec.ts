@@ -115,6 +115,15 @@ describe('the role rabbit-leftovers', function () {
     assert.deepEqual(names(site, 'policies'), ['two']);
   });
 
+  it('keeps a firewall rule until a full run', async () => {
+    const site = await siteAfter({ haproxy_front_port: 5690 });
+    const isOpen = () => site.machine('one').rules.some((rule) => rule.includes('5690'));
+    await site.run({}, { roles: ['rabbit-leftovers'] });
+    assert.ok(isOpen());
+    await site.run({});
+    assert.ok(!isOpen());
+  });
+
   const ROUTED = {
     rabbit_entities_queues: [{ name: 'orders' }],
     rabbit_entities_exchanges: [{ name: 'inner' }],

@@ -71,10 +71,15 @@ export async function loadSite(): Promise<Playbook> {
 /** The last plans, by their variables. Most are run twice. */
 const plans = new Map<string, readonly PlannedPlay[]>();
 
-export function planOf(playbook: Playbook, values: Values, limit: string): readonly PlannedPlay[] {
-  const key = JSON.stringify([playbook.name, values, limit]);
+export function planOf(
+  playbook: Playbook,
+  values: Values,
+  limit: string,
+  roles: readonly string[] = [],
+): readonly PlannedPlay[] {
+  const key = JSON.stringify([playbook.name, values, limit, roles]);
   const plays =
-    plans.get(key) ?? plan(playbook, inventoryOf(values), noExtraVars, { designOnly: true, limit });
+    plans.get(key) ?? plan(playbook, inventoryOf(values), noExtraVars, { designOnly: true, limit, roles });
   if (plans.size > 20) plans.clear();
   plans.set(key, plays);
   return plays;
@@ -114,11 +119,14 @@ export class Site {
   }
 
   /** @param limit a pattern, as for `--limit` */
-  async run(values: Values, { playbook = this.#playbook, limit = 'all' } = {}): Promise<this> {
+  async run(
+    values: Values,
+    { playbook = this.#playbook, limit = 'all', roles = [] as readonly string[] } = {},
+  ): Promise<this> {
     const [warnings, tidied]: [string[], string[]] = [[], []];
     const handoffs = new Handoffs();
     [this.warnings, this.tidied] = [warnings, tidied];
-    for (const play of planOf(playbook, values, limit)) {
+    for (const play of planOf(playbook, values, limit, roles)) {
       const shared = handoffContext(handoffs.forPlay());
       for (const { use, vars } of play.roles) {
         const isLast = use.name === 'rabbit-leftovers';

@@ -5,6 +5,12 @@ import { BACKEND, backendOf } from '../names.ts';
 import { CHECK_LOGIN, CONFIG, LOADED, PID_FILE } from '../paths.ts';
 import { type Section, sectionsIn } from './sections.ts';
 
+/** A port of a broker that HAProxy connects to. */
+export interface Destination {
+  readonly server: string;
+  readonly port: number;
+}
+
 /** The configuration that a managed HAProxy runs with, or would start with. */
 export interface DeployedHaproxy {
   readonly isRunning: boolean;
@@ -13,6 +19,7 @@ export interface DeployedHaproxy {
   readonly addresses: readonly string[];
   /** The health port, then the ports of `haproxy_extra_config`. */
   readonly healthPorts: readonly number[];
+  readonly destinations: readonly Destination[];
   readonly sections: readonly Section[];
   /** The port of the management check, if HAProxy uses that check. */
   readonly checkPort: number | undefined;
@@ -55,6 +62,9 @@ function parse(output: string): DeployedHaproxy {
     }),
     addresses: [...new Set(bindsIn(section(BACKEND)).map(({ address }) => address))],
     healthPorts: bindsIn(`${section('health')}\n${extra}`).map(({ port }) => port),
+    destinations: [...own.matchAll(/^ +server (\S+) \S+:(\d+) /gm)].flatMap(([, server = '', used]) =>
+      [Number(used), ...(checkPort ? [checkPort] : [])].map((port) => ({ server, port })),
+    ),
     sections: sectionsIn(own),
     checkPort,
     checkLogin: checkPort && user && digest ? { user, digest } : undefined,

@@ -1,13 +1,18 @@
 import type { HostView } from '../../../../lib/index.ts';
-import { askDeployedHaproxy, bindsIn, type DeployedHaproxy } from '../../haproxy/facts/deployed.ts';
+import {
+  askDeployedHaproxy,
+  bindsIn,
+  type DeployedHaproxy,
+  type Destination,
+} from '../../haproxy/facts/deployed.ts';
 import { frontsOf, servicesOf } from '../../haproxy/fronts.ts';
+import { serverName } from '../../haproxy/names.ts';
 import { serviceLink } from '../../haproxy/services.ts';
 import { haproxySettings, managesHaproxy } from '../../haproxy/settings.ts';
 import { askMade } from '../../made/on-host.ts';
 import { removesLeftovers } from '../../made/recording.ts';
-import { managesFirewall } from '../../protection/step.ts';
-import { type Context, factOf, NOTHING, type Side, writtenSide } from '../model.ts';
-import { HAPROXY, HAPROXY_FIREWALL, LEFTOVERS } from '../parts.ts';
+import { type Context, factOf, type Side, writtenSide } from '../model.ts';
+import { HAPROXY, LEFTOVERS } from '../parts.ts';
 import type { PluginPort } from './plugins.ts';
 import { type Credentials, credentialsOf } from './users.ts';
 
@@ -71,6 +76,19 @@ export const managementCheckPort = side(
   (host) => (hasManagementCheck(host) ? host.setting(haproxySettings, 'haproxy_check_port') : undefined),
 );
 
+/** Each server and port that HAProxy connects to. */
+export const destinations = side<readonly Destination[]>(
+  (found) => found.destinations,
+  (host, { group }) =>
+    group(host.setting(haproxySettings, 'haproxy_backend_group')).flatMap((broker) =>
+      [
+        host.setting(haproxySettings, 'haproxy_backend_port'),
+        ...servicesOf(frontsOf(host)).flatMap((service) => serviceLink(service, broker)?.port ?? []),
+        ...(hasManagementCheck(host) ? [host.setting(haproxySettings, 'haproxy_check_port')] : []),
+      ].map((port) => ({ server: serverName(broker.name), port })),
+    ),
+);
+
 export const managementCheckLogin = side<Credentials>(({ checkLogin }, host) => {
   const wanted = checkLogin && wantedCheckLogin(host);
   return wanted?.digest === checkLogin?.digest ? wanted : checkLogin;
@@ -82,29 +100,6 @@ function wantedCheckLogin(host: HostView): Credentials | undefined {
   const password = host.setting(haproxySettings, 'haproxy_check_password');
   return user === undefined || password === undefined ? undefined : credentialsOf(user, password);
 }
-
-/** The client ports that a managed firewall allows. The run that deployed a port has opened it. */
-export const openClientPorts: Side<readonly number[]> = {
-  program: 'the firewall',
-  parts: [HAPROXY_FIREWALL, LEFTOVERS],
-  async read(host, context) {
-    if (!managesFirewall(host) || !managesHaproxy(host)) return NOTHING;
-    const [found, record] = await Promise.all([
-      deployedHaproxy(host, context),
-      factOf(host, context, askMade),
-    ]);
-    if (found === undefined || !record?.things.some(({ what }) => what === 'firewall rule')) return NOTHING;
-    const deployed = found.fronts.map(({ port }) => port);
-    const wanted = frontsOf(host).map(({ port }) => port);
-    return {
-      deployed,
-      after: (isSelected) =>
-        [...new Set([...deployed, ...(isSelected(HAPROXY_FIREWALL) ? wanted : [])])].filter(
-          (port) => wanted.includes(port) || !(isSelected(LEFTOVERS) && removesLeftovers(host)),
-        ),
-    };
-  },
-};
 
 /** Whether `ip_nonlocal_bind` stays on, if ts-play has enabled it. */
 export const nonlocalBind = writtenSide({

@@ -89,3 +89,9 @@ export const checkedPort = side(
   ({ setting }) =>
     setting(keepalivedSettings, 'keepalived_check_port') ?? setting(haproxySettings, 'haproxy_health_port'),
 );
+
+/** While a change is unfinished, the files do not show what Keepalived has loaded. */
+export const hasUnfinishedChange = side(
+  ({ isUnfinished }) => isUnfinished,
+  () => false,
+);

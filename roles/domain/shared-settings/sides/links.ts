@@ -1,7 +1,5 @@
 import type { HostView } from '../../../../lib/index.ts';
 import { linkTitle } from '../../haproxy/facts/reach.ts';
-import { removesLeftovers } from '../../made/recording.ts';
-import { managesFirewall } from '../../protection/step.ts';
 import {
   isChanging,
   needsBothSides,
@@ -12,7 +10,7 @@ import {
 } from '../../rabbitmq/rolling/links.ts';
 import { askListeners } from '../../rabbitmq/rolling/listeners.ts';
 import { type Context, factOf, NOTHING, type Side } from '../model.ts';
-import { BROKER_CONFIG, HAPROXY, LEFTOVERS } from '../parts.ts';
+import { BROKER_CONFIG, HAPROXY } from '../parts.ts';
 
 async function changingRoute(
   proxy: HostView,
@@ -41,7 +39,7 @@ export const usedLink: Side<string> = {
 /** Which of a proxy's old and new links the broker serves. The proxy tries both. */
 export const servedLinks: Side<readonly string[]> = {
   program: 'RabbitMQ',
-  parts: [BROKER_CONFIG, LEFTOVERS],
+  parts: [BROKER_CONFIG],
   isPerPeer: true,
   async read(broker, context, proxy) {
     const route = await changingRoute(proxy, broker, context);
@@ -54,15 +52,11 @@ export const servedLinks: Side<readonly string[]> = {
     const { link, wanted, fault, wantedFault } = tried;
     const links = (servesOld: boolean, servesNew: boolean) =>
       [...(servesOld ? [link] : []), ...(servesNew ? [wanted] : [])].map(linkTitle);
-    const losesFirewallRule =
-      link.port !== wanted.port && managesFirewall(broker) && removesLeftovers(broker);
     return {
       deployed: links(!fault, !wantedFault),
       after: (isSelected) =>
         links(
-          !fault &&
-            !(isSelected(BROKER_CONFIG) && needsBothSides(route)) &&
-            !(isSelected(LEFTOVERS) && losesFirewallRule),
+          !fault && !(isSelected(BROKER_CONFIG) && needsBothSides(route)),
           !wantedFault || (isSelected(BROKER_CONFIG) && willServe(route, listeners)),
         ),
     };

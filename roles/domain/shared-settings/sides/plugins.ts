@@ -3,7 +3,6 @@ import { SERVICES } from '../../haproxy/names.ts';
 import { type ServiceLink, servicePlugins } from '../../haproxy/services.ts';
 import { askMade, type HostThing } from '../../made/on-host.ts';
 import { removesLeftovers } from '../../made/recording.ts';
-import { managesFirewall } from '../../protection/step.ts';
 import { brokerReader } from '../../rabbitmq/erlang/reader.ts';
 import { configSettings } from '../../rabbitmq/settings/config.ts';
 import { entitiesSettings } from '../../rabbitmq/settings/entities.ts';
@@ -64,18 +63,10 @@ export const pluginPorts: Side<readonly PluginPort[]> = {
     };
     return {
       deployed: PLUGINS.flatMap(running),
-      after: (isSelected) =>
-        PLUGINS.flatMap((plugin) => portsAfter(plugin, isSelected)).filter(
-          (port) => !(isSelected(LEFTOVERS) && losesFirewallRule(port, host)),
-        ),
+      after: (isSelected) => PLUGINS.flatMap((plugin) => portsAfter(plugin, isSelected)),
     };
   },
 };
-
-/** A managed firewall admits the proxies only to a plugin's first port. */
-function losesFirewallRule({ plugin, port }: PluginPort, host: HostView): boolean {
-  return managesFirewall(host) && removesLeftovers(host) && port !== wantedPorts(plugin, host)[0]?.port;
-}
 
 /** The parts that enable or disable plugins, in the order of a run. */
 function switchesOf(

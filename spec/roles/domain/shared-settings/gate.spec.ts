@@ -104,6 +104,15 @@ describe('shared settings', function () {
       assert.match(await rejection({}, PASSWORD, { hosts: ['two'] }, /^two file/), /VRRP password/);
     });
 
+    it('rejects finishing an interrupted change of both proxies on only one', async () => {
+      const [converged = assert.fail()] = await transitionsOf(playbook, [BASE, BASE]);
+      const before = new Map(converged.before);
+      for (const host of ['one', 'two'])
+        before.set(`${host} file /var/lib/ts-play/previous-keepalived-v1/paths`, '');
+      const run = new Preflight(playbook, { ...converged, before }, { hosts: ['one'] });
+      assert.match(await run.rejection(), /interrupted change.*--limit one,two$/s);
+    });
+
     it('accepts the first proxy alone', async () => {
       assert.equal(await rejection({}, PASSWORD, { hosts: ['one'] }, /^two file/), '');
     });

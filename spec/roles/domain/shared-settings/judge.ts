@@ -117,8 +117,9 @@ function backendFaults(world: World, proxy: string): readonly string[] {
           listenersOf(world, broker).find((each) => each.port === Number(wanted));
         const works =
           at(port)?.proxyProtocol === options.includes('send-proxy') &&
-          (broker === proxy || isOpen(world, broker, port)) &&
-          all(section, /tcp-check connect port (\d+)/g).every(at) &&
+          [port, ...all(section, /tcp-check connect port (\d+)/g)].every(
+            (each) => at(each) && (broker === proxy || isOpen(world, broker, each)),
+          ) &&
           (!section.includes('Authorization') || canCheck(world, proxy));
         return works ? [] : `${broker}:${port} is down`;
       },

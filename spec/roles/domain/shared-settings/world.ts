@@ -66,7 +66,10 @@ export function effectsOf(
   const isOnHost = ({ key, role }: Effect) =>
     hosts === undefined ||
     (role !== 'rabbit-leftovers' && ['cluster', ...hosts].some((host) => key.startsWith(`${host} `)));
+  // The spec of rabbit-leftovers shows that only a full run removes firewall rules.
+  const isFull = (roles ?? tags ?? skipTags) === undefined;
   return effects
+    .filter(({ role, key }) => isFull || role !== 'rabbit-leftovers' || !key.includes(' rule '))
     .filter((effect) => (roles?.includes(effect.role) ?? true) && isOnHost(effect))
     .filter((effect) => tags?.some((tag) => effect.tags.includes(tag)) ?? true)
     .filter((effect) => !skipTags?.some((tag) => effect.tags.includes(tag)));
