@@ -3,7 +3,8 @@
 import type { Playbook } from '../model/play.ts';
 import type { HostFacts } from '../model/vars/fact-types.ts';
 import { defaultCacheDir } from '../run/options.ts';
-import { type UndoOptions, undoPlays } from '../undo/restore/playbook.ts';
+import type { UndoOptions } from '../undo/restore/options.ts';
+import { undoPlays } from '../undo/restore/playbook.ts';
 import { quote, Script } from '../util/sh.ts';
 import { commandScript } from './command-script.ts';
 import { execWork } from './exec.ts';
@@ -13,7 +14,8 @@ import { fetchWork } from './fetch.ts';
 import { pingWork } from './ping.ts';
 import { workPlaybook } from './play.ts';
 
-export type { UndoOptions, UndoProposal } from '../undo/restore/playbook.ts';
+export type { UndoOptions, UndoProposal } from '../undo/restore/options.ts';
+export type { UndoResult } from '../undo/restore/result.ts';
 export { type Copy, copyPlaybook } from './copy.ts';
 
 /**

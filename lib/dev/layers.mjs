@@ -22,7 +22,7 @@ const ALLOWED = {
   tasks: 'model',
   report: 'model',
   journal: 'model',
-  undo: 'model host tasks journal run',
+  undo: 'model host tasks',
   run: 'template facts vault inventory connection model host journal undo',
   lint: 'inventory model report run',
   adhoc: 'facts inventory model host tasks run undo',

@@ -18,8 +18,8 @@ export interface Part {
   readonly apply?: boolean;
   /** A pattern of `case`: if the output is another, or the batch is older than {@link SERIES_SECONDS}, its rest is skipped. */
   readonly mustPrint?: Script;
-  /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure. */
-  readonly aside?: 'now' | 'exit';
+  /** For a script without a reply, whose failure changes nothing. `exit` runs when the batch ends, also after a failure. `notices` may call `mark`. */
+  readonly aside?: 'now' | 'exit' | 'notices';
   /** Its script and its output may have secrets that the run does not know, so no listener gets them. */
   readonly isPrivate?: boolean;
   /** Called when all output of the earlier parts has arrived. */
@@ -122,6 +122,7 @@ ${end}`;
 }
 
 function partScript({ id, script, as, apply, mustPrint, aside }: Part, password: Secret | undefined): Script {
+  if (aside === 'notices') return script;
   if (aside) {
     const silent = sh`( here ${script.quoted()} ) </dev/null >/dev/null 2>&1`;
     return aside === 'now' ? silent : sh`aside() { ${silent}; }; trap aside EXIT`;

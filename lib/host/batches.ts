@@ -5,6 +5,7 @@ import type { Reply } from '../model/fact.ts';
 import { PlayError } from '../util/errors.ts';
 import type { Redactor } from '../util/secrets/redact.ts';
 import type { Secret } from '../util/secrets/secret.ts';
+import type { Script } from '../util/sh.ts';
 import type { Part } from './batch.ts';
 import { runScript } from './become/become.ts';
 import { type Logged, leaveLog } from './lease/apply-log.ts';
@@ -39,6 +40,12 @@ export type OnScript = (part: Pick<Part, 'script' | 'as'>, reply: Reply | undefi
  */
 export type Renew = (lost: PlayError, seconds?: number) => Promise<void>;
 
+/** A read-only script for the first batch of a session. It reports with `mark notice TEXT`, and runs without a subshell. */
+export interface Notices {
+  readonly script: Script;
+  onNotice(text: string): void;
+}
+
 /** What the batches of one host have in common. */
 export interface BatchesOptions extends LeaseOptions {
   /** The name of the host, for errors. */
@@ -48,6 +55,7 @@ export interface BatchesOptions extends LeaseOptions {
   readonly sudoPassword: () => Secret | undefined;
   readonly signal: AbortSignal | undefined;
   readonly onScript: OnScript | undefined;
+  readonly notices?: Notices | undefined;
   readonly renew?: Renew | undefined;
 }
 
@@ -134,8 +142,11 @@ export class HostBatches {
     if (signal?.aborted) throw interrupted(signal);
     this.#count += 1;
     const options = { limitSeconds, onLine, signal, record, password };
-    const result = await this.#complete(parts, options, restartSeconds);
+    const notices = this.#count === 1 ? this.#options.notices : undefined;
+    const extra: Part[] = notices ? [{ id: 'notices', script: notices.script, aside: 'notices' }] : [];
+    const result = await this.#complete([...parts, ...extra], options, restartSeconds);
     const { frames, ending } = result;
+    for (const text of frames.notices) notices?.onNotice(text);
     this.#boot = frames.boot ?? this.#boot ?? '';
     for (const part of parts) if (!part.aside && !part.isPrivate) onScript?.(part, frames.reply(part.id));
     if (frames.lacks) throw this.failed(...unsupported(frames.lacks));

@@ -4,7 +4,7 @@ import type { Apply } from '../model/task.ts';
 import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Epoch } from './answer-cache.ts';
-import type { OnScript, Renew } from './batches.ts';
+import type { Notices, OnScript, Renew } from './batches.ts';
 import type { BecomeUser } from './become/become-user.ts';
 import type { Shared } from './changes.ts';
 import type { Author } from './lease/apply-record.ts';
@@ -77,6 +77,7 @@ export interface SessionOptions {
   /** Who is named to other runs that find an apply of this one. */
   readonly author?: Author;
   readonly onScript?: OnScript | undefined;
+  readonly notices?: Notices | undefined;
   readonly renew?: Renew | undefined;
   /** Makes all sessions of the host log in again before their next batch. */
   readonly resetConnection?: (() => void) | undefined;

@@ -22,19 +22,20 @@ export interface Marker {
 export class Markers {
   /** The path of the marker of earlier releases. */
   readonly unversioned: string;
-  readonly #prefix: string;
+  /** The beginning of the names of the other markers. */
+  readonly prefix: string;
 
   constructor(role: string, handler: string) {
     const name = `${fileName(role)}--${fileName(handler)}`;
     this.unversioned = `${MARKERS}/${name}`;
-    this.#prefix = `${name.slice(0, MAX_NAME)}@2.`;
+    this.prefix = `${name.slice(0, MAX_NAME)}@2.`;
   }
 
   /** Prints `pending` for the unversioned marker, and the others for {@link readMarkers}. */
   get probe(): Script {
     return lines(
       sh`if [ -e ${this.unversioned} ] && [ -w ${MARKERS} ]; then echo pending; fi`,
-      inMarkerFolders(sh`for marker in "$folder"/${this.#prefix}*; do
+      inMarkerFolders(sh`for marker in "$folder"/${this.prefix}*; do
     [ -f "$marker" ] && [ ! -L "$marker" ] || continue
     printf '%s ' "$marker"; while read -r by; do printf %s, "$by"; done <"$marker"; echo
   done`),
@@ -44,13 +45,13 @@ export class Markers {
   /** Writes a marker, or adds a notifier to it. */
   write({ script, step }: Pick<Marker, 'script' | 'step'>, notifier: string): Script {
     return sh`${makeMarkerFolder}
-echo ${notifier} >>"$folder"/${`${this.#prefix}${script}.${step}`}`;
+echo ${notifier} >>"$folder"/${`${this.prefix}${script}.${step}`}`;
   }
 
   /** Takes back the last {@link Markers.write}. */
   withdraw({ script, step }: Pick<Marker, 'script' | 'step'>): Script {
     return sh`${makeMarkerFolder}
-marker="$folder"/${`${this.#prefix}${script}.${step}`}
+marker="$folder"/${`${this.prefix}${script}.${step}`}
 [ ! -f "$marker" ] || sed -i '$d' "$marker"
 [ -s "$marker" ] || rm -f -- "$marker"`;
   }

@@ -14,6 +14,8 @@ export interface HandlerTask extends Task {
   unmark(step: string): Script;
   /** Whether a marker with its name is for it: it has the same script, or a corrected one that the same task notifies. */
   owns(marker: Marker): boolean;
+  /** The beginning of the file names of its markers. */
+  readonly markerPrefix: string;
 }
 
 export function isHandlerTask(task: Task): task is HandlerTask {
@@ -116,6 +118,7 @@ export function handlerTask(
     resources: withClaims([], claims),
     probe: { script: markers.probe },
     owns,
+    markerPrefix: `${markers.prefix}${script}.`,
     mark: (notifier, step) => markers.write({ script, step }, identify(notifier)),
     unmark: (step) => markers.withdraw({ script, step }),
     assess({ stdout }) {

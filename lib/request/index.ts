@@ -7,7 +7,7 @@ import type { ParametricPlaybook, Playbook } from '../model/play.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
 import { asRun } from '../run/as-run.ts';
-import type { UndoOptions } from '../undo/restore/playbook.ts';
+import type { UndoOptions } from '../undo/restore/options.ts';
 import { inputError } from '../util/errors.ts';
 import { interruptible } from '../util/interrupt.ts';
 import type { RequestContext } from './check-request.ts';
@@ -85,10 +85,10 @@ export function resumeRun(
 export function undoRun(
   run?: number | string,
   changes: Partial<RunRequest> = {},
-  { approve, force, ...context }: RequestContext & Pick<UndoOptions, 'approve' | 'force'> = {},
+  { approve, force, login, within, ...context }: RequestContext & Omit<UndoOptions, 'id' | 'store'> = {},
 ): Promise<RequestResult> {
   return performed('undo', context, async () =>
-    (await import('./undo.ts')).openUndoing(run, changes, { ...context, approve, force }),
+    (await import('./undo.ts')).openUndoing(run, changes, { ...context, approve, force, login, within }),
   );
 }
 

@@ -1,9 +1,12 @@
+import { dirname } from 'node:path';
 import { listRuns } from '../journal/list.ts';
 import { readRun } from '../journal/read.ts';
 import { projectSettings } from '../load/configuration.ts';
 import type { RecordedRun } from '../model/results/recorded-run.ts';
 import type { RunRequest } from '../model/results/run-request.ts';
-import { type Target, type UndoOptions, undoPlays } from '../undo/restore/playbook.ts';
+import { attemptsOf, hasChangedTask, type Journal, placesOf } from '../undo/restore/attempts.ts';
+import type { UndoOptions } from '../undo/restore/options.ts';
+import { type Target, undoPlays } from '../undo/restore/playbook.ts';
 import { inputError } from '../util/errors.ts';
 import { groupBy } from '../util/group-by.ts';
 import { quote } from '../util/sh.ts';
@@ -19,28 +22,29 @@ const ACCESS =
   askVaultPass undo`.split(/\s+/);
 
 /**
- * The job that takes a run back. A journal tells its hosts, its logins and its records. Without one, the hosts' records decide.
+ * The job that rolls a run back. A journal tells its hosts, its logins and its records. Without one, the hosts' records decide.
  * @param run the number or the path of a journal, or the name of the records; default: the last run that has changed something
  * @throws PlayError `input`
  */
 export async function openUndoing(
   run: number | string | undefined,
   changes: Partial<RunRequest>,
-  { approve, force, ...opening }: Opening & Pick<UndoOptions, 'approve' | 'force'>,
+  { approve, force, login, within, ...opening }: Opening & Omit<UndoOptions, 'id' | 'store'>,
 ): Promise<Job> {
   const name = run?.toString();
   const isId = name !== undefined && /^[0-9a-f]{12,}$/.test(name);
   const journal = isId ? undefined : name === undefined ? await lastOf(changes) : await named(name, changes);
-  const places = journal ? placesOf(journal) : [];
+  const attempts = journal ? await attemptsOf(journal, runsBefore(journal), name !== undefined) : [];
+  const places = attempts.flatMap((attempt) => attempt.places.toReversed());
   const targets: readonly Target[] = journal
-    ? [...groupBy(places.toReversed(), ({ become }) => become ?? '')].map(([become, some]) => ({
+    ? [...groupBy(places, ({ become }) => become ?? '')].map(([become, some]) => ({
         hosts: [...new Set(some.map(({ host }) => host))].join(','),
         become: become || false,
       }))
     : [{ hosts: 'all' }];
   const request = journal ? accessOf(journal, changes) : { playbook: 'undo', ...changes };
   const id = isId ? name : places[0]?.id;
-  const open = (store?: string) => undoPlays(targets, { id, store, approve, force });
+  const open = (store?: string) => undoPlays(targets, { id, store, approve, force, login, within }, attempts);
   const job = await openJob({ ...request, journal: false }, { ...opening, playbook: open() });
   const { undo } = job.request;
   return {
@@ -50,11 +54,15 @@ export async function openUndoing(
   };
 }
 
-function placesOf({ events }: RecordedRun) {
-  return events.flatMap(({ event }) => (event.type === 'applying' && event.record ? event.record : []));
+/** The earlier runs with the same working directory and inventory, newest first. */
+async function* runsBefore({ file, start: own }: Journal): AsyncIterable<Journal> {
+  for (const { id, start } of await listRuns(dirname(file))) {
+    const isRelated = start.folder === own.folder && String(start.inventory) === String(own.inventory);
+    if (isRelated && !start.check && start.started < own.started) yield readRun(String(id), dirname(file));
+  }
 }
 
-async function named(run: string, { journal }: Partial<RunRequest>): Promise<RecordedRun> {
+async function named(run: string, { journal }: Partial<RunRequest>): Promise<Journal> {
   const found = await readRun(run, /\D/.test(run) ? '' : journal || (await runsFolder()));
   const { folder, check } = found.start;
   if (placesOf(found).length === 0)
@@ -69,7 +77,7 @@ async function named(run: string, { journal }: Partial<RunRequest>): Promise<Rec
 }
 
 /** The last run in this folder that has changed something, with this inventory if one is given. */
-async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<RecordedRun | undefined> {
+async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Journal | undefined> {
   if ((journal ?? (await projectSettings('.')).journal) === false) return undefined;
   const folder = journal || (await runsFolder());
   for (const { id, start } of await listRuns(folder)) {
@@ -78,9 +86,9 @@ async function lastOf({ journal, inventory }: Partial<RunRequest>): Promise<Reco
     const found = await readRun(String(id), folder);
     if (placesOf(found).length > 0) return found;
     // An older run is not the one that the user means.
-    if (found.events.some(({ event }) => event.type === 'task' && event.status === 'changed'))
+    if (hasChangedTask(found))
       throw inputError(`the last run that has changed something, ${id}, has no records`, {
-        next: 'to take back an earlier one, name it: ts-play undo RUN',
+        next: 'to roll back an earlier run, name it: ts-play undo RUN',
       });
   }
   return undefined;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { definePlaybook, file } from '../../lib/index.ts';
+import { action, definePlaybook, file, sh } from '../../lib/index.ts';
 import { runRequest, undoRun } from '../../lib/request/index.ts';
 import { packageRoot } from '../../lib/util/package.ts';
 import { eachWorld } from './world.ts';
@@ -37,12 +37,41 @@ describe('ts-play undo', () => {
 
   it('takes the hosts from the journal, and changes nothing without consent', async () => {
     await write('new');
-    assert.match(command(), /^1 [\s\S]*put back .*\/f old content[\s\S]*add --yes/);
+    assert.match(command(), /^1 [\s\S]*restore .*\/f old content[\s\S]*add --yes/);
     assert.match(command('1', '--check'), /^0 [\s\S]*would change: undo file/);
     assert.equal(world().sh('cat f'), 'new');
     assert.match(command('--yes', '--limit', 'here'), /^0 /);
     assert.equal(world().sh('cat f'), 'old');
   });
+
+  it('ends with the trash and the counts', async () => {
+    await write('new');
+    const [, trash] = /files are in (.*)\nundo: 1 restored, 0 remaining\n$/.exec(command('--yes')) ?? [];
+    assert.equal(world().sh(`cat ${trash}/files$PWD/f`), 'new');
+  });
+
+  const failing = (files: Readonly<Record<string, string>>) => {
+    const tasks = [
+      ...Object.entries(files).map(([name, content]) => file({ path: world().at(name), content })),
+      action({ title: 'restart', run: sh`:` }),
+      action({ title: 'test', run: sh`false` }),
+    ];
+    const request = { playbook: 'site', inventory: inventory(), journal: journal(), undo: world().store };
+    return runRequest(request, { playbook: { plays: [{ name: 'p', hosts: 'all', tasks }] } });
+  };
+  for (const [title, second, number, expected] of [
+    ['includes the failed run before a retry', { f: 'one' }, undefined, 'f:old'],
+    ['includes the failed run before a retry that got further', { f: 'one', g: 'two' }, undefined, 'f:old'],
+    ['leaves a failed run with other contents', { f: 'two' }, undefined, 'f:one'],
+    ['leaves a failed run with other tasks', { g: 'two' }, undefined, 'f:one'],
+    ['leaves the failed run if the retry is named', { f: 'one', g: 'two' }, 2, 'f:one'],
+  ] as const)
+    it(title, async () => {
+      await failing({ f: 'one' });
+      await failing(second);
+      await undoRun(number, { journal: journal() });
+      assert.equal(world().sh('grep -r .'), expected);
+    });
 
   it('means the last run that has changed something, and no older one', async () => {
     for (const content of ['one', 'two', 'two']) await write(content);

@@ -30,11 +30,7 @@ describe('confirmed', () => {
     logins.push(vars['ansible_user']);
     if (readFileSync(world().at('door'), 'utf8') === 'shut\n' && vars['ansible_user'] !== 'other')
       throw new PlayError({ kind: 'unreachable', what: 'here refused the login of root' });
-    return rewriting(world(), [
-      ['[ -d /run/systemd/system ]', 'false'],
-      ['setsid sh "$run/revert"', 'echo 0 >"$run/pid"'],
-      ['logger -t', ':'],
-    ]);
+    return rewriting(world(), []);
   };
   const door = (content: string, then = sh`:`) =>
     file(
@@ -159,6 +155,50 @@ describe('confirmed', () => {
     world().sh(`sed -i '/^ *logger/d' ../store/confirm-*/revert; sh ${world().store}/confirm-*/revert`);
     assert.equal(world().sh('cat ../log; find ../store/confirm-* -name "*.*"'), 'wide\nopen');
   });
+
+  async function leaveTimer(): Promise<void> {
+    const stop = new AbortController();
+    const stopping: typeof connect = (...given) => {
+      if (logins.length === 1) stop.abort();
+      return connect(...given);
+    };
+    await play(confirmed({ tasks: [door('wide')] }), { connect: stopping, signal: stop.signal });
+  }
+
+  for (const content of ['repaired', 'wide'])
+    it(`warns a later run that wants "${content}" about the pending timer`, async () => {
+      await leaveTimer();
+      assert.match((await play([door(content)])).said, /a timer will revert .* may overwrite/);
+    });
+
+  it('saves the file of a later run before the timer overwrites it', async () => {
+    await leaveTimer();
+    await play([door('repaired')]);
+    assert.equal(
+      world().sh(`sh ${world().store}/confirm-*/revert; cat door ../store/trash-*/*$PWD/door`),
+      'open\nrepaired',
+    );
+  });
+
+  it('replaces a timer whose process has ended', async () => {
+    await leaveTimer();
+    world().sh('echo $$ | tee ../store/confirm-*/pid');
+    const { exitCode, said } = await play(confirmed({ tasks: [door('wider')] }));
+    assert.match(said, /were not reverted/);
+    assert.deepEqual([exitCode, world().sh('cat door; find ../store -name "confirm-*"')], [0, 'wider']);
+  });
+
+  for (const [title, options, expected] of [
+    ['cancels an undo after which the login fails', {}, [2, 'open']],
+    ['cancels such an undo also with force', { force: true }, [2, 'open']],
+    ['keeps such an undo if the given login works', { login: { user: 'other' } }, [0, 'shut']],
+  ] as const)
+    it(title, async () => {
+      world().sh('echo shut >door');
+      await world().change(confirmed({ tasks: [door('open')] }));
+      const { exitCode } = await world().undo(options, { connect });
+      assert.deepEqual([exitCode, world().sh('tail -n 1 ../log')], expected);
+    });
 
   it('tries the login that it is given', async () => {
     const { exitCode, said } = await play(confirmed({ login: { user: 'other' }, tasks: [door('shut')] }));

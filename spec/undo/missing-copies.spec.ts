@@ -70,14 +70,17 @@ describe('undo without the copy of a file', function () {
     await keepsAll([unpack(2)]);
   });
 
-  it('keeps a whole clone that has a password', async () => {
+  it('restores a clone that has a password', async () => {
     const [remote, repo] = [`${world().top}/remote`, 'https://localhost/app'];
     world().sh(makeRemote(remote).reveal());
     world().sh(
-      `git clone -q ${remote} app; cd ${remote}; git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m 4`,
+      `git clone -q ${remote} app; cd ${remote}; touch added; git add added; git -c user.name=t -c user.email=t@example.org commit -q -m 4`,
     );
     world().sh(`git -C app config url.${remote}.insteadOf ${repo}`);
-    await keepsAll([git({ repo, path: at('app'), password: secret('hunter-1') })]);
+    const first = world().state();
+    await world().change([git({ repo, path: at('app'), password: secret('hunter-1') })]);
+    world().sh('touch app/*; git -C app status');
+    assert.deepEqual([(await world().undo()).exitCode, world().state()], [0, first]);
   });
 
   it('keeps new files if the records are incomplete', async () => {
@@ -89,7 +92,7 @@ describe('undo without the copy of a file', function () {
   it('removes new files with force', async () => {
     world().sh(`${LARGE} >old`);
     await world().change([copy(), remove()], options);
-    assert.deepEqual([(await world().undo({ force: true }, options)).exitCode, world().sh('ls')], [0, '']);
+    assert.deepEqual([(await world().undo({ force: true }, options)).exitCode, world().sh('ls')], [2, '']);
   });
 
   it('removes new files if the run itself created the file without a copy', async () => {

@@ -1,83 +1,81 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import { command, confirmed, file, secret, service, sh } from '../../lib/index.ts';
+import { fakeSystemd } from './service.ts';
 import { eachWorld, rewriting } from './world.ts';
-
-/** A service that copies `conf` to `loaded` when it starts or reloads, and fails if that says `broken`. */
-const systemctl = (root: string) => `#!/bin/sh
-cd ${root}
-state=active; ! grep -q broken loaded || state=failed
-case " $* " in
-  *' is-active '*revert*) exit 3 ;;
-  *' is-active '*) echo $state ;;
-  *' is-enabled '*) echo enabled ;;
-  *' show '*) for row in LoadState=loaded ActiveState=$state SubState=running UnitFileState=enabled Type=notify NeedDaemonReload=no; do
-    case $* in *[\\ ,=]\${row%=*}*) echo $row ;; esac; done ;;
-  *'start '*) cp conf loaded; ! grep -q broken loaded ;;
-esac`;
 
 describe('a restart by a task', function () {
   this.timeout('1m');
   const world = eachWorld();
-  beforeEach(() => {
-    world().sh('mkdir ../bin; echo old | tee conf loaded key');
-    writeFileSync(`${world().top}/bin/systemctl`, systemctl(world().root), { mode: 0o755 });
-  });
-  const options = {
-    connect: async () =>
-      rewriting(world(), [
-        ['PATH=/usr/local/sbin:', `PATH=${world().top}/bin:/usr/local/sbin:`],
-        ['[ -w /etc/systemd/system ]', 'false'],
-        ['/run/systemd/system', world().top],
-        ['setsid sh "$run/revert"', 'echo 0 >"$run/pid"'],
-        ['logger -t', ':'],
-      ]),
-  };
-  const configure = (content = 'new\n') => file({ path: world().at('conf'), content });
+  beforeEach(() => void world().sh('mkdir app; echo old | tee app/conf ../app.loaded app/key token'));
+  const options = { connect: async () => rewriting(world(), fakeSystemd(world())) };
+  const configure = (content = 'new\n') => file({ path: world().at('app/conf'), content });
   const loaders = {
-    restarted: () => service({ name: 'ts-play-spec', state: 'restarted' }),
-    reloaded: () => service({ name: 'ts-play-spec', state: 'reloaded' }),
-    command: () => command({ run: sh`cp conf loaded`, cwd: world().root, changedWhen: false }),
+    restarted: () => service({ name: 'app', state: 'restarted' }),
+    reloaded: () => service({ name: 'app', state: 'reloaded' }),
+    command: () => command({ run: sh`cp app/conf ../app.loaded`, cwd: world().root, changedWhen: false }),
   };
-  const undo = async () => [(await world().undo({}, options)).exitCode, world().sh('cat conf loaded')];
+  const undo = async () => [
+    (await world().undo({}, options)).exitCode,
+    world().sh('cat app/conf ../app.loaded'),
+  ];
 
   for (const [name, load] of Object.entries(loaders))
     it(`is repeated when confirmed reverts: ${name}`, async () => {
       const failing = file({ path: world().at('missing/f'), content: '' });
       const { said } = await world().play(confirmed({ tasks: [configure(), load(), failing] }), options);
       assert.match(said, /missing.*has reverted the changes: /s);
-      assert.equal(world().sh('cat conf loaded'), 'old\nold');
+      assert.equal(world().sh('cat app/conf ../app.loaded'), 'old\nold');
     });
 
-  for (const name of ['restarted', 'reloaded'] as const)
+  for (const name of ['restarted', 'reloaded', 'command'] as const)
     it(`is repeated by undo: ${name}`, async () => {
       await world().plays([configure(), loaders[name]()], options);
-      assert.equal(world().sh('cat loaded'), 'new');
+      assert.equal(world().sh('cat ../app.loaded'), 'new');
       assert.deepEqual(await undo(), [0, 'old\nold']);
     });
 
   it('is repeated by undo if it failed', async () => {
     await world().plays([configure('broken\n'), loaders.restarted()], options);
-    assert.equal(world().sh('cat loaded'), 'broken');
+    assert.equal(world().sh('cat ../app.loaded'), 'broken');
     assert.deepEqual(await undo(), [0, 'old\nold']);
   });
 
   it('is not repeated by a second undo', async () => {
     await world().change([configure(), loaders.restarted()], options);
     await undo();
-    world().sh('echo untouched >loaded');
+    world().sh('echo untouched >../app.loaded');
     assert.deepEqual(await undo(), [0, 'old\nuntouched']);
   });
 
   it('keeps the earlier files together if one has no copy', async () => {
-    const key = file({ path: world().at('key'), content: secret('hunter-1') });
+    const key = file({ path: world().at('app/key'), content: secret('hunter-1') });
     await world().change([configure(), key, loaders.restarted()], options);
     assert.deepEqual(await undo(), [2, 'new\nnew']);
   });
 
-  it('is named by undo if it is a command', async () => {
-    await world().plays([configure(), loaders.command()], options);
-    assert.match((await world().undo({}, options)).said, /"command cp conf loaded": .* run it again/);
+  const token = () => file({ path: world().at('token'), content: secret('hunter-1') });
+
+  it('is repeated although a file in another directory has no copy', async () => {
+    await world().change([configure(), token(), loaders.restarted()], options);
+    assert.deepEqual(await undo(), [2, 'old\nold']);
+  });
+
+  it('cancels such a partial rollback if the service fails', async () => {
+    world().sh('echo broken >app/conf');
+    await world().change([configure(), token(), loaders.restarted()], options);
+    assert.deepEqual(await undo(), [2, 'new\nnew']);
+  });
+
+  it('is repeated as stop, edit and start', async () => {
+    const set = (state: 'stopped' | 'started') => service({ name: 'app', state });
+    await world().plays([set('stopped'), configure(), set('started')], options);
+    assert.deepEqual(await undo(), [0, 'old\nold']);
+  });
+
+  it('does not fail undo if it is a command that tests the new state', async () => {
+    const test = command({ run: sh`grep -q new app/conf`, cwd: world().root, changedWhen: false });
+    await world().change([configure(), test, loaders.restarted()], options);
+    assert.deepEqual(await undo(), [0, 'old\nold']);
   });
 
   it('gets no record if it is a command in a run without changes', async () => {

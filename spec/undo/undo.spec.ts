@@ -3,17 +3,20 @@ import type { UndoProposal } from '../../lib/adhoc/index.ts';
 import {
   action,
   archive,
+  cron,
   defineRole,
   directory,
   file,
   type Gate,
   line,
+  link,
   parseInventory,
   permissions,
   type RunOptions,
   secret,
   sh,
 } from '../../lib/index.ts';
+import { recordPlainValue } from '../../lib/util/secrets/plain-values.ts';
 import { counter } from './counter.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -42,7 +45,7 @@ describe('undo', () => {
     );
     for (const approve of [() => true, () => assert.fail('it has asked again')]) {
       const { exitCode, said } = await world().undo({ approve });
-      assert.deepEqual([exitCode, said], [0, `here: undo can't take back "migrate"`]);
+      assert.deepEqual([exitCode, said], [0, `here: undo can't roll back "migrate"`]);
       assert.equal(world().state(), first);
       assert.equal(world().sh('cat ../log ../counter'), 'new\nold\n1');
     }
@@ -57,12 +60,12 @@ describe('undo', () => {
       counter(`${world().top}/counter`, '2'),
     ]);
     world().sh('echo mine >f; touch d/data; echo 3 >../counter');
-    assert.match((await world().undo({}, { check: true })).said, /would refuse .*\/f: it has changed/);
+    assert.match((await world().undo({}, { check: true })).said, /would keep .*\/f: it has changed/);
     const { exitCode, said } = await world().undo();
     assert.equal(exitCode, 2);
     assert.match(
       said,
-      /\/f: it has changed since the run\n.*\/d: it contains data\nthe counter: it has changed/,
+      /\/f: it has changed since the run\n.*counter: it has changed since the run\n.*\/d: it contains data/,
     );
     assert.equal(world().sh('cat f g ../counter; ls d'), 'mine\nold\n3\ndata');
   });
@@ -96,11 +99,11 @@ describe('undo', () => {
     world().sh('echo old >f');
     await world().change([write('f')]);
     world().sh('echo bad >"$(find ../store -name f)"');
-    assert.match((await world().undo()).said, /the copy of .* is damaged/);
+    assert.match((await world().undo()).said, /its copy is damaged/);
     world().sh('rm ../store/*/*.after');
-    assert.match((await world().undo()).said, /its change was cut off/);
-    world().sh(`sed -i 's/"version":1/"version":2/' ../store/*/run`);
-    assert.match((await world().undo()).said, /have format 2/);
+    assert.match((await world().undo()).said, /its task was interrupted/);
+    world().sh(`sed -i 's/"version":2/"version":3/' ../store/*/run`);
+    assert.match((await world().undo()).said, /have format 3/);
     assert.equal(world().sh('cat f'), 'new');
   });
 
@@ -160,7 +163,7 @@ describe('undo', () => {
     const { exitCode, said } = await world().undo();
     assert.match(said, /\/f: "log" needs it together with .*\/key/);
     assert.deepEqual([exitCode, world().sh('cat f other ../log')], [2, 'new\nold\nnew']);
-    assert.equal((await world().undo({ force: true })).exitCode, 0);
+    assert.equal((await world().undo({ force: true })).exitCode, 2);
     assert.equal(world().sh('cat f ../log'), 'old\nnew\nold');
   });
 
@@ -208,6 +211,58 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
     assert.equal(world().sh('ls; cat ../log'), 'ran');
   });
 
+  it('fails if it covers none of the changes', async () => {
+    await world().change([action({ title: 'migrate', run: sh`:` })]);
+    const { exitCode, said } = await world().undo();
+    assert.equal(exitCode, 2);
+    assert.match(said, /undo restored nothing/);
+  });
+
+  it('runs the handlers of several plays in the order of the run', async () => {
+    const notifying = (name: string) =>
+      file(
+        { path: world().at(name), content: '' },
+        { notify: { name, script: sh`echo ${name} >>${world().top}/log` } },
+      );
+    await world().plays([notifying('build'), notifying('restart')]);
+    await world().undo();
+    assert.equal(world().sh('xargs <../log'), 'build restart build restart');
+  });
+
+  it('leaves no handler pending that failed in the run', async () => {
+    world().sh('echo old >f');
+    const path = world().at('f');
+    await world().play([
+      file({ path, content: 'bad' }, { notify: { name: 'load', script: sh`grep old ${path}` } }),
+    ]);
+    await world().undo();
+    assert.equal(world().sh('ls ../owed'), '');
+  });
+
+  it('removes the backup file of the run, and no other', async () => {
+    world().sh('echo old | tee f f.20200101-000000~');
+    await world().change([file({ path: world().at('f'), content: 'new', backup: true })]);
+    await world().undo();
+    assert.equal(world().sh('ls | xargs'), 'f f.20200101-000000~');
+  });
+
+  it('keeps a file whose handler contains a secret', async () => {
+    const notify = { name: 'load', script: sh`: ${secret('hunter-1')}` };
+    await world().change([file({ path: world().at('f'), content: '' }, { notify })]);
+    assert.deepEqual([(await world().undo()).exitCode, world().sh('ls')], [2, 'f']);
+  });
+
+  it('keeps the last ten trash directories for 30 days', async () => {
+    world().sh(
+      `for n in $(seq 10 21) 40; do d=../store/trash-abcdefabcd$n; mkdir -p $d; touch -d "$n days ago" $d/done; done`,
+    );
+    await world().change([write('f')]);
+    assert.equal(
+      world().sh('ls ../store | sed -n s/trash-abcdefabcd//p | xargs'),
+      '10 11 12 13 14 15 16 17 18 19',
+    );
+  });
+
   describe('records', () => {
     it('keep no secret: not a replaced one, a removed one, a private key or that of a handler', async () => {
       world().sh(`mkdir d; echo hunter-0 >d/f; echo '-----BEGIN PRIVATE KEY----- hunter-key' >d/key`);
@@ -221,7 +276,31 @@ echo 3 >s/x; echo 44 >s/y; tar -cf ../one.tar -C s .; ln -f s/x s/y; echo 555 >s
       assert.equal((await world().undo()).said, '');
       await world().change([directory({ path: world().at('d'), state: 'absent', recurse: true })]);
       assert.equal(world().sh('grep -rl hunter ../store || :'), '');
-      assert.match((await world().undo()).said, /can't take back .*d\/f: no copy was kept/);
+      assert.match((await world().undo()).said, /d\/f: no copy was kept/);
+    });
+
+    it('keep no crontab that got a decrypted string', async () => {
+      world().sh(`mkdir ../bin; touch table; cat >../bin/crontab <<END; chmod +x ../bin/crontab
+#!/bin/sh
+case \\$* in *-l) cat $PWD/table ;; *) cat >$PWD/table ;; esac
+END`);
+      const connect = async () =>
+        rewriting(world(), [['LC_ALL=C PATH=', `LC_ALL=C PATH=${world().top}/bin:`]]);
+      const tasks = () => {
+        recordPlainValue('hunter-1');
+        return [cron({ name: 'a', schedule: '@daily', run: 'sync hunter-1' })];
+      };
+      await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] }, { connect });
+      await world().change([cron({ name: 'b', schedule: '@daily', run: 'true' })], { connect });
+      assert.equal(world().sh('grep -rl hunter ../store table'), 'table');
+    });
+
+    it('delete no file through a copied link when a path gets a secret', async () => {
+      world().sh('mkdir real; echo kept >real/f; ln -s $PWD/real d');
+      await world().change([link({ path: world().at('d'), to: 'other' })]);
+      world().sh('rm d; mkdir d');
+      await world().change([file({ path: world().at('d/f'), content: secret('hunter-1') })]);
+      assert.equal(world().sh('cat real/f'), 'kept');
     });
 
     it('are private, cost a run without changes nothing, and can be switched off', async () => {

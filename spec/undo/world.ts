@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -15,6 +15,12 @@ import {
   run,
   type Task,
 } from '../../lib/index.ts';
+import { quote } from '../../lib/util/sh.ts';
+
+/** Pairs of a string in the scripts and its replacement. */
+export type Replacements = readonly (readonly [string, string])[];
+
+export const IS_ROOT = process.getuid?.() === 0;
 
 type Options = Partial<RunOptions>;
 
@@ -84,13 +90,18 @@ export class World {
       onEvent,
       ...options,
     });
-    const said = events.flatMap((event) => {
-      if (event.type === 'warning') return event.text;
-      return 'error' in event && event.error ? [event.error.what, event.error.why ?? ''] : [];
-    });
     const [id = ''] = events.flatMap((event) => (event.type === 'applying' && event.record?.id) || []);
-    return { exitCode, events, said: said.join('\n'), id, roundTrips: hosts['here']?.roundTrips ?? 0 };
+    return { exitCode, events, said: saidIn(events), id, roundTrips: hosts['here']?.roundTrips ?? 0 };
   }
+}
+
+/** The warnings and errors of a run. */
+export function saidIn(events: readonly RunEvent[]): string {
+  const said = events.flatMap((event) => {
+    if (event.type === 'warning') return event.text;
+    return 'error' in event && event.error ? [event.error.what, event.error.why ?? ''] : [];
+  });
+  return said.join('\n');
 }
 
 export interface Played {
@@ -113,9 +124,16 @@ export function eachWorld(): () => World {
   return () => world;
 }
 
+/** `confirmed` starts neither a unit nor a process on this machine. The run, or the spec, starts the script `revert` instead. */
+const WITHOUT_TIMER: Replacements = [
+  ['[ -w /etc/systemd/system ]', 'false'],
+  ['setsid sh "$run/revert"', 'echo 0 >"$run/pid"'],
+  ['logger -t', ':'],
+];
+
 /** A connection to this machine that replaces texts in all scripts. Pending handlers stay in the world. */
-export function rewriting({ top }: World, given: readonly (readonly [string, string])[]): Connection {
-  const replacements = [...given, ['/var/lib/ts-play/owed', `${top}/owed`] as const];
+export function rewriting({ top }: World, given: Replacements): Connection {
+  const replacements = [...given, ...WITHOUT_TIMER, ['/var/lib/ts-play/owed', `${top}/owed`] as const];
   const local = connectLocal();
   const rewrite = (chunk: Uint8Array) =>
     Buffer.from(replacements.reduce((text, [from, to]) => text.replaceAll(from, () => to), String(chunk)));
@@ -129,14 +147,33 @@ export function rewriting({ top }: World, given: readonly (readonly [string, str
   };
 }
 
-/** A connection on which scripts find only the programs of BusyBox. */
-export function withBusyBox(world: World): Connection {
+/** Runs the commands without root, with the world as the home directory. */
+export function asNobody({ top }: World, connection: Connection): Connection {
+  const prefix = `cd /; HOME=${top} exec setpriv --reuid 65534 --regid 65534 --clear-groups sh -c`;
+  return {
+    run: (command, options) => connection.run(IS_ROOT ? `${prefix} ${quote(command)}` : command, options),
+    close: () => connection.close(),
+  };
+}
+
+/** The replacements with which scripts find only the programs of BusyBox, and these others. */
+export function busyBox(world: World, others: readonly string[] = []): Replacements {
   const bin = join(world.top, 'busybox');
-  const program = process.env['TS_PLAY_BUSYBOX'] ?? 'busybox';
-  const link = `mkdir -p "$2"; p=$(command -v "$1"); [ -e "$2/sh" ] || for name in $("$p" --list); do ln -s "$p" "$2/$name"; done`;
-  execFileSync('sh', ['-ec', link, 'sh', program, bin]);
-  return rewriting(world, [
+  if (!existsSync(bin)) {
+    const locate = (name: string) => world.sh(`command -v ${quote(name)}`);
+    const program = locate(process.env['TS_PLAY_BUSYBOX'] ?? 'busybox');
+    mkdirSync(bin);
+    for (const name of world.sh(`${quote(program)} --list`).split('\n'))
+      symlinkSync(program, join(bin, name));
+    for (const name of others) symlinkSync(locate(name), join(bin, name));
+  }
+  return [
     ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', `PATH=${bin}`],
     ['/bin/sh -c ', `${bin}/sh -c `],
-  ]);
+  ];
+}
+
+/** A connection on which scripts find only the programs of BusyBox. */
+export function withBusyBox(world: World): Connection {
+  return rewriting(world, busyBox(world));
 }

@@ -30,6 +30,8 @@ export class FrameReader {
   #exit: number | undefined;
   #group: number | undefined;
   #boot: string | undefined;
+  /** The arguments of each `mark notice`. */
+  readonly notices = new Set<string>();
   #lacks: readonly string[] | undefined;
   #kept = 0;
 
@@ -148,7 +150,8 @@ export class FrameReader {
     reader.blank = 0;
   }
 
-  #marker(stream: 'stdout' | 'stderr', reader: StreamReader, [verb, id = '', code]: string[]): void {
+  #marker(stream: 'stdout' | 'stderr', reader: StreamReader, [verb, ...words]: string[]): void {
+    const [id = '', code] = words;
     // A newline precedes every marker; after output that ended with a newline, it makes an empty line.
     const held = reader.texts.get(reader.id);
     if (held?.at(-1) === '') held.pop();
@@ -167,6 +170,7 @@ export class FrameReader {
       if (stream === 'stdout') this.#unfinished.delete(reader.id);
       reader.id = '';
     } else if (verb === 'lacks') this.#lacks = id.split(',');
+    else if (verb === 'notice') this.notices.add(words.join(' '));
     else if (verb === 'end') {
       if (reader.isSwitching && stream === 'stdout' && code !== '0') this.#refused.add(id);
       reader.isSwitching = false;

@@ -1,6 +1,6 @@
 import { checkShape } from '../../model/arguments/check.ts';
 import { block } from '../../model/flow/block.ts';
-import type { ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
+import type { Confirmation, ConfirmedPart, Login } from '../../model/flow/confirmation.ts';
 import { isUnmade } from '../../model/flow/renewal.ts';
 import { flatTasks, type TaskList } from '../../model/flow/task-list.ts';
 import { notified } from '../../model/handler.ts';
@@ -17,7 +17,7 @@ export interface Confirmed {
   readonly tasks: TaskList;
   /** Seconds from the first change until the host reverts, from 5 to 3600. Default 60. */
   readonly within?: number | undefined;
-  /** The login that must work afterwards, for tasks that close the way in which the run has come. */
+  /** The login that must work afterwards, if the tasks change the SSH user, port or address. */
   readonly login?: Login | undefined;
 }
 
@@ -30,7 +30,19 @@ export function confirmed(written: Confirmed): readonly Task[] {
   const { value: given, warnings } = checkShape(written, SHAPES.Confirmed, { subject: 'confirmed' });
   const fault = faultOf(given);
   if (fault) throw inputError(fault[0], { where: callerPlace(confirmed), next: fault[1] });
-  const of = { within: given.within ?? 60, login: given.login };
+  return withConfirmation(
+    flatTasks(given.tasks),
+    { within: given.within ?? 60, login: given.login },
+    warnings,
+  );
+}
+
+/** {@link confirmed} without its validation. */
+export function withConfirmation(
+  tasks: readonly Task[],
+  of: Confirmation,
+  warnings: readonly string[] = [],
+): readonly Task[] {
   const as = (part: ConfirmedPart['part'], task: Task): Task => ({ ...task, confirmed: { of, part } });
   const flush = flushHandlers();
   const decide: Task = {
@@ -41,7 +53,7 @@ export function confirmed(written: Confirmed): readonly Task[] {
     warnings,
   };
   return block({
-    tasks: [...flatTasks(given.tasks).map((task) => as('task', task)), as('flush', flush)],
+    tasks: [...tasks.map((task) => as('task', task)), as('flush', flush)],
     always: [as('decide', decide)],
   });
 }

@@ -6,7 +6,7 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { losses } from '../support/losses.ts';
 import { validateName } from '../support/names.ts';
-import { pathResource } from '../support/path-resource.ts';
+import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { abort } from '../support/programs.ts';
 import {
@@ -18,6 +18,7 @@ import {
   type Target,
 } from './checkout.ts';
 import { localFilesFact } from './local-files.ts';
+import { untrackedPaths } from './untracked.ts';
 
 /**
  * The files belong to the task's user, which the `as` option sets. Each run queries the remote unless `ref` is a full
@@ -67,6 +68,10 @@ const gitType: TaskType<GitWant, Checkout> = {
     if (typeof verify !== 'boolean' && !/^(?:[\dA-F]{40},)+$/i.test(`${verify},`))
       throw new Error(`git ${path}: verify must be true, or a list of fingerprints with 40 hex digits`);
   },
+  undo: ({ path, force = false }) => ({
+    files: [fetchedResource(path, 'directory')],
+    unmanaged: untrackedPaths(path, force),
+  }),
   fact: checkoutFact,
   diff,
   consequences: (want, changes, { target }) =>

@@ -87,9 +87,10 @@ export function service(want: ServiceWant, options?: WrittenTaskOptions): Task {
 
 function undo({ name, state }: ServiceWant): Undo {
   const [enabled, active] = [enablement(unitName(name)), activity(unitName(name))];
-  if (state !== 'restarted' && state !== 'reloaded')
+  if (state === undefined || state === 'started')
     return { values: isTemplate(name) ? [enabled] : [enabled, active] };
-  const handler = (state === 'restarted' ? restart : reload)(name);
+  // A rollback starts a stopped unit before it restores the files of earlier tasks, so that unit needs a restart too.
+  const handler = (state === 'reloaded' ? reload : restart)(name);
   // A failed unit can't start before its files are restored. The handler starts it afterwards.
   const restore = sh`{ ${active.restore}; } || [ "$old" = running ]`;
   return {

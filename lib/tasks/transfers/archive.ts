@@ -20,11 +20,11 @@ import { setTreeAttributes } from '../files/support/tree.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
 import { losses } from '../support/losses.ts';
-import { pathResource } from '../support/path-resource.ts';
+import { fetchedResource, pathResource } from '../support/path-resource.ts';
 import { besideName, hostPath } from '../support/paths.ts';
 import { isParent } from '../support/pending.ts';
 import { archivePrograms } from './archive-programs.ts';
-import { listLocalFiles, remadeBy, writeStamp } from './local-files.ts';
+import { listLocalFiles, newLocalFiles, remadeBy, writeStamp } from './local-files.ts';
 import { replaceTree, STAMP } from './replace-tree.ts';
 import {
   absoluteSource,
@@ -95,6 +95,10 @@ export const archiveType: TaskType<ArchiveWant, ArchiveState> = {
     const remade = now.local ? remadeBy(step(), hostPath(to), now.local) : [];
     return remade.length > 0 ? { ...now, remade } : now;
   },
+  undo: (want, { stamp, source }) =>
+    stamp === stampOf(want) || stamp === stampOf(want, sourceSum(want, source, []))
+      ? { files: [pathResource(want.to, { recurse: true })] }
+      : { files: [fetchedResource(want.to, 'directory')], unmanaged: newLocalFiles(want.to) },
   localPaths: absoluteSource,
   validate,
   fact: (want) =>

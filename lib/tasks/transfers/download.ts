@@ -17,7 +17,7 @@ import { withOwnerAliases } from '../files/support/owner-aliases.ts';
 import { replaceFile } from '../files/support/replace.ts';
 import { SHAPES } from '../support/argument-shapes.ts';
 import { fingerprint } from '../support/fingerprint.ts';
-import { fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
+import { fetchedResource, fileResource, pathAfter, pathResource } from '../support/path-resource.ts';
 import { hostPath } from '../support/paths.ts';
 import { forChanges } from '../support/programs.ts';
 import {
@@ -80,6 +80,10 @@ export const downloadType: TaskType<DownloadWant, DownloadState> = {
     const { entry, sha256 = '' } = pathAfter(pending, to, now);
     return { ...now, entry, sha256 };
   },
+  undo: ({ to, source }) => ({
+    files: [fetchedResource(to, 'file')],
+    copyOf: 'onHost' in source ? source.onHost : undefined,
+  }),
   localPaths: absoluteSource,
   validate(want) {
     hostPath(want.to);

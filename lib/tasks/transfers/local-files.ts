@@ -24,6 +24,13 @@ else
   find . -xdev ! -type d "$@" 2>/dev/null
 fi | sort | sed -n 's|^\./|local |p')`;
 
+/** The `unmanaged` script of an archive: the files that an application has written since it was unpacked. */
+export function newLocalFiles(path: string): Script {
+  return sh`[ "$1" = after ] && cd -P ${path} 2>/dev/null && [ -f ${STAMP} ] || exit 0
+p=$PWD stamp=unpacked
+${listLocalFiles} | while IFS= read -r row; do printf '%s\n' "$p/\${row#local }"; done`;
+}
+
 /** Those of the files in a directory that these resources write or remove, so that nothing is lost with them. */
 export function remadeBy(
   resources: readonly Resource[],

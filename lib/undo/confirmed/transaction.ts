@@ -1,17 +1,17 @@
-import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HostSession, Shell } from '../../host/session.ts';
+import type { Shell } from '../../host/session.ts';
+import type { ApplyOptions } from '../../host/session-options.ts';
 import type { Confirmation } from '../../model/flow/confirmation.ts';
-import { notified } from '../../model/handler.ts';
-import { mergeOrders } from '../../model/handler-order.ts';
-import type { Sent } from '../../run/converge/outcome.ts';
-import { isRefusal, logIn, userOf, withLogin } from '../../run/schedule/hosts/login.ts';
-import type { LoginTarget, Running } from '../../run/schedule/running.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
-import type { Script } from '../../util/sh.ts';
-import { type Footprint, keyOf } from '../record/footprint.ts';
-import { entryOf } from '../record/recording.ts';
-import { askOthers, beforeChange, decide, forget, type Timer } from './timer.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import type { HostLogin, RecordedStep } from '../engine.ts';
+import { type Entry, randomId } from '../record/entry.ts';
+import { keyOf } from '../record/footprint.ts';
+import { handlerScript } from '../restore/scripts.ts';
+import { handlerId, inRunOrder } from '../store/handler-order.ts';
+import { customStore } from '../store/location.ts';
+import { isRefusal } from './login-risk.ts';
+import { afterChange, askOthers, beforeChange, decide, forget, type Timer } from './timer.ts';
 
 /** The most seconds of one login, and of the host's work after a verdict. */
 const [LOGIN_SECONDS, VERDICT_SECONDS] = [20, 600];
@@ -19,47 +19,73 @@ const [LOGIN_SECONDS, VERDICT_SECONDS] = [20, 600];
 const LATE_SECONDS = 90;
 const MAX_REFUSALS = 2;
 
-export interface TransactionOptions {
-  readonly target: LoginTarget;
-  readonly shell: Shell;
-  readonly store: string | undefined;
-  readonly running: Running;
-}
+const UNGUARDED =
+  'confirmed needs root and systemd to revert after a reboot; here only a process guards the changes';
 
-/** The changes of one `confirmed` on one host, from the first one to the verdict. */
+const ADVICE = {
+  confirmed: {
+    login:
+      'correct the tasks; if they change the SSH user or port on purpose, set login: { user, port } to the new values',
+    time: 'give confirmed more time with within',
+  },
+  undo: {
+    login: 'if the rollback changes the login on purpose, add --login-user, --login-port or --login-address',
+    time: 'allow more time with --within SECONDS',
+  },
+};
+
+type LoginResult = Awaited<ReturnType<HostLogin['logIn']>>;
+
+/** The changes of one `confirmed` on one host, from the first change to the verdict. */
 export class Transaction {
   readonly #timer: Timer;
-  readonly #options: TransactionOptions;
+  readonly #step: RecordedStep;
+  readonly #host: HostLogin;
   /** The login that must work afterwards. */
-  readonly #next: LoginTarget;
+  readonly #next: HostLogin;
   /** When the first change was sent, plus `within`. The host's timer starts a little later. */
   #deadline: number | undefined;
-  /** For each change so far, the scripts that a revert runs, with their keys. */
-  readonly #lists: (readonly [key: string, script: Script])[][] = [];
+  readonly #entries: Entry[] = [];
 
-  constructor({ within, login }: Confirmation, options: TransactionOptions) {
-    this.#timer = { id: randomBytes(6).toString('hex'), within, store: options.store };
-    this.#options = options;
-    this.#next = withLogin(options.target, login, options.running);
+  constructor({ within, login }: Confirmation, step: RecordedStep) {
+    this.#timer = { id: randomId(), within, store: customStore(step.setting) };
+    this.#step = step;
+    this.#host = step.host();
+    this.#next = login ? this.#host.with(login) : this.#host;
   }
 
   get isBegun(): boolean {
     return this.#deadline !== undefined;
   }
 
-  /** The script that must succeed before these changes. */
-  before(sent: readonly Sent[], things: readonly Footprint[]): Script {
-    const { target, running } = this.#options;
-    const loginOf = ({ host }: LoginTarget) => running.connections.route(host).user;
-    // If the changes move the host, the run follows it.
-    if (this.#next !== target && loginOf(this.#next) === loginOf(target)) running.pool.alsoVia(this.#next.host);
-    this.#deadline ??= performance.now() + this.#timer.within * 1000;
-    const lists = sent.map(({ task }) => notified(task).map((each) => each.afterUndo ?? each.script));
-    lists.push(things.flatMap(({ repeat }) => repeat?.script ?? []));
-    for (const list of lists) this.#lists.push(list.map((script) => [keyOf(script.reveal()), script]));
-    const { names } = mergeOrders(this.#lists.map((list) => list.map(([key]) => key)));
-    const handlers = new Map(this.#lists.flat().sort(([a], [b]) => names.indexOf(a) - names.indexOf(b)));
-    return beforeChange(this.#timer, entryOf(things), handlers);
+  /** Adds the timer's records to the options of a batch. @throws Error for a change that can't be rolled back */
+  around(entry: Entry, { before, recording, ...options }: ApplyOptions): ApplyOptions {
+    const unfit = entry.tasks.find(({ isComplete }) => !isComplete);
+    if (unfit) throw new Error(`confirmed can't revert "${unfit.task.title}": move it outside confirmed()`);
+    if (!this.isBegun) this.#begin();
+    this.#entries.push(entry);
+    return {
+      ...options,
+      before: lines(beforeChange(this.#timer, entry, this.#handlers()), before),
+      recording: {
+        before: recording?.before ?? sh`:`,
+        after: lines(afterChange(this.#timer, entry), recording?.after),
+      },
+    };
+  }
+
+  #begin(): void {
+    // If the changes move the host to another address or port, the run follows it.
+    if (this.#next !== this.#host && this.#next.loginUser === this.#host.loginUser)
+      this.#next.useAsFallback();
+    if (this.#host.user !== 'root') this.#step.warn(UNGUARDED);
+    this.#deadline = performance.now() + this.#timer.within * 1000;
+  }
+
+  /** The scripts that a revert runs, in order, by a key of letters and digits. */
+  #handlers(): ReadonlyMap<string, Script> {
+    const handlers = inRunOrder(this.#entries);
+    return new Map(handlers.map((each) => [keyOf(handlerId(each)), handlerScript(each.script, each)]));
   }
 
   /**
@@ -68,7 +94,7 @@ export class Transaction {
    * @throws PlayError `failed` unless the host keeps them, `unreachable` if its verdict is not known
    */
   async decide(isComplete: boolean): Promise<void> {
-    const { shell, running, target } = this.#options;
+    const shell = this.#step.shell();
     if (!this.isBegun) {
       const [answer] = await shell.ask([{ script: askOthers(this.#timer) }]);
       if (typeof answer !== 'object' || answer.code !== 1) return;
@@ -76,15 +102,10 @@ export class Transaction {
     }
     const login = isComplete ? await this.#logIn() : undefined;
     const isIn = login !== undefined && !(login instanceof PlayError);
-    const isOwner = isIn && userOf(this.#next, running) === userOf(target, running);
+    const isOwner = isIn && this.#next.user === this.#host.user;
     const [verdict, ...rest] = await this.#verdict(isOwner ? login : shell, isIn ? 'confirmed' : 'reverted');
     shell.outdate();
-    if (rest.includes('unguarded'))
-      running.emit({
-        type: 'warning',
-        host: target.host.name,
-        text: 'confirmed needs root and systemd to revert after a reboot; here only a process has guarded the changes',
-      });
+    if (rest.includes('unguarded') && this.#host.user === 'root') this.#step.warn(UNGUARDED);
     if (verdict === 'confirmed' || (verdict === 'none' && !isComplete)) return;
     if (verdict === 'none')
       throw new PlayError({
@@ -100,15 +121,14 @@ export class Transaction {
     return error instanceof PlayError ? error.what : 'no change of confirmed had begun';
   }
 
-  async #logIn(): Promise<HostSession | PlayError> {
-    const { running } = this.#options;
+  async #logIn(): Promise<LoginResult> {
     for (let [pause, refusals] = [1, 0]; ; pause = Math.min(2 * pause, 8)) {
       const seconds = Math.min(LOGIN_SECONDS, Math.max(2, this.#left()));
-      const login = await logIn(this.#next, seconds, running);
+      const login = await this.#next.logIn(seconds);
       if (!(login instanceof PlayError)) return login;
       if (isRefusal(login)) refusals += 1;
       if (refusals === MAX_REFUSALS || this.#left() <= pause) return login;
-      await sleep(pause * 1000, undefined, { signal: running.options.signal });
+      await sleep(pause * 1000, undefined, { signal: this.#step.signal });
     }
   }
 
@@ -119,8 +139,7 @@ export class Transaction {
 
   /** Asks through this shell. If that is cut off, through a new login as soon as the host allows one. */
   async #verdict(first: Pick<Shell, 'ask'>, proposed: 'confirmed' | 'reverted'): Promise<readonly string[]> {
-    const { target, running } = this.#options;
-    const { signal } = running.options;
+    const { signal } = this.#step;
     const script = decide(this.#timer, proposed);
     const end = Math.min(this.#left(), 0) - LATE_SECONDS;
     for (let shell: Pick<Shell, 'ask'> | PlayError = first; this.#left() > end; ) {
@@ -134,7 +153,7 @@ export class Transaction {
       }
       signal?.throwIfAborted();
       await sleep(3000, undefined, { signal });
-      shell = await logIn(target, LOGIN_SECONDS, running);
+      shell = await this.#host.logIn(LOGIN_SECONDS);
       if (shell instanceof PlayError && isRefusal(shell) && this.#left() > 0)
         await sleep(this.#left() * 1000, undefined, { signal });
     }
@@ -145,30 +164,37 @@ export class Transaction {
           ? "a new login has worked, but the host's verdict did not arrive"
           : `the changes were not confirmed, so the host reverts them after ${this.#timer.within} s; it could not be asked whether it has`,
       next: 'when the host is back, run with --check',
-      where: { host: target.host.name },
+      where: { host: this.#host.name },
     });
   }
 
-  #reverted(login: HostSession | PlayError | undefined, lines: readonly string[]): PlayError {
-    const at = lines.indexOf('log');
-    const isWhole = !lines.slice(0, at).includes('failed');
-    const isRefused = login instanceof PlayError;
-    const late = `they were not confirmed within ${this.#timer.within} s`;
-    const cause = isRefused
-      ? 'a new login failed'
-      : login || this.#left() < 0
-        ? late
-        : 'they did not all succeed';
-    const why = [...(isRefused ? [login.what, login.why] : []), ...(isWhole ? [] : lines.slice(at + 1))];
+  #reverted(login: LoginResult | undefined, answer: readonly string[]): PlayError {
+    const flags = answer.slice(0, answer.indexOf('log'));
+    const hasErrors = flags.includes('failed');
+    const trash = flags.find((line) => line.startsWith('/'));
+    const isUndo = this.#entries[0]?.tasks[0]?.task.type === 'undo';
+    const [cause, next] = this.#causeOf(login, ADVICE[isUndo ? 'undo' : 'confirmed']);
+    const why = [
+      ...(login instanceof PlayError ? [login.what, login.why] : []),
+      ...(hasErrors ? answer.slice(flags.length + 1) : []),
+      trash && `the replaced files are in ${trash}`,
+    ];
     return new PlayError({
       kind: 'failed',
-      what: `the host has reverted the changes${isWhole ? '' : ', with errors'}: ${cause}`,
+      what: `the host has reverted the changes${isUndo ? ' of undo' : ''}${hasErrors ? ', with errors' : ''}: ${cause}`,
       why: why.filter(Boolean).join('\n') || undefined,
-      next: isRefused
-        ? 'correct the tasks; if they close this way in on purpose, give confirmed the other one: login: { user, port }'
-        : cause === late
-          ? 'give confirmed more time with within'
-          : undefined,
+      next,
     });
+  }
+
+  #causeOf(
+    login: LoginResult | undefined,
+    advice: typeof ADVICE.undo,
+  ): readonly [string, string | undefined] {
+    if (login instanceof PlayError)
+      return ['a new login failed', this.#next === this.#host ? advice.login : login.next];
+    if (login || this.#left() < 0)
+      return [`they were not confirmed within ${this.#timer.within} s`, advice.time];
+    return ['they did not all succeed', undefined];
   }
 }

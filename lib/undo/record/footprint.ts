@@ -1,98 +1,127 @@
+// Derives from a task's declarations what its change touches.
 import { createHash } from 'node:crypto';
 import type { Resource, ResourceKinds } from '../../model/resources/resource.ts';
 import { isReversible } from '../../model/resources/reversible.ts';
-import type { Undo } from '../../model/resources/undo.ts';
-import type { Sent } from '../../run/converge/outcome.ts';
+import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import { containsPlainValue } from '../../util/secrets/plain-values.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
-import type { KeptPath, KeptValue } from '../store/format.ts';
-import type { Care } from '../store/snapshot.ts';
+import type { Script } from '../../util/sh.ts';
+import type { TaskChange } from '../engine.ts';
+import type { Scope } from '../store/format.ts';
+
+export interface RecordedPath {
+  readonly path: string;
+  readonly scope: Scope;
+  /** If the path is a link, the change is made to its target. */
+  readonly follows: boolean;
+}
+
+export interface RecordedValue extends Restorable {
+  /** Letters and digits that identify it. */
+  readonly key: string;
+  readonly isSecret: boolean;
+}
 
 /** What a change touches. */
-export interface Footprint {
-  readonly paths: readonly KeptPath[];
-  readonly values: readonly KeptValue[];
-  readonly repeat?: Undo['repeat'];
-  /** False if it does more than these tell. */
+export interface Footprint extends Pick<Undo, 'repeat' | 'unmanaged' | 'copyOf'> {
+  readonly paths: readonly RecordedPath[];
+  readonly values: readonly RecordedValue[];
+  /** False if the change has further effects. */
   readonly isComplete: boolean;
 }
 
 /** For a change that can't be recorded. */
-export const NOTHING: Footprint = { paths: [], values: [], isComplete: false };
+export const UNKNOWN: Footprint = { paths: [], values: [], isComplete: false };
 
-/** ts-play's own state must not go back in time, and the kernel's files are no files. */
+/** ts-play's own state must not be rolled back, and kernel files can't be copied. */
 const NOT_RECORDED = /^\/(?:var\/(?:lib|cache)\/ts-play|proc|sys)(?:\/|$)/;
 
-/** Twelve letters and digits for a text. */
+/** Twelve letters and digits for a string. */
 export function keyOf(text: string): string {
   return `k${createHash('sha256').update(text).digest('hex').slice(0, 11)}`;
 }
 
-/** Whether a text has a secret that the run knows. */
-export function hasSecret(text: string): boolean {
+/** Whether a string or a script contains a secret that the run knows. */
+export function hasSecret(text: string | Script): boolean {
+  if (typeof text !== 'string') return text.secrets.length > 0 || hasSecret(String(text));
   return withoutSecrets(text) !== text;
 }
 
-/** @param secretPaths the files to which tasks write a secret */
-export function footprintOf(sent: Sent, secretPaths: ReadonlySet<string>): Footprint {
+/** @param secretPaths the files to which tasks of the step write a secret */
+export function footprintOf(change: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
   try {
-    return declared(sent, secretPaths);
+    return declared(change, secretPaths);
   } catch (thrown) {
     // A record must not fail a run, unless the change depends on it.
-    if (sent.task.confirmed) throw thrown;
-    return NOTHING;
+    if (change.task.confirmed) throw thrown;
+    return UNKNOWN;
   }
 }
 
-function declared({ task, assessment, apply }: Sent, secretPaths: ReadonlySet<string>): Footprint {
-  const { files = assessment.leaves?.() ?? [], values = [], repeat } = assessment.undo?.() ?? {};
-  const isSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
+function declared({ task, assessment, apply }: TaskChange, secretPaths: ReadonlySet<string>): Footprint {
+  const undo = assessment.undo?.() ?? {};
+  const { files = assessment.leaves?.() ?? [], values = [], repeat, unmanaged, copyOf } = undo;
+  const usesSecret = apply.script.secrets.length > 0 || hasSecret(textIn(assessment.state));
   const all = files.filter(({ kind, id }) => kind === 'file' && !NOT_RECORDED.test(id));
-  const fit = all.filter(({ id }) => /^\/[^\n]+$/.test(id) && !hasSecret(id));
-  const paths = new Map<string, KeptPath>();
-  const withSecret = apply.hasPlainSecrets
-    ? fit.filter(({ state }) => containsPlainValue(textIn(state)))
-    : [];
-  for (const file of fit) {
-    const getsSecret = withSecret.some(({ id }) => id === file.id);
-    const kept = pathOf(file, isSecret || getsSecret || file.isSecret === true || secretPaths.has(file.id));
-    const known = paths.get(file.id);
-    if (known === undefined || rank(kept.care) > rank(known.care)) paths.set(file.id, kept);
-  }
+  const recordable = all.filter(({ id }) => /^\/[^\n]+$/.test(id) && !hasSecret(id));
+  const getsSecret = ({ id, isSecret, state }: Resource) =>
+    isSecret ||
+    secretPaths.has(id) ||
+    (usesSecret && !(undo.files && isSecret === false)) ||
+    (apply.hasPlainSecrets && containsPlainValue(textIn(state)));
+  const secretIds = new Set(recordable.filter(getsSecret).map(({ id }) => id));
+  const paths = widestScopes(recordable.map((file) => pathOf(file, secretIds.has(file.id))));
   const isKernelFile = !task.hasUndo && files.some(({ id }) => /^\/(?:proc|sys)\//.test(id));
   const isOwn = task.options.as === undefined;
   return {
-    paths: [...paths.values()],
+    paths: [...paths, ...backupsOf(paths, assessment.want)],
     values: (isOwn ? values : []).map((value) => ({
       ...value,
       key: keyOf(`${value.name}\n${value.read}`),
-      isSecret: isSecret || value.read.secrets.length + value.restore.secrets.length > 0,
+      isSecret:
+        usesSecret ||
+        apply.hasPlainSecrets === true ||
+        value.read.secrets.length + value.restore.secrets.length > 0,
     })),
     repeat: isOwn ? repeat : undefined,
+    unmanaged,
+    copyOf,
     isComplete:
       isReversible(task) &&
       !isKernelFile &&
-      fit.length === all.length &&
+      recordable.length === all.length &&
       (isOwn || (values.length === 0 && !repeat)),
   };
 }
 
-/** The old text, for the task types that read it. */
+/** The file's text, for the task types that read it. */
 function textIn(state: unknown): string {
   const text = typeof state === 'object' && state !== null && 'text' in state ? state.text : state;
   return typeof text === 'string' ? text : '';
 }
 
-function rank(care: Care): number {
-  return 'aAcsCS'.indexOf(care);
+function widestScopes(paths: readonly RecordedPath[]): readonly RecordedPath[] {
+  const width = ({ scope }: RecordedPath) => 'aAcsCS'.indexOf(scope);
+  const widest = new Map<string, RecordedPath>();
+  for (const each of paths) {
+    const known = widest.get(each.path);
+    if (known === undefined || width(each) > width(known)) widest.set(each.path, each);
+  }
+  return [...widest.values()];
 }
 
-function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean): KeptPath {
-  const wish: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
-  const isGone = wish.exists === false || state === 'absent' || wish.type === 'link';
-  const isWritten = isGone || isVague || wish.type === 'file' || wish.content !== undefined;
-  const isDeep = isGone || isVague || (wish.type !== 'file' && wish.content !== undefined) || wish.recurse;
-  if (!isWritten) return { path, care: isDeep ? 'A' : 'a', follows: true };
-  const care = isSecret ? (isDeep ? 'S' : 's') : isDeep ? 'C' : 'c';
-  return { path, care, follows: !isGone };
+/** A task with the argument `backup` also creates a file next to each file that it replaces. */
+function backupsOf(paths: readonly RecordedPath[], want: unknown): readonly RecordedPath[] {
+  return Reflect.get(Object(want), 'backup') ? paths.map((path) => ({ ...path, scope: 'b' })) : [];
+}
+
+function pathOf({ id: path, state, isVague }: Resource, isSecret: boolean): RecordedPath {
+  const desired: ResourceKinds['file'] = typeof state === 'string' ? { content: state } : state;
+  const { exists, type, content, recurse } = desired;
+  const isRemoved = exists === false || state === 'absent' || type === 'link';
+  const isWritten = isRemoved || isVague || type === 'file' || content !== undefined;
+  const isDeep = isRemoved || isVague || (type !== 'file' && content !== undefined) || recurse;
+  if (!isWritten) return { path, scope: isDeep ? 'A' : 'a', follows: true };
+  const scope = isSecret ? (isDeep ? 'S' : 's') : isDeep ? 'C' : 'c';
+  return { path, scope, follows: !isRemoved };
 }

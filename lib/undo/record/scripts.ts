@@ -1,8 +1,16 @@
 // The scripts that write an entry. They run without `set -e`.
 import { lines, type Script, sh } from '../../util/sh.ts';
-import type { About, Entry, KeptPath, StoredRun } from '../store/format.ts';
-import { defineLook, defineValue, LISTS, readSecrets } from '../store/snapshot.ts';
+import type { About, StoredRun } from '../store/format.ts';
+import {
+  defineAddSecret,
+  ignoreSecrets,
+  importUserSecrets,
+  PRIVATE_KEY,
+  readSecrets,
+} from '../store/secrets.ts';
+import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
 import { BOUNDS, defineErase, findStore, openStore, prune } from '../store/store.ts';
+import type { Entry } from './entry.ts';
 
 /** What an entry takes apart from its copies, in KiB. */
 const ENTRY_SIZE = 24;
@@ -11,6 +19,7 @@ const ENTRY_SIZE = 24;
 const definePlace = sh`place() {
   last=//
   for item; do
+    [ "$item" != '#' ] || { echo '#'; continue; }
     p=/\${item#*/} dir=/\${item#*/}; dir=\${dir%/*}
     if [ "$dir" != "$last" ]; then
       last=$dir real=
@@ -19,10 +28,10 @@ const definePlace = sh`place() {
       case $real in *"$nl"*) return 1 ;; esac
       while [ "$dir" != "\${PWD%/}" ]; do printf 'a%s\n' "$dir"; dir=\${dir%/*}; done
     fi
-    p=$real/\${p##*/} care=\${item%%/*}
-    case $care in *+) [ ! -L "$p" ] || p=$(readlink -f -- "$p" || printf %s "$p") ;; esac
+    p=$real/\${p##*/} scope=\${item%%/*}
+    case $scope in *+) [ ! -L "$p" ] || p=$(readlink -f -- "$p" || printf %s "$p") ;; esac
     case $p in *"$nl"*) return 1 ;; esac
-    printf '%s%s\n' "\${care%+}" "$p"
+    printf '%s%s\n' "\${scope%+}" "$p"
   done
 }`;
 
@@ -43,63 +52,87 @@ copy() {
 }
 specials() { for p in $(pick c c); do if [ -L "$p" ] || { [ ! -f "$p" ] && [ ! -d "$p" ]; }; then printf '%s\n' "$p"; fi; done; }`;
 
-const FUNCTIONS = lines(LISTS, defineErase, definePlace, defineLook, defineValue, defineCopy);
+const FUNCTIONS = lines(LISTS, defineErase, definePlace, defineSnapshot, defineValue, defineCopy);
 
-function placed(paths: readonly KeptPath[]): Script {
-  const items = paths.map(({ care, follows, path }) => `${care}${follows ? '+' : ''}${path}`);
-  return items.length === 0 ? sh`list=` : sh`list=$(place ${items})`;
+/** Sets `$list` to the physical paths of an entry. */
+function resolvePaths({ tasks, paths }: Entry): Script {
+  const items = tasks.flatMap((task) => [
+    ...task.paths.map(({ scope, follows, path }) => `${scope}${follows ? '+' : ''}${path}`),
+    '#',
+  ]);
+  return paths.length === 0 ? sh`list=` : sh`list=$(place ${items}) || exit`;
 }
 
-/** Prints the state of an entry's things, and `end` if that is complete. Needs `$list`. */
-function state({ values }: Entry, keeps: boolean, onError: Script): Script {
+/** Lists the paths and values that get a secret now. Needs `$list`. */
+function listSecrets({ tasks, paths, values }: Entry): Script {
+  const addFiles = (scope: Script) =>
+    sh`for item in $list; do case $item in ${scope}*) add_secret "\${item#?}" ;; esac; done`;
   return lines(
-    sh`look "$list" || exit`,
-    ...values.map(
-      ({ key, read }) => sh`value ${key} ${read.quoted()}${keeps ? sh` "$e".${key}` : sh``} || ${onError}`,
+    readSecrets,
+    defineAddSecret,
+    importUserSecrets,
+    paths.some(({ scope }) => scope === 's') && addFiles(sh`s`),
+    ...tasks.map(
+      ({ copyOf }) =>
+        copyOf !== undefined && sh`! is_secret "$(readlink -f -- ${copyOf})" || ${addFiles(sh`c`)}`,
     ),
-    sh`echo end`,
+    ...values.map(({ key, isSecret }) => isSecret && sh`add_secret ${key}`),
   );
 }
 
-/** Notes what now gets a secret, and removes all earlier copies of it. Those of `confirmed` must stay until its verdict. */
-function forgetSecrets({ paths, values }: Entry): Script {
+/** Writes `$e.list`, `$e.before` and the old values. */
+function snapshotBefore({ values, unmanaged }: Entry, onUnreadableValue: Script): Script {
   return lines(
-    sh`secret() { case $secrets in *"$nl$1$nl"*) ;; *) secrets=$secrets$1$nl; printf '%s\n' "$1" >>"$store/secrets" ;; esac; }`,
-    paths.some(({ care }) => care === 's') &&
-      sh`for item in $list; do case $item in s*) secret "\${item#s}"; set +f; rm -f -- "$store"/????????????/*.old"\${item#s}"; set -f ;; esac; done`,
-    ...values.map(
-      ({ key, isSecret }) =>
-        isSecret && sh`secret ${key}; set +f; rm -f -- "$store"/????????????/*.${key}; set -f`,
-    ),
+    unmanaged && omitUnmanaged(unmanaged, 'before'),
+    sh`printf '%s\n' "$list" >"$e.list" || exit
+{ snapshot "$list" || exit
+${lines(...values.map(({ key, read }) => sh`value ${key} ${read.quoted()} "$e".${key} || ${onUnreadableValue}`))}
+echo end; } >"$e.before" || exit`,
   );
 }
 
-/** Records the state before a change, as far as the bounds allow. If it fails, the run is marked as incomplete. */
-export function keepBefore(store: string | undefined, run: StoredRun, entry: Entry, about: About): Script {
-  const hasThings = entry.paths.length + entry.values.length > 0;
+/** Writes `$e.after`. Its last line is `end` if it is complete. Needs `is_secret`. */
+export function snapshotAfter({ values, unmanaged }: Pick<Entry, 'values' | 'unmanaged'>): Script {
+  const print = lines(
+    sh`snapshot "$(cat "$e.list")" || exit`,
+    unmanaged &&
+      sh`[ ! -f "$e.unmanaged" ] || sed -n 's|^[ac]:[^/]*||p' "$e.before" | grep -Fxf "$e.unmanaged" | sed 's/^/unmanaged /'
+rm -f "$e.unmanaged"`,
+    ...values.map(({ key, read }) => sh`value ${key} ${read.quoted()}`),
+  );
+  return lines(
+    defineSnapshot,
+    values.length > 0 && defineValue,
+    unmanaged && omitUnmanaged(unmanaged, 'after'),
+    sh`{ ${print}
+echo end; } >"$e.after"`,
+  );
+}
+
+/** Records the state before a change, as far as the limits allow. If it fails, the run is marked as incomplete. */
+export function recordBefore(store: string | undefined, run: StoredRun, entry: Entry, about: About): Script {
+  const hasState = entry.paths.length + entry.values.length > 0;
   const text = JSON.stringify(about);
   return lines(
     openStore(store),
-    hasThings ? FUNCTIONS : lines(LISTS, defineErase),
+    hasState ? FUNCTIONS : lines(LISTS, defineErase),
     sh`run=$store/${run.id} used=0; e=$run/${entry.name}
 if [ ! -d "$run" ]; then
 ${prune}
 mkdir "$run"; printf '%s\n' ${JSON.stringify(run)} >"$run/run"
 fi
-trap '[ $? = 0 ] || true >"$run/incomplete"' EXIT
+trap '[ $? = 0 ] || { true >"$run/incomplete"; true >"$run/kept"; }' EXIT
 read -r used <"$run/used"
 used=$((\${used:-0} + ${Math.ceil(text.length / 1024) + ENTRY_SIZE}))`,
-    hasThings && lines(readSecrets, sh`${placed(entry.paths)} || exit`, forgetSecrets(entry)),
+    hasState && lines(resolvePaths(entry), listSecrets(entry)),
     sh`[ "$used" -le ${BOUNDS.run} ] || exit`,
-    hasThings &&
+    hasState &&
       sh`has_room 0 || exit
 true >"$run/kept"
-printf '%s\n' "$list" >"$e.list" || exit
-{ ${state(entry, true, sh`:`)}
-} >"$e.before" || exit
+${snapshotBefore(entry, sh`:`)}
 used=$((used + (\${#list} + \${#items}) / 100))
 # shellcheck disable=SC2046,SC2086
-[ -z "$files" ] || files=$(grep -L -e 'PRIVATE KEY-----' -e 'PRIVATE KEY BLOCK-----' -- $files)
+[ -z "$files" ] || files=$(grep -L ${PRIVATE_KEY} -- $files)
 # shellcheck disable=SC2046,SC2086
 [ -z "$items" ] || copy $files $(specials)`,
     sh`echo "$used" >"$run/used"
@@ -107,34 +140,32 @@ printf '%s\n' ${text} >"$e.about" && echo ${entry.name} >>"$run/index"`,
   );
 }
 
-/** Records the state after the change, and removes the copies of the files below a directory that it has left alone. */
-export function keepAfter(store: string | undefined, run: StoredRun, entry: Entry): Script {
+/** Records the state after the change, and deletes the copies of unchanged files below a directory. */
+export function recordAfter(store: string | undefined, run: StoredRun, entry: Entry): Script {
   return lines(
     findStore(store),
     sh`umask 077; e=$store/${run.id}/${entry.name}
 [ -n "$store" ] && [ -f "$e.about" ] || exit`,
     LISTS,
-    defineLook,
-    entry.values.length > 0 && defineValue,
     readSecrets,
-    sh`list=$(cat "$e.list")
-{ ${state(entry, false, sh`:`)}
-} >"$e.after"`,
-    entry.paths.some(({ care }) => care === 'C') &&
+    snapshotAfter(entry),
+    entry.paths.some(({ scope }) => scope === 'C') &&
       sh`# shellcheck disable=SC2046,SC2086
 cd "$e.old" && rm -f -- $(grep -Fxf "$e.after" "$e.before" | sed -n 's|^[0-9a-f]*  /|./|p')`,
   );
 }
 
-/** Records all of an entry in `$run`, also secrets, or fails. Needs `$store`. */
-export function keepAll(entry: Entry): Script {
+/** For `confirmed`: records a whole entry in `$run`, including secrets, or fails. Needs `$store`. */
+export function recordAll(entry: Entry): Script {
   return lines(
     FUNCTIONS,
-    sh`e=$run/${entry.name} secrets= used=0
-${placed(entry.paths)} || exit
-printf '%s\n' "$list" >"$e.list" || exit
-{ ${state(entry, true, sh`exit`)}
-} >"$e.before" || exit
+    sh`e=$run/${entry.name} used=0`,
+    resolvePaths(entry),
+    listSecrets(entry),
+    ignoreSecrets,
+    sh`printf '%s\n' "$list" | sed -n 's/^S//p' >>"$run/secret.trees"
+list=$(printf '%s\n' "$list" | sed 's/^s/c/; s/^S/C/')
+${snapshotBefore(entry, sh`exit`)}
 case $nl$items in *"$nl!"*) exit 1 ;; esac
 contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then printf '%s\n' "$p"; fi; done; }
 has_room() { [ "$1" -le ${BOUNDS.run} ]; }

@@ -1,167 +1,112 @@
-// The facts that read the records of a host, and the state that it has now.
-
+// The facts that read the records of a host.
 import { defineFact, type Fact, type Reply } from '../../model/fact.ts';
-import { lines, sh } from '../../util/sh.ts';
-import type { About, StoredRun } from '../store/format.ts';
-import { defineLook, defineValue, LISTS, readSecrets } from '../store/snapshot.ts';
-import { FORMAT, findStore, STORE, UNSAFE } from '../store/store.ts';
-import { parseStates, type States, typeOf } from './states.ts';
+import { sh } from '../../util/sh.ts';
+import { type About, FORMAT, type StoredRun } from '../store/format.ts';
+import { STORE } from '../store/location.ts';
+import { parseSnapshot, type Snapshot } from '../store/parse-snapshot.ts';
+import { findStore, UNSAFE } from '../store/store.ts';
+import { fromFormat1 } from './format-1.ts';
 
 /** The records of one user on a host. */
 export interface Store {
   /** Empty if there is none. */
-  readonly folder: string;
+  readonly directory: string;
   readonly runs: readonly StoredRun[];
   /** Whether root has records that this user can't read. */
   readonly hasRoots: boolean;
 }
 
 export interface RecordedEntry {
-  readonly name: string;
+  /** The path of its files, without their extension. */
+  readonly prefix: string;
   readonly about: About;
-  readonly before: States;
-  /** Undefined if the change was cut off. */
-  readonly after: States | undefined;
+  /** For each task, the physical paths that it names, each after the letter of its scope. */
+  readonly lists: readonly (readonly string[])[];
+  readonly before: Snapshot;
+  /** Undefined if the change was interrupted. */
+  readonly after: Snapshot | undefined;
 }
 
 /** The records of one run on a host. */
-export interface Recorded {
-  readonly store: string;
-  readonly folder: string;
+export interface Records {
+  readonly run: StoredRun;
   /** Oldest first. */
   readonly entries: readonly RecordedEntry[];
-  /** The copies, relative to the folder. */
-  readonly copies: ReadonlySet<string>;
+  /** The absolute paths of all files of the records. */
+  readonly files: readonly string[];
   readonly isComplete: boolean;
-  readonly isRolling: boolean;
-  /** Whether all that can go back does, also without what belongs to it. */
-  readonly isForced: boolean;
 }
 
-/** The state of what a run has recorded, and all that is in the directories that it has made. */
-export interface Now extends States {
-  readonly children: readonly string[];
-  /** The files to which any run has written a secret, with their modes. */
-  readonly secrets: ReadonlyMap<string, number>;
-}
-
-function linesOf({ code, stdout, stderr }: Reply): readonly string[] {
+export function linesOf({ code, stdout, stderr }: Reply): readonly string[] {
   if (code !== 0) throw new Error(`can't read the records: ${stderr}`);
   return stdout.split('\n');
 }
 
-export function storeFact(folder: string | undefined): Fact<Store> {
+export function storeFact(custom: string | undefined): Fact<Store> {
   return defineFact({
     name: 'recorded runs',
     fresh: true,
-    script: sh`${findStore(folder)}
+    script: sh`${findStore(custom)}
 [ -n "$store" ] || [ -z "$unsafe" ] || { printf '%s: %s; its records may be forged\n' ${UNSAFE} "$unsafe" >&2; exit 1; }
 printf '%s\n' "$store"
 [ ! -d ${STORE} ] || [ -x ${STORE} ] || echo root
 [ -z "$store" ] || for run in "$store"/*/run; do [ ! -f "$run" ] || cat "$run"; done`,
     parse(reply) {
-      const [found = '', ...rest] = linesOf(reply);
+      const [directory = '', ...rest] = linesOf(reply);
       const runs = rest.filter((line) => /^\{.*\}$/.test(line)).map((line): StoredRun => JSON.parse(line));
-      return { folder: found, runs, hasRoots: rest[0] === 'root' };
+      return { directory, runs, hasRoots: rest[0] === 'root' };
     },
   });
 }
 
-/** @throws Error for records of another format */
-export function recordedFact(
-  store: string,
-  { id, version, isRolling = false }: StoredRun,
-  isForced: boolean,
-): Fact<Recorded> {
-  if (version !== FORMAT)
+/** @throws Error for records of a later format */
+export function recordsFact(store: string, run: StoredRun): Fact<Records> {
+  const { id, version } = run;
+  if (version !== 1 && version !== FORMAT)
     throw new Error(
-      `the records of ${id} have format ${version}, but this ts-play reads ${FORMAT}: use a newer one`,
+      `the records of ${id} have format ${version}, but this ts-play reads up to ${FORMAT}: upgrade it`,
     );
-  const folder = `${store}/${id}`;
+  const directory = `${store}/${id}`;
   return defineFact({
     name: 'records of a run',
-    script: sh`cd ${folder} || exit
+    script: sh`cd ${directory} || exit
 find . ! -type d
 [ ! -f index ] || while read -r e; do
-  printf '\n== %s\n' "$e"; cat "$e.about" || exit
-  [ ! -f "$e.before" ] || cat "$e.before"
-  echo after; [ ! -f "$e.after" ] || cat "$e.after"
+  printf '\n== %s\n' "$e"; set -- "$e.about"
+  for part in list before after; do [ ! -f "$e.$part" ] || set -- "$@" "$e.$part"; done
+  cat "$@" || exit
 done <index`,
     parse(reply) {
-      const [files = '', ...parts] = linesOf(reply).join('\n').split('\n\n== ');
-      const copies = new Set(files.split('\n').map((file) => file.slice(2)));
-      const entries = parts.map((part): RecordedEntry => {
-        const [name = '', about = '', ...rest] = part.split('\n');
-        const after = rest.slice(rest.indexOf('after'));
-        return {
-          name,
-          about: JSON.parse(about),
-          before: parseStates(rest.slice(0, rest.indexOf('after'))),
-          after: after.includes('end') ? parseStates(after) : undefined,
-        };
-      });
-      const listed = entries.filter(({ name }) => copies.has(`${name}.about`));
-      if (listed.length < entries.length) throw new Error(`the records in ${folder} are damaged`);
-      return {
-        store,
-        folder,
-        entries: entries.map(withRepeats),
-        copies,
-        isRolling,
-        isForced,
-        isComplete: !copies.has('incomplete'),
-      };
+      const [listing = '', ...parts] = linesOf(reply)
+        .join('\n')
+        .split(/\n+== /);
+      const files = listing.split('\n').map((file) => `${directory}${file.slice(1)}`);
+      const entries = parts.map((part) => parseEntry(directory, part, version));
+      return { run, entries, files, isComplete: !files.includes(`${directory}/incomplete`) };
     },
   });
 }
 
-/** A task that restarts a service may load any earlier change, so each of them gets the restart as a handler. */
-function withRepeats(entry: RecordedEntry, index: number, all: readonly RecordedEntry[]): RecordedEntry {
-  const { handlers, things = [] } = entry.about;
-  const repeats = all.slice(index).flatMap(({ about }) => about.repeats ?? []);
-  const joined = [...handlers, ...repeats.map((each) => ({ ...each, things }))];
-  const distinct = new Map(joined.map((each) => [`${each.name}\n${each.script}`, each]));
-  return { ...entry, about: { ...entry.about, handlers: [...distinct.values()] } };
+/** The text has the name, the description, the list, and the two snapshots, which each end with `end`. */
+function parseEntry(directory: string, text: string, version: number): RecordedEntry {
+  const [name = '', json = '', ...rest] = text.split('\n');
+  const list = rest.filter((line) => /^(?:#$|\w\/)/.test(line));
+  const after = rest.slice(rest.indexOf('end') + 1);
+  return {
+    prefix: `${directory}/${name}`,
+    ...(version === 1
+      ? fromFormat1(JSON.parse(json), list)
+      : { about: JSON.parse(json), lists: byTask(list) }),
+    before: parseSnapshot(rest.slice(0, rest.indexOf('end') + 1)),
+    after: after.includes('end') ? parseSnapshot(after) : undefined,
+  };
 }
 
-export function nowFact({ store, folder, entries, copies }: Recorded): Fact<Now> {
-  const lists = entries.map(({ name }) => `${name}.list`).filter((list) => copies.has(list));
-  const values = new Map(entries.flatMap(({ about }) => about.values).map(({ key, read }) => [key, read]));
-  const made = entries.flatMap(({ before, after }) =>
-    [...(after?.nodes ?? [])]
-      .filter(
-        ([path, node]) => typeOf(node) === 'directory' && typeOf(before.nodes.get(path)) !== 'directory',
-      )
-      .map(([path]) => path),
-  );
-  return defineFact({
-    name: 'state of what a run has changed',
-    fresh: true,
-    timeLimit: 600,
-    script: lines(
-      sh`store=${store}`,
-      LISTS,
-      defineLook,
-      defineValue,
-      readSecrets,
-      sh`for list in ${lists}; do look "$(cat ${folder}/"$list")" || exit; done`,
-      ...[...values].map(([key, read]) => sh`value ${key} ${read}`),
-      sh`for p in $secrets; do case $p in /*) [ ! -f "$p" ] || stat -c 'secret %a %n' -- "$p" ;; esac; done`,
-      sh`set +f
-for dir in ${made}; do
-  [ -L "$dir" ] || for p in "$dir"/* "$dir"/.[!.]* "$dir"/..?*; do
-    if [ -e "$p" ] || [ -L "$p" ]; then printf 'child %s\n' "\${p%%"$nl"*}"; fi
-  done
-done`,
-    ),
-    parse(reply) {
-      const all = linesOf(reply);
-      const children = all.filter((line) => line.startsWith('child ')).map((line) => line.slice(6));
-      const secrets = all.flatMap((line) => {
-        const [, mode, path] = /^secret (\d+) (.+)/s.exec(line) ?? [];
-        return mode && path ? [[path, Number.parseInt(mode, 8)] as const] : [];
-      });
-      return { ...parseStates(all), children, secrets: new Map(secrets) };
-    },
-  });
+function byTask(list: readonly string[]): readonly (readonly string[])[] {
+  const lists: string[][] = [[]];
+  for (const line of list) {
+    if (line === '#') lists.push([]);
+    else lists.at(-1)?.push(line);
+  }
+  return lists;
 }

@@ -1,73 +1,120 @@
+// Turns a plan into ordinary tasks.
 import { defineTask } from '../../model/define-task.ts';
 import { defineFact } from '../../model/fact.ts';
-import type { Task } from '../../model/task.ts';
+import { block } from '../../model/flow/block.ts';
+import type { Confirmation } from '../../model/flow/confirmation.ts';
+import type { Handler, Task } from '../../model/task.ts';
+import { withConfirmation } from '../../tasks/commands/confirmed.ts';
 import { flushHandlers } from '../../tasks/commands/flush-handlers.ts';
-import { PlayError } from '../../util/errors.ts';
-import { lines, sh } from '../../util/sh.ts';
-import { type Part, type Plan, planOf } from './plan.ts';
-import { type Now, nowFact, type Recorded } from './read.ts';
-import { definePutBack, reloadUnits } from './scripts.ts';
+import { lines, type Script, sh } from '../../util/sh.ts';
+import { randomId } from '../record/entry.ts';
+import type { StoredHandler } from '../store/format.ts';
+import { inRunOrder } from '../store/handler-order.ts';
+import { readSecrets } from '../store/secrets.ts';
+import { LISTS } from '../store/snapshot.ts';
+import { type Action, changesOf, pathCalls, valueCall } from './actions.ts';
+import { type Current, currentFact, progressFile } from './current.ts';
+import type { History } from './history.ts';
+import type { Plan } from './plan.ts';
+import { footprintOfAction } from './protection.ts';
+import { defineRestore, handlerScript, reloadUnits } from './scripts.ts';
+
+export interface Execution {
+  readonly check: boolean;
+  /** Whether each handler runs on one host at a time. */
+  readonly isRolling: boolean;
+  /** Set if a timer protects the rollback. */
+  readonly confirmation: Confirmation | undefined;
+  /** Gets the state after the rollback, also after a failure. It throws to fail the host. */
+  verify(after: Current, trash: readonly string[]): void;
+}
 
 const nothing = defineFact({ name: 'nothing', script: sh`:`, parse: () => undefined });
 
-const putBack = (part: Part, { isRolling }: Recorded) =>
-  defineTask<object, undefined>({
+export function tasksOf(plan: Plan, actions: readonly Action[], execution: Execution): readonly Task[] {
+  const { check, confirmation, isRolling } = execution;
+  const trash = `${plan.history.store}/trash-${randomId()}`;
+  const first = prepareTask(plan, isRolling);
+  const tasks = actions.map((action) =>
+    actionTask(action, actionScript(action, plan.history, trash), isRolling),
+  );
+  if (check) return [first, ...tasks];
+  return block({
+    tasks: [first, ...(confirmation ? withConfirmation(tasks, confirmation) : [...tasks, flushHandlers()])],
+    always: [verifyTask(plan.history, trash, execution)],
+  });
+}
+
+function handlersOf(stored: readonly StoredHandler[], isRolling: boolean): readonly Handler[] {
+  return stored.flatMap(({ name, script, marker, timeLimit, oneAtATime = isRolling ? name : undefined }) => {
+    if (script === undefined) return [];
+    return {
+      name,
+      script: handlerScript(sh`eval ${script}`, { marker }),
+      ...(timeLimit !== undefined && { timeLimit }),
+      ...(oneAtATime !== undefined && { oneAtATime }),
+    };
+  });
+}
+
+/** Changes nothing. Its `notify` list sets the order of all handlers, and includes any that an interrupted undo left pending. */
+function prepareTask({ history }: Plan, isRolling: boolean): Task {
+  const notify = handlersOf(inRunOrder(history.entries.map(({ about }) => about)), isRolling);
+  return defineTask<object, undefined>({
+    name: 'undo',
+    title: () => 'look for pending handlers',
+    fact: () => nothing,
+    diff: () => [],
+    apply: () => sh`:`,
+  })({}, { notify });
+}
+
+function actionTask(action: Action, script: Script, isRolling: boolean): Task {
+  return defineTask<object, undefined>({
     name: 'undo',
     always: true,
-    title: () => part.title,
+    title: () => action.title,
     fact: () => nothing,
-    diff: () => [...part.paths, ...part.values].map(({ change }) => change),
-    apply: () =>
-      lines(
-        definePutBack,
-        ...part.paths.map(({ script }) => script),
-        reloadUnits,
-        ...part.values.map(({ script }) => script),
-      ),
-  })(
-    {},
-    {
-      notify: part.handlers.map(({ name, script, timeLimit, oneAtATime = isRolling ? name : undefined }) => ({
-        name,
-        script: sh`eval ${script}`,
-        ...(timeLimit !== undefined && { timeLimit }),
-        ...(oneAtATime !== undefined && { oneAtATime }),
-      })),
-    },
-  );
+    diff: () => changesOf(action),
+    undo: () => footprintOfAction(action),
+    apply: () => script,
+  })({}, { notify: handlersOf(action.handlers, isRolling) });
+}
 
-/** Fails if something is not back, or was refused. */
-const verify = (recorded: Recorded, { refused }: Plan) =>
-  defineTask<object, Now>({
+function actionScript({ paths, values }: Action, history: History, trash: string): Script {
+  const secretTrees = history.entries.flatMap(({ lists }) =>
+    lists.flat().filter((item) => item.startsWith('S')),
+  );
+  return lines(
+    sh`store=${history.store} trash=${trash}/files progress=${progressFile(history)}`,
+    defineRestore(history.id),
+    // The list settings must not reach the scripts of values.
+    sh`(`,
+    LISTS,
+    readSecrets,
+    sh`secret_trees=${secretTrees.map((item) => item.slice(1)).join('\n')}
+[ ! -f "$progress" ] || for p in $(cat "$progress"); do ! enter "$p" 2>/dev/null || rm -rf "$staging"; done`,
+    ...pathCalls(paths),
+    reloadUnits,
+    sh`rm -f "$progress" )`,
+    ...values.map(valueCall),
+  );
+}
+
+function verifyTask(history: History, trash: string, { verify }: Execution): Task {
+  const fact = currentFact(history);
+  return defineTask<object, Parameters<typeof verify>>({
     name: 'undo',
     title: () => 'compare with the state before the run',
-    fact: () => nowFact(recorded),
-    diff(now) {
-      const left = planOf(recorded, now).parts.flatMap(({ paths, values }) => [...paths, ...values]);
-      if (left.length > 0)
-        throw new PlayError({
-          kind: 'failed',
-          what: 'undo ran without error, but the host still differs',
-          why: left.map(({ change }) => change.what).join('\n'),
-        });
-      if (refused.length === 0) return [];
-      throw new PlayError({
-        kind: 'failed',
-        what: `undo has refused ${refused.length === 1 ? 'one change' : `${refused.length} changes`}, and has taken back the others`,
-        why: refused.join('\n'),
-        next: `compare by hand: the old files are in ${recorded.folder}`,
-      });
+    fact: () => ({
+      ...fact,
+      script: lines(sh`[ ! -d ${trash} ] || echo trash`, fact.script),
+      parse: (reply) => [fact.parse(reply), reply.stdout.startsWith('trash\n') ? [trash] : []],
+    }),
+    diff(found) {
+      verify(...found);
+      return [];
     },
     apply: () => sh`:`,
   })({});
-
-/** The tasks that carry out a plan. A part without actions stays if it has handlers: an earlier undo may have left them pending. */
-export function tasksOf(recorded: Recorded, plan: Plan, check: boolean): readonly Task[] {
-  const parts = plan.parts.filter(
-    ({ paths, values, handlers }) => [...paths, ...values, ...handlers].length > 0,
-  );
-  return [
-    ...parts.map((part) => putBack(part, recorded)),
-    ...(check ? [] : [flushHandlers(), verify(recorded, plan)]),
-  ];
 }

@@ -1,29 +1,22 @@
-import type { Script } from '../../util/sh.ts';
-import type { Care } from './snapshot.ts';
+// The records of a user are in one private directory on the host, the store:
+//   secrets               the paths, and the keys of the values, to which ts-play has written a secret
+//   RUN/run               a line of JSON: StoredRun
+//   RUN/index             the names of the entries, oldest first; an entry is one batch of changes
+//   RUN/ENTRY.about       a line of JSON: About
+//   RUN/ENTRY.list        the physical paths, each after its Scope; a line `#` ends the paths of a task
+//   RUN/ENTRY.before      a snapshot before the changes, and ENTRY.after a snapshot afterwards
+//   RUN/ENTRY.old/PATH    the old files, and ENTRY.KEY the old values
+//   confirm-ID/           the entries and the timer of a pending `confirmed`
+//   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
-export interface KeptPath {
-  readonly path: string;
-  readonly care: Care;
-  /** If the path is a link, the change is made to its target. */
-  readonly follows: boolean;
-}
+/** Format 1 has neither `#` lines nor `tasks`; see restore/format-1.ts. */
+export const FORMAT = 2;
 
-export interface KeptValue {
-  /** Letters and digits that identify it. */
-  readonly key: string;
-  readonly name: string;
-  readonly read: Script;
-  readonly restore: Script;
-  readonly isSecret: boolean;
-}
-
-/** What one batch of changes touches. */
-export interface Entry {
-  /** Letters and digits; unique in its run. */
-  readonly name: string;
-  readonly paths: readonly KeptPath[];
-  readonly values: readonly KeptValue[];
-}
+/**
+ * How much of a path is recorded. `a`: type, owner and mode. `c`: also a checksum and a copy. `s`: a secret, which gets neither.
+ * A capital letter includes everything below the path. `b`: the backup files next to the path.
+ */
+export type Scope = 'a' | 'c' | 's' | 'A' | 'C' | 'S' | 'b';
 
 /** The file `run`. */
 export interface StoredRun {
@@ -33,36 +26,56 @@ export interface StoredRun {
   readonly who: string;
   /** An ISO time. */
   readonly since: string;
-  /** What has protected the run's changes, in words. Undo lacks that, so it refuses the run. */
+  /** Describes the gates or the lock of the playbook. Undo has neither, so it rejects such a run. */
   readonly guard?: string | undefined;
-  /** Whether `force` may do without the guard: it is the user's own, and no role of ts-play depends on it. */
+  /** Whether `force` may skip the guard: no self-contained role depends on it. */
   readonly isOwnGuard?: boolean | undefined;
-  /** Whether a play has changed only some hosts at a time. */
+  /** Whether a play changed only some hosts at a time. */
   readonly isRolling?: boolean | undefined;
 }
 
+/** A handler, or a task that a rollback repeats like a handler. */
 export interface StoredHandler {
   readonly name: string;
-  readonly script: string;
+  /** Missing if it contains a secret. */
+  readonly script?: string | undefined;
   readonly timeLimit?: number | undefined;
   readonly oneAtATime?: string | undefined;
-  /** The paths and the names of the values of the tasks that notify it. */
-  readonly things?: readonly string[];
+  /** Its position among the handlers of its step. Missing for a task. */
+  readonly rank?: number | undefined;
+  /** The prefix of the markers that the run leaves if the handler fails. */
+  readonly marker?: string | undefined;
 }
 
-/** The file `ENTRY.about`. It has no secret. */
+export interface StoredValue {
+  readonly key: string;
+  readonly name: string;
+  /** Both scripts are missing if the value contains a secret. */
+  readonly read?: string;
+  readonly restore?: string;
+}
+
+export interface StoredTask {
+  /** The keys of its values. */
+  readonly values: readonly string[];
+  /** The names of the handlers that it notifies. */
+  readonly handlers: readonly string[];
+}
+
+/** The file `ENTRY.about`. It contains no secret. */
 export interface About {
-  /** The title of the first task, and how many there are. */
+  /** The title of the first task, and the number of tasks. */
   readonly title: string;
   readonly count: number;
-  readonly values: readonly Readonly<Record<'key' | 'name' | 'read' | 'restore', string>>[];
+  readonly tasks: readonly StoredTask[];
+  readonly values: readonly StoredValue[];
   readonly handlers: readonly StoredHandler[];
-  /** Restarts and reloads by tasks. They count as handlers of this entry and of all earlier entries. */
-  readonly repeats?: readonly StoredHandler[];
-  /** Like those of a handler, for all tasks; only if there is a handler. */
-  readonly things?: readonly string[];
-  /** The paths of each task; only if there are several tasks, and one has several paths. */
-  readonly tasks?: readonly (readonly string[])[];
-  /** What can't be taken back. */
+  /** Restarts and reloads by tasks. They may have loaded any earlier change. */
+  readonly repeats: readonly StoredHandler[];
+  /** Equal for the entries of a step between which no handler ran. */
+  readonly phase: string;
+  /** Whether the tasks were inside `confirmed`. */
+  readonly isConfirmed: boolean;
+  /** Describes the changes that undo does not cover. */
   readonly lost: readonly string[];
 }

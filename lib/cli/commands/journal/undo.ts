@@ -1,9 +1,8 @@
-import { Command } from 'commander';
-import { adHocReporter } from '../../../report/ad-hoc.ts';
+import { Command, InvalidArgumentError } from 'commander';
 import { printable } from '../../../report/text/printable.ts';
 import { openUndoing } from '../../../request/undo.ts';
 import { describeChange } from '../../../run/converge/outcome.ts';
-import type { UndoProposal } from '../../../undo/restore/playbook.ts';
+import type { UndoProposal } from '../../../undo/restore/options.ts';
 import { inputError } from '../../../util/errors.ts';
 import { type AdHocFlags, withRunOptions } from '../../ad-hoc.ts';
 import type { CommandContext } from '../../context.ts';
@@ -11,6 +10,7 @@ import { ask } from '../../process/ask.ts';
 import { failedCommand } from '../../process/failed.ts';
 import { writeErr } from '../../process/terminal.ts';
 import { runCommand } from '../../run-command.ts';
+import { undoReporter } from './undo-reporter.ts';
 
 /** The most lines of one kind that are shown for a host. */
 const MAX_LINES = 200;
@@ -18,6 +18,10 @@ const MAX_LINES = 200;
 interface UndoFlags {
   readonly yes?: boolean;
   readonly force?: boolean;
+  readonly within?: number;
+  readonly loginUser?: string;
+  readonly loginPort?: number;
+  readonly loginAddress?: string;
 }
 
 /** `ts-play undo`. */
@@ -28,27 +32,41 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       'the number of a run, or the name of its records; default: the last one that changed something',
     )
     .option('-y, --yes', 'do not ask')
-    .option('--force', "do without your playbook's gates or lock, and without files that have no copy")
-    .option('-C, --check', 'only show what would be put back')
-    .action(async (run: string | undefined, { yes, force, ...flags }: AdHocFlags & UndoFlags) => {
+    .option(
+      '--force',
+      "skip the playbook's gates and lock, and roll back changes even if related changes must stay",
+    )
+    .option('-C, --check', 'only show what would be restored')
+    .option('--within <seconds>', 'timeout of a rollback that may affect logins; default: 60', integer)
+    .option('--login-user <user>', 'the SSH user after the rollback, if it changes')
+    .option('--login-port <port>', 'the SSH port after the rollback, if it changes', integer)
+    .option('--login-address <address>', 'the address after the rollback, if it changes')
+    .action(async (run: string | undefined, given: AdHocFlags & UndoFlags) => {
+      const { yes, force, within, loginUser: user, loginPort: port, loginAddress: address, ...flags } = given;
+      const login = (user ?? port ?? address) === undefined ? undefined : { user, port, address };
       let isUnasked = false;
       const approve = async (proposals: readonly UndoProposal[]) => {
         writeErr(`${proposals.flatMap(linesOf).map(printable).join('\n')}\n`);
         isUnasked = !process.stdin.isTTY || !process.stderr.isTTY;
-        return !isUnasked && /^y(es)?$/i.test((await ask('Take it back? (y)es, (N)o: ')).trim());
+        return !isUnasked && /^y(es)?$/i.test((await ask('Roll back? (y)es, (N)o: ')).trim());
       };
       const code = await runCommand('undo', flags, {
         args,
         usage: 'ts-play undo',
-        reporter: (options) => adHocReporter(options, true),
+        reporter: undoReporter,
         open: ({ playbook: _, ...changes }, { playbook: _none, ...opening }) =>
-          openUndoing(run, changes, { ...opening, force, approve: yes ? undefined : approve }),
+          openUndoing(run, changes, { ...opening, force, within, login, approve: yes ? undefined : approve }),
       });
       const unasked = () =>
         inputError("undo has changed nothing: it can't ask without a terminal", { next: 'add --yes' });
       exit(isUnasked ? failedCommand(unasked(), flags.output ?? 'plain') : code);
     });
   return withRunOptions(command);
+}
+
+function integer(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
+  return Number(text);
 }
 
 function linesOf({ host, run, changes, handlers, refused, lost }: UndoProposal): readonly string[] {
@@ -58,9 +76,9 @@ function linesOf({ host, run, changes, handlers, refused, lost }: UndoProposal):
     );
   return [
     `${host}: ${run.playbook}, run by ${run.who} at ${run.since} (${run.id})`,
-    ...some('put back', changes.map(describeChange)),
+    ...some('restore', changes.map(describeChange)),
     ...some('run the handler', handlers),
-    ...some('refuse', refused),
-    ...some("can't take back", lost),
+    ...some('keep', refused),
+    ...some("can't roll back", lost),
   ];
 }

@@ -35,15 +35,19 @@ export interface HostKeyCheck {
 
 export async function checkHostKey(target: SshTarget): Promise<HostKeyCheck> {
   const known = await knownKeys(target);
+  // As in OpenSSH: without a key for this port, the host's key for port 22 is accepted. A different key is unknown, not changed.
+  const hasKeys = target.port === 22 || known.some(({ isAuthority }) => !isAuthority);
+  const ofDefaultPort = hasKeys ? [] : await knownKeys({ ...target, port: 22 });
   let accepted: { readonly key: Buffer; readonly verdict: Verdict } | undefined;
   let error: PlayError | undefined;
   return {
-    algorithms: inOrder(known),
+    algorithms: inOrder([...known, ...ofDefaultPort]),
     certificateAlgorithms: known.some(({ isAuthority }) => isAuthority)
       ? Object.values(SIGNATURES).flat().map(certificateAlgorithm)
       : [],
     verify(presented) {
-      const { key, verdict, problem } = judge(target, known, presented);
+      const same = ofDefaultPort.filter((each) => each.key.equals(presented));
+      const { key, verdict, problem } = judge(target, [...known, ...same], presented);
       const refused = refusal(target, verdict, key);
       // A second key exchange on the same connection must present the same key.
       if (accepted && !accepted.key.equals(key)) error = twoKeysError(target);

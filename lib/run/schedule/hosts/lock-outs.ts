@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isRefusal } from '../../../undo/confirmed/login-risk.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Running } from '../running.ts';
-import { isRefusal, logIn } from './login.ts';
+import { logIn } from './login.ts';
 
 const LOGIN_SECONDS = 15;
 

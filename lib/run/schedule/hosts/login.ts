@@ -48,8 +48,3 @@ export async function logIn(
     return asPlayError(thrown, 'failed');
   }
 }
-
-/** Whether the host has answered, and said no. Many more attempts could get the controller banned. */
-export function isRefusal({ kind, what }: PlayError): boolean {
-  return kind === 'failed' || what.includes('refused the login');
-}

@@ -7,6 +7,8 @@ import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import { pendingTimers } from '../../../undo/confirmed/pending.ts';
+import { customStore } from '../../../undo/store/location.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
@@ -32,7 +34,7 @@ export interface PoolOptions {
   readonly redactor: Redactor;
   readonly author: Author;
   readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
-  readonly run: Pick<RunOptions, 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow'>;
+  readonly run: Pick<RunOptions, 'undo' | 'signal' | 'scripts' | 'reconnectSeconds' | 'wait' | 'follow'>;
 }
 
 /** The connections of a run: one for each login of each host, opened when first needed, with one session for each user. */
@@ -190,6 +192,9 @@ export class Pool {
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
+      notices: pendingTimers(customStore(run.undo), (text) =>
+        emit({ type: 'warning', host: host.name, text }),
+      ),
       onWait: (text) => emit({ type: 'warning', host: host.name, text }),
       beforeChange,
     });

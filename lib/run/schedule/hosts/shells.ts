@@ -85,9 +85,9 @@ export class Shells {
     tasks: readonly Task[],
     shell: (on: string | undefined) => Shell,
   ): Promise<StepRecords> {
-    const { StepRecords } = await import('../../../undo/record/step-records.ts');
+    const { stepRecords } = await import('./recorded-step.ts');
     const target = (on = name) => ({ host: this.#host(on), become: this.#planned.play.become });
-    return new StepRecords({ tasks, shell, target, running: this.#running });
+    return stepRecords(tasks, () => shell(undefined), target, this.#running);
   }
 
   /** Where a host's task runs, and as whom. */

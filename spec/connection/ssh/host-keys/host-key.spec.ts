@@ -73,9 +73,19 @@ describe('host keys', () => {
     assert.ok(next?.includes('--accept-new'), next);
   });
 
-  it('ignores an entry without a port when the port is not 22', async () => {
-    await writeFile(known, `127.0.0.1 ${ed25519.line}\n127.0.0.1 ${other.line}\n`);
+  it('accepts the key of port 22 on a port without an entry, as OpenSSH does', async () => {
+    await writeFile(known, `127.0.0.1 ${ed25519.line}\n`);
+    await connects();
+  });
+
+  it('treats a key that differs from the key of port 22 as unknown', async () => {
+    await writeFile(known, `127.0.0.1 ${other.line}\n`);
     assert.match((await refusal()).what, /is unknown/);
+  });
+
+  it('ignores the key of port 22 if the port has an entry', async () => {
+    await writeFile(known, `127.0.0.1 ${ed25519.line}\n${name} ${other.line}\n`);
+    assert.match((await refusal()).what, /has CHANGED/);
   });
 
   it('refuses a changed key, with the place of the old one', async () => {

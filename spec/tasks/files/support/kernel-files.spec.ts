@@ -43,6 +43,6 @@ describe('a file in /proc', () => {
 
   it('is named by undo, which has no record of it', async () => {
     await world().change([file({ path, content })]);
-    assert.match((await world().undo()).said, /can't take back "file \/proc/);
+    assert.match((await world().undo()).said, /can't roll back "file \/proc/);
   });
 });

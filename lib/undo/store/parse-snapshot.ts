@@ -1,4 +1,4 @@
-/** What is at a path, as `look` prints it. */
+/** What is at a path, as `snapshot` prints it. */
 export interface Node {
   /** In hex, with the type. */
   readonly mode: string;
@@ -17,23 +17,28 @@ export interface Node {
 }
 
 /** The state of some paths and values at one time. */
-export interface States {
+export interface Snapshot {
   /** A path that is not here does not exist. */
   readonly nodes: ReadonlyMap<string, Node>;
   /** Directories whose contents are not known. */
   readonly unlisted: readonly string[];
+  /** Paths that changed during a task, but not through the task. */
+  readonly unmanaged: ReadonlySet<string>;
+  readonly checksums: ReadonlyMap<string, string>;
   readonly values: ReadonlyMap<string, { readonly sha256: string; readonly text: string }>;
 }
 
-/** Parses the output of `look` and `value`. */
-export function parseStates(lines: readonly string[]): States {
+/** Parses the output of `snapshot` and `value`. */
+export function parseSnapshot(lines: readonly string[]): Snapshot {
   const nodes = new Map<string, Node>();
   const unlisted: string[] = [];
   const values = new Map<string, { sha256: string; text: string }>();
+  const unmanaged = new Set<string>();
+  const checksums = new Map<string, string>();
   let link: Node | undefined;
   for (const line of lines) {
     const path = line.slice(line.indexOf('/'));
-    const [, care, mode, uid = '', gid = '', stamp = '', links = 1, inode] =
+    const [, scope, mode, uid = '', gid = '', stamp = '', links = 1, inode] =
       /^([ac]):(\w+):(\d+):(\d+):([^/#]*)(?:#(\d+)#(\d+))?/.exec(line) ?? [];
     const [, escaped, sum] = /^(\\?)([0-9a-f]{64}) {2}\//.exec(line) ?? [];
     const [, key, sha256 = '', text = ''] = /^value (\w+) (\w+) ?(.*)/.exec(line) ?? [];
@@ -44,20 +49,23 @@ export function parseStates(lines: readonly string[]): States {
         uid,
         gid,
         stamp,
-        hasContent: care === 'c',
+        hasContent: scope === 'c' || nodes.get(path)?.hasContent === true,
         links: Number(links),
-        inode,
+        inode: inode ?? nodes.get(path)?.inode,
       });
     else if (key !== undefined) values.set(key, { sha256, text });
     else if (line.startsWith('! ')) unlisted.push(path);
+    else if (line.startsWith('unmanaged ')) unmanaged.add(path);
     else if (line.startsWith('link ')) link = nodes.get(path);
     else if (line.startsWith('to ') && link) link.target = line.slice(3);
     else if (sum !== undefined) {
-      const node = nodes.get(escaped ? path.replaceAll(/\\(.)/g, (_, c) => (c === 'r' ? '\r' : c)) : path);
+      const name = escaped ? path.replaceAll(/\\(.)/g, (_, c) => (c === 'r' ? '\r' : c)) : path;
+      const node = nodes.get(name);
+      checksums.set(name, sum);
       if (node) node.sha256 = sum;
     }
   }
-  return { nodes, unlisted, values };
+  return { nodes, unlisted, unmanaged, checksums, values };
 }
 
 export function typeOf(node: Node | undefined): string {
@@ -77,4 +85,13 @@ export function describeNode(node: Node | undefined): string {
   if (node === undefined) return 'absent';
   const mode = (Number.parseInt(node.mode, 16) & 0o7777).toString(8).padStart(4, '0');
   return `${typeOf(node)} ${node.uid}:${node.gid} ${mode}`;
+}
+
+export function hasSameAttributes(one: Node | undefined, other: Node | undefined): boolean {
+  return describeNode(one) === describeNode(other);
+}
+
+/** In bytes. */
+export function sizeOf(node: Node | undefined): number {
+  return Number.parseInt(node?.stamp ?? '0', 10);
 }

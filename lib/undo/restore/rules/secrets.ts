@@ -1,10 +1,29 @@
-import { type Node, typeOf } from './states.ts';
+// A rollback gives no further user access to a secret, and does not delete the last backup of a secret.
+import { type Node, typeOf } from '../../store/parse-snapshot.ts';
+import { withoutBackupSuffix } from '../history.ts';
+import { pathRule } from './rule.ts';
+
+export const secretsStayPrivate = pathRule(({ current, restored }) => {
+  const staying = new Map([...current.secrets].filter(([path]) => !restored.get(path)?.isReplaced));
+  return ({ path, now, original, isReplaced }) => {
+    const exposed = !isReplaced && now && original && exposedSecret(path, now, original, staying);
+    return exposed ? `its old owner or mode would expose the secret in ${exposed}` : undefined;
+  };
+});
+
+export const backupsStayWithTheirFile = pathRule(({ kept }) => {
+  const names = new Set(kept.map(({ name }) => name));
+  return ({ path, original }) => {
+    const file = withoutBackupSuffix(path);
+    return !original && names.has(file) ? `it is the backup of ${file}, which can't be restored` : undefined;
+  };
+});
 
 /**
  * The secret file that other users could reach if a path got its old attributes; undefined if there is none.
  * @param secrets the files whose secret stays on the host, with their modes
  */
-export function exposedSecret(
+function exposedSecret(
   path: string,
   now: Node,
   old: Node,

@@ -1,0 +1,39 @@
+import { adHocReporter } from '../../../report/ad-hoc.ts';
+import type { Reporter, ReporterOptions } from '../../../report/options.ts';
+import { printable } from '../../../report/text/printable.ts';
+import { plural } from '../../../report/text/text.ts';
+import { describeResults, type UndoResult } from '../../../undo/restore/result.ts';
+
+/** Shows undo like an ad hoc command. The last line counts what was restored and what remains. */
+export function undoReporter(options: ReporterOptions): Reporter {
+  const inner = adHocReporter(options, true);
+  const results: UndoResult[] = [];
+  let failed: readonly string[] = [];
+  let check = false;
+  return {
+    onEvent(event) {
+      inner.onEvent(event);
+      if (event.type === 'run') check = event.check;
+      if (event.type === 'report') results.push(event.data as UndoResult);
+      if (event.type !== 'recap') return;
+      const hosts = Object.entries(event.hosts);
+      failed = hosts.flatMap(([name, host]) => (host.failed + host.unreachable > 0 ? name : []));
+      failed = [...new Set([...failed, ...(event.interrupted ?? []).map(({ host }) => host)])];
+    },
+    async end() {
+      await inner.end();
+      if (results.length + failed.length === 0) return;
+      const saved = results.flatMap(({ host, trash }) =>
+        trash.map((path) => `${host}: the replaced files are in ${path}`),
+      );
+      const unknown = failed.filter((name) => !results.some(({ host }) => host === name)).length;
+      const counts = [
+        results.length > 0 && describeResults(results, check),
+        unknown > 0 && `no result from ${plural(unknown, 'host')}`,
+        failed.length > unknown && `${plural(failed.length - unknown, 'host')} failed`,
+      ];
+      const text = [...saved, `undo: ${counts.filter(Boolean).join('; ')}`].map(printable).join('\n');
+      await new Promise((resolve) => options.stderr.write(`${text}\n`, resolve));
+    },
+  };
+}

@@ -1,0 +1,45 @@
+// What recording and `confirmed` need from the engine. lib/run/schedule/hosts/recorded-step.ts provides it.
+import type { Author } from '../host/lease/apply-record.ts';
+import type { Shell } from '../host/session.ts';
+import type { Login } from '../model/flow/confirmation.ts';
+import type { Playbook } from '../model/play.ts';
+import type { Apply, Assessment, Task } from '../model/task.ts';
+import type { PlayError } from '../util/errors.ts';
+
+/** A change that is about to be sent to a host. */
+export interface TaskChange {
+  readonly task: Task;
+  readonly assessment: Assessment;
+  readonly apply: Apply;
+}
+
+/** A host with one way to log in. */
+export interface HostLogin {
+  readonly name: string;
+  readonly loginUser: string;
+  /** The user after `become`. */
+  readonly user: string;
+  /** Whether the play has replaced the login of the inventory, which undo uses. */
+  readonly isPlayLogin: boolean;
+  with(login: Login): HostLogin;
+  /** Opens a new connection, and becomes the user. @returns the shell, or the reason for the failure */
+  logIn(seconds: number): Promise<Pick<Shell, 'ask'> | PlayError>;
+  /** Makes the run try this login if it can't reconnect in the usual way. */
+  useAsFallback(): void;
+  /** Makes the run try this login at its end, and warn about the task if it fails. */
+  verifyAtEnd(task: string): void;
+}
+
+/** One step on one host. */
+export interface RecordedStep {
+  readonly tasks: readonly Task[];
+  readonly author: Author;
+  readonly playbook: Playbook;
+  /** Whether the run writes records, or their directory. */
+  readonly setting: boolean | string;
+  readonly signal: AbortSignal | undefined;
+  /** @param on the host of a delegated task */
+  host(on?: string): HostLogin;
+  shell(): Shell;
+  warn(text: string): void;
+}

@@ -1,0 +1,64 @@
+import { randomBytes } from 'node:crypto';
+import { handlersOf, isHandlerTask, notified } from '../../model/handler.ts';
+import type { Task } from '../../model/task.ts';
+import { lines, type Script } from '../../util/sh.ts';
+import type { StoredHandler } from '../store/format.ts';
+import type { Footprint, RecordedPath, RecordedValue } from './footprint.ts';
+
+export interface RecordedTask extends Footprint {
+  readonly task: Task;
+}
+
+export interface EntryHandler extends Omit<StoredHandler, 'script'> {
+  readonly script: Script;
+}
+
+/** What one batch of changes touches. The records for undo and the timer of `confirmed` are both written from it. */
+export interface Entry {
+  /** Letters and digits; unique in its run. */
+  readonly name: string;
+  readonly phase: string;
+  readonly tasks: readonly RecordedTask[];
+  readonly paths: readonly RecordedPath[];
+  readonly values: readonly RecordedValue[];
+  readonly unmanaged: Script | undefined;
+  readonly handlers: readonly EntryHandler[];
+  readonly repeats: readonly EntryHandler[];
+}
+
+export function randomId(): string {
+  return randomBytes(6).toString('hex');
+}
+
+/** @param step all tasks of the step, with its handlers */
+export function entryOf(tasks: readonly RecordedTask[], step: readonly Task[], phase: string): Entry {
+  const unmanaged = tasks.flatMap((each) => each.unmanaged ?? []);
+  return {
+    name: randomId(),
+    phase,
+    tasks,
+    paths: tasks.flatMap(({ paths }) => paths),
+    values: tasks.flatMap(({ values }) => values),
+    unmanaged: unmanaged.length > 0 ? lines(...unmanaged) : undefined,
+    handlers: notifiedHandlers(
+      tasks.map(({ task }) => task),
+      step,
+    ),
+    repeats: tasks.flatMap(({ repeat, task: { options } }) =>
+      repeat ? { ...repeat, timeLimit: options.timeLimit, oneAtATime: options.oneAtATime } : [],
+    ),
+  };
+}
+
+function notifiedHandlers(tasks: readonly Task[], step: readonly Task[]): readonly EntryHandler[] {
+  if (tasks.flatMap(notified).length === 0) return [];
+  const order = handlersOf([...step, ...tasks]).map(({ name }) => name);
+  return handlersOf(tasks).map(({ name, script, afterUndo = script, timeLimit, oneAtATime }) => ({
+    name,
+    script: afterUndo,
+    timeLimit,
+    oneAtATime,
+    rank: order.indexOf(name),
+    marker: step.filter(isHandlerTask).find(({ title }) => title === name)?.markerPrefix,
+  }));
+}

@@ -1,0 +1,98 @@
+// One deployment may take several runs: a failed run, then retries or `resume`. The journals name the candidates, and the records decide.
+import { basename } from 'node:path';
+import type { RecordPlace } from '../../model/resources/undo.ts';
+import { EXIT } from '../../model/results/exit-code.ts';
+import type { RecordedRun } from '../../model/results/recorded-run.ts';
+
+/** A run that starts later than this after a failed run is not treated as its retry. */
+const RETRY_MS = 60 * 60 * 1000;
+
+/** A run that may have to be rolled back together with the later runs. */
+export interface Attempt {
+  readonly places: readonly RecordPlace[];
+  /** `resumed` and `retried`: by the next attempt. `previous`: it is unrelated, but the later runs reported no change. */
+  readonly relation: 'selected' | 'resumed' | 'retried' | 'previous';
+}
+
+export type Journal = RecordedRun & { readonly file: string };
+
+export function placesOf({ events }: RecordedRun): readonly RecordPlace[] {
+  return events.flatMap(({ event }) => (event.type === 'applying' && event.record ? event.record : []));
+}
+
+export function hasChangedTask({ events }: RecordedRun): boolean {
+  return events.some(({ event }) => event.type === 'task' && event.status === 'changed');
+}
+
+/**
+ * The selected run and its earlier attempts, newest first.
+ * @param earlier the earlier runs with the same inventory, newest first
+ * @param isNamed whether the operator gave its number; then only the runs that it resumed belong to it
+ */
+export async function attemptsOf(
+  selected: Journal,
+  earlier: AsyncIterable<Journal>,
+  isNamed: boolean,
+): Promise<readonly Attempt[]> {
+  const attempts: Attempt[] = [{ places: placesOf(selected), relation: 'selected' }];
+  let [later, hasChanged] = [selected, hasChangedTask(selected)];
+  for await (const run of earlier) {
+    const resumed = later.start.request?.resume;
+    const places = placesOf(run);
+    if (resumed !== undefined) {
+      if (numberOf(String(resumed)) !== numberOf(run.file)) continue;
+      attempts.push({ places, relation: 'resumed' });
+    } else if (isNamed || (places.length === 0 && hasChangedTask(run))) break;
+    else if (isRetry(later, run)) attempts.push({ places, relation: 'retried' });
+    else if (places.length === 0) continue;
+    else if (hasChanged) break;
+    else attempts.push({ places, relation: 'previous' });
+    [later, hasChanged] = [run, hasChanged || hasChangedTask(run)];
+  }
+  return attempts.filter(({ places }) => places.length > 0);
+}
+
+function numberOf(journal: string): number {
+  return Number.parseInt(basename(journal), 10);
+}
+
+/** Whether a run repeats the tasks of a run that failed shortly before. */
+function isRetry(later: RecordedRun, run: RecordedRun): boolean {
+  const ended = Date.parse(run.start.started) + (run.events.at(-1)?.at ?? 0);
+  if (later.start.playbook !== run.start.playbook || Date.parse(later.start.started) - ended > RETRY_MS)
+    return false;
+  const titles = new Set(later.events.flatMap(({ event }) => (event.type === 'task' ? event.task : [])));
+  const isRepeated = run.events.every(
+    ({ event }) => event.type !== 'task' || event.status !== 'changed' || titles.has(event.task),
+  );
+  return isRepeated && hasFailed(run);
+}
+
+/** A host that was never reached does not count: a fleet may always have one. */
+function hasFailed(run: RecordedRun): boolean {
+  const last = run.events.at(-1)?.event;
+  if (last?.type !== 'recap') return true;
+  if (last.exitCode !== EXIT.unreachable) return last.exitCode !== EXIT.ok;
+  return placesOf(run).some(({ host }) => last.hosts[host]?.unreachable || last.hosts[host]?.failed);
+}
+
+/**
+ * The attempts to roll back. A run that changed a path of the failed run again had other inputs, so it is no retry.
+ * @param changesOf identifies the paths and values that an attempt changed on all hosts
+ */
+export function chooseAttempts<T extends Pick<Attempt, 'relation'>>(
+  attempts: readonly T[],
+  changesOf: (attempt: T) => { readonly paths: readonly string[]; readonly hasChanges: boolean },
+): readonly T[] {
+  const later = new Set<string>();
+  let hasLaterChanges = false;
+  const end = attempts.findIndex((attempt) => {
+    const { paths, hasChanges } = changesOf(attempt);
+    if (attempt.relation === 'previous' && hasLaterChanges) return true;
+    if (attempt.relation === 'retried' && paths.some((path) => later.has(path))) return true;
+    for (const path of paths) later.add(path);
+    hasLaterChanges ||= hasChanges;
+    return false;
+  });
+  return end < 0 ? attempts : attempts.slice(0, end);
+}

@@ -1,0 +1,98 @@
+// Tells what a rollback has restored and what remains, from the state of the host after it.
+import { PlayError } from '../../util/errors.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { isApart } from './actions.ts';
+import type { Current } from './current.ts';
+import { differencesOf } from './differences.ts';
+import { hasChanges } from './history.ts';
+import type { Plan } from './plan.ts';
+import { handlersAfter } from './rules/consistent.ts';
+import { pathsIn } from './rules/rule.ts';
+
+/** The most remaining changes that an error lists. */
+const MAX_LINES = 50;
+
+/** The result on one host: the `data` of the report `undo`. In check mode it is a prediction. */
+export interface UndoResult {
+  readonly host: string;
+  /** The number of paths and values that this undo has restored. */
+  readonly restored: number;
+  /** The changes that undo covers but has not restored, each with its reason. */
+  readonly remaining: readonly string[];
+  /** The changes that undo does not cover, such as commands and packages. */
+  readonly irreversible: readonly string[];
+  /** The directories on the host with the files that were removed or overwritten. */
+  readonly trash: readonly string[];
+}
+
+/** @param after the state after the rollback; without it, the result is predicted */
+export function resultOf(host: string, plan: Plan, after?: Current): UndoResult {
+  const { history, kept } = plan;
+  const reasons = new Map([...kept].map(([{ name }, reason]) => [name, reason]));
+  const left = new Set((after ? differencesOf(history, after) : [...kept.keys()]).map(({ name }) => name));
+  const restored = plan.restored.filter(({ name }) => !left.has(name));
+  const skipped = restored.flatMap((each) =>
+    handlersAfter(each, history).filter(({ script }) => script === undefined),
+  );
+  const remaining = [
+    ...[...reasons].flatMap(([name, reason]) => (left.has(name) ? `${name}: ${reason}` : [])),
+    ...[...left].flatMap((name) =>
+      reasons.has(name) ? [] : `${name}: it still differs from its state before the run`,
+    ),
+    ...new Set(skipped.map(({ name }) => `"${name}": it contains a secret, so run it yourself`)),
+    ...(history.isComplete
+      ? []
+      : ['further changes: their records were too large, or the disk was nearly full']),
+  ];
+  const irreversible = [
+    ...new Set(history.entries.flatMap(({ about }) => about.lost)),
+    ...lostHardLinks(plan),
+  ];
+  return { host, restored: restored.length, remaining, irreversible, trash: [] };
+}
+
+function lostHardLinks({ restored }: Plan): readonly string[] {
+  const byInode = groupBy(pathsIn(restored).filter(isApart), ({ original }) => original?.inode ?? '');
+  return [...byInode.values()]
+    .flatMap((names) => names.filter(({ original }) => names.length < (original?.links ?? 1)))
+    .map(({ path }) => `all hard links of ${path}: it is restored as a separate file`);
+}
+
+export function sumOf(results: readonly UndoResult[]): Omit<UndoResult, 'host'> {
+  return {
+    restored: results.reduce((sum, { restored }) => sum + restored, 0),
+    remaining: results.flatMap(({ remaining }) => remaining),
+    irreversible: results.flatMap(({ irreversible }) => irreversible),
+    trash: results.flatMap(({ trash }) => trash),
+  };
+}
+
+/** `3 restored, 1 remaining, 2 not covered by undo`. */
+export function describeResults(results: readonly UndoResult[], check: boolean): string {
+  const { restored, remaining, irreversible } = sumOf(results);
+  return [
+    `${restored} ${check ? 'to restore' : 'restored'}`,
+    `${remaining.length} remaining`,
+    ...(irreversible.length > 0 ? [`${irreversible.length} not covered by undo`] : []),
+  ].join(', ');
+}
+
+/** Why the host has failed; undefined if its rollback is complete. @param plans one for each user */
+export function failureOf({ remaining }: UndoResult, plans: readonly Plan[]): PlayError | undefined {
+  const more = remaining.length - MAX_LINES;
+  if (remaining.length > 0)
+    return new PlayError({
+      kind: 'failed',
+      what: `undo could not roll back ${remaining.length === 1 ? 'one change' : `${remaining.length} changes`}`,
+      why: [...remaining.slice(0, MAX_LINES), ...(more > 0 ? [`and ${more} more`] : [])].join('\n'),
+      next: `compare by hand: the old files are in ${plans.map(({ history }) => `${history.store}/${history.id}`).join(' and ')}`,
+    });
+  if (plans.some(({ history }) => hasChanges(history))) return undefined;
+  const entries = plans.flatMap(({ history }) => history.entries);
+  if (entries.every(({ about }) => about.lost.length + about.repeats.length === 0)) return undefined;
+  return new PlayError({
+    kind: 'failed',
+    what: 'undo restored nothing: it covers none of the changes of this run',
+    next: 'reverse them with a playbook; for an earlier run, see ts-play runs, then type ts-play undo RUN',
+  });
+}

@@ -1,0 +1,191 @@
+import type { Task } from '../../model/task.ts';
+import { fail } from '../../tasks/commands/messages.ts';
+import { PlayError } from '../../util/errors.ts';
+import type { StoredRun } from '../store/format.ts';
+import { customStore } from '../store/location.ts';
+import { actionsOf, changesOf } from './actions.ts';
+import type { Attempt } from './attempts.ts';
+import { currentFact } from './current.ts';
+import { isRemovedWithoutCopy } from './history.ts';
+import type { UndoOptions, UndoProposal } from './options.ts';
+import { type Plan, planOf } from './plan.ts';
+import { timerSeconds } from './protection.ts';
+import { describeResults, failureOf, resultOf, sumOf, type UndoResult } from './result.ts';
+import { type Account, type Context, historyIn, loadAccounts, runsToUndo } from './survey.ts';
+import { tasksOf } from './tasks.ts';
+
+const NO_RECORDS = 'has no records of this run: they have expired, or were never written';
+const MAX_SECONDS = 3600;
+
+/** One `ts-play undo`: loads the records, plans, asks, and collects the results of each host. */
+export class Rollback {
+  readonly #options: UndoOptions;
+  readonly #attempts: readonly Attempt[];
+  /** By the index of the target. */
+  readonly #accounts = new Map<number, readonly Account[]>();
+  readonly #results = new Map<Account, { readonly plan: Plan; readonly result: UndoResult }>();
+  /** Newest first. */
+  #runs: readonly StoredRun[] = [];
+
+  constructor(options: UndoOptions, attempts: readonly Attempt[]) {
+    this.#options = options;
+    this.#attempts = attempts;
+  }
+
+  async load(target: number, context: Context): Promise<readonly Account[]> {
+    const { id, store } = this.#options;
+    const ids = [id ?? [], ...this.#attempts.map(({ places }) => places[0]?.id ?? [])].flat();
+    const accounts = await loadAccounts(context, customStore(store), ids);
+    this.#accounts.set(target, accounts);
+    return accounts;
+  }
+
+  /** The tasks of each host of a target. @throws PlayError `failed` if the run can't be rolled back at all */
+  async tasks(target: number, context: Context): Promise<ReadonlyMap<string, readonly Task[]>> {
+    const accounts = await this.load(target, context);
+    if (accounts.length === 0) return new Map();
+    if (this.#runs.length === 0) this.#selectRuns(context);
+    const plans = await this.#approvedPlans(accounts, context);
+    if (plans === undefined) return new Map();
+    return new Map(
+      accounts.map((account) => {
+        const plan = plans.get(account);
+        return [
+          account.host,
+          plan ? this.#tasksOf(account, plan, context) : this.#withoutRecords(account, context),
+        ];
+      }),
+    );
+  }
+
+  #selectRuns({ warn }: Context): void {
+    const { id, force } = this.#options;
+    const runs = runsToUndo([...this.#accounts.values()].flat(), this.#attempts, id);
+    for (const run of runs) {
+      if (run.guard !== undefined && !(force && run.isOwnGuard)) throw guardError(run);
+      if (run.guard !== undefined) warn(`undo skips ${run.guard} of ${run.playbook}`);
+      if (id !== undefined && run.id !== id)
+        warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
+    }
+    this.#runs = runs;
+  }
+
+  /** The accounts of a host that have something to roll back. */
+  #recordedOn(host: string): readonly Account[] {
+    const all = [...this.#accounts.values()].flat();
+    return all.filter((each) => each.host === host && this.#runs.some(({ id }) => each.records.has(id)));
+  }
+
+  /** Only a journal tells that the run has changed a host without records. */
+  #withoutRecords({ host }: Account, { warn }: Context): readonly Task[] {
+    const [selected] = this.#attempts;
+    if (!selected && this.#options.id !== undefined) warn(`${host} ${NO_RECORDS}`);
+    const users = new Set(selected?.places.flatMap((place) => (place.host === host ? [place.become] : [])));
+    return users.size > this.#recordedOn(host).length ? [fail(`the host ${NO_RECORDS}`)] : [];
+  }
+
+  /** @returns undefined if the operator declines */
+  async #approvedPlans(
+    accounts: readonly Account[],
+    context: Context,
+  ): Promise<ReadonlyMap<Account, Plan> | undefined> {
+    const { approve } = this.#options;
+    const [run] = this.#runs;
+    const planAll = async () =>
+      new Map((await Promise.all(accounts.map((each) => this.#plan(each, context)))).flat());
+    const plans = await planAll();
+    if (
+      !approve ||
+      !run ||
+      context.check ||
+      [...plans.values()].every(({ restored }) => restored.length === 0)
+    )
+      return plans;
+    const isApproved = await approve([...plans].map(([{ host }, plan]) => proposalOf(host, run, plan)));
+    // The hosts may have changed while the question was open.
+    return isApproved ? planAll() : undefined;
+  }
+
+  async #plan(account: Account, { query }: Context): Promise<readonly (readonly [Account, Plan])[]> {
+    const recorded = this.#recordedOn(account.host);
+    if (!recorded.includes(account)) return [];
+    const history = historyIn(account, this.#runs);
+    const removedElsewhere = recorded
+      .flatMap((other) => (other === account ? [] : historyIn(other, this.#runs).paths))
+      .flatMap((each) => (isRemovedWithoutCopy(each) ? each.path : []));
+    const answers = await query([{ name: account.host }], currentFact(history));
+    const force = this.#options.force ?? false;
+    return [...answers.values()].map((current) => [
+      account,
+      planOf(history, current, { force, removedElsewhere }),
+    ]);
+  }
+
+  #tasksOf(account: Account, plan: Plan, context: Context): readonly Task[] {
+    const { host } = account;
+    const { force = false, login, within } = this.#options;
+    const predicted = resultOf(host, plan);
+    for (const text of predicted.irreversible) context.warn(`${host}: undo can't roll back ${text}`);
+    if (context.check) {
+      for (const text of predicted.remaining) context.warn(`${host}: undo would keep ${text}`);
+      this.#report(account, plan, predicted, context);
+    }
+    const actions = actionsOf(plan);
+    const isRolling = this.#runs.some((run) => run.isRolling);
+    const seconds = timerSeconds(plan, actions, force);
+    // The timer also runs while a host waits for the handlers of the other hosts.
+    const takesTurns = isRolling || actions.some(({ handlers }) => handlers.some((each) => each.oneAtATime));
+    const turns = takesTurns ? context.hosts.length : 1;
+    return tasksOf(plan, actions, {
+      check: context.check,
+      isRolling,
+      confirmation: seconds ? { login, within: within ?? Math.min(seconds * turns, MAX_SECONDS) } : undefined,
+      verify: (after, trash) => {
+        const failure = this.#report(account, plan, { ...resultOf(host, plan, after), trash }, context);
+        if (failure) throw failure;
+      },
+    });
+  }
+
+  /** Reports a host when all its accounts have a result: an earlier failure would skip the others. @returns its failure */
+  #report(account: Account, plan: Plan, result: UndoResult, context: Context): PlayError | undefined {
+    const { host } = account;
+    this.#results.set(account, { plan, result });
+    const accounts = this.#recordedOn(host);
+    const finished = accounts.flatMap((each) => this.#results.get(each) ?? []);
+    if (finished.length < accounts.length) return undefined;
+    const data = { host, ...sumOf(finished.map((each) => each.result)) };
+    const saved = data.trash.map((directory) => `; the replaced files are in ${directory}`).join('');
+    context.report({
+      title: 'undo',
+      text: `${host}: ${describeResults([data], context.check)}${saved}`,
+      data,
+    });
+    return failureOf(
+      data,
+      finished.map((each) => each.plan),
+    );
+  }
+}
+
+function guardError({ playbook, guard, isOwnGuard }: StoredRun): PlayError {
+  return new PlayError({
+    kind: 'failed',
+    what: `undo refuses this run of ${playbook}, and has changed nothing`,
+    why: `the playbook protects its changes with ${guard}; undo would change all hosts at once, without that protection`,
+    next: `restore the old variables, and run the playbook again${isOwnGuard ? '; or add --force, and --limit for one host at a time' : ''}`,
+  });
+}
+
+function proposalOf(host: string, { id, playbook, who, since }: StoredRun, plan: Plan): UndoProposal {
+  const actions = actionsOf(plan);
+  const { remaining, irreversible } = resultOf(host, plan);
+  return {
+    host,
+    run: { id, playbook, who, since },
+    changes: actions.flatMap(changesOf),
+    handlers: [...new Set(actions.toReversed().flatMap(({ handlers }) => handlers.map(({ name }) => name)))],
+    refused: remaining,
+    lost: irreversible,
+  };
+}

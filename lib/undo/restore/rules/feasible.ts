@@ -1,0 +1,69 @@
+// Finds the changes that would fail on the host, so that a rollback does not stop halfway.
+import { posix } from 'node:path';
+import { parentsOf } from '../../../model/resources/resource.ts';
+import { type Node, sizeOf, typeOf } from '../../store/parse-snapshot.ts';
+import type { PathDifference } from '../differences.ts';
+import { type Draft, pathRule } from './rule.ts';
+
+/** The bytes that a file is assumed to take beyond its content, for its last block and its directory. */
+const OVERHEAD = 8192;
+
+export const directoryIsEmpty = pathRule(({ current, restored }) => ({ path }) => {
+  const child = current.children
+    .get(path)
+    ?.find((each) => !restored.has(each) || restored.get(each)?.original);
+  return child && `it contains ${posix.basename(child)}`;
+});
+
+export const parentExists = pathRule(({ current, restored }) => ({ path, original }) => {
+  const parent = posix.dirname(path);
+  const node = restored.has(parent) ? restored.get(parent)?.original : current.nodes.get(parent);
+  if (!original || parent === '/' || typeOf(node) === 'directory') return undefined;
+  return 'its directory is missing, or is a link now';
+});
+
+export const userHasPermission = pathRule(
+  (draft) => (difference) =>
+    isPermitted(difference, draft) ? undefined : 'this user has no permission to restore it',
+);
+
+function isPermitted(
+  { path, original, now, isReplaced, at }: PathDifference,
+  { current, restored }: Draft,
+): boolean {
+  const { uid, gids, nodes, unreadable, unwritable } = current;
+  const parent = posix.dirname(path);
+  const canOwn = (node: Node) =>
+    uid === '0' || (node.uid === uid && [...gids, now?.gid, nodes.get(parent)?.gid].includes(node.gid));
+  if (!isReplaced) return [original, now].every((node) => node && canOwn(node));
+  if (typeOf(now) === 'file' && unreadable.has(path)) return false;
+  const hasSameOwner = original?.uid === now?.uid && original?.gid === now?.gid;
+  if (typeOf(now) === 'file' && typeOf(original) === 'file' && hasSameOwner && !unwritable.has(path))
+    return true;
+  const isParentRestoredFirst =
+    (restored.get(parent)?.at ?? -1) >= at && restored.get(parent)?.original !== undefined;
+  return (!unwritable.has(parent) || isParentRestoredFirst) && (!original || canOwn(original));
+}
+
+/** The trash needs space for the current file, unless it can be renamed, and the directory needs space for the old file. */
+export const diskHasSpace = pathRule(({ current: { disks }, history }) => {
+  const used = new Map<string, number>();
+  const trash = disks.get(history.store);
+  return ({ path, original, now, isReplaced }) => {
+    const own = [...parentsOf(path), '/'].map((each) => disks.get(each)).find(Boolean);
+    if (!isReplaced || !own || !trash) return undefined;
+    const isRenamed = !original && now?.links === 1 && own.device === trash.device;
+    const saved = typeOf(now) === 'file' && !isRenamed ? sizeOf(now) + OVERHEAD : 0;
+    const next = new Map(used);
+    for (const [{ device, free }, bytes] of [
+      [trash, saved],
+      [own, original ? sizeOf(original) + OVERHEAD : 0],
+    ] as const) {
+      const total = (next.get(device) ?? 0) + bytes;
+      if (total > free) return 'the disk has no space to save the current file and restore the old file';
+      next.set(device, total);
+    }
+    for (const [device, total] of next) used.set(device, total);
+    return undefined;
+  };
+});

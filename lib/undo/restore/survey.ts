@@ -1,0 +1,90 @@
+// Loads the records of all hosts and users before anything is planned.
+import type { StepContext } from '../../model/step.ts';
+import { PlayError } from '../../util/errors.ts';
+import type { StoredRun } from '../store/format.ts';
+import { type Attempt, chooseAttempts } from './attempts.ts';
+import { type History, hasChanges, historyOf } from './history.ts';
+import { type Records, recordsFact, type Store, storeFact } from './read.ts';
+
+export type Context = Pick<StepContext<unknown>, 'query' | 'warn' | 'report' | 'check'> & {
+  readonly hosts: readonly { readonly name: string }[];
+};
+
+/** The records of one user on one host. */
+export interface Account {
+  readonly host: string;
+  readonly store: Store;
+  /** By the name of the run. */
+  readonly records: ReadonlyMap<string, Records>;
+}
+
+/** @param ids the runs to load; default: the newest run that the hosts have recorded */
+export async function loadAccounts(
+  { hosts, query }: Context,
+  custom: string | undefined,
+  ids: readonly string[],
+): Promise<readonly Account[]> {
+  const stores = await query(hosts, storeFact(custom));
+  const wanted = ids.length > 0 ? ids : [newestFirst([...stores.values()])[0]?.id];
+  const accounts = [...stores].map(async ([host, store]) => {
+    const runs = store.runs.filter(({ id }) => wanted.includes(id));
+    const answers = await Promise.all(
+      runs.map((run) => query([{ name: host }], recordsFact(store.directory, run))),
+    );
+    const records = answers.flatMap((answer) => answer.get(host) ?? []);
+    return { host, store, records: new Map(records.map((each) => [each.run.id, each])) };
+  });
+  return Promise.all(accounts);
+}
+
+function newestFirst(stores: readonly Store[]): readonly StoredRun[] {
+  return stores.flatMap(({ runs }) => runs).sort((a, b) => (a.since < b.since ? 1 : -1));
+}
+
+/** The runs to roll back, newest first. @throws PlayError `failed` if no host has records of the selected run */
+export function runsToUndo(
+  accounts: readonly Account[],
+  attempts: readonly Attempt[],
+  id: string | undefined,
+): readonly StoredRun[] {
+  const loaded = new Map(
+    accounts.flatMap(({ records }) => [...records].map(([name, { run }]) => [name, run] as const)),
+  );
+  if (loaded.size === 0)
+    throw noRecords(
+      accounts.map(({ store }) => store),
+      id,
+    );
+  if (attempts.length < 2) return [...loaded.values()];
+  const runOf = ({ places }: Attempt) => loaded.get(places[0]?.id ?? '') ?? [];
+  const chosen = chooseAttempts(attempts, (attempt) => {
+    const histories = accounts.map(
+      (account) => [account.host, historyIn(account, [runOf(attempt)].flat())] as const,
+    );
+    return {
+      paths: histories.flatMap(([host, { paths }]) => paths.map(({ path }) => `${host}:${path}`)),
+      hasChanges: histories.some(([, history]) => hasChanges(history)),
+    };
+  });
+  return chosen.flatMap(runOf);
+}
+
+/** @param runs newest first */
+export function historyIn({ store, records }: Account, runs: readonly StoredRun[]): History {
+  return historyOf(
+    store.directory,
+    runs.toReversed().flatMap(({ id }) => records.get(id) ?? []),
+  );
+}
+
+function noRecords(stores: readonly Store[], id: string | undefined): PlayError {
+  const known = new Set(
+    newestFirst(stores).map((run) => `${run.id}: ${run.playbook} by ${run.who} at ${run.since}`),
+  );
+  return new PlayError({
+    kind: 'failed',
+    what: `the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`,
+    why: known.size > 0 ? `they have:\n${[...known].join('\n')}` : 'records expire, and can be switched off',
+    next: stores.some(({ hasRoots }) => hasRoots) ? 'root has records: add -b' : undefined,
+  });
+}

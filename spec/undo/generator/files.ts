@@ -1,0 +1,29 @@
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+
+export interface FileState {
+  /** With the type. */
+  readonly mode: number;
+  readonly owner: string;
+  /** The content of a file, or the target of a link. */
+  readonly content: string | undefined;
+}
+
+export type Files = ReadonlyMap<string, FileState>;
+
+/** Reads everything below a directory, without any code of ts-play. */
+export function readFiles(directory: string, found = new Map<string, FileState>()): Files {
+  for (const name of existsSync(directory) ? readdirSync(directory) : []) {
+    const path = `${directory}/${name}`;
+    const stats = lstatSync(path);
+    const target = stats.isSymbolicLink() ? `-> ${readlinkSync(path)}` : undefined;
+    const content = stats.isFile() ? readFileSync(path, 'latin1') : target;
+    found.set(path, { mode: stats.mode, owner: `${stats.uid}:${stats.gid}`, content });
+    if (stats.isDirectory()) readFiles(path, found);
+  }
+  return found;
+}
+
+export function changedPaths(one: Files, other: Files): readonly string[] {
+  const paths = new Set([...one.keys(), ...other.keys()]);
+  return [...paths].filter((path) => JSON.stringify(one.get(path)) !== JSON.stringify(other.get(path)));
+}
