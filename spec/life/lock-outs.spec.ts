@@ -17,7 +17,19 @@ import {
 import { packageRoot } from '../../lib/util/package.ts';
 import { lab, on, tsPlay } from '../e2e/support/lab.ts';
 import { folder } from './tasks/world.ts';
-import { HOST, inventoryText, isOpen, locksOut, play, SSHD, sshd, undo } from './undo/host.ts';
+import { describeServices, describeUsers } from './undo/guarantees.ts';
+import {
+  HOST,
+  inventoryText,
+  isOpen,
+  locksOut,
+  loginAs,
+  play,
+  recorded,
+  SSHD,
+  sshd,
+  undo,
+} from './undo/host.ts';
 
 const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB zz';
 const OK = { exitCode: 0, said: '' };
@@ -99,6 +111,23 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     assert.deepEqual(await play([file({ path: '/home/plain/zz', state: 'absent' })], options), OK);
   });
 
+  describeServices();
+  describeUsers();
+
+  it('cancel an undo that removes the key of its own login', async () => {
+    const key = await on(HOST, 'cat ~ops/.ssh/authorized_keys; rm ~ops/.ssh/authorized_keys');
+    await recorded([authorizedKey({ user: 'ops', key })], await loginAs('root'));
+    assert.match((await undo({}, { within: 300 })).said, /reverted the changes of undo: a new login failed/);
+    await isOpen();
+  });
+
+  it('move sshd to a new port, and back', async () => {
+    const tasks = [file({ path: SSHD, content: 'Port 2222\n' }, { notify: restart('ssh') })];
+    assert.deepEqual(await play(confirmed({ login: { port: 2222 }, tasks })), OK);
+    assert.deepEqual(await undo(await loginAs('root', 2222), { login: { port: 22 } }), OK);
+    await isOpen();
+  });
+
   it('revert a lock-out by sshd', () => locksOut({ tasks: [sshd('AllowUsers nobody')] }));
   it('revert a lock-out by a task that restarts sshd', () =>
     locksOut({
@@ -177,6 +206,22 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
 
     it('take back its start', () => goesBack([firewall({ port: [22, 80], enabled: true })], shows));
 
+    it('keep the rule for SSH after a later run has enabled it', async () => {
+      const id = await recorded([firewall({ backend: 'ufw', port: 22 })]);
+      await recorded([firewall({ backend: 'ufw', enabled: true })]);
+      assert.equal((await undo({}, { id, force: true })).exitCode, 2);
+      await on(HOST, 'ufw reload');
+      await isOpen();
+      await on(HOST, 'ufw disable; ufw delete allow 22/tcp');
+    });
+
+    it('stay enabled after somebody has added a rule', async () => {
+      await recorded([firewall({ port: 22, enabled: true })]);
+      const changed = await on(HOST, `ufw allow 81/tcp >/dev/null; ${shows}`);
+      assert.deepEqual([(await undo()).exitCode, await on(HOST, shows)], [2, changed]);
+      await on(HOST, 'ufw disable; ufw delete allow 22/tcp; ufw delete allow 81/tcp');
+    });
+
     it('revert a lock-out by its start', async () => {
       const rules = line({
         path: '/etc/ufw/before.rules',
@@ -215,6 +260,14 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
       const first = await on(HOST, shows);
       await locksOut({ within: 45, tasks: [firewall({ port: 443 }), zone] });
       assert.equal(await on(HOST, shows), first);
+    });
+
+    it('restore its rules if the login after an undo fails', async () => {
+      await recorded([firewall({ port: 8080 })]);
+      const changed = await on(HOST, shows);
+      const { said } = await undo({}, { within: 300, login: { user: 'nobody' } });
+      assert.match(said, /reverted the changes of undo: /);
+      assert.equal(await on(HOST, shows), changed);
     });
   });
 });

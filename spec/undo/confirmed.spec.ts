@@ -8,6 +8,7 @@ import {
   file,
   line,
   PlayError,
+  permissions,
   type RunOptions,
   secret,
   sh,
@@ -156,13 +157,13 @@ describe('confirmed', () => {
     assert.equal(world().sh('cat ../log; find ../store/confirm-* -name "*.*"'), 'wide\nopen');
   });
 
-  async function leaveTimer(): Promise<void> {
+  async function leaveTimer(task = door('wide')): Promise<void> {
     const stop = new AbortController();
     const stopping: typeof connect = (...given) => {
       if (logins.length === 1) stop.abort();
       return connect(...given);
     };
-    await play(confirmed({ tasks: [door('wide')] }), { connect: stopping, signal: stop.signal });
+    await play(confirmed({ tasks: [task] }), { connect: stopping, signal: stop.signal });
   }
 
   for (const content of ['repaired', 'wide'])
@@ -178,6 +179,13 @@ describe('confirmed', () => {
       world().sh(`sh ${world().store}/confirm-*/revert; cat door ../store/trash-*/*$PWD/door`),
       'open\nrepaired',
     );
+  });
+
+  it('keeps the mode of a file to which a later run has added a secret', async () => {
+    const path = world().at('d/f');
+    await leaveTimer(permissions({ path, mode: '0600' }));
+    await play([line({ path, line: secret('hunter-1') })]);
+    assert.equal(world().sh(`sh ${world().store}/confirm-*/revert; stat -c %a d/f`), '600');
   });
 
   it('replaces a timer whose process has ended', async () => {

@@ -14,6 +14,13 @@ const [LATE_SECONDS, SCRIPT_SECONDS] = [15, 120];
  * the two snapshots: everything else belongs to other programs.
  */
 const defineRestoreEntry = sh`paths() { sed -n 's|^[ac]:[^/]*||p' "$@"; }
+protects_later_secret() {
+  for secret in $secrets; do
+    # shellcheck disable=SC3013
+    case $secret/ in "$p"/*) [ "$secret" -nt "$1.after" ] && [ "$(stat -c %f:%u:%g "$p")" != "$2:$3:$4" ] && return ;; esac
+  done
+  false
+}
 restore_entry() {
   grep -qsx end "$1.after" || sh "$1.snapshot" || { failed=1; echo end >>"$1.after"; }
   { echo end; paths "$1.before"; } >"$1.existed"
@@ -29,6 +36,7 @@ restore_entry() {
     p=/\${line#*/}; IFS=' '; set -- "$1" \${line%%/*}; IFS=$nl
     case $changed in *"$nl$p$nl"*) ;; *) continue ;; esac
     if [ -L "$1.old$p" ] || { [ -e "$1.old$p" ] && [ ! -d "$1.old$p" ]; }; then restore "$p" "$2" "$3" "$4" "$1.old$p"
+    elif protects_later_secret "$@"; then printf '%s keeps its owner and mode: it protects a new secret\n' "$p"; false
     else restore "$p" "$2" "$3" "$4"; fi || failed=1
   done
   ${reloadUnits}

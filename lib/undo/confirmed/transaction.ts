@@ -5,7 +5,7 @@ import type { Confirmation } from '../../model/flow/confirmation.ts';
 import { asPlayError, PlayError } from '../../util/errors.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import type { HostLogin, RecordedStep } from '../engine.ts';
-import { type Entry, randomId } from '../record/entry.ts';
+import { type Entry, isUndo, randomId } from '../record/entry.ts';
 import { keyOf } from '../record/footprint.ts';
 import { handlerScript } from '../restore/scripts.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
@@ -172,8 +172,8 @@ export class Transaction {
     const flags = answer.slice(0, answer.indexOf('log'));
     const hasErrors = flags.includes('failed');
     const trash = flags.find((line) => line.startsWith('/'));
-    const isUndo = this.#entries[0]?.tasks[0]?.task.type === 'undo';
-    const [cause, next] = this.#causeOf(login, ADVICE[isUndo ? 'undo' : 'confirmed']);
+    const subject = this.#entries.some(isUndo) ? 'undo' : 'confirmed';
+    const [cause, next] = this.#causeOf(login, ADVICE[subject]);
     const why = [
       ...(login instanceof PlayError ? [login.what, login.why] : []),
       ...(hasErrors ? answer.slice(flags.length + 1) : []),
@@ -181,7 +181,7 @@ export class Transaction {
     ];
     return new PlayError({
       kind: 'failed',
-      what: `the host has reverted the changes${isUndo ? ' of undo' : ''}${hasErrors ? ', with errors' : ''}: ${cause}`,
+      what: `the host has reverted the changes${subject === 'undo' ? ' of undo' : ''}${hasErrors ? ', with errors' : ''}: ${cause}`,
       why: why.filter(Boolean).join('\n') || undefined,
       next,
     });

@@ -26,6 +26,11 @@ export interface Entry {
   readonly repeats: readonly EntryHandler[];
 }
 
+/** Whether `ts-play undo` makes these changes. */
+export function isUndo({ tasks }: Entry): boolean {
+  return tasks.some(({ task }) => task.type === 'undo');
+}
+
 export function randomId(): string {
   return randomBytes(6).toString('hex');
 }

@@ -10,7 +10,7 @@ import {
 } from '../store/secrets.ts';
 import { defineSnapshot, defineValue, LISTS, omitUnmanaged } from '../store/snapshot.ts';
 import { BOUNDS, defineErase, findStore, openStore, prune } from '../store/store.ts';
-import type { Entry } from './entry.ts';
+import { type Entry, isUndo } from './entry.ts';
 
 /** What an entry takes apart from its copies, in KiB. */
 const ENTRY_SIZE = 24;
@@ -155,7 +155,7 @@ cd "$e.old" && rm -f -- $(grep -Fxf "$e.after" "$e.before" | sed -n 's|^[0-9a-f]
   );
 }
 
-/** For `confirmed`: records a whole entry in `$run`, including secrets, or fails. Needs `$store`. */
+/** For `confirmed`: records a whole entry in `$run`, including secrets, or fails. An undo has no size limit. Needs `$store`. */
 export function recordAll(entry: Entry): Script {
   return lines(
     FUNCTIONS,
@@ -168,7 +168,7 @@ list=$(printf '%s\n' "$list" | sed 's/^s/c/; s/^S/C/')
 ${snapshotBefore(entry, sh`exit`)}
 case $nl$items in *"$nl!"*) exit 1 ;; esac
 contents() { for p in $(pick c c); do if [ -L "$p" ] || [ ! -d "$p" ]; then printf '%s\n' "$p"; fi; done; }
-has_room() { [ "$1" -le ${BOUNDS.run} ]; }
+has_room() { ${isUndo(entry) ? sh`:` : sh`[ "$1" -le ${BOUNDS.run} ]`}; }
 # shellcheck disable=SC2046,SC2086
 copy $(contents)`,
   );

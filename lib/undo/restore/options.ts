@@ -29,7 +29,7 @@ export interface UndoOptions {
   readonly force?: boolean | undefined;
   /** The login that must work afterwards, if the rollback changes the SSH user, port or address. */
   readonly login?: Login | undefined;
-  /** Seconds that a rollback which may affect logins has until the host cancels it, from 5 to 3600. Default 60. */
+  /** Seconds that a rollback which may affect logins has until the host cancels it, from 5 to 3600. Default: 60, and more for a large rollback. */
   readonly within?: number | undefined;
   /** Called before the first change, but not in check mode. If the result is false, nothing is changed. */
   readonly approve?: ((proposals: readonly UndoProposal[]) => boolean | Promise<boolean>) | undefined;

@@ -11,14 +11,15 @@ import type { Plan } from './plan.ts';
 import { repeatsAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
 
-const SECONDS = { login: 60, restart: 600 };
+const SECONDS = { login: 60, restart: 600, perPath: 0.1, perFurtherHandler: 30 };
 
 /** The default timeout of the timer, in seconds; undefined if the rollback needs no timer. */
 export function timerSeconds(plan: Plan, actions: readonly Action[], force: boolean): number | undefined {
-  if (plan.restored.some(({ tasks }) => tasks.some(({ entry }) => entry.about.isConfirmed)))
-    return SECONDS.login;
-  if (actions.some(canAffectLogin)) return SECONDS.login;
-  return !force && restartsWithMixedFiles(plan) ? SECONDS.restart : undefined;
+  const wasConfirmed = plan.restored.some(({ tasks }) => tasks.some(({ entry }) => entry.about.isConfirmed));
+  const further = Math.max(0, new Set(actions.flatMap(({ handlers }) => handlers)).size - 1);
+  const work = Math.floor(plan.restored.length * SECONDS.perPath) + further * SECONDS.perFurtherHandler;
+  if (wasConfirmed || actions.some(canAffectLogin)) return SECONDS.login + work;
+  return !force && restartsWithMixedFiles(plan) ? SECONDS.restart + work : undefined;
 }
 
 function canAffectLogin({ paths, values, handlers }: Action): boolean {

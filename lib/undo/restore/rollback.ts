@@ -67,6 +67,9 @@ export class Rollback {
       if (id !== undefined && run.id !== id)
         warn(`undo includes the earlier run of ${run.playbook} at ${run.since}`);
     }
+    const resumed = this.#attempts.filter(({ relation }) => relation === 'resumed');
+    if (resumed.some(({ places }) => !runs.some((run) => run.id === places[0]?.id)))
+      warn('the hosts have no records of an earlier part of this resumed run, so its changes stay');
     this.#runs = runs;
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { undoPlaybook } from '../../../lib/adhoc/index.ts';
+import { type UndoOptions, undoPlaybook } from '../../../lib/adhoc/index.ts';
 import {
   type Confirmed,
   confirmed,
@@ -46,7 +46,25 @@ async function played(playbook: Parameters<typeof run>[0], { onEvent, ...options
 export const play = (tasks: readonly Task[], options: Options = {}) =>
   played(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
 
-export const undo = (options: Options = {}) => played(undoPlaybook('all'), options);
+export const undo = (options: Options = {}, given: UndoOptions = {}) =>
+  played(undoPlaybook('all', given), options);
+
+/** The options of a run with another login, and without become. */
+export async function loginAs(user: string, port = 22): Promise<Options> {
+  const text = inventoryText(`${user}, ansible_port: ${port}`);
+  return { become: false, inventory: await parseInventory(text, 'hosts.yml') };
+}
+
+/** Requires a successful run. @returns the name of its records */
+export async function recorded(tasks: readonly Task[], options: Options = {}): Promise<string> {
+  let id = '';
+  const onEvent = (event: RunEvent) => {
+    if (event.type === 'applying') id = event.record?.id ?? id;
+  };
+  const { exitCode, said } = await play(tasks, { ...options, onEvent });
+  assert.equal(exitCode, 0, said);
+  return id;
+}
 
 /** Requires that a login with become works, and that no timer is left. */
 export async function isOpen(): Promise<void> {

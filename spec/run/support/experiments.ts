@@ -28,13 +28,6 @@ const inventory = parseInventory(
   'hosts.yml',
 );
 
-/** Keeps the timer of `confirmed` away from this machine's services. */
-const NO_TIMER = [
-  ['[ -d /run/systemd/system ]', 'false'],
-  ['setsid sh "$run/revert"', 'echo 0 >"$run/pid"'],
-  ['logger -t', ':'],
-] as const;
-
 type Experiment = (sample: Sample, world: World) => Promise<string>;
 
 export const EXPERIMENTS: Readonly<Record<keyof Support, Experiment>> = {
@@ -137,7 +130,7 @@ function playbookOf(made: readonly Task[] | Play): Playbook {
 }
 
 function optionsOf(world: World): RunOptions {
-  return { inventory, undo: world.store, connect: async () => rewriting(world, NO_TIMER) };
+  return { inventory, undo: world.store, connect: async () => rewriting(world, []) };
 }
 
 function play(sample: Sample, world: World, options: Partial<RunOptions> = {}): Promise<Played> {

@@ -1,4 +1,5 @@
 // The parts of a generated playbook. Each has a directory of its own. Secrets contain `hunter`, and an application's files are named `upload*`.
+import { execFileSync } from 'node:child_process';
 import {
   action,
   archive,
@@ -70,6 +71,8 @@ function randomPaths({ pick, dir, aside }: Place): Scenario {
       ]);
       return `p=${top}/${quote(name())}; { mkdir -p "\${p%/*}" && [ ! -e "$p" ] && [ ! -L "$p" ] && { ${make}; }; } 2>/dev/null || :`;
     }).join('\n');
+  // `tree` reads its source when the task is created.
+  execFileSync('sh', ['-ec', `mkdir ${aside}; ${fill(aside, 3)}`]);
   const tasks = Array.from({ length: 6 }, (_, i) => {
     const [path, mode, options] = [`${dir}/${name()}`, pick(MODES), { ignoreFailure: true }];
     return pick([
@@ -87,7 +90,7 @@ function randomPaths({ pick, dir, aside }: Place): Scenario {
     ])();
   });
   return {
-    given: `mkdir ${aside}; ${fill('.', 10)}\n${fill(aside, 3)}`,
+    given: fill('.', 10),
     plays: separately(...tasks),
     mayRemain: hasLargeFiles,
   };

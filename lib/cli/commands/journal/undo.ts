@@ -37,7 +37,11 @@ export function undoCommand({ args, exit }: CommandContext): Command {
       "skip the playbook's gates and lock, and roll back changes even if related changes must stay",
     )
     .option('-C, --check', 'only show what would be restored')
-    .option('--within <seconds>', 'timeout of a rollback that may affect logins; default: 60', integer)
+    .option(
+      '--within <seconds>',
+      'timeout of a rollback that may affect logins; default: at least 60',
+      integer,
+    )
     .option('--login-user <user>', 'the SSH user after the rollback, if it changes')
     .option('--login-port <port>', 'the SSH port after the rollback, if it changes', integer)
     .option('--login-address <address>', 'the address after the rollback, if it changes')
