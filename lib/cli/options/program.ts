@@ -17,7 +17,10 @@ export function runProgram(args: readonly string[], params: readonly string[] = 
     .exitOverride()
     .enablePositionalOptions()
     .passThroughOptions(false)
-    .argument('[playbook]', 'a TypeScript file whose default export is definePlaybook({ … })')
+    .argument(
+      '[playbook]',
+      'a TypeScript file whose default export is definePlaybook({ … }), or an Ansible playbook',
+    )
     .option(
       '-i, --inventory <source>',
       'inventory: a file, a script, a directory, or hosts: web1,web2; repeatable',

@@ -2,6 +2,7 @@
 // Runs unedited playbooks of public repositories on twin hosts, through ts-play and through the ansible-playbook on PATH: in check mode,
 // a first time and a second time. It compares exit codes, the result of each task, and what has changed on the hosts.
 //   --repositories DIRECTORY  has the repositories by name; missing ones are cloned into it. Default: a temporary directory
+//   --only OWNER/NAME         one repository
 //   --lab NAME                uses and keeps this lab
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -16,7 +17,11 @@ import { REPOSITORIES } from './repositories.mjs';
 
 /** @typedef {import('./repositories.mjs').Repository} Repository */
 
-const { values } = parseArgs({ options: { repositories: { type: 'string' }, lab: { type: 'string' } } });
+const { values } = parseArgs({
+  options: { repositories: { type: 'string' }, only: { type: 'string' }, lab: { type: 'string' } },
+});
+const chosen = REPOSITORIES.filter(({ name }) => name === (values.only ?? name));
+if (chosen.length === 0) throw new Error(`--only takes ${REPOSITORIES.map(({ name }) => name).join(', ')}`);
 const temp = await mkdtemp(join(tmpdir(), 'playbooks-'));
 const lab = new Lab(values.lab ?? 'ansible-playbooks', temp);
 process.once('SIGINT', () => interrupt(new Error('interrupted')));
@@ -139,7 +144,7 @@ try {
     '--profile',
     'spec/life/tasks/tasks.profile.yml',
   ]);
-  for (const repository of REPOSITORIES) await compare(repository);
+  for (const repository of chosen) await compare(repository);
 } finally {
   if (values.lab === undefined) await lab.down();
   await rm(temp, { recursive: true, force: true });

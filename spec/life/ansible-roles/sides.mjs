@@ -14,6 +14,7 @@ import { tsPlay } from '../../bench/lab.mjs';
  * @property {string} host
  * @property {string} user who logs in, and then becomes root
  * @property {boolean} [check]
+ * @property {boolean} [isYaml] whether ts-play runs Ansible's playbook instead of `ansibleRole`
  */
 /** @typedef {{ ms: number, code: number, counts: string, changed: string[], output: string }} Side */
 
@@ -38,6 +39,11 @@ async function prepare({ folder, roles, name, host, user, check }, side, connect
   };
 }
 
+/** @param {Trial} trial */
+function yamlPlaybook({ name, vars }) {
+  return JSON.stringify([{ hosts: 'all', become: true, roles: [{ role: name, vars }] }]);
+}
+
 /** @param {Trial} trial @returns {Promise<Side>} */
 export async function throughTsPlay(trial) {
   const { lab, name, vars, host } = trial;
@@ -47,7 +53,9 @@ const roles = [ansibleRole('${name}', { vars: ${JSON.stringify(vars)} })];
 export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: true, roles }] });
 `;
   const connection = { ansible_connection: 'lab', lab_name: lab.name };
-  const { args, options } = await prepare(trial, 'ours', connection, 'site.ts', playbook);
+  const { args, options } = trial.isYaml
+    ? await prepare(trial, 'ours', connection, 'site.yml', yamlPlaybook(trial))
+    : await prepare(trial, 'ours', connection, 'site.ts', playbook);
   const { ms, code, stdout, stderr } = await tsPlay([...args, '--output', 'json'], options);
   const events = stdout.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
   const { ok, changed, ignored, unreachable, failed, skipped, unknown, rescued } =
@@ -66,10 +74,9 @@ export default definePlaybook({ plays: [{ name: 'role', hosts: 'all', become: tr
 
 /** Ansible has pipelining, and one SSH connection for the run. @param {Trial} trial @returns {Promise<Side>} */
 export async function throughAnsible(trial) {
-  const { lab, name, vars } = trial;
-  const playbook = JSON.stringify([{ hosts: 'all', become: true, roles: [{ role: name, vars }] }]);
+  const { lab, name } = trial;
   const connection = { ansible_ssh_common_args: `-F ${lab.sshConfig}` };
-  const { own, args, options } = await prepare(trial, 'theirs', connection, 'site.yml', playbook);
+  const { own, args, options } = await prepare(trial, 'theirs', connection, 'site.yml', yamlPlaybook(trial));
   const sockets = { ANSIBLE_SSH_CONTROL_PATH_DIR: own, ANSIBLE_SSH_CONTROL_PATH: '%(directory)s/s' };
   const { ms, code, stdout, stderr } = await lab.enter(['ansible-playbook', ...args], {
     ...options,

@@ -29,12 +29,14 @@ def load_roles(roles, variables, loader):
     AnsibleCollectionConfig.playbook_paths = roles['folders']
     for folder in roles['folders']:
         add_all_plugin_dirs(folder)
-    document = loader.load(trusted(roles['document']))
+    # Ansible expects every play to come from a file, but does not read it.
+    file_name = os.path.join(roles['basedir'], '<ansibleRole>')
+    document = loader.load(trusted(roles['document']), file_name)
     add_defaults(document, variables)
     Play._compile_roles = lambda play: [block for index in roles['selected'] for block in play.roles[index].compile(play=play)]
     playbook = Playbook(loader)
     playbook._basedir = roles['basedir']
-    playbook._file_name = os.path.join(roles['basedir'], 'ts-play')
+    playbook._file_name = file_name
     loader.set_basedir(roles['basedir'])
     playbook._entries = [Play.load(document['play'], variables, loader)]
     return playbook

@@ -9,7 +9,7 @@ from ansible.utils.display import Display
 from ts_play_hooks import HAS_DATA_TAGS, trusted, wrap
 from ts_play_socket import require
 
-# Larger files are payloads, for which Ansible shows no diff. In bytes.
+# Unless they are YAML, larger files are payloads, for which Ansible shows no diff. In characters.
 MAX_SEARCHED = 1 << 20
 JINJA = re.compile(r'\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}', re.S)
 
@@ -31,6 +31,8 @@ def secrets_in(text):
         values = [value for node in documents if isinstance(node, yaml.CollectionNode) for value in scalars_in(node, set())]
     except yaml.YAMLError:
         values = []
+    if len(text) > MAX_SEARCHED:
+        return values
     # A key without a value and a line such as `---` reveal nothing.
     whole = [line for line in text.splitlines() if re.search(r'\w.*[^:]$', line)] if values else [text]
     fragments = [part for value in values for part in JINJA.split(value) if len(part) >= 4]
@@ -44,7 +46,7 @@ def report_decryptions():
     def decrypt(original, *args, **kwargs):
         result = original(*args, **kwargs)
         plain = result[0]
-        if len(plain) <= MAX_SEARCHED and b'\0' not in plain and plain not in reported:
+        if b'\0' not in plain and plain not in reported:
             require(type='hide', values=secrets_in(plain.decode('utf-8', 'replace')))
             reported.add(plain)
         return result
