@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { attempts } from '../util/attempts.ts';
 import { PlayError } from '../util/errors.ts';
 import type { CommandOptions, Connection, Exit } from './connection.ts';
 
@@ -133,16 +133,16 @@ export class RenewableConnection implements Connection {
   async #reopen(lost: PlayError): Promise<void> {
     const signal = this.#signal;
     const started = performance.now();
-    for (let pause = PAUSES.first; ; pause = Math.min(2 * pause, PAUSES.longest)) {
+    const pauseMs = (count: number) => Math.min(PAUSES.first * 2 ** (count - 1), PAUSES.longest);
+    for await (const attempt of attempts({ pause: (count) => pauseMs(count) / 1000, signals: [signal] })) {
       try {
         return await this.#replace(signal);
       } catch (thrown) {
         signal.throwIfAborted();
         if (!isLoss(thrown)) throw thrown;
-        if (performance.now() + pause > this.#until)
+        if (performance.now() + pauseMs(attempt) > this.#until)
           throw gaveUp(lost, thrown, Math.round((performance.now() - started) / 1000));
       }
-      await sleep(pause, undefined, { signal });
     }
   }
 }

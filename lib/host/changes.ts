@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoss } from '../connection/renewable.ts';
 import type { Reply } from '../model/fact.ts';
+import { attempts } from '../util/attempts.ts';
 import type { PlayError } from '../util/errors.ts';
 import type { Part } from './batch.ts';
 import type { BatchOptions, HostBatches } from './batches.ts';
@@ -26,8 +27,8 @@ const CLOSING_SECONDS = 2;
 const LOST_SECONDS = 45;
 /** The longest random pause after a wait, in milliseconds. Runs that try at the same moment refuse each other. */
 const JITTER_MS = 300;
-/** The time between two looks at a host that restarts, in milliseconds. */
-const RESTART_MS = 1000;
+/** The time between two looks at a host that restarts. */
+const RESTART_SECONDS = 1;
 /** Time limit for a look at such a host, in seconds. */
 const LOOK_SECONDS = 30;
 
@@ -142,14 +143,14 @@ export class HostChanges {
     } catch (thrown) {
       if (!isLoss(thrown)) throw thrown;
     }
-    while (this.#batches.boot === boot) {
-      const left = Math.ceil((until - performance.now()) / 1000);
-      if (left <= 0)
-        throw this.failed(`the host did not restart within ${seconds} s`, 'it has not shut down');
-      await sleep(RESTART_MS);
+    if (this.#batches.boot !== boot) return undefined;
+    const within = (until - performance.now()) / 1000;
+    for await (const _ of attempts({ within, pause: RESTART_SECONDS, pausesFirst: true })) {
+      const left = Math.max(1, Math.ceil((until - performance.now()) / 1000));
       await this.#batches.run([], LOOK_SECONDS, { restartSeconds: left });
+      if (this.#batches.boot !== boot) return undefined;
     }
-    return undefined;
+    throw this.failed(`the host did not restart within ${seconds} s`, 'it has not shut down');
   }
 
   /**

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import ssh2 from 'ssh2';
 import { labEndpoint } from '../connection/lab/endpoint.ts';
 import type { LabPaths } from '../connection/lab/paths.ts';
+import { attempts } from '../util/attempts.ts';
 import { PlayError } from '../util/errors.ts';
 import { isOn } from './host.ts';
 
@@ -16,7 +16,7 @@ export async function waitForSsh(lab: LabPaths, host: string): Promise<void> {
   ]);
   const deadline = Date.now() + bootSeconds * 1000;
   let offSince: number | undefined;
-  for (;;) {
+  for await (const _ of attempts({ pause: 0.15 })) {
     const trouble = await logIn(lab, host, privateKey, hostKey).then(
       () => undefined,
       (error: Error) => error,
@@ -28,7 +28,6 @@ export async function waitForSsh(lab: LabPaths, host: string): Promise<void> {
     else offSince ??= Date.now();
     const died = offSince !== undefined && Date.now() - offSince > 3000;
     if (died || Date.now() > deadline) throw await bootFailure(lab, host, died, trouble);
-    await sleep(150);
   }
 }
 

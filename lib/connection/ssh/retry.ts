@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { attempts } from '../../util/attempts.ts';
 
 export interface RetryOptions {
   /** Whether to try again: `soon` without a pause, `later` after a pause. */
@@ -22,18 +22,18 @@ export async function withRetries<T>(
   { again, within, signal, tries: most = 12 }: RetryOptions,
 ): Promise<T> {
   const end = performance.now() + within;
-  for (let tries = 1; ; tries++) {
+  let failure: unknown;
+  let pauseMs = 0;
+  for await (const tries of attempts({ limit: most, pause: () => pauseMs / 1000, signals: [signal] })) {
     try {
       return await attempt(tries);
-    } catch (failure) {
-      const when = again(failure);
-      const pause =
-        when === 'later'
-          ? Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (tries - 1)) * (0.5 + Math.random())
-          : 0;
-      if (when === false || tries >= most || performance.now() + pause > end) throw failure;
-      await sleep(pause, undefined, signal ? { signal } : {}).catch(() => {});
-      signal?.throwIfAborted();
+    } catch (thrown) {
+      failure = thrown;
     }
+    const when = again(failure);
+    const backoff = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (tries - 1));
+    pauseMs = when === 'later' ? backoff * (0.5 + Math.random()) : 0;
+    if (when === false || performance.now() + pauseMs > end) break;
   }
+  throw failure;
 }

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { onAbort } from '../../connection/abort.ts';
 import type { Connection } from '../../connection/connection.ts';
+import { attempts } from '../../util/attempts.ts';
 import { runAs, scriptCommand } from '../become/become.ts';
 import type { BecomeUser } from '../become/become-user.ts';
 import type { FrameReader } from '../shell/frame.ts';
@@ -19,8 +19,8 @@ export type Followed = 'over' | 'not begun' | 'restarted' | 'gone' | 'cut';
 
 /** How often the log of a batch that is over is read again: its last lines may be on their way. */
 const MAX_READS = 20;
-/** The time between two reads, in milliseconds. */
-const PAUSE_MS = 100;
+/** The time between two reads. */
+const PAUSE_SECONDS = 0.1;
 
 /**
  * Reads the rest of a batch's output over a new connection, up to its end.
@@ -34,13 +34,12 @@ export async function follow(
 ): Promise<Followed> {
   const { frames } = trace;
   const hadBegun = frames.group !== undefined;
-  for (let reads = 0; reads < MAX_READS; reads += 1) {
+  for await (const _ of attempts({ limit: MAX_READS, pause: PAUSE_SECONDS })) {
     const code = await readLog(connection, become, trace, signal);
     if (frames.over) return 'over';
     if (code === FOLLOW.restarted) return 'restarted';
     if (code === FOLLOW.notBegun) return hadBegun ? 'gone' : 'not begun';
     if (code !== FOLLOW.over) return 'gone';
-    await sleep(PAUSE_MS);
   }
   return 'cut';
 }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { attempts } from '../../util/attempts.ts';
 import { codeOf, PlayError } from '../../util/errors.ts';
 
 /** A recorded process; the start time distinguishes it from a later process with the same id. */
@@ -65,11 +65,6 @@ export function killNow(pid: number): void {
 
 /** Waits until the condition is true, checking every 20 ms. @throws PlayError after `seconds` */
 export async function until(isTrue: () => Promise<boolean>, seconds: number, what: string): Promise<void> {
-  const deadline = Date.now() + seconds * 1000;
-  while (!(await isTrue())) {
-    if (Date.now() > deadline) {
-      throw new PlayError({ kind: 'failed', what: `waiting for ${what} timed out after ${seconds} s` });
-    }
-    await sleep(20);
-  }
+  for await (const _ of attempts({ within: seconds, pause: 0.02 })) if (await isTrue()) return;
+  throw new PlayError({ kind: 'failed', what: `waiting for ${what} timed out after ${seconds} s` });
 }

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { attempts } from '../../util/attempts.ts';
 import { messageOf, PlayError } from '../../util/errors.ts';
 import { noWorker, OTHER_CODE, WORKER_WAIT } from '../protocol.ts';
 import { CALL_MS } from '../sdk.ts';
@@ -103,12 +104,12 @@ export class Watch {
     if (this.signal.aborted) return;
     if (this.#isOwn && !this.#isPlanning)
       await this.#withdraw(new PlayError({ kind: 'aborted', what: 'interrupted' }));
-    for (let tries = 1; !this.signal.aborted; tries += 1) {
+    for await (const tries of attempts({ pause: 1 })) {
+      if (this.signal.aborted) return;
       try {
         return void (await this.#call((handle) => handle.cancel()));
       } catch (thrown) {
         if (tries === CANCEL_TRIES) this.#giveUp(`the run was not cancelled: ${messageOf(thrown)}`);
-        await sleep(1000);
       }
     }
   }

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '@temporalio/activity';
 import type { WorkflowHandle } from '@temporalio/client';
 import { onAbort } from '../../connection/abort.ts';
+import { attempts } from '../../util/attempts.ts';
 import { type Chunk, EVENTS, LATE, type Outcomes } from '../protocol.ts';
 import { CALL_MS, sdk } from '../sdk.ts';
 import type { AttemptInfo, Services } from './process/messages.ts';
@@ -95,13 +96,13 @@ export class Heartbeats implements Services {
 
   /** Calls the server until it answers. @returns false if the attempt has ended before */
   async persist(call: () => Promise<unknown>): Promise<boolean> {
-    while (!this.#isOver && !this.stops.replaced.signal.aborted) {
+    for await (const _ of attempts({ pause: RETRY_MS / 1000 })) {
+      if (this.#isOver || this.stops.replaced.signal.aborted) break;
       try {
         await this.#once(call);
         return true;
       } catch {
         if (this.stops.handover.signal.aborted) return false;
-        await sleep(RETRY_MS);
       }
     }
     return false;

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { AroundTask, StepPlace } from '../../run/converge/outcome.ts';
+import { attempts } from '../../util/attempts.ts';
 import { counted } from '../../util/counted.ts';
 import { PlayError } from '../../util/errors.ts';
 import { digest } from '../fingerprint.ts';
@@ -53,11 +53,13 @@ export function atMostOnce(
         return attempt.save();
       };
       let earlier = own()?.[key()];
-      for (let tries = 0; earlier?.startsWith(BEGUN) && tries < LATE_TRIES; tries += 1) {
-        if (tries > 0) await sleep(1000);
-        earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[holder]?.[key()] ?? earlier;
-        if (!earlier.startsWith(BEGUN)) void note(earlier);
-      }
+      if (earlier?.startsWith(BEGUN))
+        for await (const _ of attempts({ limit: LATE_TRIES, pause: 1 })) {
+          earlier = (await late(Number(earlier.slice(BEGUN.length))))?.[holder]?.[key()] ?? earlier;
+          if (earlier.startsWith(BEGUN)) continue;
+          void note(earlier);
+          break;
+        }
       ahead.get(holder)?.delete(key());
       if (earlier === TAKEN && holder !== host)
         return { status: 'skipped', changes: [], reason: `it has gone to ${holder}` };
