@@ -41,15 +41,14 @@ async function reasonsOf(
   context: GateContext,
   signal: AbortSignal | undefined,
 ): Promise<readonly string[]> {
-  let reasons: readonly string[] = [];
   signal?.throwIfAborted();
+  const ask = () => attempt(name, () => check(context));
+  // Check mode doesn't wait, because it changes nothing that could make the gate hold.
+  if (within === 0 || context.check) return orAborted(ask(), signal);
+  let reasons: readonly string[] = [];
   for await (const _ of attempts({ within, pause: INTERVAL, signals: [signal] })) {
-    reasons = await orAborted(
-      attempt(name, () => check(context)),
-      signal,
-    );
-    // Check mode doesn't wait, because it changes nothing that could make the gate hold.
-    if (reasons.length === 0 || context.check) break;
+    reasons = await orAborted(ask(), signal);
+    if (reasons.length === 0) break;
   }
   return reasons;
 }
