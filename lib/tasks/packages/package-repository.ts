@@ -20,7 +20,7 @@ import { isKey, keyText, type RepositoryFiles, repositoryOf } from './managers/r
 
 /** A repository of packages, with the key that signs it. */
 export interface PackageRepositoryWant {
-  /** The name of its files on the host: letters, digits, `-` and `_`. */
+  /** The name for the repository's files on the host: letters, digits, `-` and `_`. */
   readonly name: string;
   /** An http(s) URL without a login. */
   readonly url: string;
@@ -37,7 +37,7 @@ export interface PackageRepositoryWant {
    * packages only if no other repository has them. Default: all packages, without priority.
    */
   readonly packages?: readonly string[] | undefined;
-  /** With `packages`: only their versions of this series have priority, as in `27` or `26.2`. Default: all versions. */
+  /** Prefer only this release series of `packages`, such as `27` or `26.2`. Default: all versions. */
   readonly series?: string | undefined;
   /** The desired state. Default `'present'`. */
   readonly state?: 'present' | 'absent' | undefined;

@@ -56,7 +56,7 @@ function stopped(name: string, on: string, reachable: boolean): Layout<NoVars> {
   return () => (reachable ? [service({ name, state: 'stopped', enabled: false }, { on, once: true })] : []);
 }
 
-/** At least one of the remaining proxies can take over the virtual addresses at once. */
+/** A gate that checks that another proxy can take over the virtual IPs. */
 export const anotherProxyIsReady: Gate = {
   name: 'another proxy is ready to take over',
   at: ['before'],

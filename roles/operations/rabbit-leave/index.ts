@@ -39,7 +39,7 @@ export { inventoryPlay } from '../../../lib/index.ts';
 export { mayLeave } from './gates.ts';
 export { queueTable } from './queue-table.ts';
 
-/** The proxies send no new clients to a broker. For a play on the proxies. */
+/** Stops the proxies from sending new clients to a broker. For a play on the proxies. */
 export function noNewClients(node: string): RoleUse {
   return selfContainedSteps('clients', [
     step('drain the server', (context) => {

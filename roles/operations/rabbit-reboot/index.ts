@@ -26,7 +26,7 @@ const operationWith = (own: Pick<Job, 'tasks' | 'reboot'>) =>
     steps: (given) => rebootSteps({ ...given, ...own }),
   });
 
-/** The steps for each host. {@link rebootRolling} makes the plays around them. */
+/** Drains, updates and reboots one host. {@link rebootRolling} makes the plays around them. */
 export const rabbitReboot = operationWith({});
 
 /** The parameters of {@link rabbitReboot}, and tasks of your own. */
