@@ -148,6 +148,8 @@ export interface RoleUse extends RoleOptions {
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];
+  /** @internal @deprecated Has no effect. Use `selfContained`. */
+  readonly definedAt?: Pick<Error, 'stack'>;
   /** @internal The program that runs it in place of the engine. */
   readonly foreign?: Foreign;
   /** Warnings about unknown keys. */
