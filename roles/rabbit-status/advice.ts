@@ -4,6 +4,7 @@ import { refusals } from './admission.ts';
 import { ALARM_ADVICE } from './alarms.ts';
 import { fullFrontends } from './limits.ts';
 import { lossProblems } from './losses.ts';
+import { outOfServiceAdvice } from './out-of-service.ts';
 import { partitionOf } from './partitions.ts';
 import type { Risk, Seen } from './seen.ts';
 import { type Status, unknownMembers } from './status.ts';
@@ -25,6 +26,8 @@ export function adviceFor(seen: Seen, { wrong, losses }: Status): string {
   if ([...seen.health.values()].some(({ alarms }) => alarms.length > 0)) return ALARM_ADVICE;
   if (fullFrontends(seen).length > 0)
     return 'close connections or raise the named limit of HAProxy, then check the status again';
+  const unfinished = outOfServiceAdvice(seen.outOfService);
+  if (unfinished) return unfinished;
   const [risky, manual] = [lossProblems(losses, seen.accepted), manualProblems(seen)];
   const problems = wrong.filter((text) => !risky.includes(text));
   if (problems.some((text) => !manual.includes(text)))

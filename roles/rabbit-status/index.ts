@@ -1,4 +1,4 @@
-import { check, defineRole, sh, step, type Task } from '../../lib/index.ts';
+import { check, defineRole, type HostView, sh, step, type Task } from '../../lib/index.ts';
 import { connectionInfo } from '../domain/clients/connection-info.ts';
 import { askStatsPages, statsPageUrl } from '../domain/haproxy/facts/stats.ts';
 import { virtualAddresses } from '../domain/keepalived/instances.ts';
@@ -25,6 +25,7 @@ import { askUnready } from './boot.ts';
 import { clientsOf } from './clients.ts';
 import { connectionFaults } from './connections.ts';
 import { askNeedrestart } from './needrestart.ts';
+import { askOutOfService, drainedHosts } from './out-of-service.ts';
 import { pathsOf } from './paths.ts';
 import { askBrokerHost } from './questions.ts';
 import { renderStatus } from './render.ts';
@@ -49,12 +50,14 @@ export const rabbitStatus = defineRole({
         own?.rabbit_status_clients === undefined
           ? [...playHosts, ...proxies]
           : context.group(own.rabbit_status_clients);
-      const [unready, needrestart] = await Promise.all([
+      const [unready, needrestart, outOfService] = await Promise.all([
         query(playHosts, askUnready),
         query([...playHosts, ...proxies], askNeedrestart),
+        query([...playHosts, ...proxies], askOutOfService),
       ]);
+      const isInService = ({ name }: HostView) => !drainedHosts(outOfService).includes(name);
       const ready = playHosts.filter(({ name }) => !unready.get(name));
-      const greetings = pathsOf(context, proxies, clients);
+      const greetings = pathsOf(context, proxies.filter(isInService), clients);
       const [health, answers, disks, fronts, checklists, admissions, paths, migration, logins] =
         await Promise.all([
           healthOf({ query, playHosts: ready }),
@@ -65,7 +68,7 @@ export const rabbitStatus = defineRole({
           ),
           askStatsPages(context, proxies),
           query(ready, askChecklist),
-          query(ready, askAdmission),
+          query(ready.filter(isInService), askAdmission),
           greetings,
           underwayOn(context, ready),
           clientsOf(
@@ -90,6 +93,7 @@ export const rabbitStatus = defineRole({
       const seen: Seen = {
         connect: connectionInfo(playHosts, proxies),
         needrestart,
+        outOfService,
         deadLetters,
         brokers: context.playHosts.map(({ name }) => name),
         proxies: proxies.map(({ name }) => name),

@@ -20,6 +20,7 @@ export function renderStatus(status: Status): string {
   return [
     `cluster ${status.cluster ?? '(no broker answers)'}${status.store === null ? '' : `, metadata in ${status.store}`}`,
     ...aligned(rows),
+    ...(status.drained ?? []).map((host) => `drained  ${host}`),
     `queues   ${queues.total}, ${queues.degraded.length} with missing replicas, ${queues.single.length} on one node only`,
     ...policies.map(policyLine),
     ...proxies.map(({ host, servers }) => `proxy    ${host}: ${serversLine(servers)}`),

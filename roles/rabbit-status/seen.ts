@@ -8,6 +8,7 @@ import type { Health } from '../domain/rabbitmq/facts/health.ts';
 import type { Live, Policy } from '../domain/rabbitmq/facts/snapshot.ts';
 import type { Admission } from './admission.ts';
 import type { Unready } from './boot.ts';
+import type { OutOfService } from './out-of-service.ts';
 import type { Paths } from './paths.ts';
 import type { BrokerHost } from './questions.ts';
 
@@ -44,6 +45,7 @@ export interface Seen {
   readonly unready: ReadonlyMap<string, Unready | undefined>;
   readonly admissions: ReadonlyMap<string, Admission | undefined>;
   readonly paths: Paths;
+  readonly outOfService?: OutOfService;
   readonly connect?: ConnectionInfo | undefined;
   /** The services that needrestart may restart. */
   readonly needrestart?: ReadonlyMap<string, readonly string[]>;

@@ -1,6 +1,7 @@
 import type { ConnectionInfo } from '../domain/clients/connection-info.ts';
 import type { Verdict } from '../domain/clients/judge.ts';
 import { few } from '../domain/few.ts';
+import { serverName } from '../domain/haproxy/names.ts';
 import { describeUnderway } from '../domain/migration/progress/unfinished.ts';
 import { deadLetterNotes } from '../domain/rabbitmq/dead-letters/losses.ts';
 import type { Health, QueueHealth } from '../domain/rabbitmq/facts/health.ts';
@@ -22,6 +23,7 @@ import { clocks, cookies, fileSystems } from './hosts.ts';
 import { fullFrontends } from './limits.ts';
 import { isUp, type Loss, lossesOf, lossProblems } from './losses.ts';
 import { needrestartNotes } from './needrestart.ts';
+import { drainedHosts, outOfServiceProblems } from './out-of-service.ts';
 import { partitionOf, partitionRisks } from './partitions.ts';
 import type { Seen } from './seen.ts';
 import { unlikeBrokers } from './unlike.ts';
@@ -59,6 +61,8 @@ export interface Status {
   readonly disabledFlags: readonly string[];
   readonly losses: readonly Loss[];
   readonly connect?: ConnectionInfo | undefined;
+  /** The hosts that drain.ts has taken out of service. */
+  readonly drained?: readonly string[];
   /** Problems, one sentence each. */
   readonly wrong: readonly string[];
   /** Findings that may be intended. */
@@ -91,6 +95,9 @@ export function statusOf(seen: Seen): Status {
   const single = queues.filter((queue) => isUnreplicated(queue) && !queue.exclusive).map(queueTitle);
   const disabledFlags = (view?.flags ?? []).filter(({ enabled }) => !enabled).map(({ name }) => name);
   const unlike = unlikeBrokers(seen.checklists, seen.plugins);
+  const isServing = (host: string) =>
+    nodes.some((node) => node.host === host && node.state === 'running') ||
+    vips.some(({ holders }) => holders.includes(host));
   const clients = clientFindings(seen);
   return {
     cluster: view?.clusterName ?? null,
@@ -108,7 +115,9 @@ export function statusOf(seen: Seen): Status {
     disabledFlags,
     losses,
     connect: seen.connect,
+    drained: drainedHosts(seen.outOfService),
     wrong: [
+      ...outOfServiceProblems(seen.outOfService, isServing),
       ...(seen.migration ? describeUnderway(seen.migration) : []),
       ...(partition ? [`${partition.what}. ${partition.next}`] : []),
       // The partition is reported above, and its stale side is not down.
@@ -179,8 +188,12 @@ function nodeOf(host: string, { health, hosts, forgotten, unready }: Seen): Stat
   };
 }
 
-function nodeProblem({ host, state }: Status['nodes'][number], { unready }: Seen): string | undefined {
+function nodeProblem(
+  { host, state }: Status['nodes'][number],
+  { unready, outOfService }: Seen,
+): string | undefined {
   if (state === 'running') return undefined;
+  if (state === 'in maintenance' && drainedHosts(outOfService).includes(host)) return undefined;
   if (state === 'silent') return `${host} does not answer`;
   if (state === 'forgotten')
     return `the cluster has forgotten the node of ${host}, which can't start until it joins again`;
@@ -218,13 +231,14 @@ export function unknownMembers({ health, brokers }: Seen, views: readonly Health
   return unknown.map((node) => `${node} runs in the cluster, but is not in the inventory`);
 }
 
-function fronts({ proxies, fronts: answers }: Seen): readonly string[] {
+function fronts({ proxies, fronts: answers, outOfService }: Seen): readonly string[] {
+  const drained = drainedHosts(outOfService).map(serverName);
   return proxies.flatMap((host) => {
     const answer = answers.get(host);
     if (answer === undefined) return [`the proxy ${host} does not answer`];
     if (answer.servers === undefined) return [`HAProxy of ${host} does not answer`];
     return Object.entries(answer.servers)
-      .filter(([, state]) => !isUp(state))
+      .filter(([server, state]) => !isUp(state) && !drained.includes(server))
       .map(([server, state]) => `${host} has ${server} ${state}`);
   });
 }

@@ -1,4 +1,11 @@
-import { type Layout, PlayError, type StepContext, type Task } from '../../../lib/index.ts';
+import {
+  block,
+  flushHandlers,
+  type Layout,
+  PlayError,
+  type StepContext,
+  type Task,
+} from '../../../lib/index.ts';
 import { virtualAddresses } from '../keepalived/instances.ts';
 import { addressFact, awaitVips, failoverSeconds } from '../keepalived/vip.ts';
 import { askVrrpLines, routerIds } from '../keepalived/vrrp-lines.ts';
@@ -10,7 +17,7 @@ import {
   type ProxyTurn,
   type ServiceName,
 } from './proxy-change.ts';
-import { failAfterRollback, failing, returnToService, rollingSequence } from './sequence.ts';
+import { ALWAYS, failAfterRollback, failing, returnToService, rollingSequence } from './sequence.ts';
 
 interface Planned<V> extends ProxyBefore<V> {
   readonly turn: ProxyTurn;
@@ -132,7 +139,11 @@ export class Rollout<V> {
     const { name } = proxy.host;
     return [
       restoreBackup(this.#service, name, proxy.turn.activate),
-      failAfterRollback(`${name} keeps its previous configuration of ${this.#service}`),
+      // A reload that has failed would stay pending for the next run.
+      ...block({
+        tasks: [flushHandlers(ALWAYS)],
+        always: [failAfterRollback(`${name} keeps its previous configuration of ${this.#service}`)],
+      }),
     ];
   }
 

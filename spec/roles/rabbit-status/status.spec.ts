@@ -104,6 +104,27 @@ no problems found`,
     );
   });
 
+  it('reports a drained host once, without the expected consequences', () => {
+    const problems = wrong({
+      outOfService: new Map([['b', ['drained']]]),
+      health: new Map(['a', 'b'].map((host) => [host, health(host, { draining: [b] })])),
+      fronts: new Map([['a', { servers: { a: 'UP', b: 'DOWN' }, addresses: ['192.0.2.200'] }]]),
+    });
+    assert.deepEqual(problems, ['b is drained: ts-play undrain.ts --node b returns it to service']);
+  });
+
+  it('reports a drained host that accepts clients', () => {
+    assert.match(wrong({ outOfService: new Map([['b', ['drained']]]) }).join(), /^b is only partly drained/);
+  });
+
+  it('names an unfinished restart before its consequences', () => {
+    const [first] = wrong({
+      outOfService: new Map([['b', ['restart']]]),
+      health: new Map([['a', health('a', { up: [a] })]]),
+    });
+    assert.match(first ?? '', /^b is out of service for an unfinished restart/);
+  });
+
   it('has the state of each broker', () => {
     const alone = health('a', { up: ['rabbit@a'] });
     assert.deepEqual(wrong({ health: new Map([['a', alone]]), hosts: new Map([['a', hostFacts]]) }), [

@@ -19,6 +19,7 @@ export class Sides {
   readonly runs = new Map<string, Inventory>();
   readonly drained = new Set<string>();
   /** What is left of a restart, by host. */
+  readonly alarms: { what: string; node: string }[] = [];
   readonly unfinished = new Map<string, string>();
   /** The content of rabbitmq.conf. */
   conf = '';
@@ -87,7 +88,7 @@ export class Sides {
       'partition handling in configuration files': () => 'written=/etc/rabbitmq/rabbitmq.conf',
       'record of an interrupted restart': () => this.unfinished.get(host) ?? '',
       'state of the proxy': () => 'haproxy',
-      "the cluster's health": () => packed(health()).stdout,
+      "the cluster's health": () => packed(health({ alarms: this.alarms })).stdout,
       'routes of dead letters': () => packed({ sources: [], exchanges: [], led: [] }).stdout,
       'how HAProxy connects to the brokers': () =>
         [...this.names.map(line), ...[...this.drained].map((name) => `out server-${name}`)].join('\n'),

@@ -297,6 +297,15 @@ describe('a broker with new settings', () => {
     );
   });
 
+  it('loads its corrected files before its alarm is judged, after an interrupted run', async () => {
+    const sides = three();
+    sides.runs.set('a', OTHER);
+    sides.unfinished.set('a', 'untried');
+    sides.alarms.push({ what: 'disk', node: a });
+    const [first, second] = await tasksOf(repair, sides.run(PLAIN));
+    assert.deepEqual([first?.type, second?.title], ['rabbit-restarted', 'wait until a has no alarm']);
+  });
+
   it('is started, or else goes back, if a run was killed while it did not boot', async () => {
     const sides = three();
     sides.runs.set('b', PORT);
