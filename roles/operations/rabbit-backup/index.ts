@@ -5,7 +5,7 @@ import { clusterOf } from '../../domain/rabbitmq/cluster-step.ts';
 import { printDefinitions } from '../../domain/rabbitmq/tasks/definitions-saved.ts';
 import { backupsIn, saveBackup, tagOf } from '../support/backups.ts';
 import { sourceOf } from './source.ts';
-import { verifyBackup } from './verify.ts';
+import { roundedKeys, verifyBackup } from './verify.ts';
 
 /** Saves virtual hosts, users, permissions, policies, queues and so on in a new file on the controller. Changes no host. */
 export const rabbitBackup = defineOperation({
@@ -44,6 +44,10 @@ export const rabbitBackup = defineOperation({
         );
       const path = check ? undefined : inFolder(to, 'failed', (folder) => saveBackup(folder, document, tag));
       verifyBackup(path, document);
+      for (const key of roundedKeys(document))
+        warn(
+          `a value of ${key} is above 2^53, and restore.ts would round it: lower it, or restore with rabbitmqctl import_definitions`,
+        );
       const listed = Object.entries(counts).map(([kind, count]) => `${kind}: ${count}`);
       report({
         title: `definitions of ${host}`,

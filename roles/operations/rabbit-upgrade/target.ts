@@ -69,7 +69,8 @@ async function targetOf(
   if (problem !== undefined)
     throw new PlayError({ kind: 'failed', what: `${host.name} can't be upgraded`, why: problem });
   const isNew = version !== offer.installed;
-  const updates = few([...versions].map((each) => each.join(' ')));
+  const listed = [...versions].filter(([name]) => names.includes(name));
+  const updates = few((listed.length > 0 ? listed : [...versions]).map((each) => each.join(' ')));
   const parts = [
     ...(packages.length > 0 ? [fromRepositories(packages, isNew ? version : updates)] : []),
     ...(files.length > 0 ? [fromFiles(files)] : []),

@@ -119,7 +119,7 @@ mkdir /srv/erlang-update; cd /srv/erlang-update
 version=$(dpkg-query -W -f '\${Version}' erlang-base)
 for name in $(dpkg-query -W -f '\${Package} \${Version}\\n' | grep -F " $version" | cut -d' ' -f1); do
   mkdir -p $name/DEBIAN
-  dpkg -L $name | tar -c --no-recursion --ignore-failed-read -T - --exclude=/lib 2>/dev/null | tar -x -C $name
+  dpkg -L $name | grep -vx /lib | tar -c --no-recursion --ignore-failed-read -T - 2>/dev/null | tar -x -C $name
   dpkg -s $name | sed "/^Status:/d; s/$version/&+update/g" >$name/DEBIAN/control
   for script in preinst postinst prerm postrm; do cp /var/lib/dpkg/info/$name.$script $name/DEBIAN/$script 2>/dev/null || :; done
   dpkg-deb -Znone -b $name $name.deb >/dev/null
