@@ -37,7 +37,7 @@ export class AnswerCache {
    * @param fresh only answers of looks that begin after this
    */
   view(fresh: boolean): CacheView {
-    const after = fresh ? this.#looks : 0;
+    const after = fresh ? this.#looks : -1;
     const epoch = this.#epoch.value;
     return {
       cached: (key) => {
@@ -49,6 +49,17 @@ export class AnswerCache {
         const look = this.#looks;
         for (const [key, reply] of await run()) this.#answers.set(key, { reply, epoch, look });
       },
+    };
+  }
+
+  /**
+   * Call it when a change has begun. The result stores the replies of the probes that followed the change in its batch. They
+   * are valid only if the end of this change is the next event that invalidates answers, and they never count as fresh.
+   */
+  afterChange(): (replies: ReadonlyMap<string, Reply>) => void {
+    const stamp = { epoch: this.#epoch.value + 1, look: this.#looks };
+    return (replies) => {
+      for (const [key, reply] of replies) this.#answers.set(key, { reply, ...stamp });
     };
   }
 

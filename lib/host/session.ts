@@ -203,6 +203,8 @@ export class HostSession {
     const look = new Look(probes);
     let folder: UploadFolder | undefined;
     this.#countChange();
+    const keep = this.#answers.afterChange();
+    let replies: ReadonlyMap<string, Reply> = new Map();
     try {
       const options: ChangeOptions = { record, identify, onLine };
       if (uploads.length > 0) folder = await this.#upload({ uploads, as }, options, onTransfer);
@@ -232,13 +234,14 @@ export class HostSession {
         // The probes ran with the old login.
         return { reply, answers: [] };
       }
-      look.read(result);
+      replies = look.read(result);
       return { reply, answers: look.answers, cut: cutIn(result) };
     } catch (thrown) {
       if (thrown instanceof Waited) return { reply: thrown.reply ?? 'outdated', answers: [] };
       throw thrown;
     } finally {
       this.#countChange();
+      keep(replies);
       await folder?.tidy();
     }
   }

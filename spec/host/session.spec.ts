@@ -68,6 +68,25 @@ describe('HostSession', () => {
     });
   });
 
+  describe('the probes after a change', () => {
+    const probe = { script: sh`get` };
+    const tripsAfter = async (during: (epoch: { value: number }) => void, fresh: boolean) => {
+      const epoch = { value: 0 };
+      const session = new HostSession('h', new ScriptedHost(() => ''), new Redactor(), { epoch });
+      const applied = session.apply({ ...quiet, apply: { script: sh`put` } }, [probe]);
+      during(epoch);
+      await applied;
+      await session.ask([probe], { fresh });
+      await session.close();
+      return session.roundTrips;
+    };
+
+    it('answer the next query', async () => assert.equal(await tripsAfter(() => {}, false), 1));
+    it('answer no fresh query', async () => assert.equal(await tripsAfter(() => {}, true), 2));
+    it('are discarded if another host has changed meanwhile', async () =>
+      assert.equal(await tripsAfter((epoch) => epoch.value++, false), 2));
+  });
+
   describe('opening', () => {
     /** Accepts the connection, but starts no command. */
     const stuck: Connection = { run: () => new Promise(() => {}), close: async () => {} };

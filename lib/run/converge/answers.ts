@@ -79,7 +79,11 @@ export class Answers {
   ): Promise<Applied> {
     const { on } = entry.task.options;
     this.dropAfterChange();
-    const asked = [...also, ...this.#next(from).filter(({ task }) => task.options.on === on)];
+    const next = this.#next(from);
+    // Notified handlers run before a wait or a flush, and in their own order.
+    const isFlushNear = next.some(({ kind }) => ['wait', 'flush', 'handler'].includes(kind.name));
+    const due = isFlushNear ? this.#list.handlers.filter((each) => each.isDue && !next.includes(each)) : [];
+    const asked = [...also, ...[...next, ...due].filter(({ task }) => task.options.on === on)];
     // Each change is counted twice: at its beginning and at its end.
     const changes = this.#hosts.changes(on) + 2;
     const own = options.apply.probe && { script: options.apply.probe, as: entry.task.probe.as };
