@@ -25,6 +25,10 @@ export interface StepContext<V> extends HandoffContext {
    * and if no host is contacted.
    */
   readonly differing?: ((host: string, tasks: readonly Task[]) => Promise<readonly Task[]>) | undefined;
+  /** @internal By host, the tasks of an earlier call of this step that read exactly what this call has read so far. */
+  readonly earlierTasks?:
+    | (() => ReadonlyMap<string, { readonly given: readonly Task[] }> | undefined)
+    | undefined;
   /** All hosts of a group, also those outside the play. Empty for an unknown group. */
   group(name: string): readonly HostView[];
   /**

@@ -108,10 +108,12 @@ async function proxiesOf<V>(
   layout: Layout<V>,
   states: ReadonlyMap<string, ServiceState>,
 ): Promise<readonly ProxyBefore<V>[]> {
+  // The look-ahead has called the same function.
+  const earlier = context.earlierTasks?.();
   const proxies = context.hosts.map(async (host) => {
     const state = states.get(host.name);
     if (state === undefined) return [];
-    const tasks = layout(host);
+    const tasks = earlier?.get(host.name)?.given ?? layout(host);
     const isSetUp = state.isRunning || state.isDrained;
     const watched = isSetUp ? tasks.filter(({ type, options }) => type === 'file' || options.notify) : [];
     const differing = (await context.differing?.(host.name, watched)) ?? [];

@@ -204,7 +204,8 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
     const given = withGuards(call, rest.selected);
     if (isPromise(given)) return given.then((list) => () => finish(host, list, first, after));
     const tasks = finish(host, given, first, after);
-    if (entry) taskCache().store(rest, entry, host.name, host.name === first, tasks);
+    const built = { isFirst: host.name === first, given: given as readonly Task[], list: tasks };
+    if (entry) taskCache().store(rest, entry, host.name, built);
     return tasks;
   };
   return {
@@ -216,7 +217,8 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
       const find = () => taskCache().find(rest, hosts, inputs);
       // A step with a context is always called: it reads the facts that are compared, and may warn or hand values on.
       const layout =
-        (!rest.hasContext && find()?.layout) || asLayout(await step(recording(context, inputs)), title);
+        (!rest.hasContext && find()?.layout) ||
+        asLayout(await step(recording(context, inputs, () => find()?.tasks)), title);
       entries.set(layout, find() ?? taskCache().add(rest, { inputs, layout, tasks: new Map() }));
       return layout;
     },

@@ -24,15 +24,21 @@ export function stepContext(view: StepView, mode: StepMode): StepContext<Checked
 }
 
 /** A context that appends what a step reads and hands on to `log`. A unique symbol stands for a use that can't be compared. */
-export function recording(context: StepContext<CheckedVars>, log: unknown[]): StepContext<CheckedVars> {
+export function recording(
+  context: StepContext<CheckedVars>,
+  log: unknown[],
+  earlierTasks: StepContext<unknown>['earlierTasks'],
+): StepContext<CheckedVars> {
   return new Proxy(context, {
     get(target, key) {
+      if (key === 'earlierTasks') return earlierTasks;
       const member: unknown = Reflect.get(target, key);
       // These are constant until the first change.
       if (key === 'playHosts' || key === 'group' || key === 'pending') return member;
       // The first entry is the names of the hosts. It counts only for a step that reads them.
       if (key === 'hosts') log[0] ??= context.hosts.map(({ name }) => name);
-      else if (typeof member !== 'function') log.push(key === 'cacheDir' ? Symbol() : member);
+      else if (member !== undefined && typeof member !== 'function')
+        log.push(key === 'cacheDir' ? Symbol() : member);
       if (typeof member !== 'function') return member;
       return (...args: unknown[]) => {
         const entry: unknown[] = [];

@@ -16,7 +16,14 @@ const MAX_TASKS = 5000;
 export interface CachedStep {
   readonly inputs: readonly unknown[];
   readonly layout: Layout<CheckedVars>;
-  readonly tasks: Map<string, { readonly isFirst: boolean; readonly list: readonly Task[] }>;
+  readonly tasks: Map<string, BuiltTasks>;
+}
+
+interface BuiltTasks {
+  readonly isFirst: boolean;
+  /** As the step returned them, without handlers. */
+  readonly given: readonly Task[];
+  readonly list: readonly Task[];
 }
 
 class TaskCache {
@@ -56,7 +63,8 @@ class TaskCache {
   }
 
   /** Stores a host's tasks, unless they may depend on gathered facts, or lack a secret or the text of a template. */
-  store(step: StepTraits, entry: CachedStep, host: string, isFirst: boolean, list: readonly Task[]): void {
+  store(step: StepTraits, entry: CachedStep, host: string, built: BuiltTasks): void {
+    const { list } = built;
     this.hasUntrackedState ||= !step.isSelfContained && list.some(hasCallback);
     this.#size += 1 + list.length;
     if (
@@ -65,7 +73,7 @@ class TaskCache {
       !isSecretMissing() &&
       !list.some(isTemplatedTask)
     )
-      entry.tasks.set(host, { isFirst, list });
+      entry.tasks.set(host, built);
   }
 }
 
