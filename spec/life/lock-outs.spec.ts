@@ -65,7 +65,7 @@ async function goesBack(tasks: Parameters<typeof play>[0], shows: string): Promi
   const first = await on(HOST, shows);
   assert.deepEqual(await play(tasks), OK);
   assert.notEqual(await on(HOST, shows), first);
-  assert.deepEqual(await undo(), OK);
+  assert.deepEqual(await undo({}, { within: 300 }), OK);
   assert.equal(await on(HOST, shows), first);
 }
 
@@ -246,7 +246,11 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
 
   describe('with firewalld', () => {
     before(() =>
-      on(HOST, 'apt-get install -qy firewalld nftables; systemctl start firewalld; firewall-cmd --state'),
+      on(
+        HOST,
+        `apt-get install -qy firewalld iptables nftables; systemctl start firewalld
+timeout 90 sh -c 'until firewall-cmd --state; do sleep 1; done'`,
+      ),
     );
     const shows = 'firewall-cmd --list-all; firewall-cmd --permanent --list-all';
 

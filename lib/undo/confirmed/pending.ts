@@ -14,7 +14,7 @@ export const defineIsDead = sh`is_dead() {
 
 /** Starts no program unless a timer exists. Other users see root's timer by its unit, and root sees the timer of the sudo user. */
 export function pendingTimers(store: string | undefined, warn: (text: string) => void): Notices {
-  const stores = store ?? sh`${STORE} "\${HOME-}/${USER_STORE}" "$home/${USER_STORE}"`;
+  const stores = store ?? sh`${STORE} "\${HOME-}"/${USER_STORE} "$home"/${USER_STORE}`;
   return {
     script: sh`${setMachine}
 ${defineIsDead}

@@ -16,7 +16,6 @@ const [LATE_SECONDS, SCRIPT_SECONDS] = [15, 120];
 const defineRestoreEntry = sh`paths() { sed -n 's|^[ac]:[^/]*||p' "$@"; }
 protects_later_secret() {
   for secret in $secrets; do
-    # shellcheck disable=SC3013
     case $secret/ in "$p"/*) [ "$secret" -nt "$1.after" ] && [ "$(stat -c %f:%u:%g "$p")" != "$2:$3:$4" ] && return ;; esac
   done
   false

@@ -81,7 +81,7 @@ stat -c 'device %d %n' -- / "$store" "$@"; stat -f -c 'free %a:%f:%S %n' -- / "$
 [ ! -f ${progressFile(history)} ] || sed 's/^/interrupted /' ${progressFile(history)}
 set --
 for p in $secrets; do
-  set +f; case $p in /*) for each in "$p" "$p".${BACKUP_SUFFIX}; do [ ! -f "$each" ] || set -- "$@" "$each"; done ;; esac
+  set +f; case $p in /*) for each in "$p" "$p"${BACKUP_SUFFIX}; do [ ! -f "$each" ] || set -- "$@" "$each"; done ;; esac
 done
 [ $# = 0 ] || stat -c 'secret %a %n' -- "$@"
 for dir in ${created.map(({ path }) => path)}; do

@@ -1,6 +1,6 @@
 // A risky undo runs inside `confirmed`: if it fails, the host returns to the state before the undo.
 import { parentsOf, type Resource } from '../../model/resources/resource.ts';
-import type { Undo } from '../../model/resources/undo.ts';
+import type { Restorable, Undo } from '../../model/resources/undo.ts';
 import { pathResource } from '../../tasks/support/path-resource.ts';
 import { sh } from '../../util/sh.ts';
 import { canRollbackAffectLogin } from '../confirmed/login-risk.ts';
@@ -12,6 +12,12 @@ import { repeatsAfter } from './rules/consistent.ts';
 import { pathsIn } from './rules/rule.ts';
 
 const SECONDS = { login: 60, restart: 600, perPath: 0.1, perFurtherHandler: 30 };
+
+const RUNNING_ZONES: Restorable = {
+  name: 'running zones of firewalld',
+  read: sh`! systemctl -q is-active firewalld || firewall-cmd --list-all-zones`,
+  restore: sh`! systemctl -q is-active firewalld || firewall-cmd --reload`,
+};
 
 /** The default timeout of the timer, in seconds; undefined if the rollback needs no timer. */
 export function timerSeconds(plan: Plan, actions: readonly Action[], force: boolean): number | undefined {
@@ -44,13 +50,12 @@ export function footprintOfAction({ paths, values }: Action): Undo {
       ...outermost.map(({ path, isReplaced }) => (isReplaced ? withContents(path) : pathResource(path, {}))),
       ...(values.some(isFirewalld) ? [withContents('/etc/firewalld/zones')] : []),
     ],
-    values: values.map((value) => ({
-      name: value.name,
-      read: sh`eval ${value.read ?? ':'}`,
-      restore: isFirewalld(value)
-        ? sh`! systemctl -q is-active firewalld || firewall-cmd --reload`
-        : sh`eval ${value.restore ?? ':'}`,
-    })),
+    values: values.map((value) => {
+      const { name, read = ':', restore = ':' } = value;
+      return isFirewalld(value)
+        ? RUNNING_ZONES
+        : { name, read: sh`eval ${read}`, restore: sh`eval ${restore}` };
+    }),
   };
 }
 

@@ -3,7 +3,7 @@ import { sh } from '../../util/sh.ts';
 /** Root's store. */
 export const STORE = '/var/lib/ts-play/undo';
 /** The store of another user, relative to the home directory. Hosts may share a home, so the name contains `$machine`. */
-export const USER_STORE = sh`.local/state/ts-play/undo-$machine`;
+export const USER_STORE = sh`.local/state/ts-play/undo-"$machine"`;
 
 export const setMachine = sh`machine=
 { read -r machine </etc/machine-id || read -r machine </proc/sys/kernel/hostname || :; } 2>/dev/null`;

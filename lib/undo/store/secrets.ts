@@ -2,8 +2,8 @@
 import { sh } from '../../util/sh.ts';
 import { STORE, setMachine, USER_STORE } from './location.ts';
 
-/** The pattern of what `backup: true` appends to a name, after a dot. */
-export const BACKUP_SUFFIX = sh`[0-9]???????-?????[0-9]~*`;
+/** The pattern of what `backup: true` appends to a name. */
+export const BACKUP_SUFFIX = sh`.[0-9]???????-?????[0-9]~*`;
 
 /** The options with which grep finds a private key. */
 export const PRIVATE_KEY = sh`-e 'PRIVATE KEY-----' -e 'PRIVATE KEY BLOCK-----'`;
@@ -17,7 +17,7 @@ export const readSecrets = sh`secret_trees= secrets=$nl/etc/shadow$nl/etc/shadow
 is_listed() { case $secrets in *"$nl$1$nl"*) ;; *) [ -d ${ROOT_INDEX}"$1/.secret-1" ] ;; esac; }
 is_secret() {
   for tree in $secret_trees; do case $1/ in "$tree"/*) return 0 ;; esac; done
-  case $1 in */.erlang.cookie) return 0 ;; *.${BACKUP_SUFFIX}) ! is_secret "\${1%.*}" || return 0 ;; esac
+  case $1 in */.erlang.cookie) return 0 ;; *${BACKUP_SUFFIX}) ! is_secret "\${1%.*}" || return 0 ;; esac
   is_listed "$1"
 }`;
 
@@ -49,7 +49,7 @@ add_secret() {
  * files from the records, and they delete no copy.
  */
 export const importUserSecrets = sh`import_secrets() {
-  set -- "$1/${USER_STORE}/secrets"
+  set -- "$1"/${USER_STORE}/secrets
   [ ! -f "$1" ] || [ -L "$1" ] || for p in $(timeout 5 head -c 65536 "$1"); do
     case $p in /*) [ ! -f "$p" ] || { [ -O "$p" ] && [ -G "$p" ]; } || list_secret "$p" ;; esac
   done

@@ -15,7 +15,7 @@ IFS=$nl; set -f`;
  * Files for which `is_secret` succeeds get no checksum. `managed` filters the paths below a directory.
  */
 export const defineSnapshot = sh`managed() { head -n ${BOUNDS.paths + 1}; }
-backups() { set +f; for p in "$1".${BACKUP_SUFFIX}; do [ ! -f "$p" ] || printf 's%s\n' "$p"; done; set -f; }
+backups() { set +f; for p in "$1"${BACKUP_SUFFIX}; do [ ! -f "$p" ] || printf 's%s\n' "$p"; done; set -f; }
 expand() {
   last=//
   for item in $1; do

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { command, directory, file, git, restart, secret, service, sh } from '../../../lib/index.ts';
 import { on } from '../../e2e/support/lab.ts';
-import { HOST, loginAs, play, recorded, undo } from './host.ts';
+import { HOST, loginAs, playEach, recorded, undo } from './host.ts';
 
 const UNIT = `[Unit]
 StartLimitIntervalSec=0
@@ -29,7 +29,7 @@ export function describeServices(): void {
     };
     for (const [title, tasks] of Object.entries(cases))
       it(title, async () => {
-        await play(tasks);
+        await playEach(tasks);
         assert.notEqual(await on(HOST, 'cat /etc/zzapp'), 'old');
         assert.deepEqual(await undo(), { exitCode: 0, said: '' });
         const shown = await on(

@@ -46,6 +46,10 @@ async function played(playbook: Parameters<typeof run>[0], { onEvent, ...options
 export const play = (tasks: readonly Task[], options: Options = {}) =>
   played(definePlaybook({ plays: [{ name: 'p', hosts: 'all', tasks }] }), options);
 
+/** One run with a play for each task, so that the tasks may want different states. */
+export const playEach = (tasks: readonly Task[]) =>
+  played({ plays: tasks.map((task, i) => ({ name: `p${i}`, hosts: 'all', tasks: [task] })) }, {});
+
 export const undo = (options: Options = {}, given: UndoOptions = {}) =>
   played(undoPlaybook('all', given), options);
 

@@ -17,6 +17,7 @@ const STAMP = '/run/zzstamp';
 /** The system's own tools and services write these. The copies for undo keep the labels of their originals. */
 const FOREIGN = [
   `${STORE}/.*\\.old`,
+  `${STORE}/trash-[^/]*`,
   '/var/lib/dpkg',
   '/var/lib/selinux',
   '/var/lib/apt',
@@ -51,7 +52,9 @@ ${changed} | xargs -0r restorecon -i; ${stamp}`;
   if ((await output(connection, sh`${between}; ls ${STORE} 2>/dev/null || :`)) === '') return;
   const inventory = parseInventory('all: {hosts: {host: {ansible_become: false}}}', 'hosts.yml');
   const { exitCode, tasks } = await run(undoPlaybook('all'), { inventory, connect: open });
-  assert.equal(exitCode, 0, `undo: ${JSON.stringify(tasks.flatMap(({ error }) => error ?? []))}`);
+  const errors = JSON.stringify(tasks.flatMap(({ error }) => error ?? []));
+  // Some cases write a secret, or make only changes that undo does not cover.
+  assert.equal(exitCode, /undo restored nothing|no copy was kept/.test(errors) ? 2 : 0, `undo: ${errors}`);
   const wrong = await output(connection, wrongLabels);
   assert.equal(wrong, '', `after undo: ${wrong}`);
 }
