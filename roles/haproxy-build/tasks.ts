@@ -86,16 +86,19 @@ fi`,
 export function accountTasks(vars: HaproxyVars): readonly Task[] {
   const { haproxy_user: name, haproxy_group: groupName } = vars;
   return [
-    group({ name: groupName, system: true }),
-    user({
-      name,
-      group: groupName,
-      system: true,
-      createHome: false,
-      home: CHROOT,
-      shell: '/usr/sbin/nologin',
-      comment: 'HAProxy',
-    }),
+    group({ name: groupName, system: true }, { tags }),
+    user(
+      {
+        name,
+        group: groupName,
+        system: true,
+        createHome: false,
+        home: CHROOT,
+        shell: '/usr/sbin/nologin',
+        comment: 'HAProxy',
+      },
+      { tags },
+    ),
     directory({ path: CHROOT, owner: 'root', group: 'root', mode: '0555' }),
     directory({ path: CONFIG_DIR, owner: 'root', group: 'root', mode: '0755' }, { tags }),
   ];

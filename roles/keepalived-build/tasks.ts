@@ -60,14 +60,17 @@ case $before in '' | 0 | "$(main)") ;; *) sleep ${seconds} ;; esac`,
 /** The user that runs the check script, and the configuration folder. */
 export function accountTasks({ keepalived_script_user: name }: KeepalivedVars): readonly Task[] {
   return [
-    user({
-      name,
-      system: true,
-      createHome: false,
-      home: '/nonexistent',
-      shell: '/usr/sbin/nologin',
-      comment: 'Keepalived scripts',
-    }),
+    user(
+      {
+        name,
+        system: true,
+        createHome: false,
+        home: '/nonexistent',
+        shell: '/usr/sbin/nologin',
+        comment: 'Keepalived scripts',
+      },
+      { tags },
+    ),
     directory({ path: CONFIG_DIR, ...ownedByRoot('0755') }, { tags }),
   ];
 }
