@@ -23,7 +23,7 @@ import { Lab } from './lab.mjs';
 import { lock, unlock } from './lock.mjs';
 import { describeMachine } from './machine.mjs';
 import { adHoc, rounds as adHocRounds } from './parts/ad-hoc.mjs';
-import { ansibleRole } from './parts/ansible-role.mjs';
+import { ansiblePlaybook, ansibleRole } from './parts/ansible-role.mjs';
 import { againstFloor, converged, rounds as convergedRounds } from './parts/converged.mjs';
 import { firstRun, rounds as firstRunRounds } from './parts/first-run.mjs';
 import { growth, rounds as growthRounds } from './parts/growth.mjs';
@@ -39,6 +39,7 @@ const parts = {
   'file-tasks': { measure: fileTasks, rounds: 1, peer: true, lab: true },
   'ansible-modules': { measure: ansibleModules, rounds: 5, lab: true },
   'ansible-role': { measure: ansibleRole, rounds: 5, peer: true, lab: true },
+  'ansible-playbook': { measure: ansiblePlaybook, rounds: 3, peer: true, lab: true },
   'first-run': { measure: firstRun, rounds: firstRunRounds, peer: true, lab: true },
   floor: { measure: againstFloor, rounds: 9, lab: true, clusters: true },
   'floor-far': { measure: (bench) => againstFloor(bench, 50), rounds: 3, lab: true, clusters: true },

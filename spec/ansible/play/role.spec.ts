@@ -54,6 +54,9 @@ const ROLES = {
   near: `- { name: tell, raw: "echo $PWD $PATH {{ groups.all | join('+') }} {{ group_names | length }} {{ ansible_python_interpreter == ansible_playbook_python }} >log" }
 - include_role: { name: lacking }
 `,
+  tools: `- { raw: env, delegate_to: localhost, register: seen }
+- assert: { that: "seen.stdout is not search('ANSIBLE_(VAULT|STDOUT|LOCAL)')" }
+`,
   broken: '- { name: odd, shop.other.thing: {} }\n',
 };
 
@@ -237,6 +240,17 @@ describe('a role of Ansible', function () {
       { ANSIBLE_CALLBACK_PLUGINS: project.path('quit') },
     );
     assert.deepEqual([exitCode, errors[0]?.why], [2, 'ERROR! no handler']);
+  });
+
+  it("gives commands on the controller none of the run's settings, also with ANSIBLE_CONFIG=/dev/null", async () => {
+    const { tasks } = await project.within(
+      () => run(playbookOf([{ roles: [role('tools')] }]), { inventory: inventory() }),
+      { ANSIBLE_CONFIG: '/dev/null' },
+    );
+    assert.deepEqual(
+      tasks.map(({ status }) => status),
+      ['changed', 'ok'],
+    );
   });
 
   it('lists its tasks', async () => {

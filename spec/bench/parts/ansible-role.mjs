@@ -5,14 +5,31 @@ import { root } from '../lab.mjs';
 import { alternate, ratio } from '../measure.mjs';
 import { row, times } from '../table.mjs';
 
+/** @typedef {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number }} Bench */
+
+/** A role of Ansible on a converged host, through `ansibleRole`. @param {Bench} bench */
+export function ansibleRole(bench) {
+  return againstAnsible(bench, { what: 'A role of Ansible, converged', target: 1.2 }, { vars: {} });
+}
+
+/** A playbook with that role and shorter loops, through `ts-play site.yml`. @param {Bench} bench */
+export function ansiblePlaybook(bench) {
+  return againstAnsible(
+    bench,
+    { what: 'An Ansible playbook, converged', target: 1.1 },
+    { vars: { converged_sites: ['shop'] }, isYaml: true },
+  );
+}
+
 /**
- * A role of Ansible on a converged host, through `ansibleRole` and through ansible-playbook.
- * @param {{ bareLab: import('../lab.mjs').Lab, temp: string, rounds: number }} bench
+ * @param {Bench} bench
+ * @param {{ what: string, target: number }} goal
+ * @param {{ vars: Record<string, unknown>, isYaml?: boolean }} variant
  */
-export async function ansibleRole({ bareLab: lab, temp: folder, rounds }) {
+async function againstAnsible({ bareLab: lab, temp: folder, rounds }, goal, variant) {
   await lab.up();
   const roles = join(root, 'spec', 'bench', 'ansible', 'roles');
-  const trial = { lab, folder, roles, name: 'converged', vars: {}, host: 'hadoop001', user: 'root' };
+  const trial = { lab, folder, roles, name: 'converged', host: 'hadoop001', user: 'root', ...variant };
   /** @param {typeof throughTsPlay} side */
   const timed = (side) => async () => {
     const { ms, code, changed, output } = await side(trial);
@@ -28,12 +45,11 @@ export async function ansibleRole({ bareLab: lab, temp: folder, rounds }) {
   );
   return [
     row({
-      what: 'A role of Ansible, converged',
+      ...goal,
       measured: times(tsPlay),
       against: `ansible-playbook with pipelining: ${times(ansible)}`,
       figure: ratio(tsPlay, ansible),
       bound: 'most',
-      target: 1.2,
       unit: "× Ansible's time",
       rounds,
     }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ansibleModule, ansiblePlaybook } from '../../../lib/ansible/index.ts';
+import { ansibleModule, ansiblePlaybook, ansibleRole } from '../../../lib/ansible/index.ts';
 import {
   action,
   definePlaybook,
@@ -103,6 +103,16 @@ export function describeLogins(): void {
         },
       );
       assert.equal(await logOf(plays), 'root 0\nnobody 0\nops 0\nops 1\ndaemon 1');
+    });
+
+    it('runs each Ansible role as its own user', async () => {
+      const path = join(folder, 'whoami');
+      mkdirSync(join(path, 'tasks'), { recursive: true });
+      writeFileSync(join(path, 'tasks/main.yml'), `- raw: id -un >>${LOG}`);
+      const roles = [{ as: 'daemon' }, { become: false }, {}].map((options, turn) =>
+        ansibleRole(path, { ...options, vars: { turn }, gatherFacts: false }),
+      );
+      assert.equal(await logOf([{ remoteUser: 'ops', become: true, roles }]), 'daemon\nops\nroot');
     });
 
     it("gives Ansible's tasks and modules the current /etc/environment if sudo reads it", async () => {
