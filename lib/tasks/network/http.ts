@@ -20,7 +20,7 @@ import {
 /**
  * The host needs curl. GET and HEAD are checks: pending handlers run first, and the request may be sent several times,
  * including before earlier tasks and in check mode. Other methods, and requests with `changedWhen`, are sent once per
- * run and never in check mode. A step reads a response with `httpFact`.
+ * run and never in check mode. To use the response in your code, query `httpFact` instead.
  */
 export interface HttpWant extends HttpRequest {
   /** The accepted status codes. Default: 200 to 299. */
