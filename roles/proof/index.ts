@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { action, defineOperation, sh, step } from '../../lib/index.ts';
+import { noDrainedHosts } from '../domain/rabbitmq/gates/drained.ts';
 import { undoFaults } from './fault.ts';
 import { runName } from './ledger/record.ts';
 import { runParams } from './params.ts';
@@ -23,6 +24,10 @@ export const proofRun = defineOperation({
     'Runs clients under load, injects a fault, and records confirmed messages, lost messages and outages.',
   params: runParams,
   validate: ({ scenario }) => void scenarioNamed(scenario),
+  // A fault in addition to a drain is an outage. A preflight would not stop the runs, because their plays have `always`.
+  gates: ({ brokers, proxies }) => [
+    noDrainedHosts(({ group }) => [...new Set([...group(brokers), ...group(proxies)])]),
+  ],
   steps(params) {
     const ofRun = (name: string, tasksOf: RunStep, find: typeof runOf | typeof startedRun = startedRun) =>
       step(name, async (context: Context) => {

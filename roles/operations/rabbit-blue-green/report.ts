@@ -10,6 +10,7 @@ import type { Target } from '../../domain/migration/report/model.ts';
 import { askSurvey, type Survey } from '../../domain/migration/report/survey.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import type { Policy } from '../../domain/rabbitmq/facts/snapshot.ts';
+import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { askInstalled } from '../../domain/rabbitmq/install/installed.ts';
 import { wantedBroker } from '../../domain/rabbitmq/install/source.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
@@ -50,7 +51,7 @@ export function reportPlay(params: Params): Play {
     hosts: OLD,
     become: true,
     anyErrorsFatal: true,
-    gates: [canBegin],
+    gates: [canBegin, allInService],
     roles: [selfContainedSteps('migration-report', [show])],
   };
 }
@@ -63,6 +64,11 @@ function namesOldBroker(proxy: HostView, brokers: readonly HostView[]): boolean 
 /** By the acting host of a group. @throws PlayError if its broker does not run */
 export const surveyOf = (context: Context, group: string): Promise<Survey> =>
   answerOf(context, actorOf(context, group), askSurvey);
+
+/** Once clients are waiting, a rejection would only extend their pause. */
+const allInService = noDrainedHosts(async (context) =>
+  hasReached(await stageOf(context), 'holding') ? [] : context.group(OLD),
+);
 
 const canBegin: Gate = {
   name: 'both clusters and the proxies are ready for a switch',

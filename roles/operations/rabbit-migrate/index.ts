@@ -1,6 +1,7 @@
 import { defineOperation, type Play, type RoleUse, type VarsOf } from '../../../lib/index.ts';
 import { noBlockers } from '../../domain/migration/report/gate.ts';
 import { healthy } from '../../domain/rabbitmq/gates/cluster.ts';
+import { noDrainedHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { selfContainedSteps } from '../../domain/self-contained-steps.ts';
 import { canMigrate } from './gates.ts';
 import { params } from './params.ts';
@@ -28,7 +29,7 @@ export function migrationPlays(
   const reporting: Play = {
     ...brokers,
     name: 'report',
-    gates: [{ ...healthy, at: ['before'], within: 20 }],
+    gates: [{ ...healthy, at: ['before'], within: 20 }, noDrainedHosts(({ playHosts }) => playHosts)],
     roles: [...beforeReport, selfContainedSteps('report', [report(given)])],
   };
   return [

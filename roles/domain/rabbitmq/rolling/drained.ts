@@ -17,7 +17,7 @@ const askDrained = defineFact<boolean>({
 /** Whether each host is drained, by name. Hosts that don't answer are missing. */
 export function drainStates(
   { query }: Pick<StepContext<unknown>, 'query'>,
-  hosts: readonly HostView[],
+  hosts: readonly Pick<HostView, 'name'>[],
 ): Promise<ReadonlyMap<string, boolean>> {
   return query(hosts, askDrained);
 }

@@ -29,11 +29,17 @@ export interface Clusters {
   /** Null if the broker does not run. */
   readonly surveys?: Readonly<Record<string, Partial<Survey> | null>>;
   readonly terms?: Readonly<Record<string, readonly Term[]>>;
+  /** The host that drain.ts has taken out of service. */
+  readonly drained?: string;
   /** A host leaves its play when it gets a task with this title. */
   readonly failing?: string;
 }
 
-function answerOf(fact: string, host: string, { details, servers = {}, surveys = {}, terms = {} }: Clusters) {
+function answerOf(
+  fact: string,
+  host: string,
+  { details, drained, servers = {}, surveys = {}, terms = {} }: Clusters,
+) {
   const ready = servers[host] === undefined ? ['old'] : servers[host];
   const survey = surveys[host] === null ? undefined : surveyWith(surveys[host] ?? {});
   const answers: Readonly<Record<string, unknown>> = {
@@ -47,6 +53,7 @@ function answerOf(fact: string, host: string, { details, servers = {}, surveys =
     'the queues of the cluster': survey,
     'the definitions of the cluster': survey && (terms[host] ?? []),
     'entities of the cluster': entities(),
+    'whether the host is drained': host === drained,
     'the AMQP port': [5672],
     'the addresses of the host': [],
     'the results of the migration': { moved: [] },

@@ -1,0 +1,18 @@
+import type { Gate, GateContext, HostView } from '../../../../lib/index.ts';
+import { drainStates } from '../rolling/drained.ts';
+
+/** A gate for operations that need all of these hosts in service. */
+export function noDrainedHosts(
+  hostsOf: (context: GateContext) => readonly HostView[] | Promise<readonly HostView[]>,
+): Gate {
+  return {
+    name: 'no host is drained',
+    at: ['before'],
+    async check(context) {
+      const states = await drainStates(context, await hostsOf(context));
+      return [...states].flatMap(([host, isDrained]) =>
+        isDrained ? `${host} is drained: run ts-play undrain.ts --node ${host} first` : [],
+      );
+    },
+  };
+}
