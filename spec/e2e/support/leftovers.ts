@@ -30,12 +30,16 @@ const MORE = {
     definition: { 'max-length': 5 },
   })),
   rabbit_entities_exchanges: [
-    { name: 'left', type: 'x-random' },
+    { name: 'left' },
+    { name: 'gone', type: 'x-random' },
     { name: 'shared', type: 'x-consistent-hash' },
     { name: 'dead' },
   ],
   rabbit_entities_queues: [{ name: 'left', arguments: { 'x-dead-letter-exchange': 'dead' } }],
-  rabbit_entities_bindings: [{ source: 'left', destination: 'left', arguments: { b: 1, a: 'ü' } }],
+  rabbit_entities_bindings: [
+    { source: 'left', destination: 'left' },
+    { source: 'gone', destination: 'dead', destination_type: 'exchange', arguments: { b: 1, a: 'ü' } },
+  ],
 };
 
 const ABSENT = {
@@ -95,12 +99,24 @@ export function describeLeftovers(): void {
       const added = now.filter((row) => !before.includes(row));
       assert.deepEqual(
         added.map((row) => row.split(' ')[0]).filter((kind) => kind !== 'permissions'),
-        ['bindings', 'exchanges', 'exchanges', ...BROKERS, 'policies', 'queues', 'users', 'vhosts'],
+        [
+          'bindings',
+          'bindings',
+          'exchanges',
+          'exchanges',
+          'exchanges',
+          ...BROKERS,
+          'policies',
+          'queues',
+          'users',
+          'vhosts',
+        ],
         added.join('\n'),
       );
       assert.match(added.join('\n'), /^exchanges .*"dead"/m);
       assert.match(played.stdout, /rabbitmq_consistent_hash_exchange stays enabled.* the exchange shared/);
-      assert.doesNotMatch(added.join('\n'), /shovel|random/);
+      assert.match(added.join('\n'), /^bindings .*"source":"left"/m);
+      assert.doesNotMatch(added.join('\n'), /shovel|random|"gone"/);
       assert.match(added.join('\n'), /^policies .*"theirs"/m);
       assert.doesNotMatch(added.join('\n'), /monitoring|max-channels|max-queues|"user":"left"/);
     });
