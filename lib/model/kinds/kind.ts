@@ -22,6 +22,6 @@ export function kindOf(task: Task): Kind {
   if (isInProcessTask(task)) return { name: 'inProcess', ...task.inProcess };
   if (isHandlerTask(task)) return { name: 'handler' };
   if (task.confirmed?.part === 'decide') return { name: 'confirm' };
-  if (task.type === 'flush handlers') return { name: 'flush' };
+  if (task.flushesHandlers && task.type === 'flush handlers') return { name: 'flush' };
   return { name: task.always ? 'action' : 'state' };
 }

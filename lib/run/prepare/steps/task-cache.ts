@@ -27,7 +27,7 @@ interface BuiltTasks {
 }
 
 class TaskCache {
-  /** Whether code has run that may have assigned a variable of the playbook. Only self-contained roles read no such variables. */
+  /** Whether a variable of the playbook or a file that it reads may have changed. Self-contained roles depend on neither. */
   hasUntrackedState = false;
   /** By planned role or play. Undefined while the cache is off. */
   #steps: Map<object, CachedStep[]> | undefined;

@@ -9,6 +9,7 @@ import { allEnded } from '../../../util/all-ended.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { becomeUser } from '../../prepare/become.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
+import { taskCache } from '../../prepare/steps/task-cache.ts';
 import { FORKS } from '../play-hosts.ts';
 import type { LoginTarget, Running } from '../running.ts';
 import { connectingAhead } from './connect-ahead.ts';
@@ -62,6 +63,8 @@ export async function withLock(
       if (result.status === 'fulfilled' && result.value) releases.push(result.value);
     const refused = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
     if (refused.length > 0) return refuse(lock, refused, running);
+    // The previous holder may have changed local files after the tasks were built.
+    taskCache().hasUntrackedState = true;
     await work();
   } finally {
     for (const release of releases) release();

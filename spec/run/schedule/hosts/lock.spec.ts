@@ -35,7 +35,7 @@ describe('the lock of a playbook', () => {
 
   /** Starts a run that writes `word` into the log, on hosts that share this machine's file system. */
   function start(
-    word: string,
+    word: string | (() => string),
     {
       lock,
       host = 'h2',
@@ -54,18 +54,19 @@ describe('the lock of a playbook', () => {
     const atWork = new Latch();
     if (holds) writeFileSync(join(folder, 'hold'), '');
     const then = holds ? whileExists(join(folder, 'hold')) : sh`${String(!fails)}`;
-    const write = action({ title: 'write', run: sh`echo ${word} >>${log}; echo written; ${then}` });
+    const text = () => (typeof word === 'string' ? word : word());
+    const write = () => action({ title: 'write', run: sh`echo ${text()} >>${log}; echo written; ${then}` });
     const result = run(
       {
         lock: lock ?? { name: 'spec', hosts: 'h1' },
-        plays: [{ name: 'p', hosts: host, become: false, tasks: [write] }],
+        plays: [{ name: 'p', hosts: host, become: false, tasks: () => [write()] }],
       },
       {
         inventory,
         check,
         wait,
         ...(signal ? { signal } : {}),
-        playbookName: `${word}.ts`,
+        playbookName: `${text()}.ts`,
         reconnectSeconds: 0,
         onEvent: (event) => {
           events.push(event);
@@ -122,6 +123,21 @@ describe('the lock of a playbook', () => {
     const lock = { name: 'spec', hosts: 'h1,h2' };
     await Promise.all(['h1', 'h2'].map((slow) => start(slow, { lock, slow, wait: true }).result));
     assert.deepEqual(written().sort(), ['h1', 'h2']);
+  }).timeout(30_000);
+
+  it('builds the tasks of a waiting run from the files that the previous holder has left', async () => {
+    const version = join(folder, 'version');
+    writeFileSync(version, 'old');
+    const first = start('first', { holds: true });
+    await first.atWork;
+    const onEvent = ({ type }: RunEvent) => {
+      if (type !== 'warning') return;
+      writeFileSync(version, 'new');
+      release();
+    };
+    const second = start(() => readFileSync(version, 'utf8'), { wait: true, onEvent });
+    await Promise.all([first.result, second.result]);
+    assert.deepEqual(written(), ['first', 'new']);
   }).timeout(30_000);
 
   it('prevents a second run, and reports who holds it, from where and since when', async () => {
