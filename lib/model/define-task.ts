@@ -8,7 +8,7 @@ import { redacted } from './arguments/argument-error.ts';
 import type { Checked } from './arguments/check.ts';
 import { containsPlainSecrets, recordRevealedSecrets } from './arguments/plain-secrets.ts';
 import { checkTaskArguments, checkTaskOptions } from './arguments/task-arguments.ts';
-import { renewable, renewed, unmade, wouldWait } from './flow/renewal.ts';
+import { NO_RUN, renewable, renewed, wouldWait } from './flow/renewal.ts';
 import { SUPPORT } from './kinds/support.ts';
 import { localPath } from './local-path.ts';
 import { askingFor, checkPrograms } from './programs.ts';
@@ -152,7 +152,7 @@ function draftOf<Want, State>(
   const made = () => renewed(draft) as Task;
   const assess: Task['assess'] = (...args) => made().assess(...args);
   const title = options.title ?? type.title(want);
-  const draft: object = unmade(make, [asWritten(given, converted, want), options], {
+  const known = {
     type: type.name,
     title,
     always: type.always ?? false,
@@ -160,7 +160,8 @@ function draftOf<Want, State>(
     warnings,
     odd: oddTexts([given, options]),
     assess,
-  });
+  };
+  const draft: object = renewable(make, [asWritten(given, converted, want), options], known, NO_RUN);
   for (const field of UNKNOWN) Object.defineProperty(draft, field, { get: () => made()[field] });
   return draft as Task;
 }

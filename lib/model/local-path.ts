@@ -2,18 +2,14 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { counterpartOf } from '../util/files/build-folders.ts';
+import { sharedValue } from '../util/shared.ts';
 
 /** Shared by all copies of the library. */
-const KEY = Symbol.for('ts-play.role-folder.1');
-
-function roleFolder(): AsyncLocalStorage<string> {
-  if (!(KEY in globalThis)) Reflect.defineProperty(globalThis, KEY, { value: new AsyncLocalStorage() });
-  return Reflect.get(globalThis, KEY);
-}
+const roleFolder = sharedValue('role-folder.1', () => new AsyncLocalStorage<string>());
 
 /** Calls code whose tasks find their sources in the folder of a role, whichever file makes them. */
 export function inRoleFolder<T>(folder: string, code: () => T): T {
-  return roleFolder().run(folder, code);
+  return roleFolder.run(folder, code);
 }
 
 /**
@@ -26,7 +22,7 @@ export function localPath(folder: string, path: string, subfolder?: 'templates' 
   const beside = resolve(folder, path);
   const usual = [beside, resolve(path)];
   if (subfolder === undefined) return usual.find(existsSync) ?? beside;
-  const role = roleFolder().getStore();
+  const role = roleFolder.getStore();
   const ofRole = role === undefined ? [] : [resolve(role, subfolder, path), resolve(role, path)];
   return (
     [...ofRole, ...usual, resolve(folder, subfolder, path)].find(existsSync) ??

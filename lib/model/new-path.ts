@@ -1,10 +1,10 @@
 // A new path inherits the SELinux label of its directory, which is often not the one that the policy has for it.
+
 import { lines, type Script, sh } from '../util/sh.ts';
+import { sharedValue } from '../util/shared.ts';
 
 /** Shared by all copies of the library: a playbook in JavaScript does not import the command line's copy. */
-const MAKERS = Symbol.for('ts-play.script.makers.1');
-const makers: WeakMap<Script, Script> = Reflect.get(globalThis, MAKERS) ?? new WeakMap();
-Reflect.defineProperty(globalThis, MAKERS, { value: makers });
+const makers = sharedValue('script.makers.1', () => new WeakMap<Script, Script>());
 
 /** Runs code only on a host that has SELinux and `restorecon`. */
 export function withSelinux(code: Script): Script {

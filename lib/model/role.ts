@@ -70,21 +70,8 @@ export function isSelfContained({ selfContained = false }: RoleOptions, subject:
 /** A role in its full form: the name, the variables, the checks and the steps. */
 export interface RoleDefinition<S extends VarsSchema, T = Step<VarsOf<S>>>
   extends RoleSettings<S>,
-    RoleOptions {
+    RoleRules<VarsOf<S>> {
   readonly description: string;
-  /**
-   * Whether the role does anything on a host. Otherwise the host needs no variables of the role, and gets no tasks.
-   * Default: always.
-   */
-  appliesTo?(host: HostView): boolean;
-  /** Checks variables that depend on each other, before any host is contacted. Throws an Error for a mistake. */
-  validate?(hosts: readonly RoleHost<VarsOf<S>>[], context: ValidateContext): void;
-  /** Checks the design, with all uses of the role in a playbook. The variables have already passed `validate`. */
-  lint?(uses: readonly LintUse<VarsOf<S>>[], context: LintContext): readonly Finding[];
-  /** Conditions that must hold in every play with this role. With `preflight`, before the run changes anything. */
-  readonly gates?: readonly Gate[];
-  /** With `--role`, this role also runs on each host that has run one of these roles before it. `all` means any role. */
-  readonly runsWith?: 'all' | readonly string[];
   readonly steps: readonly T[];
 }
 
@@ -94,8 +81,8 @@ export interface RoleTaskHost<V> extends RoleHost<V> {
   readonly facts: HostFacts;
 }
 
-/** The parts of a role that use its variables, which have the type `V`. */
-interface RoleBehaviour<V> extends RoleOptions {
+/** When a role runs, and how its variables of the type `V` are checked. */
+interface RoleRules<V> extends RoleOptions {
   /** Whether the role does anything on a host. Otherwise the host needs no variables of the role. Default: always. */
   appliesTo?(host: HostView): boolean;
   /** Checks variables that depend on each other, before any host is contacted. Throws an Error for a mistake. */
@@ -106,6 +93,10 @@ interface RoleBehaviour<V> extends RoleOptions {
   readonly gates?: readonly Gate[];
   /** With `--role`, this role also runs on each host that has run one of these roles before it. `all` means any role. */
   readonly runsWith?: 'all' | readonly string[];
+}
+
+/** The parts of a role that use its variables, which have the type `V`. */
+interface RoleBehaviour<V> extends RoleRules<V> {
   /** For work that needs several hosts, or an order between them. All hosts finish a step before the next one begins. */
   readonly steps?: readonly StepBody<V>[];
   /** The tasks of each host. They run after the steps. */
@@ -133,7 +124,7 @@ export interface RoleInput<S extends VarsSchema, Z, D, F, N extends string>
 }
 
 /** A role or an operation, as one play uses it. */
-export interface RoleUse extends RoleOptions {
+export interface RoleUse extends RoleRules<CheckedVars> {
   /** The word for it in errors. Default `role`. */
   readonly kind?: 'role' | 'operation' | 'play';
   readonly name: string;
@@ -156,15 +147,8 @@ export interface RoleUse extends RoleOptions {
   readonly warnings?: readonly string[];
   /** The branches that contain the role, outermost first. Set by `parallel`. */
   readonly branches?: readonly BranchPart[];
-  /** Whether the role does anything on a host. Default: always. */
-  appliesTo?(host: HostView): boolean;
   /** Checks variables that depend on each other, before any host is contacted. @throws Error for a mistake */
   validate(hosts: readonly RoleHost<CheckedVars>[], context: ValidateContext): void;
-  /** The findings of `ts-play lint` for all uses of the role in a playbook. */
-  lint?(uses: readonly LintUse<CheckedVars>[], context: LintContext): readonly Finding[];
-  readonly gates?: readonly Gate[];
-  /** With `--role`, this role also runs on each host that has run one of these roles before it. `all` means any role. */
-  readonly runsWith?: 'all' | readonly string[];
   readonly steps: readonly Step<CheckedVars>[];
 }
 
@@ -267,9 +251,7 @@ export function defineRole<
 }
 
 /** A definition whose variables have no type. */
-type Untyped = RoleSettings<VarsSchema> &
-  Pick<RoleUse, 'appliesTo' | 'lint' | 'gates' | 'steps'> &
-  Partial<Pick<RoleUse, 'validate'>>;
+type Untyped = RoleSettings<VarsSchema> & RoleRules<CheckedVars> & Pick<RoleUse, 'steps'>;
 
 /** The role with a schema, a prefix and steps. @throws PlayError `input` for a part of the wrong kind */
 function fullForm({ defaults, varsFiles, tasks, ...rest }: AnyRole, place: RoleSource['place']): Untyped {

@@ -4,8 +4,6 @@ import { describePlace, errorsIn, MOST_ERRORS, type PlayError, sourceLine } from
 import type { Redactor } from '../util/secrets/redact.ts';
 import { jsonWithoutSecrets } from '../util/secrets/redact.ts';
 
-export type Emit = Listener;
-
 /**
  * Fields that are not redacted. They contain only fixed words and names from the playbook and the inventory, never output of
  * a host. If a secret equals such a name, for example `web`, the name must stay visible.
@@ -13,7 +11,7 @@ export type Emit = Listener;
 const NAMES = new Set(['type', 'id', 'play', 'plays', 'role', 'host', 'hosts', 'status', 'stream', 'kind']);
 
 /** Wraps a listener: known secrets are removed from the events that it receives. */
-export function redacting(listener: Listener, redactor: Redactor): Emit {
+export function redacting(listener: Listener, redactor: Redactor): Listener {
   return (event) => listener(cleaned(event, redactor) as RunEvent);
 }
 

@@ -1,5 +1,6 @@
 import type { HostRecap, Listener, RunEvent, TaskRef } from '../model/results/events.ts';
 import { EXIT } from '../model/results/exit-code.ts';
+import { getOrInsert } from '../util/get-or-insert.ts';
 
 type Counts = { -readonly [K in Exclude<keyof HostRecap, 'roundTrips'>]: number };
 
@@ -66,7 +67,7 @@ export class Tally {
   }
 
   #of(host: string): Counts {
-    const counts = this.#hosts.get(host) ?? {
+    return getOrInsert(this.#hosts, host, () => ({
       ok: 0,
       changed: 0,
       unknown: 0,
@@ -75,8 +76,6 @@ export class Tally {
       rescued: 0,
       unreachable: 0,
       skipped: 0,
-    };
-    this.#hosts.set(host, counts);
-    return counts;
+    }));
   }
 }

@@ -109,6 +109,11 @@ export function asPlayError(thrown: unknown, kind: Kind, where: Place = {}): Pla
   return new PlayError({ kind, what: error.message, where: { ...ownPlace(error), ...where }, cause: error });
 }
 
+/** Like {@link asPlayError}, but a `PlayError` of another kind becomes an input error, too. */
+export function asInputError(thrown: unknown, where?: Place): PlayError {
+  return new PlayError({ ...asPlayError(thrown, 'input', where).toTrouble(), kind: 'input' });
+}
+
 /** The error and its `others`, each by itself. */
 export function errorsIn(error: PlayError): readonly PlayError[] {
   const { others } = error;

@@ -1,4 +1,4 @@
-import { asPlayError, errorsIn, filePlace, PlayError } from './errors.ts';
+import { asInputError, errorsIn, filePlace, PlayError } from './errors.ts';
 
 /** Collects the mistakes in a user's input, so that they are reported together. */
 export class Mistakes {
@@ -53,7 +53,7 @@ export function validateAll(checks: Iterable<() => unknown>): void {
     try {
       check();
     } catch (thrown) {
-      mistakes.add(new PlayError({ ...asPlayError(thrown, 'input').toTrouble(), kind: 'input' }));
+      mistakes.add(asInputError(thrown));
     }
   }
   mistakes.refuse();

@@ -1,7 +1,7 @@
 // The one place where arguments and options are validated: the result has the declared type, or the call throws.
 import type { Secret } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
-import { checkKeys } from '../slips/unknown-keys.ts';
+import { type CheckContext, checkKeys } from '../slips/unknown-keys.ts';
 import { mismatchError } from './argument-error.ts';
 import { convert, noFindings } from './convert.ts';
 import { keysOfShapes, type ObjectShape } from './shape.ts';
@@ -12,15 +12,6 @@ export interface Checked<T> {
   readonly warnings: readonly string[];
   /** The secrets that `value` contains as plain values. */
   readonly revealed: readonly Secret[];
-}
-
-export interface CheckContext {
-  /** The object in messages, as in `task file`. */
-  readonly subject: string;
-  /** Its stack has the call that got the object. Default: the current stack. */
-  readonly origin?: Error | undefined;
-  /** Advice for a key that belongs somewhere else. */
-  advice?(key: string): string | undefined;
 }
 
 /**

@@ -1,13 +1,15 @@
 // The arguments of a custom task type get the conversions of the built-in types, and then the remaining rules of their schema.
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { isMap } from '../../util/kinds.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { ownPlace } from '../../util/stack.ts';
+import type { CheckContext } from '../slips/unknown-keys.ts';
 import type { Schema, VarsSchema } from '../vars/schema.ts';
 import { membersOf } from '../vars/schema-parts.ts';
 import { isStandardSchema, issuesOf, jsonSchemaOf, type StandardSchema } from '../vars/standard-schema.ts';
 import { checkValues } from '../vars/values.ts';
 import { ArgumentError, redacted } from './argument-error.ts';
-import { type CheckContext, type Checked, checkShape } from './check.ts';
+import { type Checked, checkShape } from './check.ts';
 import type { ObjectShape, Shape } from './shape.ts';
 
 interface Prepared {
@@ -24,7 +26,7 @@ export function checkSchema<T>(
   schema: VarsSchema | StandardSchema,
   context: CheckContext,
 ): Checked<T> {
-  const { shape, rules } = prepared.get(schema) ?? prepare(schema, context.subject);
+  const { shape, rules } = getOrInsert(prepared, schema, () => prepare(schema, context.subject));
   const checked = checkShape(given, shape, context);
   const { values, problems } = checkValues(rules, Object(checked.value));
   const value = { ...checked.value, ...values };
@@ -49,12 +51,10 @@ function prepare(schema: VarsSchema | StandardSchema, subject: string): Prepared
   const typed = Object.entries(json.properties).filter(([, each]) =>
     Object.keys(each).some((key) => key !== 'description'),
   );
-  const result: Prepared = {
+  return {
     shape: objectShapeOf({ additionalProperties: false, ...json }),
     rules: { type: 'object', properties: Object.fromEntries(typed) },
   };
-  prepared.set(schema, result);
-  return result;
 }
 
 function shapeOf(schema: Schema): Shape {

@@ -1,6 +1,8 @@
 // In `[!version && fail('…'), archive({ … })]`, the second task may throw before the list exists. The user must still see the guard.
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { asPlayError, PlayError } from '../../util/errors.ts';
+import { sharedValue } from '../../util/shared.ts';
 import type { Task } from '../task.ts';
 
 interface Guards {
@@ -11,9 +13,7 @@ interface Guards {
 }
 
 /** A playbook may import another copy of the library. */
-const KEY = Symbol.for('ts-play.guards.1');
-const guards: Guards = Reflect.get(globalThis, KEY) ?? { count: 0, storage: new AsyncLocalStorage() };
-Reflect.defineProperty(globalThis, KEY, { value: guards });
+const guards = sharedValue<Guards>('guards.1', () => ({ count: 0, storage: new AsyncLocalStorage() }));
 
 export function addGuard(task: Task, message: string): void {
   guards.count += 1;

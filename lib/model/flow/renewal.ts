@@ -18,20 +18,21 @@ interface Origin {
   again(): object;
 }
 
-const NO_RUN = {};
+export const NO_RUN = {};
 
 const renewals = perRun(() => new WeakMap<object, object>());
 
-/** Records how a task is made: by calling `make` with `args`. */
+/**
+ * Records how a task is made: by calling `make` with `args`.
+ * @param scope with {@link NO_RUN}, `first` has only the known fields, and only {@link renewed} makes the task
+ */
 export function renewable<T extends object, A extends readonly unknown[]>(
-  make: (...args: A) => T,
+  make: (...args: A) => object,
   args: NoInfer<A>,
   first: T,
+  scope: object = currentScope(),
 ): T {
-  return {
-    ...first,
-    [origin]: { scope: currentScope(), first, args, again: () => make(...args) } satisfies Origin,
-  };
+  return { ...first, [origin]: { scope, first, args, again: () => make(...args) } satisfies Origin };
 }
 
 /** The task as the current run makes it. Fields that were replaced after it was made stay. Throws like its task type. */
@@ -78,16 +79,7 @@ export function wouldWait<A extends readonly unknown[]>(make: (...args: A) => ob
   }
 }
 
-/** Stands for a task that is made only by {@link renewed}. @param first the fields that are known */
-export function unmade<T extends object, A extends readonly unknown[]>(
-  make: (...args: A) => object,
-  args: NoInfer<A>,
-  first: T,
-): T {
-  return { ...first, [origin]: { scope: NO_RUN, first, args, again: () => make(...args) } satisfies Origin };
-}
-
-/** Whether the value is a task of {@link unmade}, or a copy of one. */
+/** Whether the value is a task of {@link NO_RUN}, or a copy of one. */
 export function isUnmade(task: unknown): boolean {
   return (task as { readonly [origin]?: Origin } | undefined)?.[origin]?.scope === NO_RUN;
 }

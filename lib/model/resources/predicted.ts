@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { Pending } from './pending.ts';
 import { pendingSummary } from './pending-summary.ts';
 import type { PropertiesOf } from './resource.ts';
@@ -14,11 +15,8 @@ const indexOf = pendingSummary(
   () => ({ count: 0, lists: new Map<string, PendingWish<string>[]>() }),
   (index, task) => {
     for (const wish of wishesOf(task)) {
-      for (const key of [wish.kind, `${wish.kind} ${wish.id}`]) {
-        const list = index.lists.get(key) ?? [];
-        index.lists.set(key, list);
-        list.push({ ...wish, at: index.count });
-      }
+      for (const key of [wish.kind, `${wish.kind} ${wish.id}`])
+        getOrInsert(index.lists, key, () => []).push({ ...wish, at: index.count });
     }
     index.count += 1;
   },

@@ -6,9 +6,8 @@ import { UnsetValue } from '../../util/unset-value.ts';
 import type { Keys } from '../keys.ts';
 import { forKey } from './ansible-names.ts';
 
-/** What an object is checked against. */
-interface Expected {
-  readonly keys: Keys;
+/** How to report the mistakes in an object. */
+export interface CheckContext {
   /** The object in messages, as in `task file`. */
   readonly subject: string;
   /** Its stack has the call that got the object. Default: the present stack. */
@@ -31,7 +30,10 @@ export function isSlipError(thrown: unknown): boolean {
  * @returns a warning for each such key
  * @throws PlayError `input` for a misspelt key
  */
-export function checkKeys(value: unknown, expected: Expected): readonly string[] {
+export function checkKeys(
+  value: unknown,
+  expected: CheckContext & { readonly keys: Keys },
+): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((item) => checkKeys(item, expected));
   if (!isPlainObject(value)) return [];
   const { keys, subject, origin } = expected;
@@ -54,7 +56,7 @@ export function checkKeys(value: unknown, expected: Expected): readonly string[]
 export function checkArguments(
   given: unknown,
   keys: Keys | undefined,
-  expected: Omit<Expected, 'keys'>,
+  expected: CheckContext,
 ): readonly string[] {
   if (!(keys instanceof Map) || !isPlainObject(given)) return [];
   for (const [key, value] of Object.entries(given))

@@ -1,7 +1,9 @@
 // What a role has besides its schema. It is plain data: the engine may be another copy of the library.
+
 import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { counterpartOf, recordCaller } from '../../util/files/build-folders.ts';
+import { sharedValue } from '../../util/shared.ts';
 
 /**
  * YAML files of variables, in order: a later one overrides an earlier one. A path may contain Jinja. Of an inner list only the
@@ -59,10 +61,7 @@ function roleFolderOf(path: string): string | undefined {
   return found && dirname(found);
 }
 
-const KEY = Symbol.for('ts-play.roles-with-files.1');
-
 /** The roles with files of variables that the process has defined, by their file and name. Their types are generated. */
 export function rolesWithFiles(): Map<string, RoleSource> {
-  if (!(KEY in globalThis)) Reflect.defineProperty(globalThis, KEY, { value: new Map() });
-  return Reflect.get(globalThis, KEY);
+  return sharedValue('roles-with-files.1', () => new Map());
 }

@@ -39,13 +39,8 @@ export function brokenRule(first: ErrorObject, errors: readonly ErrorObject[]): 
   }
   if (keyword === 'required')
     return { error, keys, rule: `${message}`, next: `add ${params['missingProperty']}` };
-  const isChoice = keyword === 'enum' || keyword === 'const';
   const rule = keyword === 'type' || keyword === 'const' ? `must be ${wanted(error)}` : `${message}`;
-  return {
-    error,
-    keys,
-    rule: isChoice && keyword === 'enum' ? `${rule}: ${params['allowedValues'].join(', ')}` : rule,
-  };
+  return { error, keys, rule: keyword === 'enum' ? `${rule}: ${params['allowedValues'].join(', ')}` : rule };
 }
 
 /** Adds the other wrong parts. Errors inside a union are left out, because they may belong to a member that was not meant. */

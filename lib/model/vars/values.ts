@@ -36,7 +36,7 @@ export interface CheckedValues {
   readonly problems: readonly ValueProblem[];
 }
 
-type Property = VarsSchema['properties'][string];
+export type Property = VarsSchema['properties'][string];
 
 const ajv = quickAjv({ useDefaults: true, strict: false, validateFormats: false, verbose: true });
 /** By their schema as JSON, because compiling takes time. */
@@ -51,7 +51,7 @@ export function checkValues(schema: VarsSchema, given: Readonly<Record<string, u
   const values: Record<string, unknown> = {};
   for (const [name, property] of Object.entries(schema.properties)) {
     const isSet = given[name] !== undefined;
-    const value = plain(isSet ? given[name] : defaultOf(property), property);
+    const value = plain(isSet ? given[name] : property.default, property);
     if (value === undefined) continue;
     const error = isSet || needsDefaults(value, property) ? firstError(value, property) : undefined;
     if (error === undefined) values[name] = withSecrets(value, property);
@@ -65,11 +65,7 @@ export function missingValues(
   { required = [], properties }: VarsSchema,
   given: Readonly<Record<string, unknown>>,
 ): readonly string[] {
-  return required.filter((name) => given[name] === undefined && defaultOf(properties[name]) === undefined);
-}
-
-function defaultOf(schema: Schema | undefined): unknown {
-  return schema !== undefined && 'default' in schema ? schema.default : undefined;
+  return required.filter((name) => given[name] === undefined && properties[name]?.default === undefined);
 }
 
 /** Whether parts of the value may have defaults of their own. */

@@ -17,7 +17,7 @@ export async function insertContinuation(
 ): Promise<boolean> {
   const { task } = entry;
   const { check, list, prediction } = step;
-  if (step.isOver || (!check && outcome.status === 'skipped')) return true;
+  if (step.around?.isOver || (!check && outcome.status === 'skipped')) return true;
   const insert = (tasks: readonly Task[]) => {
     step.onInsert?.(tasks);
     return list.insertAfter(entry, tasks);

@@ -5,17 +5,14 @@ import type { Reply } from '../../model/fact.ts';
 import { notFoundIn } from '../../model/programs.ts';
 import { rejectionByConfirmed } from '../../model/resources/reversible.ts';
 import type { Task } from '../../model/task.ts';
-import { asPlayError, PlayError } from '../../util/errors.ts';
+import { asPlayError, PlayError, type Trouble } from '../../util/errors.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The default timeout of a task, in seconds. */
 export const TASK_SECONDS = 600;
 
 /** The error of a failed task. */
-export function failed(
-  what: string,
-  rest: { why?: string | undefined; next?: string | undefined },
-): PlayError {
+export function failed(what: string, rest: Omit<Trouble, 'kind' | 'what'> = {}): PlayError {
   return new PlayError({ kind: 'failed', what, ...rest });
 }
 
@@ -54,7 +51,7 @@ export function withLaterCalls(thrown: unknown, later: readonly Task[]): unknown
 /** The error of a script that did not end. */
 export function cutShort(how: Cut, { options }: Task, noun: 'change' | 'task'): PlayError {
   if (how === 'died')
-    return failed(`the shell that ${noun === 'task' ? 'ran' : 'made'} the ${noun} was killed`, {});
+    return failed(`the shell that ${noun === 'task' ? 'ran' : 'made'} the ${noun} was killed`);
   return failed(`the ${noun} timed out after ${options.timeLimit ?? TASK_SECONDS} s`, {
     next: 'check what hangs on the host, or give the task a higher timeLimit',
   });

@@ -1,10 +1,10 @@
+import type { Shell } from '../../host/session.ts';
 import type { CallHost } from '../../model/call.ts';
 import type { Apply, Change, ScriptResult, Task } from '../../model/task.ts';
 import type { StepRecords } from '../../undo/record/step-records.ts';
 import type { BasisOf } from '../predict/basis.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
-import type { Shell } from '../schedule/hosts/shells.ts';
-import type { AroundStep, AroundTask } from './outcome.ts';
+import type { AroundStep } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { Turns } from './turns.ts';
 
@@ -15,7 +15,7 @@ export interface TaskHosts {
   changes(on: string | undefined): number;
 }
 
-export interface ConvergeOptions extends TaskHosts, Pick<AroundStep, 'endsWaits' | 'isOver'> {
+export interface ConvergeOptions extends TaskHosts {
   readonly host: string;
   readonly check: boolean;
   readonly turns: Turns;
@@ -43,7 +43,7 @@ export interface ConvergeOptions extends TaskHosts, Pick<AroundStep, 'endsWaits'
   readonly onApply?: (task: Task, apply: Apply) => void;
   /** Loads what records the changes, and decides about those of `confirmed`. A step without changes does not need it. */
   readonly records?: (() => Promise<StepRecords>) | undefined;
-  readonly around?: AroundTask | undefined;
+  readonly around?: AroundStep | undefined;
   /** The tasks that `withResult` makes of a task's result, followed by their new handlers. */
   readonly after?: (task: Task, result: ScriptResult, all: readonly Task[]) => Promise<readonly Task[]>;
   readonly onInsert?: (tasks: readonly Task[]) => void;

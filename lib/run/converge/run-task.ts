@@ -30,7 +30,7 @@ export async function runTask(entry: Entry, step: HostStep): Promise<TaskOutcome
     return { ...skipped(step.whyOmitted?.(task) ?? 'excluded by --tags or --skip-tags'), durationMs: 0 };
   const started = performance.now();
   const work = () => runWithRetries(entry, step);
-  const outcome = await (step.around?.(task, work) ?? work());
+  const outcome = await (step.around?.task(task, work) ?? work());
   const durationMs = Math.round(performance.now() - started);
   endTemporaryState(task, outcome.status);
   if (outcome.status !== 'failed') return { ...outcome, durationMs };

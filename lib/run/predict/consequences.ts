@@ -1,5 +1,5 @@
+import type { Shell } from '../../host/session.ts';
 import type { Assessment, Task } from '../../model/task.ts';
-import type { Shell } from '../schedule/hosts/shells.ts';
 
 /**
  * Adds the further changes that those of a task would cause, if its type can ask the host for them.

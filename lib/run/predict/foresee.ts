@@ -1,4 +1,5 @@
-import { defineFact } from '../../model/fact.ts';
+import type { Shell } from '../../host/session.ts';
+import type { Probe } from '../../model/fact.ts';
 import { willHaveAccount } from '../../model/resources/accounts.ts';
 import { pendingSummary } from '../../model/resources/pending-summary.ts';
 import { WHOLE_STATE } from '../../model/resources/whole-state.ts';
@@ -6,7 +7,7 @@ import { wishesOf } from '../../model/resources/wishes.ts';
 import type { Assessment, Pending, Task } from '../../model/task.ts';
 import { announce } from '../../util/secrets/secret.ts';
 import { sh } from '../../util/sh.ts';
-import type { Shell } from '../schedule/hosts/shells.ts';
+import { applyOf } from './basis.ts';
 
 /** A package can create accounts, and so can a task that does not say what it manages. */
 const accountsOf = pendingSummary(
@@ -39,7 +40,7 @@ export async function foresee(
     .map(accountOf)
     .filter(({ kind, name }) => !willHaveAccount(pending, kind, name));
   if (needed.length === 0) return;
-  const answers = await shell.ask(needed.map(accountFact));
+  const answers = await shell.ask(needed.map(accountProbe));
   for (const [index, { kind, name }] of needed.entries()) {
     const answer = answers[index];
     const isAbsent = typeof answer === 'object' && answer.stdout === 'absent';
@@ -49,22 +50,16 @@ export async function foresee(
 }
 
 /** A run hides the secrets of a change, also in the diffs of other tasks. */
-export function hideSecrets({ apply }: Assessment): void {
-  try {
-    for (const secret of apply().script.secrets) announce(secret.reveal());
-  } catch {
-    // The change needs something that check mode did not make, such as a build.
-  }
+export function hideSecrets(assessment: Assessment): void {
+  for (const secret of applyOf(assessment)?.script.secrets ?? []) announce(secret.reveal());
 }
 
 function accountOf(words: string): Account {
   return { kind: words.startsWith('user ') ? 'user' : 'group', name: words.slice(words.indexOf(' ') + 1) };
 }
 
-function accountFact({ kind, name }: Account) {
-  return defineFact({
-    name: `${kind} ${name}`,
+function accountProbe({ kind, name }: Account): Probe {
+  return {
     script: sh`! command -v getent >/dev/null || getent ${kind === 'user' ? 'passwd' : 'group'} ${name} >/dev/null || echo absent`,
-    parse: ({ stdout }) => stdout !== 'absent',
-  });
+  };
 }

@@ -34,8 +34,8 @@ export async function checkInput(
   options: RunOptions,
   mistakes: Mistakes,
   warnings: Warnings,
-  isChecked = false,
-  isList = false,
+  isChecked: boolean,
+  isList: boolean,
 ): Promise<CheckedInput> {
   const { inventory, extraVars: extra = noExtraVars } = options;
   const warn = (text: string) => warnings.add(text);

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Inventory } from '../../inventory/inventory.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';
-import { formerNames, hostVar } from './vars/vars.ts';
+import { hostVar } from './vars/vars.ts';
 
 /** A variable that stands for a parameter. */
 export interface FormerParam {
@@ -23,7 +23,7 @@ export function formerParams(
   extra: ExtraVars,
 ): readonly FormerParam[] {
   return Object.entries(properties).flatMap(([param, schema]) =>
-    formerNames(schema).flatMap((variable): readonly FormerParam[] => {
+    (schema.formerly ?? []).flatMap((variable): readonly FormerParam[] => {
       if (Object.hasOwn(extra.vars, variable)) return [{ variable, param }];
       const [value, ...others] = [...inventory.hosts.values()]
         .filter(({ vars }) => Object.hasOwn(vars, variable))

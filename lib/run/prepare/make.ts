@@ -3,7 +3,7 @@ import type { CheckedVars } from '../../model/host-view.ts';
 import type { ParametricPlaybook, Playbook } from '../../model/play.ts';
 import { varsForCode } from '../../model/vars/decrypted-vars.ts';
 import { checkValues, type ValueProblem } from '../../model/vars/values.ts';
-import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
+import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { type FormerParam, formerParams } from './former-params.ts';
@@ -31,8 +31,7 @@ export async function makePlaybook(
       options: { ...options, inventory: made.inventory ?? options.inventory },
     };
   } catch (thrown) {
-    const error = asPlayError(thrown, 'input');
-    throw new PlayError({ ...error.toTrouble(), kind: 'input' });
+    throw asInputError(thrown);
   }
 }
 

@@ -5,16 +5,12 @@ import { missingValues } from '../../model/vars/values.ts';
 import { PlayError } from '../../util/errors.ts';
 import type { Mistakes } from '../../util/mistakes.ts';
 
-interface Input {
-  readonly inventory: Inventory;
-  readonly extra: ExtraVars;
-  readonly mistakes: Mistakes;
-}
-
 /** Returns a function that matches a pattern of the playbook, or notes its mistake. A group that many plays miss is one mistake. */
 export function patternErrors(
   { plays }: Playbook,
-  { inventory, extra, mistakes }: Input,
+  inventory: Inventory,
+  extra: ExtraVars,
+  mistakes: Mistakes,
 ): <T>(pattern: string, match: () => T) => T | undefined {
   const noted = new Set<string>();
   return (pattern, match) => {

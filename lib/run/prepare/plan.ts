@@ -1,14 +1,13 @@
 import { factBook } from '../../inventory/facts/book.ts';
-import type { Inventory, InventoryHost, Vars } from '../../inventory/inventory.ts';
+import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { limitHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import { overridden } from '../../inventory/vars/merge.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { foreignPlayOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
-import type { RoleUse, ValidateContext } from '../../model/role.ts';
-import { asPlayError, inputError, PlayError } from '../../util/errors.ts';
+import type { RoleUse } from '../../model/role.ts';
+import { asInputError, asPlayError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
 import type { Selection } from '../options.ts';
@@ -93,7 +92,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text);
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra, new RunSelection(selection));
-  const matching = patternErrors(playbook, planning);
+  const matching = patternErrors(playbook, inventory, extra, mistakes);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
     const foreign = foreignPlayOf(play)?.hosts.map((host) => foreignHost(host, inventory));
@@ -128,14 +127,18 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
       playHosts: play.allHosts,
       group: (name: string) => views.group(name),
       designOnly: selection.designOnly ?? false,
-      warn: (text: string) => warn(text),
+      warn,
       placeOf: (host: string, variable: string) => views.place(host, variable, 'the playbook'),
     };
     const foreign = play.roles.flatMap(({ use, vars }) => (vars.size > 0 && use.foreign) || []);
     for (const text of mistakes.attempt(() => foreign[0]?.check(foreign, inventory.playbookFolder)) ?? [])
       warn(text);
     for (const { use, vars, usesFacts } of play.roles)
-      if (!usesFacts) mistakes.attempt(() => validateTogether(use, play, vars, context));
+      try {
+        if (!usesFacts && vars.size > 0) use.validate(hostsOf(play, vars), context);
+      } catch (thrown) {
+        mistakes.add(asInputError(thrown, { role: use.name }));
+      }
   }
   // Another program's play can get hosts during the run.
   const left = plays.filter(({ hosts, play }) => hosts.length > 0 || foreignPlayOf(play));
@@ -159,11 +162,6 @@ function nothingToDo(plays: readonly PlannedPlay[], { limit }: Selection): PlayE
   return inputError(`the limit "${limit}" matches no host of any play`, {
     next: 'list the hosts of each play with --list-hosts, without --limit',
   });
-}
-
-/** All variables of a host, with those of `-e`. */
-export function allVars(host: InventoryHost, extra: ExtraVars): Vars {
-  return overridden(host, extra.vars);
 }
 
 interface Planning {
@@ -208,7 +206,7 @@ function planPlay(
     for (const host of own ?? []) {
       const scope = views.scope(host, play.roles, use);
       mistakes.attempt(() =>
-        vars.set(host.name, roleVars(use, host, extra, scope, use.defaults?.(views.of(host)))),
+        vars.set(host.name, roleVars({ role: use, host, extra, scope }, use.defaults?.(views.of(host)))),
       );
     }
     const usesFacts = factBook().reads > 0 && [...vars.values()].some(hasLateVars);
@@ -246,25 +244,9 @@ function isIdle(play: Play): boolean {
   return roles.length === 0 && gates.length === 0 && typeof tasks !== 'function' && tasks.length === 0;
 }
 
-function validateTogether(
-  use: RoleUse,
-  { hosts, views }: PlannedPlay,
-  vars: ReadonlyMap<string, CheckedVars>,
-  context: ValidateContext,
-): void {
-  if (vars.size === 0) return;
-  try {
-    use.validate(hostsOf({ hosts, views }, vars), context);
-  } catch (error) {
-    if (error instanceof PlayError)
-      throw new PlayError({ ...error.at({ role: use.name }).toTrouble(), kind: 'input' });
-    throw asPlayError(error, 'input', { role: use.name });
-  }
-}
-
 /** The hosts that a role applies to, with its variables. */
 export function hostsOf(
-  { hosts, views }: Pick<PlannedPlay, 'hosts' | 'views'>,
+  { hosts, views }: PlannedPlay,
   vars: PlannedRole['vars'],
 ): readonly RoleHost<CheckedVars>[] {
   return hosts.flatMap((host) => {

@@ -1,5 +1,4 @@
 import type { HostSession } from '../../host/session.ts';
-import type { InventoryHost } from '../../inventory/inventory.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import { asPlayError, type PlayError } from '../../util/errors.ts';
@@ -8,6 +7,7 @@ import { secretsIn } from '../../util/secrets/secret.ts';
 import { eventError } from '../emit.ts';
 import type { HostWork, WorkHost, WorkResult } from '../prepare/work.ts';
 import { adviseBecome } from './hosts/permission.ts';
+import type { Shells } from './hosts/shells.ts';
 import type { PlayHosts } from './play-hosts.ts';
 import type { Running } from './running.ts';
 
@@ -17,19 +17,13 @@ import type { Running } from './running.ts';
  */
 export const AD_HOC_FORKS = 100;
 
-interface WorkPlace {
-  readonly hosts: PlayHosts;
-  readonly running: Running;
-  session(host: InventoryHost): Promise<HostSession>;
-  /** Whether `-b` would let the work run as another user. */
-  canBecome(host: InventoryHost): boolean;
-}
-
 /** Does ad hoc work on all hosts. Each one begins as soon as it is connected. */
 export async function doWork(
   work: HostWork,
   play: string,
-  { hosts, running, session, canBecome }: WorkPlace,
+  hosts: PlayHosts,
+  shells: Shells,
+  running: Running,
 ): Promise<void> {
   await hosts.connectAll(async (host) => {
     running.ids.last += 1;
@@ -39,14 +33,14 @@ export async function doWork(
     );
     let opening: Promise<HostSession> | undefined;
     const open = async () => {
-      opening = session(host);
+      opening = shells.session(host);
       const opened = await opening;
       running.emit({ type: 'applying', ...ref });
       return opened;
     };
     try {
       const advise = (error: PlayError, output: string) =>
-        canBecome(host) ? adviseBecome(error, output) : error;
+        shells.canBecome(host) ? adviseBecome(error, output) : error;
       const isOk = await reportWork(work, { host, session: () => opening ?? open() }, ref, running, advise);
       if (!isOk) hosts.leave(host.name);
     } finally {

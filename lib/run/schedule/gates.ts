@@ -36,30 +36,23 @@ export async function checkGates(
   return results.every(Boolean);
 }
 
-async function reasonsOf(
-  { name, within = 0, check }: Gate,
-  context: GateContext,
-  signal: AbortSignal | undefined,
-): Promise<readonly string[]> {
+async function reasonsOf(gate: Gate, context: GateContext, signal?: AbortSignal): Promise<readonly string[]> {
   signal?.throwIfAborted();
-  const ask = () => attempt(name, () => check(context));
+  const { within = 0 } = gate;
   // Check mode doesn't wait, because it changes nothing that could make the gate hold.
-  if (within === 0 || context.check) return orAborted(ask(), signal);
+  if (within === 0 || context.check) return orAborted(attempt(gate, context), signal);
   let reasons: readonly string[] = [];
   for await (const _ of attempts({ within, pause: INTERVAL, signals: [signal] })) {
-    reasons = await orAborted(ask(), signal);
+    reasons = await orAborted(attempt(gate, context), signal);
     if (reasons.length === 0) break;
   }
   return reasons;
 }
 
 /** A gate that throws does not hold. */
-async function attempt(
-  name: string,
-  ask: () => Promise<readonly string[]> | readonly string[],
-): Promise<readonly string[]> {
+async function attempt({ name, check }: Gate, context: GateContext): Promise<readonly string[]> {
   try {
-    return await ask();
+    return await check(context);
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { task: name });
     if (error.kind === 'aborted') throw error;

@@ -73,7 +73,7 @@ export async function runHostStep(
   const around = running.around?.({ ...of, branch }, selected);
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
-    records: () => shells.records(host.name, tasks, (on) => shell(on)),
+    records: () => shells.records(host.name, tasks, () => shell(undefined)),
     host: host.name,
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,
@@ -102,9 +102,7 @@ export async function runHostStep(
         variable: (name) => decryptedValue(play.views.scope(target, play.play.roles).vars[name]),
       };
     },
-    around: around?.task,
-    endsWaits: around?.endsWaits,
-    isOver: around?.isOver,
+    around,
     async after(task, result, known) {
       const more = await tasksAfter(task, result, known);
       const canConverge = !task.always || task.call !== undefined || task.judge?.hasChanged !== undefined;

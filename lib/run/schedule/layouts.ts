@@ -5,6 +5,7 @@ import type { CheckedVars } from '../../model/host-view.ts';
 import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { defaultCacheDir } from '../options.ts';
 import { PendingChanges } from '../predict/pending-changes.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
@@ -156,9 +157,6 @@ export class Layouts {
   }
 
   pendingChangesOf(name: string): PendingChanges {
-    const { pendingChanges } = this.#running;
-    const known = pendingChanges.get(name) ?? new PendingChanges();
-    pendingChanges.set(name, known);
-    return known;
+    return getOrInsert(this.#running.pendingChanges, name, () => new PendingChanges());
   }
 }

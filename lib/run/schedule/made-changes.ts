@@ -3,6 +3,7 @@ import { isRescue } from '../../model/flow/block.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { Running } from './running.ts';
 
@@ -66,10 +67,7 @@ export class MadeChanges {
   }
 
   #of({ role, host }: RoleOnHost): Set<string> {
-    const key = `${role}\n${host}`;
-    const identities = this.#identities.get(key) ?? new Set();
-    this.#identities.set(key, identities);
-    return identities;
+    return getOrInsert(this.#identities, `${role}\n${host}`, () => new Set());
   }
 
   #identify({ host }: RoleOnHost, task: Task, apply: Apply): string {

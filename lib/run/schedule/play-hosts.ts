@@ -13,7 +13,7 @@ export const FORKS = 20;
 /** The hosts of a play. Runs functions on them in parallel and removes those that fail. */
 export class PlayHosts {
   readonly #play: string;
-  readonly #running: Pick<Running, 'emit' | 'options' | 'forks' | 'pool'>;
+  readonly #running: Running;
   readonly #left: Map<string, InventoryHost>;
   readonly #failed: string[] = [];
   readonly #queue: PQueue;
@@ -21,12 +21,7 @@ export class PlayHosts {
   #phase = 0;
 
   /** @param forks the maximum number of the play's hosts in parallel */
-  constructor(
-    play: string,
-    hosts: readonly InventoryHost[],
-    running: Pick<Running, 'emit' | 'options' | 'forks' | 'pool'>,
-    forks: number,
-  ) {
+  constructor(play: string, hosts: readonly InventoryHost[], running: Running, forks: number) {
     this.#play = play;
     this.#running = running;
     this.#left = new Map(hosts.map((host) => [host.name, host]));

@@ -6,6 +6,7 @@ import { isInProcessPlay } from '../../model/in-process.ts';
 import type { StepContext } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import { allEnded } from '../../util/all-ended.ts';
+import { getOrInsert } from '../../util/get-or-insert.ts';
 import { ClaimBook } from '../predict/claims.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { FINISHED, type Omissions } from '../prepare/steps/omissions.ts';
@@ -68,16 +69,14 @@ export class PlayRun {
   async run(): Promise<readonly string[]> {
     const work = workOf(this.#play.play);
     if (work !== undefined) {
-      const session = (host: InventoryHost) => this.#shells.common(host);
-      const canBecome = (host: InventoryHost) => this.#shells.canBecome(host);
-      await doWork(work, this.#play.name, { hosts: this.#hosts, running: this.#running, session, canBecome });
+      await doWork(work, this.#play.name, this.#hosts, this.#shells, this.#running);
       return this.#hosts.failed;
     }
     const { refuse } = this.#running.options;
     await this.#hosts.connectAll(async (host) => {
       const refusal = refuse?.(host.name);
       if (refusal) throw refusal;
-      if (!isInProcessPlay(this.#play.play)) await this.#shells.common(host);
+      if (!isInProcessPlay(this.#play.play)) await this.#shells.session(host);
     });
     const expected = expectedFacts().get(this.#play.play) ?? [];
     await this.#layouts.facts.gather([...expected].filter((name) => this.#hosts.has(name)));
@@ -222,8 +221,6 @@ export class PlayRun {
   }
 
   #claimsOf(name: string): ClaimBook {
-    const book = this.#claims.get(name) ?? new ClaimBook();
-    this.#claims.set(name, book);
-    return book;
+    return getOrInsert(this.#claims, name, () => new ClaimBook());
   }
 }

@@ -1,7 +1,8 @@
 import type { Fact, Reply } from '../../model/fact.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Task } from '../../model/task.ts';
-import { asPlayError, PlayError } from '../../util/errors.ts';
+import { asPlayError, type PlayError } from '../../util/errors.ts';
+import { failed } from '../converge/failures.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';
 
@@ -36,8 +37,7 @@ export async function readFact<T>(shells: Shells, host: string, fact: Fact<T>): 
     const seconds = fact.timeLimit ?? shell.lookSeconds;
     const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
     const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
-    if (typeof reply !== 'object')
-      throw new PlayError({ kind: 'failed', what: `reading "${fact.name}" ${how}` });
+    if (typeof reply !== 'object') throw failed(`reading "${fact.name}" ${how}`);
     notePrinted(reply);
     return fact.parse(reply);
   } catch (thrown) {

@@ -9,7 +9,7 @@ import { rollWork } from './roll-work.ts';
 import type { Running } from './running.ts';
 
 /** What the other plays of a run mean for those that run now. */
-export interface OtherPlays {
+interface OtherPlays {
   /** The hosts that earlier plays have removed. Those of these plays are added. */
   readonly removed: Set<string>;
   /** Whether only plays with `always` may start. */
@@ -36,74 +36,56 @@ export async function runPlays(
   const holds = await preflight(plays, running);
   if (!holds) running.emit({ type: 'warning', text: 'the run was refused before its first change' });
   const sections = sectionsOf(plays, ({ play }) => play.branches, running.options);
-  const order = new PlayOrder([...plays, ...later], isOver || !holds, reached);
-  await order.run(sections, removed, running).finally(() => factBook().use(undefined));
+  const order: PlayOrder = { waiting: new Set([...plays, ...later]), isOver: isOver || !holds, reached };
+  await runSections(sections, removed, running, order).finally(() => factBook().use(undefined));
   return order.isOver;
 }
 
-class PlayOrder {
+/** What all branches share. */
+interface PlayOrder extends Pick<OtherPlays, 'reached'> {
   /** The plays that have not started. */
-  readonly #waiting: Set<PlannedPlay>;
+  readonly waiting: Set<PlannedPlay>;
   /** Set when only plays with `always` may start. */
-  #over: boolean;
-  readonly #reached: ReadonlySet<string>;
+  isOver: boolean;
+}
 
-  constructor(plays: readonly PlannedPlay[], over: boolean, reached: ReadonlySet<string>) {
-    this.#waiting = new Set(plays);
-    this.#over = over;
-    this.#reached = reached;
-  }
-
-  get isOver(): boolean {
-    return this.#over;
-  }
-
-  /** @param removed hosts that later plays of this branch must not use */
-  async run(
-    sections: readonly Section<PlannedPlay>[],
-    removed: Set<string>,
-    running: Running,
-  ): Promise<void> {
-    for (const section of sections) {
-      if ('branches' in section) await this.#sideBySide(section.branches, removed, running);
-      else for (const planned of section.items) await this.#play(planned, removed, running);
-    }
-  }
-
-  async #sideBySide(
-    branches: readonly BranchOf<PlannedPlay>[],
-    removed: Set<string>,
-    running: Running,
-  ): Promise<void> {
-    await allEnded(
-      branches.map(async ({ key, sections }) => {
-        const own = new Set(removed);
-        await this.run(sections, own, { ...running, branch: running.branch + key }).catch(
-          (thrown: unknown) => {
-            this.#over = true;
-            throw thrown;
-          },
-        );
-        for (const host of own) removed.add(host);
-      }),
+/** @param removed hosts that later plays of this branch must not use */
+async function runSections(
+  sections: readonly Section<PlannedPlay>[],
+  removed: Set<string>,
+  running: Running,
+  order: PlayOrder,
+): Promise<void> {
+  const runBranch = async ({ key, sections: inner }: BranchOf<PlannedPlay>) => {
+    const own = new Set(removed);
+    await runSections(inner, own, { ...running, branch: running.branch + key }, order).catch(
+      (thrown: unknown) => {
+        order.isOver = true;
+        throw thrown;
+      },
     );
+    for (const host of own) removed.add(host);
+  };
+  for (const section of sections) {
+    if ('branches' in section) await allEnded(section.branches.map(runBranch));
+    else for (const planned of section.items) await runPlay(planned, removed, running, order);
   }
+}
 
-  async #play(planned: PlannedPlay, removed: Set<string>, running: Running): Promise<void> {
-    if (this.#over && !planned.play.always) return;
-    this.#waiting.delete(planned);
-    const foreign = foreignPlayOf(planned.play);
-    const holds = foreign
-      ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(
-          foreign,
-          planned,
-          running,
-          removed,
-        )
-      : await new Roll(planned, rollWork(planned, running, this.#reached), removed).run();
-    running.options.signal?.throwIfAborted();
-    if (holds || this.#over) return;
-    this.#over = true;
-    warnOfStop(planned.name, [...this.#waiting], running.emit);
-  }
+async function runPlay(
+  planned: PlannedPlay,
+  removed: Set<string>,
+  running: Running,
+  order: PlayOrder,
+): Promise<void> {
+  if (order.isOver && !planned.play.always) return;
+  order.waiting.delete(planned);
+  const foreign = foreignPlayOf(planned.play);
+  const holds = foreign
+    ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)
+    : await new Roll(planned, rollWork(planned, running, order.reached), removed).run();
+  running.options.signal?.throwIfAborted();
+  if (holds || order.isOver) return;
+  order.isOver = true;
+  warnOfStop(planned.name, [...order.waiting], running.emit);
 }

@@ -1,3 +1,4 @@
+import { isHandlerTask } from '../../model/handler.ts';
 import type { TaskRef } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import { maskedDiff } from '../../util/secrets/masked-diff.ts';
@@ -42,7 +43,7 @@ export function taskEvents(
       const isAdvised = error && (task.options.as ?? task.options.on) === undefined && canBecome();
       const shown = isAdvised ? { ...outcome, error: adviseBecome(error) } : outcome;
       emit({ type: 'task', ...ref(), ...taskResult(shown, diffOf(task, outcome, running), options.check) });
-      if (task.type === 'handler') current = undefined;
+      if (isHandlerTask(task)) current = undefined;
     },
   };
 }

@@ -25,7 +25,7 @@ export const wait: Runner<'wait'> = {
     await runDeferredHandlers(entry, step);
     entry.progress.applying();
     const { within, every } = entry.kind.wait;
-    const signals = [step.signal, step.endsWaits];
+    const signals = [step.signal, step.around?.endsWaits];
     for await (const _ of attempts({ within, pause: every, pausesFirst: true, signals })) {
       changes = assessAnswer(await step.answers.alone(entry), entry, step).changes;
       if (changes.length > 0) continue;

@@ -1,5 +1,3 @@
-// A masked secret never reaches a host silently: a task that contains the mask is refused, and every other conversion gets a warning.
-import { readFileSync, statSync } from 'node:fs';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { writtenVar } from '../../../inventory/vars/templates.ts';
 import { notified } from '../../../model/handler.ts';
@@ -7,7 +5,6 @@ import { ownFiles, printedAsterisks } from '../../../model/slips/odd-texts.ts';
 import { isPlainObject, SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
-import { LIMITS } from '../../../util/limits.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import {
@@ -20,7 +17,7 @@ import { ComposedSecret, Secret } from '../../../util/secrets/secret.ts';
 import { Script } from '../../../util/sh.ts';
 import { callerFile } from '../../../util/stack.ts';
 import { hasMask, writtenAsterisks } from './asterisks.ts';
-import { READS } from './odd-texts.ts';
+import { READS, sourceOf } from './odd-texts.ts';
 
 const ADVICE =
   // biome-ignore lint/suspicious/noTemplateCurlyInString: code that the user is to write
@@ -29,7 +26,6 @@ const ADVICE =
 const REPEATS = /['"`]\*+['"`]\s*[.)*]/;
 
 const reported = perRun(() => new Set<Conversion>());
-const sources = perRun(() => new Map<string, string>());
 
 /** The warnings for the conversions that this run has not reported yet. */
 export function conversionWarnings(): readonly string[] {
@@ -99,19 +95,4 @@ function partsOf(value: unknown): readonly unknown[] {
   if (!Array.isArray(value) && !isPlainObject(value)) return [];
   // The getters of variables would evaluate their templates.
   return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([key, each]) => [key, each.value]);
-}
-
-function sourceOf(file: string): string {
-  if (!sources().has(file)) sources().set(file, read(file));
-  return sources().get(file) ?? '';
-}
-
-function read(file: string): string {
-  try {
-    const stats = statSync(file);
-    return stats.isFile() && stats.size <= LIMITS.editedFile ? readFileSync(file, 'utf8') : '';
-  } catch {
-    // The task that needs the file reports the error.
-    return '';
-  }
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost, Vars } from '../../../inventory/inventory.ts';
@@ -9,6 +9,8 @@ import { NO_TEXT, ownFiles, printedWords } from '../../../model/slips/odd-texts.
 import { SLIP } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
 import { filePlace, inputError, type PlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
+import { LIMITS } from '../../../util/limits.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { callerFile, ownPlace } from '../../../util/stack.ts';
 
@@ -19,6 +21,7 @@ const MAGIC =
 export const READS = /\b(?:readFile|execFile|exec|spawn)(?:Sync)?\(|\bfetch\(|\.json['"]/;
 
 const sources = perRun(() => new Map<string, string>());
+const codes = perRun(() => new Map<string, string>());
 
 /**
  * Judges the odd texts of a host's tasks. A word such as `[object Object]` is the user's own if the code, a variable or the
@@ -58,9 +61,7 @@ export function jinjaInValues(
   host: InventoryHost,
   vars: CheckedVars,
 ): readonly string[] {
-  const defaults = Object.entries(schema.properties).map(
-    ([name, each]) => [name, 'default' in each ? each.default : undefined] as const,
-  );
+  const defaults = Object.entries(schema.properties).map(([name, each]) => [name, each.default] as const);
   const written = [...defaults, ...Object.entries(given)];
   if (!JSON.stringify(written).includes('{{')) return [];
   const actual = withoutTemplates(vars as Vars);
@@ -108,20 +109,19 @@ function valuesOf(...all: readonly Vars[]): string {
 }
 
 function codeOf(caller: string): string {
-  const known = sources();
   return [...new Set([caller, ...ownFiles])]
-    .map((file) => {
-      if (!known.has(file)) known.set(file, read(file));
-      return known.get(file);
-    })
+    .map((file) => getOrInsert(codes(), file, () => sourceOf(file).replaceAll(/(?:^|\s)\/\/ .*/gm, '')))
     .join('\n');
 }
 
-function read(file: string): string {
-  try {
-    return readFileSync(file, 'utf8').replaceAll(/(?:^|\s)\/\/ .*/gm, '');
-  } catch {
-    // It was removed after it was loaded.
-    return '';
-  }
+/** The text of a local file. Empty if it is too large or unreadable; a task that needs the file reports that. */
+export function sourceOf(file: string): string {
+  return getOrInsert(sources(), file, () => {
+    try {
+      const stats = statSync(file);
+      return stats.isFile() && stats.size <= LIMITS.editedFile ? readFileSync(file, 'utf8') : '';
+    } catch {
+      return '';
+    }
+  });
 }

@@ -43,17 +43,12 @@ export function handoffContext(store: Handoffs): HandoffContext {
     received: async (handoff, otherwise) => {
       if (store.has(handoff)) return store.get(handoff);
       if (otherwise !== undefined) return otherwise();
-      throw nothingReceived(handoff);
+      throw new PlayError({
+        kind: 'failed',
+        what: `the value "${handoff.name}" is missing`,
+        why: `it comes from ${handoff.from}, which did not run`,
+        next: `run ${handoff.from} too: --role, --tags or --limit may exclude it`,
+      });
     },
   };
-}
-
-/** The error for a handoff without a value. */
-export function nothingReceived({ name, from }: Handoff<unknown>): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `the value "${name}" is missing`,
-    why: `it comes from ${from}, which did not run`,
-    next: `run ${from} too: --role, --tags or --limit may exclude it`,
-  });
 }

@@ -1,7 +1,9 @@
+import type { Warn } from '../../../inventory/patterns/patterns.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
 import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
-import { asPlayError, messageOf, PlayError } from '../../../util/errors.ts';
+import { isHandlerTask } from '../../../model/handler.ts';
+import { asInputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
 import type { RunOptions } from '../../options.ts';
 import type { PlannedPlay } from '../plan.ts';
@@ -33,8 +35,6 @@ interface Listing {
   readonly options: RunOptions;
   readonly extra: ExtraVars;
 }
-
-type Warn = (text: string) => void;
 
 /**
  * Calls the functions that return tasks.
@@ -81,12 +81,12 @@ async function titlesOf(
   try {
     const titles = new Set<string>();
     const { needsFacts } = await layOutOffline(stage, play, options, (task) => {
-      if (stage.selected(task) && task.type !== 'handler') titles.add(task.title);
+      if (stage.selected(task) && !isHandlerTask(task)) titles.add(task.title);
     });
     return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
   } catch (thrown) {
     if (stage.role !== 'tasks') return [null];
-    const error = new PlayError({ ...asPlayError(thrown, 'input').toTrouble(), kind: 'input' });
+    const error = asInputError(thrown);
     if (warn === undefined) throw error;
     const reasons = new Set<string>();
     const titles = await titlesOf(withNames(stage, reasons), play, options).catch((again: unknown) => {

@@ -5,7 +5,7 @@ import type { Task } from '../../../model/task.ts';
 import type { RunOptions } from '../../options.ts';
 import type { Running } from '../../schedule/running.ts';
 import type { PlannedPlay } from '../plan.ts';
-import { nothingReceived } from './handoffs.ts';
+import { Handoffs, handoffContext } from './handoffs.ts';
 import { type Stage, stagesOf } from './stage.ts';
 import { type StepMode, stepContext } from './step-context.ts';
 
@@ -102,10 +102,9 @@ function listMode(onAsked: () => void): StepMode {
       throw new Error('downloads need a run');
     },
     handOff: () => {},
-    received: async (handoff, otherwise) => {
+    received: (handoff, otherwise) => {
       onAsked();
-      if (otherwise === undefined) throw nothingReceived(handoff);
-      return otherwise();
+      return handoffContext(new Handoffs()).received(handoff, otherwise);
     },
     warn: () => {},
     report: () => {},

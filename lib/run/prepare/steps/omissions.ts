@@ -1,4 +1,5 @@
 import { nameTest } from '../../../inventory/patterns/names.ts';
+import { isHandlerTask } from '../../../model/handler.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
 import { NOT_CHECKED } from '../../../model/results/events.ts';
 import type { Task } from '../../../model/task.ts';
@@ -47,7 +48,7 @@ export class Omissions {
       }
       const done = new Set([...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)));
       return (host, task) => {
-        if (task.type === 'handler') return undefined;
+        if (isHandlerTask(task)) return undefined;
         if (early?.tasks.get(host)?.has(task)) return 'before --start-at-task';
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
@@ -81,9 +82,9 @@ export class Omissions {
     const early = new Map<string, ReadonlySet<Task>>();
     let hasMatch = false;
     for (const [host, own] of tasks) {
-      for (const { title, type } of own) if (type !== 'handler') this.#titles.add(title);
+      for (const task of own) if (!isHandlerTask(task)) this.#titles.add(task.title);
       const first = own.findIndex(
-        ({ title, type }) => type !== 'handler' && (title === wanted || isLike(title)),
+        (task) => !isHandlerTask(task) && (task.title === wanted || isLike(task.title)),
       );
       hasMatch ||= first >= 0;
       early.set(host, new Set(first < 0 ? own : own.slice(0, first)));

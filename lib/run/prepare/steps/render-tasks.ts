@@ -10,6 +10,7 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { Task } from '../../../model/task.ts';
 import { isTemplatedTask, type TemplatedTask } from '../../../model/vars/templated-task.ts';
 import { asPlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { containsPlainValue, hasPlainValues } from '../../../util/secrets/plain-values.ts';
 import type { RunOptions } from '../../options.ts';
@@ -95,7 +96,7 @@ export function withRestoredSecrets<T extends object>(vars: T): T {
 /** The variables by which Ansible describes a play and its run. */
 export function runVars(planned: PlannedPlay, host: InventoryHost, { check = false }: RunOptions): Vars {
   const { name } = planned;
-  const { all, batches } = namesOf(planned);
+  const { all, batches } = getOrInsert(playNames, planned, () => namesOf(planned));
   const batch = batches.get(host) ?? all;
   return {
     ansible_play_name: name,
@@ -113,11 +114,11 @@ interface PlayNames {
   readonly batches: ReadonlyMap<InventoryHost, readonly string[]>;
 }
 
+/** Once for a play: for each host, the time would grow with the square of the hosts. */
 const playNames = new WeakMap<PlannedPlay, PlayNames>();
 
-/** Once for a play: for each host, the time would grow with the square of the hosts. */
 function namesOf(planned: PlannedPlay): PlayNames {
-  const names = playNames.get(planned) ?? {
+  return {
     all: planned.hosts.map(({ name }) => name),
     batches: new Map(
       planned.batches.flatMap((batch) => {
@@ -126,6 +127,4 @@ function namesOf(planned: PlannedPlay): PlayNames {
       }),
     ),
   };
-  playNames.set(planned, names);
-  return names;
 }

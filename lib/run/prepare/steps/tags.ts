@@ -7,8 +7,8 @@ import type { Task } from '../../../model/task.ts';
  */
 export function selectedBy(
   inherited: readonly string[],
-  only: readonly string[] = [],
-  skip: readonly string[] = [],
+  only?: readonly string[],
+  skip?: readonly string[],
 ): (task: Task) => boolean {
   return (task) => {
     // Tags don't apply to handlers: a pending handler must always run.

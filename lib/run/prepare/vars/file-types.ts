@@ -1,9 +1,11 @@
 // The types of variables that have no schema, from their values as they are written.
+
 import { isTemplate } from '../../../inventory/vars/templates.ts';
 import { inferSchema } from '../../../model/vars/infer-schema.ts';
 import type { RoleSource } from '../../../model/vars/role-source.ts';
 import type { Schema } from '../../../model/vars/schema.ts';
 import { mapParts } from '../../../model/vars/schema-parts.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { allFiles } from './role-files.ts';
 
@@ -18,16 +20,14 @@ const known = perRun(() => new WeakMap<RoleSource, ReadonlyMap<string, Schema>>(
 
 /** The schema of each variable in a role's files. */
 export function typesInFiles(source: RoleSource): ReadonlyMap<string, Schema> {
-  const types =
-    known().get(source) ??
+  return getOrInsert(known(), source, () =>
     typesOf(
       allFiles(source).flatMap(({ entries, mentioned }) => [
         ...mentioned.map((name) => [name, null] as const),
         ...[...entries].map(([name, { value }]) => [name, value] as const),
       ]),
-    );
-  known().set(source, types);
-  return types;
+    ),
+  );
 }
 
 /** The schema of each variable, from all its values. An empty value says nothing. No template is evaluated. */

@@ -5,6 +5,7 @@ import type { RoleUse } from '../../../model/role.ts';
 import { valueForCode, varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import type { SettingOf, VarsSchema } from '../../../model/vars/schema.ts';
 import type { Place } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Secret } from '../../../util/secrets/secret.ts';
 import { RunSelection } from '../selection.ts';
 import { RoleScope } from './role-scope.ts';
@@ -34,9 +35,7 @@ export class HostViews {
   }
 
   of(host: InventoryHost): HostView {
-    const known = this.#known.get(host) ?? this.#view(host);
-    this.#known.set(host, known);
-    return known;
+    return getOrInsert(this.#known, host, () => this.#view(host));
   }
 
   /** A host with its variables for one role. */
@@ -97,8 +96,7 @@ export class HostViews {
     of: RoleSettings<S>,
     name: K,
   ): SettingOf<S, K> {
-    const known = this.#settings.get(of.vars) ?? new Map<string, unknown>();
-    this.#settings.set(of.vars, known);
+    const known = getOrInsert(this.#settings, of.vars, () => new Map());
     const key = `${name} ${host.name}`;
     if (!known.has(key)) known.set(key, valueForCode(this.#read(host, of, name)));
     // The schema check guarantees the type.
@@ -111,6 +109,6 @@ export class HostViews {
     const use = own.findLast(({ given }) => given[name] !== undefined);
     const role = use ?? { ...of, schema: of.vars, given: {}, tags: [], steps: [], validate: () => {} };
     const scope = this.scope(host, uses, use ?? own.at(-1) ?? role);
-    return roleVar(role, host, this.#extra, scope, name, of.defaults?.(this.of(host)));
+    return roleVar({ role, host, extra: this.#extra, scope }, name, of.defaults?.(this.of(host)));
   }
 }

@@ -6,7 +6,6 @@ import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
 import type { Playbook } from '../../../model/play.ts';
 import type { Task } from '../../../model/task.ts';
-import type { VarsSchema } from '../../../model/vars/schema.ts';
 import { PlayError } from '../../../util/errors.ts';
 import { deferredSecrets, hasDeferredSecrets } from '../../../util/secrets/deferred-secret.ts';
 import { loadSecretsOf } from '../../../util/secrets/slow-secrets.ts';
@@ -15,7 +14,7 @@ import type { Selection } from '../../options.ts';
 import { playHosts } from '../hosts-of.ts';
 import { isRoleSelected } from '../selection.ts';
 import { refuseMalformed } from '../well-formed.ts';
-import { formerNames } from './vars.ts';
+import { acceptedNames } from './vars.ts';
 
 /**
  * Reads the secrets that the plays use on their hosts, all at the same time. Reading each one when it is first used would
@@ -33,7 +32,7 @@ export async function loadUsedSecrets(
   for (const play of playbook.plays) {
     const uses = (play.roles ?? []).filter((use) => isRoleSelected(use, selection.roles));
     const schemas = [...uses.map(({ schema }) => schema), ...(play.vars === undefined ? [] : [play.vars])];
-    const names = new Set(schemas.flatMap(namesIn));
+    const names = new Set(schemas.flatMap(acceptedNames));
     used.push(...uses.map(({ given }) => given));
     for (const host of hostsOf(play.hosts, inventory, selection)) {
       used.push(...usedOn(host, names));
@@ -48,10 +47,6 @@ export async function loadUsedSecrets(
 export function staticTasks({ plays }: Playbook): readonly Task[] {
   const all = plays.flatMap(({ tasks, undo }) => [tasks, undo]);
   return all.flatMap((each) => (typeof each === 'object' ? flatTasks(each) : []));
-}
-
-function namesIn({ properties }: VarsSchema): readonly string[] {
-  return Object.entries(properties).flatMap(([name, schema]) => [name, ...formerNames(schema)]);
 }
 
 /** The planning reports mistakes; here they only mean that there is nothing to load. */

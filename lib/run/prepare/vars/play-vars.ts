@@ -2,6 +2,7 @@ import { requireFacts } from '../../../inventory/facts/book.ts';
 import { addFacts } from '../../../inventory/facts/variables.ts';
 import type { Inventory, InventoryHost, Vars } from '../../../inventory/inventory.ts';
 import { type ExtraVars, extraVarPlace } from '../../../inventory/vars/extra-vars.ts';
+import { overridden } from '../../../inventory/vars/merge.ts';
 import { overlay } from '../../../inventory/vars/templates.ts';
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { CheckedVars, RoleHost } from '../../../model/host-view.ts';
@@ -10,10 +11,9 @@ import type { Layout, Step } from '../../../model/step.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
-import { allVars } from '../plan.ts';
 import type { HostViews } from './host-views.ts';
 import { namesInFiles } from './role-files.ts';
-import { formerNames, roleVars } from './vars.ts';
+import { acceptedNames, roleVars } from './vars.ts';
 
 /**
  * The variables of a host for the play's own tasks: those in the play's schema, or all and the facts if it has none.
@@ -27,9 +27,9 @@ export function taskVars(
 ): Vars | CheckedVars {
   const scope = views.scope(host, roles);
   if (schema === undefined)
-    return addFacts(host.name, roles.length > 0 ? scope.vars : overlay(allVars(host, extra), {}));
+    return addFacts(host.name, roles.length > 0 ? scope.vars : overlay(overridden(host, extra.vars), {}));
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
-  return roleVars({ ...use, validate: () => {} }, host, extra, scope);
+  return roleVars({ role: { ...use, validate: () => {} }, host, extra, scope });
 }
 
 /** The host for the function of a play's tasks. A copy of it has no `facts`, and so does not read them. */
@@ -67,24 +67,14 @@ export function refuseUnknownExtraVars(
   inventory: Inventory,
   extra: ExtraVars,
 ): void {
+  const uses = plays.flatMap(({ roles = [] }) => roles);
   const own = plays.flatMap(({ vars }) => (vars === undefined ? [] : [vars]));
   // Nobody knows the variables of another program's roles and plays.
-  if (
-    own.length === 0 ||
-    plays.some(foreignPlayOf) ||
-    plays.some(({ roles = [] }) => roles.some(({ foreign }) => foreign))
-  )
-    return;
-  const ofRoles = plays.flatMap(({ roles = [] }) => roles).map(({ schema }) => schema);
+  if (own.length === 0 || plays.some(foreignPlayOf) || uses.some(({ foreign }) => foreign)) return;
+  const ofRoles = uses.map(({ schema }) => schema);
   const schemas = [...own, ...ofRoles, ...('params' in requested ? [requested.params] : [])];
-  const declared = new Set(
-    schemas.flatMap(({ properties }) => [
-      ...Object.keys(properties),
-      ...Object.values(properties).flatMap(formerNames),
-    ]),
-  );
-  for (const { source } of plays.flatMap(({ roles = [] }) => roles))
-    for (const name of namesInFiles(source)) declared.add(name);
+  const declared = new Set(schemas.flatMap(acceptedNames));
+  for (const { source } of uses) for (const name of namesInFiles(source)) declared.add(name);
   const hosts = [...inventory.hosts.values()];
   const mistakes = new Mistakes();
   for (const name of Object.keys(extra.vars)) {

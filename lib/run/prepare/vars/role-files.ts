@@ -1,4 +1,5 @@
 // Reads the YAML files of a role's variables, once in each run.
+
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -11,6 +12,7 @@ import { localSources } from '../../../model/define-task.ts';
 import type { FileChoice, RoleSource } from '../../../model/vars/role-source.ts';
 import { inputError, messageOf, PlayError } from '../../../util/errors.ts';
 import { entriesOf } from '../../../util/files/folders.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { runSources } from '../../../util/run-sources.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
@@ -45,9 +47,7 @@ export function roleFiles(source: RoleSource | undefined): RoleFiles {
   if (source?.files === undefined) return NONE;
   const { defaults, vars } = source.files;
   const layers = (choices: readonly FileChoice[]) => choices.map((choice) => layerOf(choice, source));
-  const found = roles().get(source) ?? { defaults: layers(defaults), vars: layers(vars) };
-  roles().set(source, found);
-  return found;
+  return getOrInsert(roles(), source, () => ({ defaults: layers(defaults), vars: layers(vars) }));
 }
 
 /** All files that a role may read. */
@@ -108,9 +108,7 @@ function matching(path: string): readonly string[] {
 }
 
 function readFile(path: string): VarsFile {
-  const found = files().get(path) ?? (statSync(path).isDirectory() ? readFolder(path) : parse(path));
-  files().set(path, found);
-  return found;
+  return getOrInsert(files(), path, () => (statSync(path).isDirectory() ? readFolder(path) : parse(path)));
 }
 
 function readFolder(folder: string): VarsFile {

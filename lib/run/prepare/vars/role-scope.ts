@@ -92,7 +92,7 @@ export class RoleScope {
       const former = schema.formerly?.find((each) => Object.hasOwn(host.vars, each));
       const slot = () => {
         if (former !== undefined) return Object.getOwnPropertyDescriptor(host.vars, former);
-        const value = role.defaults?.(view)[name] ?? ('default' in schema ? schema.default : undefined);
+        const value = role.defaults?.(view)[name] ?? schema.default;
         return value === undefined ? undefined : slotOf(withSecrets(value, schema));
       };
       if (former === undefined && role.defaults === undefined && !('default' in schema)) continue;

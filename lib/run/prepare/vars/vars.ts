@@ -10,8 +10,9 @@ import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import { fromText } from '../../../model/vars/from-text.ts';
 import type { Schema, VarsSchema } from '../../../model/vars/schema.ts';
-import { checkValues, type ValueProblem } from '../../../model/vars/values.ts';
+import { checkValues, type Property, type ValueProblem } from '../../../model/vars/values.ts';
 import { filePlace, inputError, type Place, type PlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
@@ -28,17 +29,11 @@ import { varsWithWords, withWordText } from './word-text.ts';
  * the inventory, the default. A variable that needs facts is checked when it is read.
  * @throws PlayError `input` with the place of an invalid value
  */
-export function roleVars(
-  role: RoleUse,
-  host: InventoryHost,
-  extra: ExtraVars,
-  scope: RoleScope,
-  defaults: CheckedVars = {},
-): CheckedVars {
+export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedVars {
+  const { role, host, scope } = reading;
   const mistakes = new Mistakes();
   const given: Record<string, unknown> = {};
   const late: PropertyDescriptorMap = {};
-  const reading = { role, host, extra, scope };
   for (const [name, schema] of Object.entries(role.schema.properties)) {
     mistakes.attempt(() => {
       const { value, missing } = factBook().attempt(() => givenValue(name, schema, reading));
@@ -46,7 +41,7 @@ export function roleVars(
         late[name] = lateVar(
           name,
           () => givenValue(name, schema, reading),
-          () => roleVar(role, host, extra, scope, name, defaults),
+          () => roleVar(reading, name, defaults),
         );
       else given[name] = value === undefined ? defaults[name] : value;
     });
@@ -79,17 +74,10 @@ interface Reading {
  * One of a host's variables for a role; undefined if it is not set. The others are not checked.
  * @throws PlayError `input` with the place of an invalid value
  */
-export function roleVar(
-  role: RoleUse,
-  host: InventoryHost,
-  extra: ExtraVars,
-  scope: RoleScope,
-  name: string,
-  defaults?: CheckedVars,
-): unknown {
+export function roleVar({ role, ...rest }: Reading, name: string, defaults?: CheckedVars): unknown {
   const { [name]: property } = role.schema.properties;
   const schema = { type: 'object', properties: property === undefined ? {} : { [name]: property } } as const;
-  return roleVars({ ...role, schema }, host, extra, scope, defaults)[name];
+  return roleVars({ ...rest, role: { ...role, schema } }, defaults)[name];
 }
 
 /**
@@ -101,13 +89,11 @@ export function refuseUnknownVars(
   roles: readonly RoleUse[],
   hosts: readonly InventoryHost[],
   extra: ExtraVars,
-  taken: readonly string[] = [],
-  warn: (text: string) => void = () => {},
+  taken: readonly string[],
+  warn: (text: string) => void,
 ): void {
   const known = new Set(roles.flatMap(namesOf));
-  const former = new Set(
-    roles.flatMap(({ schema }) => Object.values(schema.properties).flatMap(formerNames)),
-  );
+  const former = new Set(roles.flatMap(({ schema }) => formerNames(schema)));
   const unprefixed = new Map(
     roles.flatMap((role) =>
       role.source?.hasPrefix === false ? namesOf(role).map((name) => [name, role]) : [],
@@ -147,7 +133,7 @@ export function refuseUnknownVars(
   }
   for (const role of roles) {
     for (const name of Object.keys(role.given)) {
-      if (name in role.schema.properties || isFormer(name, role.schema)) continue;
+      if (acceptedNames(role.schema).includes(name)) continue;
       const names = namesOf(role);
       // The templates of a role with files may use variables that no file has.
       if (
@@ -174,7 +160,7 @@ export function namesOf({ schema, source }: RoleUse): readonly string[] {
 /** The parameter of this operation that replaced a variable, for messages. */
 function parameterOf({ name: operation, params }: RoleUse, name: string): string | undefined {
   const [parameter] =
-    Object.entries(params?.properties ?? {}).find(([, schema]) => formerNames(schema).includes(name)) ?? [];
+    Object.entries(params?.properties ?? {}).find(([, schema]) => schema.formerly?.includes(name)) ?? [];
   return parameter && `the parameter ${parameter} of the operation ${operation}`;
 }
 
@@ -185,17 +171,16 @@ function isOwn({ prefix, otherPrefixes = [] }: RoleUse, name: string): boolean {
 
 /** Whether the name is probably a misspelt former name of a variable. Former names may not have the role's prefix. */
 function isMisspelt(name: string, { schema }: RoleUse): boolean {
-  return Object.values(schema.properties)
-    .flatMap(formerNames)
-    .some((former) => isTypo(name, former));
+  return formerNames(schema).some((former) => isTypo(name, former));
 }
 
-function isFormer(name: string, { properties }: VarsSchema): boolean {
-  return Object.values(properties).flatMap(formerNames).includes(name);
+/** The current and former names of all variables. */
+export function acceptedNames(schema: VarsSchema): readonly string[] {
+  return [...Object.keys(schema.properties), ...formerNames(schema)];
 }
 
-export function formerNames({ formerly = [] }: { readonly formerly?: readonly string[] }): readonly string[] {
-  return formerly;
+function formerNames({ properties }: VarsSchema): readonly string[] {
+  return Object.values(properties).flatMap(({ formerly = [] }) => formerly);
 }
 
 /** A warning for each variable that is set by a former name, with its place. */
@@ -206,8 +191,8 @@ export function renamedVars(
 ): readonly string[] {
   const schemas = [...new Set(roles.map(({ schema }) => schema))];
   const texts = schemas.flatMap(({ properties }) =>
-    Object.entries(properties).flatMap(([name, schema]) =>
-      formerNames(schema).flatMap((former) => {
+    Object.entries(properties).flatMap(([name, { formerly = [] }]) =>
+      formerly.flatMap((former) => {
         const places = [
           ...(Object.hasOwn(extra.vars, former) ? [extraVarPlace(extra, former)] : []),
           ...(roles.some(({ given }) => given[former] !== undefined) ? [{ file: 'the playbook' }] : []),
@@ -230,7 +215,7 @@ export function renamedVars(
 export function extraVar(
   extra: ExtraVars,
   name: string,
-  schema: Schema & { readonly formerly?: readonly string[] },
+  schema: Property,
   host?: InventoryHost,
 ): Value | undefined {
   const written = writtenName(extra.vars, name, schema);
@@ -250,11 +235,7 @@ function givenValue(name: string, schema: Schema, reading: Reading): unknown {
   return reading.role.source?.files ? withFraction(value, name, schema, reading.scope) : value;
 }
 
-function firstValue(
-  name: string,
-  schema: Schema & { readonly formerly?: readonly string[] },
-  { role, host, extra, scope }: Reading,
-): unknown {
+function firstValue(name: string, schema: Property, { role, host, extra, scope }: Reading): unknown {
   // Only a template needs the variables of the roles.
   const seen = (vars: Vars, written: string) =>
     writtenVar(vars, written).template === undefined ? host : { ...host, vars: scope.vars };
@@ -285,11 +266,7 @@ export function hostVar(
 }
 
 /** The name under which a variable is set: its own or a former one. */
-function writtenName(
-  vars: Vars,
-  name: string,
-  schema: { readonly formerly?: readonly string[] },
-): string | undefined {
+function writtenName(vars: Vars, name: string, schema: Property): string | undefined {
   return Object.hasOwn(vars, name) ? name : schema.formerly?.find((each) => Object.hasOwn(vars, each));
 }
 
@@ -318,10 +295,8 @@ const reporters = perRun(() => new WeakMap<InventoryHost, Map<Schema, string>>()
 function reportingRole({ role, host }: Reading, name: string): string {
   const schema = role.schema.properties[name];
   if (schema === undefined || role.given[name] !== undefined || role.source?.files) return role.name;
-  const known = reporters().get(host) ?? new Map<Schema, string>();
-  const first = known.get(schema) ?? role.name;
-  reporters().set(host, known.set(schema, first));
-  return first;
+  const known = getOrInsert(reporters(), host, () => new Map());
+  return getOrInsert(known, schema, () => role.name);
 }
 
 /** The place of the wrong part of a value. */

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isRefusal } from '../../../undo/confirmed/login-risk.ts';
+import { attempts } from '../../../util/attempts.ts';
 import { PlayError } from '../../../util/errors.ts';
 import type { Running } from '../running.ts';
 import { logIn } from './login.ts';
@@ -10,11 +10,11 @@ const LOGIN_SECONDS = 15;
 export async function warnOfLockOuts(running: Running): Promise<void> {
   const work = [...running.loginRisks.values()].map((target) =>
     running.forks.add(async () => {
-      let login = await logIn(target, LOGIN_SECONDS, running);
-      if (login instanceof PlayError && !isRefusal(login)) {
-        // sshd may be restarting.
-        await sleep(1000);
+      let login: unknown;
+      // sshd may be restarting.
+      for await (const _ of attempts({ limit: 2, pause: 1 })) {
         login = await logIn(target, LOGIN_SECONDS, running);
+        if (!(login instanceof PlayError) || isRefusal(login)) break;
       }
       if (!(login instanceof PlayError)) return;
       running.emit({

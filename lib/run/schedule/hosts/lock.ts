@@ -6,7 +6,9 @@ import type { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import { isInProcessPlay } from '../../../model/in-process.ts';
 import { allEnded } from '../../../util/all-ended.ts';
-import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { attempts } from '../../../util/attempts.ts';
+import { asPlayError, type PlayError } from '../../../util/errors.ts';
+import { failed } from '../../converge/failures.ts';
 import { becomeUser } from '../../prepare/become.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { taskCache } from '../../prepare/steps/task-cache.ts';
@@ -16,8 +18,8 @@ import { connectingAhead } from './connect-ahead.ts';
 import { awaitOthers, followOthers, othersIn, othersOn } from './other-runs.ts';
 import type { OnOpening } from './pool.ts';
 
-/** The time between two attempts to take a lock that another run holds, in milliseconds. */
-const RETRY_MS = 2000;
+/** The time between two attempts to take a lock that another run holds. */
+const RETRY_SECONDS = 2;
 
 /** A playbook's lock, and the hosts where it is held. */
 interface Lock {
@@ -53,12 +55,12 @@ export async function withLock(
     // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
     const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
     const sorted = lock.hosts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    const attempts = Promise.allSettled([
+    const locking = Promise.allSettled([
       ...sorted.map((host) => queue.add(() => lockHost(lock, host, order, running))),
       ...[...otherHosts.values()].map((other) => queue.add(() => checkHost(other, running))),
     ]);
     const hosts = [...lock.hosts, ...[...otherHosts.values()].map(({ host }) => host)];
-    const results = await connectingAhead(hosts, running.pool, forks, attempts);
+    const results = await connectingAhead(hosts, running.pool, forks, locking);
     for (const result of results)
       if (result.status === 'fulfilled' && result.value) releases.push(result.value);
     const refused = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
@@ -101,8 +103,8 @@ async function lockHost(
   if (said.startsWith('held ')) return keep(session, lock, taken, running);
   release();
   const busy = holderIn(said);
-  if (busy) throw new PlayError({ kind: 'failed', what: `${busy}; the lock is released when that run ends` });
-  throw new PlayError({ kind: 'failed', what: `${host.name}: ${said || 'the host gave no answer'}` });
+  if (busy) throw failed(`${busy}; the lock is released when that run ends`);
+  throw failed(`${host.name}: ${said || 'the host gave no answer'}`);
 }
 
 /**
@@ -116,7 +118,7 @@ function keep(session: HostSession, { name }: Lock, taken: Held, running: Runnin
     for (let refusals = 0; !isReleased; ) {
       const lost = await current.ended;
       // If the host restarts as planned, its task connects again first, and gives it more time.
-      await sleep(RETRY_MS, undefined, { ref: false });
+      await sleep(RETRY_SECONDS * 1000, undefined, { ref: false });
       if (isReleased) return;
       if (lost !== undefined) await session.recover(lost);
       current = await session.hold(holdScript(name, session.name, running.author));
@@ -139,9 +141,7 @@ function keep(session: HostSession, { name }: Lock, taken: Held, running: Runnin
 }
 
 function lockLost(host: string, name: string, holder: string): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what: `another run has taken the lock "${name}" while the connection was lost`,
+  return failed(`another run has taken the lock "${name}" while the connection was lost`, {
     why: holder,
     next: 'run the playbook again when that run has ended, or with --wait',
     where: { host },
@@ -156,27 +156,27 @@ async function takeOn(
   first?: Promise<Held>,
 ): Promise<Held> {
   const { wait, follow, signal } = running.options;
-  for (let tries = 0; ; tries += 1) {
-    const taken = await ((tries === 0 && first) ||
-      session.hold(holdScript(name, session.name, running.author)));
+  const hold = async (sent?: Promise<Held>): Promise<Held> => {
+    const held = await (sent ?? session.hold(holdScript(name, session.name, running.author)));
     // What earlier runs with this lock still have on the host.
-    const others = othersIn(
-      /^held (.*)$/s.exec(taken.line)?.[1]?.replaceAll(RECORD_END, '\n') ?? '',
-      running,
-    );
-    if (others.length > 0) {
-      // Their run needs the lock if it connects again.
-      taken.release();
-      await awaitOthers(session, others, running);
-      continue;
-    }
+    const others = othersIn(/^held (.*)$/s.exec(held.line)?.[1]?.replaceAll(RECORD_END, '\n') ?? '', running);
+    if (others.length === 0) return held;
+    // Their run needs the lock if it connects again.
+    held.release();
+    await awaitOthers(session, others, running);
+    return hold();
+  };
+  let taken = await hold(first);
+  const pause = () => RETRY_SECONDS * (0.5 + Math.random());
+  for await (const attempt of attempts({ pause, signals: [signal] })) {
+    if (attempt > 1) taken = await hold();
     const holder = holderIn(taken.line);
-    if (!(wait || follow) || holder === undefined) return taken;
+    if (!(wait || follow) || holder === undefined) break;
     taken.release();
-    if (tries === 0) running.emit({ type: 'warning', host: session.name, text: `waiting: ${holder}` });
+    if (attempt === 1) running.emit({ type: 'warning', host: session.name, text: `waiting: ${holder}` });
     if (follow) await followHolder(hosts, running);
-    await sleep(RETRY_MS * (0.5 + Math.random()), undefined, signal ? { signal } : {});
   }
+  return taken;
 }
 
 /** Shows what the holder of the lock is doing now, on the hosts that this run has contacted. */

@@ -1,7 +1,7 @@
 import { askUnderway, readUnderway, type Underway } from '../../../host/lease/apply-record.ts';
 import { describeUnderway, howToEnd, worthNaming } from '../../../host/lease/busy.ts';
 import type { HostSession } from '../../../host/session.ts';
-import { PlayError } from '../../../util/errors.ts';
+import { failed } from '../../converge/failures.ts';
 import type { Running } from '../running.ts';
 
 /** What other runs with this run's lock have on a host. @param printed the output of {@link askUnderway} */
@@ -25,9 +25,7 @@ export async function awaitOthers(
   if (running.options.follow) await followOthers(session, found, running);
   if (await session.outlast(found)) return;
   const named = worthNaming(found);
-  throw new PlayError({
-    kind: 'failed',
-    what: `${session.name}: an earlier run with this lock is still changing the host`,
+  throw failed(`${session.name}: an earlier run with this lock is still changing the host`, {
     why: `${named.map(describeUnderway).join(' and ')}; ${howToEnd(named)}`,
   });
 }

@@ -7,13 +7,14 @@ import { newShared, type Shared } from '../../../host/changes.ts';
 import type { Author } from '../../../host/lease/apply-record.ts';
 import { HostSession } from '../../../host/session.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
+import type { Listener } from '../../../model/results/events.ts';
 import { pendingTimers } from '../../../undo/confirmed/pending.ts';
 import { customStore } from '../../../undo/store/location.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
 import type { Secret } from '../../../util/secrets/secret.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
-import type { Emit } from '../../emit.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 
 /**
@@ -30,7 +31,7 @@ export interface PoolOptions {
   /** Awaited before each change on a host. */
   readonly beforeChange?: (() => Promise<void>) | undefined;
   readonly connect: Connect;
-  readonly emit: Emit;
+  readonly emit: Listener;
   readonly redactor: Redactor;
   readonly author: Author;
   readonly sudoPassword?: (host: InventoryHost) => Secret | undefined;
@@ -76,11 +77,7 @@ export class Pool {
     // A change through another login may have created the user.
     if (this.#failed.get(loginKey(host)) !== this.changes(host.name)) this.allowRetry(host);
     const key = `${loginKey(host)}${become?.user ?? ''}\n${branch && this.#shellNumber(host, branch)}`;
-    const known = this.#sessions.get(key);
-    if (known) return known;
-    const opening = this.#open(host, become, onOpening);
-    this.#sessions.set(key, opening);
-    return opening;
+    return getOrInsert(this.#sessions, key, () => this.#open(host, become, onOpening));
   }
 
   /** If this login has failed, makes the next session try it again. */
@@ -161,8 +158,7 @@ export class Pool {
   }
 
   #shellNumber({ name }: InventoryHost, branch: string): number {
-    const known = this.#branches.get(name) ?? [];
-    this.#branches.set(name, known);
+    const known = getOrInsert(this.#branches, name, () => []);
     if (!known.includes(branch)) known.push(branch);
     return known.indexOf(branch) % BRANCH_SHELLS;
   }
@@ -175,11 +171,11 @@ export class Pool {
   ): Promise<HostSession> {
     const { emit, redactor, author, sudoPassword, run, onSession, beforeChange } = this.#options;
     const first = !this.#used.has(host.name);
-    const shared = this.#used.get(host.name) ?? newShared();
-    this.#used.set(host.name, shared);
+    const shared = getOrInsert(this.#used, host.name, newShared);
     const started = performance.now();
     if (first) emit({ type: 'connecting', host: host.name });
     const connection = await this.#connection(host);
+    const warn = (text: string) => emit({ type: 'warning', host: host.name, text });
     const session = new HostSession(host.name, connection, redactor, {
       become,
       sudoPassword: () => sudoPassword?.(host),
@@ -192,10 +188,8 @@ export class Pool {
       resetConnection: () => this.reset(host.name),
       reconnectSeconds: run.reconnectSeconds ?? RENEW_SECONDS,
       patience: run.follow ? 'follow' : (run.wait ?? isLocal(host)) ? 'wait' : 'refuse',
-      notices: pendingTimers(customStore(run.undo), (text) =>
-        emit({ type: 'warning', host: host.name, text }),
-      ),
-      onWait: (text) => emit({ type: 'warning', host: host.name, text }),
+      notices: pendingTimers(customStore(run.undo), warn),
+      onWait: warn,
       beforeChange,
     });
     const isFirstSession = !this.#opened.has(host.name);

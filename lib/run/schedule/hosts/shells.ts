@@ -11,8 +11,6 @@ import { namedHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import type { Running } from '../running.ts';
 
-export type { Shell };
-
 /** The shells of the hosts, as one play uses them. */
 export class Shells {
   readonly #planned: PlannedPlay;
@@ -30,17 +28,17 @@ export class Shells {
     return new Shells(this.#planned, { ...this.#running, branch: `${this.#running.branch}/roles${key}` });
   }
 
-  /** The host's common shell. @throws PlayError `unreachable` */
-  common(host: InventoryHost): Promise<HostSession> {
-    return this.#open(host);
+  /** The host's common shell, or the shell of a branch. @throws PlayError `unreachable` */
+  session(host: InventoryHost, branch?: string): Promise<HostSession> {
+    return this.#running.pool.session(host, this.#become(host), branch);
   }
 
   /** @throws PlayError `unreachable` */
   async of(name: string): Promise<Shell> {
     const host = this.#host(name);
-    const common = await this.common(host);
+    const common = await this.session(host);
     const { branch } = this.#running;
-    return branch === '' ? common : new BranchShell(common, () => this.#open(host, branch));
+    return branch === '' ? common : new BranchShell(common, () => this.session(host, branch));
   }
 
   /** The shells of a host and of the hosts that its tasks name in `on`. */
@@ -69,7 +67,7 @@ export class Shells {
     const open = (become: BecomeUser | undefined) => pool.session(host, become, branch);
     if (user === undefined || user === connections.route(host).user)
       return { session: await open(undefined) };
-    const own = becomeUser(host, this.#planned.play.become, options.become, connections, options);
+    const own = this.#become(host);
     if (user === own?.user) return { session: await open(own) };
     if (own?.user === 'root') return { session: await open(own), as: user };
     const vars = overlay(host.vars, { ansible_become: true, ansible_become_user: user });
@@ -80,22 +78,16 @@ export class Shells {
   }
 
   /** What records the changes of a step on a host. */
-  async records(
-    name: string,
-    tasks: readonly Task[],
-    shell: (on: string | undefined) => Shell,
-  ): Promise<StepRecords> {
+  async records(name: string, tasks: readonly Task[], shell: () => Shell): Promise<StepRecords> {
     const { stepRecords } = await import('./recorded-step.ts');
     const target = (on = name) => ({ host: this.#host(on), become: this.#planned.play.become });
-    return stepRecords(tasks, () => shell(undefined), target, this.#running);
+    return stepRecords(tasks, shell, target, this.#running);
   }
 
   /** Where a host's task runs, and as whom. */
   targetOf(name: string, { options: { on = name, as } }: Task): Target {
-    const { options, connections } = this.#running;
     const host = this.#host(on);
-    const become = becomeUser(host, this.#planned.play.become, options.become, connections, options);
-    return { host, user: as ?? become?.user ?? connections.route(host).user };
+    return { host, user: as ?? this.#become(host)?.user ?? this.#running.connections.route(host).user };
   }
 
   /** Whether `-b` would let the tasks run as another user. */
@@ -104,10 +96,9 @@ export class Shells {
     return canBecome(host, this.#planned.play.become, options.become, connections);
   }
 
-  #open(host: InventoryHost, branch?: string): Promise<HostSession> {
-    const { options, pool, connections } = this.#running;
-    const become = becomeUser(host, this.#planned.play.become, options.become, connections, options);
-    return pool.session(host, become, branch);
+  #become(host: InventoryHost): BecomeUser | undefined {
+    const { options, connections } = this.#running;
+    return becomeUser(host, this.#planned.play.become, options.become, connections, options);
   }
 
   #host(name: string): InventoryHost {
