@@ -34,6 +34,13 @@ describe('the reuse of tasks', () => {
     });
   }
 
+  it('calls it again after a script that reports no change', async () => {
+    const { calls, tasks } = counted();
+    const unreported = { ...thing({ name: 'a', value: 'new' }), judge: { hasChanged: false } } as const;
+    await new Site().run([{ tasks: [unreported] }, { tasks }]);
+    assert.deepEqual(calls, [...names, ...names]);
+  });
+
   it('reuses the tasks of a self-contained step whose facts are unchanged', async () => {
     const { calls, tasks } = counted();
     const reading: Step<object> = ({ query, hosts }) => query(hosts, fact).then(() => tasks);
