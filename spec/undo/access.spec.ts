@@ -28,6 +28,12 @@ describe('undo of permissions', function () {
     assert.deepEqual([(await world().undo()).exitCode, modeOf('d')], [2, '700']);
   });
 
+  it('keeps the mode of the directory that hides a secret from its group', async () => {
+    world().sh('chmod 640 d/f');
+    await world().change([chmod('d', '0700'), addSecret()]);
+    assert.deepEqual([(await world().undo()).exitCode, modeOf('d')], [2, '700']);
+  });
+
   it('restores the mode of a directory whose secret it removes', async () => {
     await world().change([
       chmod('d', '0700'),

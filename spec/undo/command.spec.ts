@@ -50,6 +50,12 @@ describe('ts-play undo', () => {
     assert.equal(world().sh(`cat ${trash}/files$PWD/f`), 'new');
   });
 
+  it('counts a remaining change once', async () => {
+    await write('new');
+    world().sh('echo edited >f');
+    assert.match(command('--yes'), /\nundo: 0 restored, 1 remaining; 1 host failed\n$/);
+  });
+
   const failing = (files: Readonly<Record<string, string>>) => {
     const tasks = [
       ...Object.entries(files).map(([name, content]) => file({ path: world().at(name), content })),
@@ -72,6 +78,14 @@ describe('ts-play undo', () => {
       await undoRun(number, { journal: journal() });
       assert.equal(world().sh('grep -r .'), expected);
     });
+
+  it('leaves a failed run that ended more than an hour before the retry', async () => {
+    await failing({ f: 'one' });
+    world().sh(`sed -i '1s/"started":"[0-9]*/"started":"2020/' ../runs/1.ndjson`);
+    await failing({ f: 'one', g: 'two' });
+    await undoRun(undefined, { journal: journal() });
+    assert.equal(world().sh('grep -r .'), 'f:one');
+  });
 
   it('means the last run that has changed something, and no older one', async () => {
     for (const content of ['one', 'two', 'two']) await write(content);

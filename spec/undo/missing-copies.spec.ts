@@ -1,5 +1,17 @@
 import assert from 'node:assert/strict';
-import { archive, directory, download, file, git, link, secret, type Task, tree } from '../../lib/index.ts';
+import {
+  action,
+  archive,
+  directory,
+  download,
+  file,
+  git,
+  link,
+  secret,
+  sh,
+  type Task,
+  tree,
+} from '../../lib/index.ts';
 import { makeRemote } from '../support/git-remote.ts';
 import { eachWorld, rewriting } from './world.ts';
 
@@ -28,6 +40,11 @@ describe('undo without the copy of a file', function () {
 
   const cases: readonly (readonly [string, string, () => readonly Task[]])[] = [
     ['a moved file', `${LARGE} >old`, () => [copy(), remove()]],
+    [
+      'a private key whose source a command removed',
+      `echo '-----BEGIN PRIVATE KEY-----' >old`,
+      () => [copy(), action({ title: 'remove', run: sh`rm ${at('old')}` })],
+    ],
     ['a file that was moved over another', `${LARGE} >old; touch new`, () => [copy(), remove()]],
     [
       'the backup of an overwritten file',
@@ -63,6 +80,12 @@ describe('undo without the copy of a file', function () {
       world().sh(given);
       return keepsAll(tasks());
     });
+
+  it('removes a copied private key whose source still exists', async () => {
+    world().sh(`echo '-----BEGIN PRIVATE KEY-----' >old`);
+    await world().change([copy()]);
+    assert.deepEqual([(await world().undo()).exitCode, world().sh('ls')], [0, 'old']);
+  });
 
   it('keeps a whole archive', async () => {
     world().sh(RELEASES);

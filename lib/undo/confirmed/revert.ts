@@ -21,6 +21,7 @@ protects_later_secret() {
   false
 }
 restore_entry() {
+  acls=$1.acls
   grep -qsx end "$1.after" || sh "$1.snapshot" || { failed=1; echo end >>"$1.after"; }
   { echo end; paths "$1.before"; } >"$1.existed"
   { echo end; sed -n 's|^[aAcC]||p' "$1.list"; } >"$1.named"

@@ -49,6 +49,7 @@ function aboutOf({ tasks, values, handlers, repeats, phase }: Entry): About {
     tasks: tasks.map((each) => ({
       values: each.values.map(({ key }) => key),
       handlers: notified(each.task).map(({ name }) => withoutSecrets(name)),
+      copyOf: each.copyOf && withoutSecrets(each.copyOf),
     })),
     values: values.map(({ key, name, read, restore, isSecret }) => ({
       key,

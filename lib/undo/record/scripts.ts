@@ -1,5 +1,6 @@
 // The scripts that write an entry. They run without `set -e`.
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { recordAcls } from '../store/acls.ts';
 import type { About, StoredRun } from '../store/format.ts';
 import {
   defineAddSecret,
@@ -81,13 +82,14 @@ function listSecrets({ tasks, paths, values }: Entry): Script {
 }
 
 /** Writes `$e.list`, `$e.before` and the old values. */
-function snapshotBefore({ values, unmanaged }: Entry, onUnreadableValue: Script): Script {
+function snapshotBefore({ paths, values, unmanaged }: Entry, onUnreadableValue: Script): Script {
   return lines(
     unmanaged && omitUnmanaged(unmanaged, 'before'),
     sh`printf '%s\n' "$list" >"$e.list" || exit
 { snapshot "$list" || exit
 ${lines(...values.map(({ key, read }) => sh`value ${key} ${read.quoted()} "$e".${key} || ${onUnreadableValue}`))}
 echo end; } >"$e.before" || exit`,
+    paths.some(({ scope }) => scope === 'C' || scope === 'S') && recordAcls,
   );
 }
 

@@ -97,10 +97,12 @@ export function isApart({ isReplaced, copy, original, now }: PathDifference): bo
 export function pathCalls(paths: readonly PathDifference[]): readonly Script[] {
   const last: Script[] = [];
   const first = paths.map((difference) => {
-    const { path, original, isReplaced, copy } = difference;
+    const { path, original, isReplaced, copy, tasks, at } = difference;
     if (!original) return sh`remove ${path}`;
+    const source = typeOf(original) === 'directory' && tasks.find((task) => task.at === at);
+    const acls = source ? sh`acls=${source.entry.prefix}.acls ` : sh``;
     const call = (mode: string) =>
-      sh`apart=${isApart(difference) ? '1' : ''}; restore ${path} ${mode} ${original.uid} ${original.gid} ${(isReplaced && copy) || []}`;
+      sh`${acls}apart=${isApart(difference) ? '1' : ''}; restore ${path} ${mode} ${original.uid} ${original.gid} ${(isReplaced && copy) || []}`;
     const writable = (Number.parseInt(original.mode, 16) | 0o700).toString(16);
     if (typeOf(original) !== 'directory' || writable === original.mode) return call(original.mode);
     last.unshift(call(original.mode));

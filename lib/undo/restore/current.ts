@@ -5,7 +5,7 @@ import { parentsOf } from '../../model/resources/resource.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
 import { parseSnapshot, type Snapshot, typeOf } from '../store/parse-snapshot.ts';
-import { BACKUP_SUFFIX, readSecrets } from '../store/secrets.ts';
+import { BACKUP_SUFFIX, PRIVATE_KEY, readSecrets } from '../store/secrets.ts';
 import { defineSnapshot, defineValue, LISTS } from '../store/snapshot.ts';
 import type { History } from './history.ts';
 import { linesOf } from './read.ts';
@@ -16,6 +16,8 @@ export interface Current extends Snapshot {
   readonly children: ReadonlyMap<string, readonly string[]>;
   /** The files to which any run has written a secret, with their modes. */
   readonly secrets: ReadonlyMap<string, number>;
+  /** The secret files that the run copied from a file that has since been removed or changed. */
+  readonly lastCopies: ReadonlySet<string>;
   /** The paths that an interrupted undo may have left in an intermediate state. */
   readonly interrupted: ReadonlySet<string>;
   readonly unwritable: ReadonlySet<string>;
@@ -42,9 +44,20 @@ export function currentFact(history: History): Fact<Current> {
       readSecrets,
       defineSnapshot,
       defineValue,
+      ...findLastCopies(history),
       probe(history),
     ),
     parse: (reply) => parse(linesOf(reply)),
+  });
+}
+
+/** A source that the run itself rewrote has its own records, so the rules for missing copies apply to it. */
+function findLastCopies({ paths }: History): readonly Script[] {
+  return paths.flatMap(({ path, edits }) => {
+    const source = edits.find(({ task }) => task.copyOf)?.task.copyOf;
+    if (!source || paths.some((each) => each.path === source && each.isRewritten)) return [];
+    return sh`p=${path}
+if [ -f "$p" ] && { is_secret "$p" || grep -qs ${PRIVATE_KEY} "$p"; } && ! cmp -s ${source} "$p"; then printf 'last %s\n' "$p"; fi`;
   });
 }
 
@@ -116,6 +129,7 @@ function parse(all: readonly string[]): Current {
     ...parseSnapshot(all),
     children: groupBy(rows('child'), (path) => posix.dirname(path)),
     secrets: new Map(byPath('secret').map(([path, mode]) => [path, Number.parseInt(mode, 8)])),
+    lastCopies: new Set(rows('last')),
     interrupted: new Set(rows('interrupted')),
     unwritable: new Set(rows('unwritable')),
     unreadable: new Set(rows('unreadable')),

@@ -14,6 +14,7 @@ export interface TaskRecord {
   readonly list: readonly string[];
   readonly values: readonly StoredValue[];
   readonly handlers: readonly StoredHandler[];
+  readonly copyOf: string | undefined;
 }
 
 /** What one task did to a path. */
@@ -112,6 +113,7 @@ function tasksOf(entry: RecordedEntry, at: number): readonly TaskRecord[] {
     list: entry.lists[index] ?? [],
     values: values.filter(({ key }) => task.values.includes(key)),
     handlers: handlers.filter(({ name }) => task.handlers.includes(name)),
+    copyOf: task.copyOf,
   }));
 }
 

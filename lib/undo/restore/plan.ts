@@ -5,6 +5,7 @@ import type { History } from './history.ts';
 import {
   handlersAreRecorded,
   linksHaveTargets,
+  movedSecretsStay,
   recordsAreComplete,
   replacementsStay,
   wholeDirectories,
@@ -26,6 +27,7 @@ export interface Plan {
 /** `force` skips these rules. */
 const CONSISTENCY = [
   replacementsStay,
+  movedSecretsStay,
   recordsAreComplete,
   handlersAreRecorded,
   wholeTasks,

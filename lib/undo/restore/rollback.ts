@@ -153,17 +153,20 @@ export class Rollback {
   /** Reports a host when all its accounts have a result: an earlier failure would skip the others. @returns its failure */
   #report(account: Account, plan: Plan, result: UndoResult, context: Context): PlayError | undefined {
     const { host } = account;
+    // The engine assesses a task again if its first assessment throws.
+    const isRepeated = this.#results.has(account);
     this.#results.set(account, { plan, result });
     const accounts = this.#recordedOn(host);
     const finished = accounts.flatMap((each) => this.#results.get(each) ?? []);
     if (finished.length < accounts.length) return undefined;
     const data = { host, ...sumOf(finished.map((each) => each.result)) };
     const saved = data.trash.map((directory) => `; the replaced files are in ${directory}`).join('');
-    context.report({
-      title: 'undo',
-      text: `${host}: ${describeResults([data], context.check)}${saved}`,
-      data,
-    });
+    if (!isRepeated)
+      context.report({
+        title: 'undo',
+        text: `${host}: ${describeResults([data], context.check)}${saved}`,
+        data,
+      });
     return failureOf(
       data,
       finished.map((each) => each.plan),

@@ -3,6 +3,7 @@
 import { inMarkerFolders } from '../../model/host-state.ts';
 import { newPath, withSelinux } from '../../model/new-path.ts';
 import { lines, type Script, sh } from '../../util/sh.ts';
+import { defineRestoreAcl } from '../store/acls.ts';
 import type { StoredHandler } from '../store/format.ts';
 import { PRIVATE_KEY } from '../store/secrets.ts';
 
@@ -74,6 +75,7 @@ enter() {
 is_directory() { [ -d "$name" ] && [ ! -L "$name" ]; }`,
     defineTrash,
     defineReplace,
+    defineRestoreAcl,
     sh`remove() { [ -e "$1" ] || [ -L "$1" ] || return 0; enter "$1" && if is_directory; then rmdir "$name"; else discard; fi; }
 restore() {
   enter "$1" || return
@@ -81,6 +83,7 @@ restore() {
   elif [ $((0x$2 / 4096)) = 4 ] && ! is_directory; then
     discard || return
     ${newPath(sh`"$name"`, sh`mkdir -m 700 "$name" || return`)}
+    restore_acl || return
   fi
   [ -e "$name" ] || [ -L "$name" ] || return 0
   found=$(stat -c %f:%u:%g "$name")

@@ -81,10 +81,12 @@ function noRecords(stores: readonly Store[], id: string | undefined): PlayError 
   const known = new Set(
     newestFirst(stores).map((run) => `${run.id}: ${run.playbook} by ${run.who} at ${run.since}`),
   );
+  // With a journal, undo uses become only where the run used it.
+  const byName = id === undefined ? '' : `, and name the records: ts-play undo ${id} -b -i INVENTORY`;
   return new PlayError({
     kind: 'failed',
     what: `the hosts have no records of ${id === undefined ? 'a run' : `the run ${id}`}`,
     why: known.size > 0 ? `they have:\n${[...known].join('\n')}` : 'records expire, and can be switched off',
-    next: stores.some(({ hasRoots }) => hasRoots) ? 'root has records: add -b' : undefined,
+    next: stores.some(({ hasRoots }) => hasRoots) ? `root has records: add -b${byName}` : undefined,
   });
 }

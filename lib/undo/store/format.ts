@@ -6,6 +6,7 @@
 //   RUN/ENTRY.list        the physical paths, each after its Scope; a line `#` ends the paths of a task
 //   RUN/ENTRY.before      a snapshot before the changes, and ENTRY.after a snapshot afterwards
 //   RUN/ENTRY.old/PATH    the old files, and ENTRY.KEY the old values
+//   RUN/ENTRY.acls        the old ACLs of directories, if the host has getfacl
 //   confirm-ID/           the entries and the timer of a pending `confirmed`
 //   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
@@ -60,6 +61,8 @@ export interface StoredTask {
   readonly values: readonly string[];
   /** The names of the handlers that it notifies. */
   readonly handlers: readonly string[];
+  /** The file on the host that it copied. */
+  readonly copyOf?: string | undefined;
 }
 
 /** The file `ENTRY.about`. It contains no secret. */

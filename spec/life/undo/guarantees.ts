@@ -1,7 +1,17 @@
 import assert from 'node:assert/strict';
-import { command, directory, file, git, restart, secret, service, sh } from '../../../lib/index.ts';
+import {
+  command,
+  confirmed,
+  directory,
+  file,
+  git,
+  restart,
+  secret,
+  service,
+  sh,
+} from '../../../lib/index.ts';
 import { on } from '../../e2e/support/lab.ts';
-import { HOST, loginAs, playEach, recorded, undo } from './host.ts';
+import { HOST, loginAs, play, playEach, recorded, undo } from './host.ts';
 
 const UNIT = `[Unit]
 StartLimitIntervalSec=0
@@ -58,6 +68,32 @@ export function describeUsers(): void {
           await loginAs(remover),
         );
         assert.equal(await on(HOST, 'grep -rl hunter /var/lib/ts-play ~plain/.local || :'), '');
+      });
+
+    it("show how to reach root's records with another login", async () => {
+      const id = await recorded([file({ path: '/srv/zz/f', content: 'new' })], await loginAs('root'));
+      const hints: (string | undefined)[] = [];
+      await undo(
+        { become: false, onEvent: (event) => void ('error' in event && hints.push(event.error?.next)) },
+        { id },
+      );
+      assert.match(hints.join(), new RegExp(`ts-play undo ${id} -b`));
+    });
+
+    for (const way of ['undo', 'confirmed'])
+      it(`restore the ACLs of removed directories with ${way}`, async () => {
+        await on(HOST, "cd /srv/zz; mkdir -m 750 d/none 'd/a b'; setfacl -m u:ops:rwx,d:u:ops:rwx d 'd/a b'");
+        const acls = () => on(HOST, 'cd /srv/zz; getfacl d d/*');
+        const before = await acls();
+        const remove = directory({ path: '/srv/zz/d', state: 'absent', recurse: true });
+        if (way === 'undo') {
+          await recorded([remove]);
+          await undo();
+        } else {
+          const failing = file({ path: '/srv/zz/missing/f', content: '' });
+          assert.match((await play(confirmed({ tasks: [remove, failing] }))).said, /has reverted/);
+        }
+        assert.equal(await acls(), before);
       });
 
     it("restore root's file through its group", async () => {

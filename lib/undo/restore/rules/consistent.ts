@@ -96,6 +96,15 @@ export const replacementsStay = pathRule(({ kept, removedElsewhere }) => {
   };
 });
 
+/** The trash keeps no secret, so a rollback would destroy it. */
+export const movedSecretsStay = pathRule(
+  ({ current }) =>
+    ({ path, isReplaced }) =>
+      isReplaced && current.lastCopies.has(path)
+        ? 'it may be the last copy of a secret: its source was removed or changed'
+        : undefined,
+);
+
 /** Equal for files that may have the same content. Large and secret files have no checksum, so their size is compared. */
 function contentKey(node: Node | undefined): string | undefined {
   return node?.hasContent && typeOf(node) === 'file' ? (node.sha256 ?? String(sizeOf(node))) : undefined;
