@@ -14,6 +14,8 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   '--timeout': SETTING('ansible_timeout'),
   '--ssh-common-args': SETTING('ansible_ssh_common_args'),
   '--ssh-extra-args': SETTING('ansible_ssh_extra_args'),
+  '--force-handlers': 'for Ansible playbooks and roles, set ANSIBLE_FORCE_HANDLERS=true',
+  '--flush-cache': "to clear Ansible's fact cache: ansible all -i hosts.yml -m meta -a clear_facts",
   '--dry-run': 'for a dry run, use --check',
   '--rollback': 'to roll back the last run: ts-play undo',
   '--detach': 'only runs on Temporal can be detached: add --temporal ADDRESS',

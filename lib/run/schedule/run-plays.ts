@@ -81,9 +81,10 @@ async function runPlay(
   if (order.isOver && !planned.play.always) return;
   order.waiting.delete(planned);
   const foreign = foreignPlayOf(planned.play);
+  const inPlay = planned.play.always ? running : { ...running, removed };
   const holds = foreign
     ? await (await import('./foreign/run-foreign-play.ts')).runForeignPlay(foreign, planned, running, removed)
-    : await new Roll(planned, rollWork(planned, running, order.reached), removed).run();
+    : await new Roll(planned, rollWork(planned, inPlay, order.reached), removed).run();
   running.options.signal?.throwIfAborted();
   if (holds || order.isOver) return;
   order.isOver = true;

@@ -58,6 +58,8 @@ export interface Running {
   readonly emit: Listener;
   readonly connections: Connections;
   readonly pool: Pool;
+  /** The hosts that earlier plays and batches have removed from the current play. */
+  readonly removed?: ReadonlySet<string>;
   readonly redactor: Redactor;
   /** Only in a run with diffs. */
   readonly secretFiles?: SecretFiles | undefined;

@@ -153,6 +153,39 @@ describe('plays that Ansible runs', function () {
       assert.match(stderr, /-e release=VALUE.*site\.yml:5.*--step/s);
     });
 
+    it('hides the values of an encrypted file of assignments', async () => {
+      project.write({
+        password: 'pw',
+        'app.env': sealed('A=sesame1\nexport B="sesame 2" # note\nC=sesame3 # note\n[db]\nd.e = sesame4\r\n'),
+        'site.yml': `- { hosts: one, tasks: [${say("{{ lookup('file', 'app.env') | regex_findall('sesame ?.') | join(',') }}")}] }`,
+      });
+      const { said, output } = await play('site.yml', '--vault-password-file', 'password');
+      assert.deepEqual(said, ['***,***,***,***'], output);
+    });
+
+    for (const [verdict, condition, expected] of [
+      ['rejects synchronize to a remote host', '', 1],
+      ['only warns of synchronize with a condition', ', when: wanted', 0],
+    ] as const)
+      it(verdict, async () => {
+        project.write({
+          hosts: 'remote ansible_host=127.0.0.1',
+          'library/synchronize': '#!/bin/sh',
+          'site.yml': `- { hosts: remote, tasks: [{ synchronize: { src: a, dest: b }${condition} }] }`,
+        });
+        const { code, stderr } = await project.run('site.yml', '--syntax-check');
+        assert.deepEqual([code, stderr.includes('use copy or unarchive')], [expected, true], stderr);
+      });
+
+    for (const [option, advice] of [
+      ['--force-handlers', /ANSIBLE_FORCE_HANDLERS/],
+      ['--flush-cache', /clear_facts/],
+    ] as const)
+      it(`names the alternative to ${option}`, async () => {
+        project.write({ 'site.yml': '- hosts: one' });
+        assert.match((await project.run('site.yml', option)).stderr, advice);
+      });
+
     it('reports drift without changing the host', async () => {
       project.write({ 'site.yml': '- { hosts: one, tasks: [{ file: { path: made, state: directory } }] }' });
       const { code, tasks } = await play('drift', 'site.yml');
@@ -188,14 +221,16 @@ describe('plays that Ansible runs', function () {
     - { set_fact: { ports: { 80: http } }, delegate_to: localhost, delegate_facts: true }
     - add_host: { name: added, groups: new, colour: red }
     - group_by: { key: done }
+    - include_vars: size.yml
 `,
-        'later.yml': `- { hosts: "done:two", tasks: [${say('{{ hostvars.localhost.ports[80] }} {{ hostvars[groups.new[0]].colour }}')}] }`,
+        'size.yml': 'size: large',
+        'later.yml': `- { hosts: "done:two", tasks: [${say('{{ hostvars.localhost.ports[80] }} {{ hostvars[groups.new[0]].colour }} {{ size }}')}] }`,
         'site.mjs': typed(
           "...ansiblePlaybook('db.yml'), { name: 'typed', hosts: 'all', tasks: ({ name }) => [t.debug(name)] }, ...ansiblePlaybook('later.yml')",
         ),
       });
       const { said, output } = await play('site.mjs');
-      assert.deepEqual(said, ['one', 'http red'], output);
+      assert.deepEqual(said, ['one', 'http red large'], output);
     });
 
     it('is not repeated by resume after it has finished', async () => {
@@ -241,6 +276,17 @@ describe('plays that Ansible runs', function () {
         (await project.run('site.mjs', '--syntax-check')).stderr,
         /vars\.site .* Jinja.*notifies "ported"/s,
       );
+    });
+
+    it('omits failed hosts from ansible_play_hosts, except in a play with always', async () => {
+      project.write({
+        'roles/a/tasks/main.yml': `- ${say("{{ ansible_play_hosts | join('+') }}")}`,
+        'site.mjs':
+          typed(`{ name: 'p', hosts: 'all', tasks: ({ name }) => [name === 'two' && t.fail('stop')] },
+          { name: 'q', hosts: 'all', roles: [role('a')] }, { name: 'r', hosts: 'all', always: true, roles: [role('a')] }`),
+      });
+      const { said, output } = await play('site.mjs');
+      assert.deepEqual(said, ['one', 'one+two', 'one+two'], output);
     });
 
     it('takes conditions and files of variables', async () => {

@@ -12,6 +12,7 @@ from ts_play_socket import require
 # Unless they are YAML, larger files are payloads, for which Ansible shows no diff. In characters.
 MAX_SEARCHED = 1 << 20
 JINJA = re.compile(r'\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}', re.S)
+ASSIGNMENT = re.compile(r'^[ \t]*(?:export[ \t]+)?[\w.-]+[ \t]*=[ \t]*(\S.*)', re.M)
 
 
 def scalars_in(node, seen):
@@ -24,8 +25,16 @@ def scalars_in(node, seen):
     return [value for child in children for value in scalars_in(child, seen)]
 
 
+def assigned_in(text):
+    """The values in a .env, INI or properties file, also without their quotes and comments."""
+    for value in ASSIGNMENT.findall(text):
+        quoted = re.match(r'(["\'])((?:\\.|[^\\])*?)\1', value)
+        yield value.strip()
+        yield quoted[2] if quoted else re.split(r'\s[#;]', value)[0].strip()
+
+
 def secrets_in(text):
-    """The plaintext may be used as a whole or as variables, so its lines and its YAML values are both secrets."""
+    """The plaintext may be used as a whole or as variables, so its lines and its values are both secrets."""
     try:
         documents = yaml.compose_all(text, Loader=getattr(yaml, 'CSafeLoader', yaml.SafeLoader))
         values = [value for node in documents if isinstance(node, yaml.CollectionNode) for value in scalars_in(node, set())]
@@ -35,7 +44,7 @@ def secrets_in(text):
         return values
     # A key without a value and a line such as `---` reveal nothing.
     whole = [line for line in text.splitlines() if re.search(r'\w.*[^:]$', line)] if values else [text]
-    fragments = [part for value in values for part in JINJA.split(value) if len(part) >= 4]
+    fragments = [part for value in [*values, *assigned_in(text)] for part in JINJA.split(value) if len(part) >= 4]
     return list({each for value in whole + values + fragments for each in (value, value.strip())})
 
 

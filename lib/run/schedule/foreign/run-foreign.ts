@@ -64,7 +64,7 @@ function jobOf(batch: ForeignBatch, hosts: readonly string[], { job }: ForeignTa
     play: planned.name,
     selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.foreign)),
     playHosts: planned.hosts.map(({ name }) => name),
-    removedHosts: batch.hosts.failed,
+    removedHosts: [...(running.removed ?? []), ...batch.hosts.failed],
     hasStartTask: batch.startsWithin,
     keywords: play,
     playDefaults: new Map(defaults),
