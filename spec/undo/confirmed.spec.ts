@@ -192,7 +192,7 @@ describe('confirmed', () => {
     await leaveTimer();
     world().sh('echo $$ | tee ../store/confirm-*/pid');
     const { exitCode, said } = await play(confirmed({ tasks: [door('wider')] }));
-    assert.match(said, /were not reverted/);
+    assert.match(said, /were not reverted.*If this run applies a confirmed block, it accepts them/);
     assert.deepEqual([exitCode, world().sh('cat door; find ../store -name "confirm-*"')], [0, 'wider']);
   });
 

@@ -72,10 +72,38 @@ describe('a restart by a task', function () {
     assert.deepEqual(await undo(), [0, 'old\nold']);
   });
 
-  it('does not fail undo if it is a command that tests the new state', async () => {
+  it('is repeated although an earlier command fails', async () => {
     const test = command({ run: sh`grep -q new app/conf`, cwd: world().root, changedWhen: false });
     await world().change([configure(), test, loaders.restarted()], options);
+    assert.deepEqual(await undo(), [2, 'old\nold']);
+  });
+
+  async function undoWithFailingReload() {
+    const run = sh`test ! -e blocked; cp app/conf ../app.loaded`;
+    await world().change([configure(), command({ run, cwd: world().root, changedWhen: false })], options);
+    world().sh('touch blocked');
+    return world().undo({}, options);
+  }
+
+  it('counts as remaining if it is a command that fails in undo', async () => {
+    const { exitCode, events } = await undoWithFailingReload();
+    assert.equal(exitCode, 2);
+    assert.match(events.find((event) => event.type === 'report')?.text ?? '', /1 restored, 1 remaining/);
+  });
+
+  it('is retried by the next undo if it is a command that failed', async () => {
+    await undoWithFailingReload();
+    world().sh('rm blocked');
     assert.deepEqual(await undo(), [0, 'old\nold']);
+  });
+
+  it('counts as not covered if it is a command that tests a file that undo removed', async () => {
+    const path = world().at('added');
+    const test = command({ run: sh`test -f ${path}`, changedWhen: false });
+    await world().change([file({ path, content: '' }), test], options);
+    const { exitCode, events } = await world().undo({}, options);
+    assert.equal(exitCode, 0);
+    assert.match(events.find((event) => event.type === 'report')?.text ?? '', /0 remaining, 1 not covered/);
   });
 
   it('gets no record if it is a command in a run without changes', async () => {

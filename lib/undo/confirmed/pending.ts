@@ -38,5 +38,5 @@ function pendingWarning(directory: string): string {
 }
 
 function deadWarning(directory: string): string {
-  return `the unconfirmed changes of another run were not reverted, because a reboot or a signal ended their timer. The next confirmed accepts them; to revert them first, run on the host: sh ${quote(`${directory}/revert`)}`;
+  return `the unconfirmed changes of another run were not reverted, because a reboot or a signal ended their timer. If this run applies a confirmed block, it accepts them and deletes the timer. Otherwise you can still revert them on the host: sh ${quote(`${directory}/revert`)}`;
 }

@@ -2,7 +2,6 @@ import type { Recording } from '../../host/session-options.ts';
 import { notified } from '../../model/handler.ts';
 import { isUnreported } from '../../model/resources/reversible.ts';
 import { withoutSecrets } from '../../util/secrets/redact.ts';
-import { sh } from '../../util/sh.ts';
 import type { RecordedStep } from '../engine.ts';
 import { type About, FORMAT, type StoredHandler, type StoredRun } from '../store/format.ts';
 import { customStore } from '../store/location.ts';
@@ -38,7 +37,9 @@ function runOf({ author, playbook: { lock, plays } }: RecordedStep): StoredRun {
 
 function aboutOf({ tasks, values, handlers, repeats, phase }: Entry): About {
   const isCommand = tasks.some(({ task }) => isUnreported(task));
-  const repeated = isCommand ? repeats.filter(({ script }) => !hasSecret(script)).map(optional) : repeats;
+  const repeated = isCommand
+    ? repeats.filter(({ script }) => !hasSecret(script)).map((each) => ({ ...each, isCommand }))
+    : repeats;
   const lost = tasks.flatMap(({ task, isComplete }) => {
     if (!isUnreported(task)) return isComplete ? [] : `"${task.title}"`;
     return repeated.length > 0 ? [] : `"${task.title}": if it restarts or reloads a service, run it again`;
@@ -62,17 +63,6 @@ function aboutOf({ tasks, values, handlers, repeats, phase }: Entry): About {
     isConfirmed: tasks.some(({ task }) => task.confirmed),
     lost: [...new Set(lost)].map(withoutSecrets),
   };
-}
-
-/** A command with `changedWhen: false` may also be a test of the new state. Its failure is shown, but does not stop the handlers. */
-function optional(repeat: EntryHandler): EntryHandler {
-  const warning = `warning: "${withoutSecrets(repeat.name)}" failed after the rollback`;
-  const script = sh`set +e
-( set -e
-${repeat.script}
-)
-[ $? = 0 ] || printf '%s\n' ${warning} >&2`;
-  return { ...repeat, script };
 }
 
 function stored({ name, script, marker, ...rest }: EntryHandler): StoredHandler {

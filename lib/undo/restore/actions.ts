@@ -4,6 +4,7 @@ import { type Script, sh } from '../../util/sh.ts';
 import type { StoredHandler } from '../store/format.ts';
 import { handlerId, inRunOrder } from '../store/handler-order.ts';
 import { describeNode, hasSameAttributes, typeOf } from '../store/parse-snapshot.ts';
+import { failedCommands } from './commands.ts';
 import type { PathDifference } from './differences.ts';
 import { isValueChanged, type ValueEdit } from './history.ts';
 import type { Plan } from './plan.ts';
@@ -43,6 +44,9 @@ export function actionsOf(plan: Plan): readonly Action[] {
     };
   });
   const needed = actions.filter((each) => each.paths.length + each.values.length > 0).reverse();
+  const { pending } = failedCommands(history, plan.current);
+  if (pending.length > 0)
+    needed.push({ title: 'retry the failed commands', paths: [], values: [], handlers: pending });
   // Every action first removes the temporary files of an interrupted undo.
   if (needed.length > 0 || plan.current.interrupted.size === 0) return needed;
   return [{ title: 'finish the interrupted undo', paths: [], values: [], handlers: [] }];
@@ -67,9 +71,10 @@ function reversedEdits(
   });
 }
 
-export function changesOf({ paths, values }: Action): readonly Change[] {
-  if (paths.length + values.length === 0) return [{ what: 'temporary files', to: 'absent' }];
-  return [...paths.map(pathChange), ...values.map(valueChange)];
+export function changesOf({ paths, values, handlers }: Action): readonly Change[] {
+  if (paths.length + values.length > 0) return [...paths.map(pathChange), ...values.map(valueChange)];
+  if (handlers.length > 0) return handlers.map(({ name }) => ({ what: name, from: 'failed', to: 'pending' }));
+  return [{ what: 'temporary files', to: 'absent' }];
 }
 
 function pathChange({ path: what, original, now, isReplaced, copy }: PathDifference): Change {

@@ -7,8 +7,10 @@ import { lines, type Script, sh } from '../../util/sh.ts';
 import { parseSnapshot, type Snapshot, typeOf } from '../store/parse-snapshot.ts';
 import { BACKUP_SUFFIX, PRIVATE_KEY, readSecrets } from '../store/secrets.ts';
 import { defineSnapshot, defineValue, LISTS } from '../store/snapshot.ts';
+import { commandsOf, failureMarker } from './commands.ts';
 import type { History } from './history.ts';
 import { linesOf } from './read.ts';
+import { findLaterRefs, findMissingTargets } from './references.ts';
 
 /** The current state of the changed paths and values, of the directories above them, and of the copies. */
 export interface Current extends Snapshot {
@@ -20,6 +22,12 @@ export interface Current extends Snapshot {
   readonly lastCopies: ReadonlySet<string>;
   /** The paths that an interrupted undo may have left in an intermediate state. */
   readonly interrupted: ReadonlySet<string>;
+  /** The markers of the commands that failed when undo repeated them. */
+  readonly failureMarkers: ReadonlySet<string>;
+  /** The Git refs that were written after the run fetched into their repository. */
+  readonly laterRefs: readonly string[];
+  /** The links that work now, and whose old target is missing. */
+  readonly withoutOldTarget: ReadonlySet<string>;
   readonly unwritable: ReadonlySet<string>;
   readonly unreadable: ReadonlySet<string>;
   readonly uid: string;
@@ -45,6 +53,9 @@ export function currentFact(history: History): Fact<Current> {
       defineSnapshot,
       defineValue,
       ...findLastCopies(history),
+      ...findFailureMarkers(history),
+      ...findLaterRefs(history),
+      ...findMissingTargets(history),
       probe(history),
     ),
     parse: (reply) => parse(linesOf(reply)),
@@ -59,6 +70,12 @@ function findLastCopies({ paths }: History): readonly Script[] {
     return sh`p=${path}
 if [ -f "$p" ] && { is_secret "$p" || grep -qs ${PRIVATE_KEY} "$p"; } && ! cmp -s ${source} "$p"; then printf 'last %s\n' "$p"; fi`;
   });
+}
+
+function findFailureMarkers(history: History): readonly Script[] {
+  return commandsOf(history).map(
+    (command) => sh`p=${failureMarker(command, history)}; [ ! -e "$p" ] || printf 'failed %s\n' "$p"`,
+  );
 }
 
 function probe(history: History): Script {
@@ -131,6 +148,9 @@ function parse(all: readonly string[]): Current {
     secrets: new Map(byPath('secret').map(([path, mode]) => [path, Number.parseInt(mode, 8)])),
     lastCopies: new Set(rows('last')),
     interrupted: new Set(rows('interrupted')),
+    failureMarkers: new Set(rows('failed')),
+    laterRefs: rows('ref'),
+    withoutOldTarget: new Set(rows('dangling')),
     unwritable: new Set(rows('unwritable')),
     unreadable: new Set(rows('unreadable')),
     uid,

@@ -2,15 +2,18 @@
 import type { Current } from './current.ts';
 import { type Difference, differencesOf } from './differences.ts';
 import type { History } from './history.ts';
+import { referencedObjectsStay } from './rules/clones.ts';
 import {
   handlersAreRecorded,
   linksHaveTargets,
+  linkTargetsStay,
   movedSecretsStay,
   recordsAreComplete,
   replacementsStay,
   wholeDirectories,
   wholeHandlers,
   wholeTasks,
+  workingLinksStay,
 } from './rules/consistent.ts';
 import { directoryIsEmpty, diskHasSpace, parentExists, userHasPermission } from './rules/feasible.ts';
 import { type Draft, pathsIn } from './rules/rule.ts';
@@ -34,10 +37,13 @@ const CONSISTENCY = [
   wholeHandlers,
   wholeDirectories,
   linksHaveTargets,
+  workingLinksStay,
+  linkTargetsStay,
 ];
 const SAFETY = [
   secretsStayPrivate,
   backupsStayWithTheirFile,
+  referencedObjectsStay,
   directoryIsEmpty,
   parentExists,
   userHasPermission,

@@ -2,6 +2,7 @@
 import { PlayError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { isApart } from './actions.ts';
+import { failedCommands } from './commands.ts';
 import type { Current } from './current.ts';
 import { differencesOf } from './differences.ts';
 import { hasChanges } from './history.ts';
@@ -11,6 +12,9 @@ import { pathsIn } from './rules/rule.ts';
 
 /** The most remaining changes that an error lists. */
 const MAX_LINES = 50;
+
+const COMMAND_FAILED =
+  'it failed after the rollback. If it reloads a service, fix the cause and repeat the undo; if it only tests the new state, no action is needed';
 
 /** The result on one host: the `data` of the report `undo`. In check mode it is a prediction. */
 export interface UndoResult {
@@ -34,18 +38,21 @@ export function resultOf(host: string, plan: Plan, after?: Current): UndoResult 
   const skipped = restored.flatMap((each) =>
     handlersAfter(each, history).filter(({ script }) => script === undefined),
   );
+  const { pending = [], obsolete = [] } = after ? failedCommands(history, after) : {};
   const remaining = [
     ...[...reasons].flatMap(([name, reason]) => (left.has(name) ? `${name}: ${reason}` : [])),
     ...[...left].flatMap((name) =>
       reasons.has(name) ? [] : `${name}: it still differs from its state before the run`,
     ),
     ...new Set(skipped.map(({ name }) => `"${name}": it contains a secret, so run it yourself`)),
+    ...pending.map(({ name }) => `"${name}": ${COMMAND_FAILED}`),
     ...(history.isComplete
       ? []
       : ['further changes: their records were too large, or the disk was nearly full']),
   ];
   const irreversible = [
     ...new Set(history.entries.flatMap(({ about }) => about.lost)),
+    ...obsolete.map(({ name }) => `"${name}": it failed, and names a path that undo removed`),
     ...lostHardLinks(plan),
   ];
   return { host, restored: restored.length, remaining, irreversible, trash: [] };

@@ -101,7 +101,7 @@ export class Rollback {
       !approve ||
       !run ||
       context.check ||
-      [...plans.values()].every(({ restored }) => restored.length === 0)
+      [...plans.values()].every((plan) => actionsOf(plan).length === 0)
     )
       return plans;
     const isApproved = await approve([...plans].map(([{ host }, plan]) => proposalOf(host, run, plan)));

@@ -13,6 +13,7 @@ import { inRunOrder } from '../store/handler-order.ts';
 import { readSecrets } from '../store/secrets.ts';
 import { LISTS } from '../store/snapshot.ts';
 import { type Action, changesOf, pathCalls, valueCall } from './actions.ts';
+import { commandScript } from './commands.ts';
 import { type Current, currentFact, progressFile } from './current.ts';
 import type { History } from './history.ts';
 import type { Plan } from './plan.ts';
@@ -36,7 +37,11 @@ export function tasksOf(plan: Plan, actions: readonly Action[], execution: Execu
   const trash = `${plan.history.store}/trash-${randomId()}`;
   const first = prepareTask(plan, isRolling);
   const tasks = actions.map((action) =>
-    actionTask(action, actionScript(action, plan.history, trash), isRolling),
+    actionTask(
+      action,
+      actionScript(action, plan.history, trash),
+      handlersOf(action.handlers, plan.history, isRolling),
+    ),
   );
   if (check) return [first, ...tasks];
   return block({
@@ -45,12 +50,17 @@ export function tasksOf(plan: Plan, actions: readonly Action[], execution: Execu
   });
 }
 
-function handlersOf(stored: readonly StoredHandler[], isRolling: boolean): readonly Handler[] {
-  return stored.flatMap(({ name, script, marker, timeLimit, oneAtATime = isRolling ? name : undefined }) => {
+function handlersOf(
+  stored: readonly StoredHandler[],
+  history: History,
+  isRolling: boolean,
+): readonly Handler[] {
+  return stored.flatMap((each) => {
+    const { name, script, marker, timeLimit, oneAtATime = isRolling ? name : undefined } = each;
     if (script === undefined) return [];
     return {
       name,
-      script: handlerScript(sh`eval ${script}`, { marker }),
+      script: each.isCommand ? commandScript(each, history) : handlerScript(sh`eval ${script}`, { marker }),
       ...(timeLimit !== undefined && { timeLimit }),
       ...(oneAtATime !== undefined && { oneAtATime }),
     };
@@ -59,7 +69,7 @@ function handlersOf(stored: readonly StoredHandler[], isRolling: boolean): reado
 
 /** Changes nothing. Its `notify` list sets the order of all handlers, and includes any that an interrupted undo left pending. */
 function prepareTask({ history }: Plan, isRolling: boolean): Task {
-  const notify = handlersOf(inRunOrder(history.entries.map(({ about }) => about)), isRolling);
+  const notify = handlersOf(inRunOrder(history.entries.map(({ about }) => about)), history, isRolling);
   return defineTask<object, undefined>({
     name: 'undo',
     title: () => 'look for pending handlers',
@@ -69,7 +79,7 @@ function prepareTask({ history }: Plan, isRolling: boolean): Task {
   })({}, { notify });
 }
 
-function actionTask(action: Action, script: Script, isRolling: boolean): Task {
+function actionTask(action: Action, script: Script, notify: readonly Handler[]): Task {
   return defineTask<object, undefined>({
     name: 'undo',
     always: true,
@@ -78,7 +88,7 @@ function actionTask(action: Action, script: Script, isRolling: boolean): Task {
     diff: () => changesOf(action),
     undo: () => footprintOfAction(action),
     apply: () => script,
-  })({}, { notify: handlersOf(action.handlers, isRolling) });
+  })({}, { notify });
 }
 
 function actionScript({ paths, values }: Action, history: History, trash: string): Script {

@@ -7,6 +7,7 @@
 //   RUN/ENTRY.before      a snapshot before the changes, and ENTRY.after a snapshot afterwards
 //   RUN/ENTRY.old/PATH    the old files, and ENTRY.KEY the old values
 //   RUN/ENTRY.acls        the old ACLs of directories, if the host has getfacl
+//   RUN/failed-KEY        marks a command that failed when undo repeated it
 //   confirm-ID/           the entries and the timer of a pending `confirmed`
 //   trash-ID/NAME/PATH    the files that a rollback removed or overwrote, and NAME.KEY the values
 
@@ -42,6 +43,8 @@ export interface StoredHandler {
   readonly script?: string | undefined;
   readonly timeLimit?: number | undefined;
   readonly oneAtATime?: string | undefined;
+  /** Set for a command with `changedWhen: false`. */
+  readonly isCommand?: boolean | undefined;
   /** Its position among the handlers of its step. Missing for a task. */
   readonly rank?: number | undefined;
   /** The prefix of the markers that the run leaves if the handler fails. */

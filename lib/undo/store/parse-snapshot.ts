@@ -14,6 +14,8 @@ export interface Node {
   sha256?: string;
   /** Of a link. */
   target?: string;
+  /** Set for a link whose target exists; not in all records. */
+  resolves?: true;
 }
 
 /** The state of some paths and values at one time. */
@@ -58,6 +60,7 @@ export function parseSnapshot(lines: readonly string[]): Snapshot {
     else if (line.startsWith('unmanaged ')) unmanaged.add(path);
     else if (line.startsWith('link ')) link = nodes.get(path);
     else if (line.startsWith('to ') && link) link.target = line.slice(3);
+    else if (line === 'resolves' && link) link.resolves = true;
     else if (sum !== undefined) {
       const name = escaped ? path.replaceAll(/\\(.)/g, (_, c) => (c === 'r' ? '\r' : c)) : path;
       const node = nodes.get(name);

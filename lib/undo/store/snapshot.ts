@@ -11,7 +11,8 @@ IFS=$nl; set -f`;
 /**
  * Defines `snapshot LIST`, which prints these lines, and fails if they are not complete:
  * `SCOPE:MODE:UID:GID:SIZE:TIME [#LINKS#INODE] PATH` for what exists, `link PATH` and then `to TARGET`, `SHA256  PATH`, and `! PATH` for a
- * directory that can't be listed. It sets `$items` to all that exists, and `$files` to the files with a checksum.
+ * directory that can't be listed. The line `resolves` follows a link whose target exists.
+ * It sets `$items` to all that exists, and `$files` to the files with a checksum.
  * Files for which `is_secret` succeeds get no checksum. `managed` filters the paths below a directory.
  */
 export const defineSnapshot = sh`managed() { head -n ${BOUNDS.paths + 1}; }
@@ -49,7 +50,7 @@ snapshot() {
   for item in $items; do
     p=\${item#?}
     case $item in '!'*) printf '! %s\n' "$p"; continue ;; esac
-    [ ! -L "$p" ] || { to=$(readlink -- "$p"); printf 'link %s\nto %s\n' "$p" "\${to%%"$nl"*}"; }
+    [ ! -L "$p" ] || { to=$(readlink -- "$p"); printf 'link %s\nto %s\n' "$p" "\${to%%"$nl"*}"; [ ! -e "$p" ] || echo resolves; }
   done
   [ -z "$files" ] || files=$(find $files -prune -size -${BOUNDS.file + 1}k)
   [ -z "$files" ] || sha256sum -- $files

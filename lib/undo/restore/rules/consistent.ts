@@ -120,3 +120,30 @@ export const linksHaveTargets = pathRule(({ kept }) => {
       : undefined;
   };
 });
+
+/** A command or a later run may have deleted the old target, as when old releases are pruned. */
+export const workingLinksStay = pathRule(({ current, restored }) => {
+  const returning = [...restored.values()].filter(({ original, isReplaced }) => original && isReplaced);
+  return ({ path, original, isReplaced }) => {
+    if (!isReplaced || !original?.target || !current.withoutOldTarget.has(path)) return undefined;
+    const names = original.target.split('/');
+    const mayReturn = returning.some(
+      (each) => each.path !== path && names.includes(posix.basename(each.path)),
+    );
+    return mayReturn ? undefined : `its old target ${original.target} is missing`;
+  };
+});
+
+/** A link that stays needs the release to which it points. */
+export const linkTargetsStay = pathRule(({ kept, history }) => {
+  const links = pathsIn(kept).flatMap(({ path, now }) =>
+    now?.target ? { path, target: posix.resolve(posix.dirname(path), now.target) } : [],
+  );
+  const isCreated = (target: string) =>
+    history.paths.some(({ path, original }) => path === target && !original);
+  const needed = links.filter(({ target }) => isCreated(target));
+  return ({ path }) => {
+    const link = needed.find(({ target }) => `${path}/`.startsWith(`${target}/`));
+    return link && `the link ${link.path} needs it, and can't be restored`;
+  };
+});
