@@ -11,6 +11,7 @@ import { perform } from '../request/perform.ts';
 import { prepareRun } from '../run/prepare/prepare.ts';
 import { listPlays } from '../run/prepare/steps/listing.ts';
 import { plannedTags } from '../run/prepare/steps/tags-of.ts';
+import { ansibleVerbosity } from '../util/ansible-program.ts';
 import { askSecret } from '../util/secrets/ask-secret.ts';
 import { withoutSecrets } from '../util/secrets/redact.ts';
 import { quote } from '../util/sh.ts';
@@ -110,6 +111,7 @@ export async function runJob(
     ? { ...given, options: { ...options, confirm: confirmer(options.check), forks: 1 } }
     : given;
   const passwords = await askPasswords(request);
+  ansibleVerbosity().level = flags.verbose ?? 0;
   const shown = {
     output,
     verbosity: Math.min(flags.verbose ?? 0, 3) as Verbosity,

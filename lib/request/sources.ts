@@ -1,9 +1,12 @@
+import { existsSync } from 'node:fs';
 import type { Inventory, Vars } from '../inventory/inventory.ts';
 import type { ExtraVars } from '../inventory/vars/extra-vars.ts';
 import { parseExtraVars } from '../inventory/vars/extra-vars.ts';
 import { overlay } from '../inventory/vars/templates.ts';
+import { duplicateKeys } from '../inventory/yaml/duplicate-keys.ts';
 import { projectSettings } from '../load/configuration.ts';
-import { playbookFolder } from '../load/find-playbook.ts';
+import { isAnsiblePlaybook, playbookFolder } from '../load/find-playbook.ts';
+import { warnOnce } from '../load/loader.ts';
 import { noInventory, openInventory } from '../load/open-inventory.ts';
 import { useTypeCheck } from '../load/type-check-switch.ts';
 import type { ParametricPlaybook, Playbook } from '../model/play.ts';
@@ -14,6 +17,8 @@ import { useRunPasswords } from '../vault/current.ts';
 import type { VaultOptions } from '../vault/identities.ts';
 import { fieldsIn, type RequestContext } from './check-request.ts';
 import { isHidden } from './hidden.ts';
+
+const ANSIBLE_HOSTS = '/etc/ansible/hosts';
 
 /** A request with the settings of its project. */
 export interface Settled {
@@ -63,13 +68,21 @@ export async function readSources(
     throw inputError('the inventory of this request came from a program, and is not stored', {
       next: `pass it again beside the request, as { inventory }; or name another one: ${usage} -i inventory.yml`,
     });
-  const source = own ?? request.inventory;
-  if (source === undefined) throw noInventory(`${usage} -i inventory.yml`);
+  const source = own ?? request.inventory ?? emptyInventory(request.playbook, usage);
+  duplicateKeys().areAllowed = isAnsiblePlaybook(request.playbook);
   const [inventory, extra] = await readAll([
     isLoaded(source) ? source : openInventory(source, request.playbook, request.user),
     parseExtraVars(request.extraVars ?? [], process.cwd(), settings),
   ]);
   return { inventory, extra };
+}
+
+/** A YAML playbook needs no inventory, unless Ansible would read its default inventory. @throws PlayError `input` */
+function emptyInventory(playbook: string, usage: string): readonly string[] {
+  if (!isAnsiblePlaybook(playbook)) throw noInventory(`${usage} -i inventory.yml`);
+  if (existsSync(ANSIBLE_HOSTS)) throw noInventory(`${usage} -i ${ANSIBLE_HOSTS}`);
+  warnOnce(`no inventory given, so only localhost is available; for other hosts: ${usage} -i inventory.yml`);
+  return [];
 }
 
 function isLoaded(source: object | string): source is Inventory {

@@ -2,6 +2,11 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { inputError } from './errors.ts';
 import { packageRoot } from './package.ts';
+import { perRun } from './run-scope.ts';
+import { sharedValue } from './shared.ts';
+
+/** The number of `-v` options, for the playbooks and roles of the current run. */
+export const ansibleVerbosity = sharedValue('ansible-verbosity.1', () => perRun(() => ({ level: 0 })));
 
 /**
  * The absolute path of a program of the user's Ansible, such as `ansible-playbook`.

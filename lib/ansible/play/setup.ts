@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { NAMES } from '../../connection/known-vars.ts';
 import type { Written } from '../../inventory/vars/as-written.ts';
 import type { ForeignContext } from '../../model/foreign.ts';
+import { ansibleVerbosity } from '../../util/ansible-program.ts';
 import { mapOf, type YamlWriter } from './yaml.ts';
 
 const LOGIN_SETTINGS = [
@@ -27,6 +28,7 @@ export function optionsOf({ options, inventory }: ForeignContext, isPlaybook: bo
     forks: options.forks,
     check: options.check,
     diff: options.diff,
+    verbose: Array.from({ length: ansibleVerbosity().level }, () => true),
     tags: options.tags,
     'skip-tags': options.skipTags,
     'start-at-task': options.startAtTask,

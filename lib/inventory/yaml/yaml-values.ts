@@ -23,6 +23,7 @@ import { booleanOf, wordsOf } from '../vars/boolean-words.ts';
 import { placedParts } from '../vars/part-places.ts';
 import { GROUPED, isSpecialNumber, markNumber } from '../vars/special-numbers.ts';
 import { isTemplate, markTemplates } from '../vars/templates.ts';
+import { duplicateKeys } from './duplicate-keys.ts';
 import { booleanWord, isMergeKey, keyText } from './scalars.ts';
 import { nameIn, secretValue } from './secret-values.ts';
 
@@ -203,7 +204,7 @@ export class YamlValues {
         place: this.#place(pair.key as Node | null),
       };
       const first = entries.get(entry.key);
-      if (first === undefined) entries.set(entry.key, entry);
+      if (first === undefined || duplicateKeys().areAllowed) entries.set(entry.key, entry);
       else this.#duplicate(entry, first);
     }
     for (const source of merged) this.#merge(source, entries);

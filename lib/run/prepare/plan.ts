@@ -121,7 +121,7 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`);
   for (const text of renamedVars(uses, [...inventory.hosts.values()], extra)) warn(text);
   for (const text of new Set([...inventory.hosts.values()].flatMap(({ vars }) => numberWarnings(vars))))
-    warn(text);
+    if (!playbook.plays.every(foreignPlayOf)) warn(text);
   for (const play of plays) {
     const context = {
       playHosts: play.allHosts,

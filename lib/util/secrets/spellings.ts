@@ -21,6 +21,8 @@ export function spellings(value: string): ReadonlySet<string> {
 function escaped(line: string): readonly string[] {
   const json = JSON.stringify(line).slice(1, -1);
   const python = line.replaceAll('\\', '\\\\');
+  // Python and Ansible's filter `quote` use this form for a shell.
+  const shlex = line.replaceAll("'", `'"'"'`);
   const bytes = Buffer.from(python)
     .toString('latin1')
     .replaceAll(/[\u0080-\u00ff]/g, (c) => `\\x${c.charCodeAt(0).toString(16)}`);
@@ -34,6 +36,8 @@ function escaped(line: string): readonly string[] {
   ];
   return [
     escapeQuotes(line),
+    shlex,
+    JSON.stringify(shlex).slice(1, -1),
     // As in the script of a launcher, and in JSON inside of a JSON string.
     escapeQuotes(escapeQuotes(line)),
     JSON.stringify(json).slice(1, -1),

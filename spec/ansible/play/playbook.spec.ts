@@ -113,7 +113,7 @@ describe('plays that Ansible runs', function () {
       const inline = `inline: !vault |\n${sealed('sesame: inline').replaceAll(/^/gm, '  ')}`;
       project.write({
         password: 'pw',
-        'group_vars/all.yml': sealed('grouped: sesame-group\npin: 73914682'),
+        'group_vars/all.yml': sealed("grouped: sesame'group\npin: 73914682"),
         'host_vars/one.yml': `tagged: !secret sesame-tag\n${inline}`,
         'listed.yml': sealed('listed: { deep: ["sesame \\"listed\\""] }\nmixed: "sesame-{{ 1 + 1 }}"'),
         'included.yml': sealed('included: |\n  first sesame\n  second sesame\n'),
@@ -122,7 +122,7 @@ describe('plays that Ansible runs', function () {
         'site.yml': `- name: play {{ extra }}
   hosts: one
   vars_files: [listed.yml]
-  vars: { text: "{{ grouped }} {{ pin }} {{ tagged }} {{ inline }} {{ listed.deep[0] }} {{ mixed }} {{ extra }} {{ included }}{{ lookup('file', 'key.pem') }}" }
+  vars: { text: "{{ grouped | quote }} {{ pin }} {{ tagged }} {{ inline }} {{ listed.deep[0] }} {{ mixed }} {{ extra }} {{ included }}{{ lookup('file', 'key.pem') }}" }
   tasks:
     - include_vars: included.yml
     - { name: "task {{ listed }}", debug: { var: text } }
@@ -186,6 +186,27 @@ describe('plays that Ansible runs', function () {
         assert.match((await project.run('site.yml', option)).stderr, advice);
       });
 
+    it('runs on localhost without an inventory', async function () {
+      if (existsSync('/etc/ansible/hosts')) this.skip();
+      project.write({
+        'ansible.cfg': '',
+        'group_vars/all.yml': 'word: hello',
+        'site.yml': `- { hosts: "all,localhost", gather_facts: false, tasks: [${say('{{ word }} {{ groups.all }}')}] }`,
+      });
+      const { said, output } = await play('site.yml');
+      assert.deepEqual(said, ['hello []'], output);
+    });
+
+    it('has only the warnings of Ansible for duplicate keys and octal numbers', async () => {
+      project.write({
+        'group_vars/all.yml': 'mode: 1\nmode: 0644',
+        'site.yml': `- { hosts: one, tasks: [${say('{{ mode }}')}] }`,
+      });
+      const { said, warnings, output } = await play('site.yml');
+      assert.deepEqual(said, ['420'], output);
+      assert.match(warnings, /^.*duplicate.*$/);
+    });
+
     it('reports drift without changing the host', async () => {
       project.write({ 'site.yml': '- { hosts: one, tasks: [{ file: { path: made, state: directory } }] }' });
       const { code, tasks } = await play('drift', 'site.yml');
@@ -231,6 +252,15 @@ describe('plays that Ansible runs', function () {
       });
       const { said, output } = await play('site.mjs');
       assert.deepEqual(said, ['one', 'http red large'], output);
+    });
+
+    it('passes -v to Ansible', async () => {
+      project.write({
+        'db.yml':
+          '- { hosts: one, tasks: [{ debug: { msg: a, verbosity: 2 } }, { debug: { msg: b, verbosity: 3 } }] }',
+        'site.mjs': typed("...ansiblePlaybook('db.yml')"),
+      });
+      assert.deepEqual((await play('site.mjs', '-vv')).said, ['a']);
     });
 
     it('is not repeated by resume after it has finished', async () => {

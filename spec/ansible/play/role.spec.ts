@@ -116,6 +116,26 @@ describe('a role of Ansible', function () {
     assert.equal(read('log'), '');
   });
 
+  it('warns of a change that check_mode: false allows', async () => {
+    await play(() => [{ roles: [role('steps')] }], { check: true, tags: ['real'] });
+    assert.deepEqual(
+      events.flatMap((event) => (event.type === 'warning' ? event.text : [])),
+      ['"real" ran and reported a change, because it has check_mode: false'],
+    );
+  });
+
+  it('runs raw in the login shell of an SSH host', async () => {
+    project.write({ 'roles/braces/tasks/main.yml': '- raw: "echo {1..3} >{{ out }}/log"' });
+    const options = {
+      inventory: parseInventory('one ansible_host=127.0.0.1', 'hosts.ini'),
+      connect: async () => connectLocal(),
+    };
+    await project.within(() => run(playbookOf([{ roles: [role('braces')] }]), options), {
+      SHELL: '/bin/bash',
+    });
+    assert.equal(read('log'), '1 2 3\n');
+  });
+
   it('starts at a task, and asks once for each host', async () => {
     const confirm = async ({ host }: { host: string }) => {
       if (host === 'three') throw new Error('not this one');

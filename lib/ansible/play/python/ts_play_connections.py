@@ -4,7 +4,7 @@ from ansible.errors import AnsibleError
 from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins.loader import connection_loader
 from ansible.plugins.strategy import StrategyBase
-from ts_play_hooks import wrap
+from ts_play_hooks import action_of, wrap
 from ts_play_outline import task_problem
 
 
@@ -51,6 +51,7 @@ def install(setup):
             names = setup['loginVars'] + (setup['becomeVars'] if connection.become else [])
             connection.login_vars = login_vars(self._task, variables, templar, names)
             connection.basedir = self._loader.get_basedir()
+            connection.is_raw = action_of(self._task) == 'raw'
         return connection
 
     @wrap(TaskExecutor, '_get_become')

@@ -34,12 +34,14 @@ options:
 import base64
 import multiprocessing
 import os
+import shlex
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError, AnsibleFileNotFound
 from ansible.plugins.connection import ConnectionBase
 from ts_play_socket import ask
 
 USUAL_FLAGS = (None, '', '-H -S -n')
+SSH_TYPES = ('ssh', 'smart', 'paramiko', 'paramiko_ssh', 'lab')
 
 
 class Connection(ConnectionBase):
@@ -52,6 +54,7 @@ class Connection(ConnectionBase):
         self._requested_type = requested_type
         self.login_vars = {}
         self.basedir = None
+        self.is_raw = False
         if is_local:
             # Action plugins rely on it: reboot must not restart the controller.
             self.transport = 'local'
@@ -72,6 +75,10 @@ class Connection(ConnectionBase):
         """Only Ansible's command line has become_flags. It can't be given a password."""
         return self.become.get_option('become_flags') not in USUAL_FLAGS and not self.become.get_option('become_pass')
 
+    def _needs_login_shell(self, user):
+        """sshd runs a raw command in the user's shell. For other actions and other users, Ansible selects /bin/sh."""
+        return self.is_raw and self._requested_type.split('.')[-1] in SSH_TYPES and user in (None, self.get_option('remote_user'))
+
     def _connect(self):
         self._connected = True
         return self
@@ -79,11 +86,12 @@ class Connection(ConnectionBase):
     def exec_command(self, cmd, in_data=None, sudoable=True):
         become = self.become if sudoable and self.become and not self._needs_own_become() else None
         flags = become and become.get_option('become_flags')
+        user = become and (become.get_option('become_user') or 'root')
         answer = self._ask(
             type='exec',
-            command=cmd,
+            command='"${SHELL:-/bin/sh}" -c ' + shlex.quote(cmd) if self._needs_login_shell(user) else cmd,
             stdin=base64.b64encode(in_data.encode() if isinstance(in_data, str) else in_data or b''),
-            user=become and (become.get_option('become_user') or 'root'),
+            user=user,
             flags=None if flags in USUAL_FLAGS else flags,
         )
         return answer['code'], answer['stdout'].encode(), answer['stderr'].encode()
