@@ -20,6 +20,14 @@ function message(status: ResultMessage['status'], result: Result, action = 'thin
 }
 
 describe('a result of Ansible', () => {
+  it('is a failure if the host is unreachable', () => {
+    assert.equal(outcomeOf(message('unreachable', {}), RUN).status, 'failed');
+  });
+
+  it('is unknown for a command that check mode skips', () => {
+    assert.equal(outcomeOf(message('skipped', {}, 'raw'), { ...RUN, check: true }).status, 'unknown');
+  });
+
   it('has the changes of its items', () => {
     const results = [
       item(1, {
