@@ -9,7 +9,8 @@ import type { Result, ResultMessage } from './messages.ts';
 /** The modules that have no state, and so no drift. */
 const ACTIONS = new Set(['command', 'shell', 'raw', 'script']);
 /** The keys of a result of `debug` that are not its message. */
-const NO_MESSAGE = /^(?:_ansible|ansible_(?:loop|index)|changed$|failed$|skipped$|warnings$|deprecations$)/;
+const NO_MESSAGE =
+  /^(?:_ansible|ansible_(?:loop|loop_var|index_var)$|changed$|failed$|skipped$|warnings$|deprecations$)/;
 
 export function outcomeOf(
   { status, result, action, isReal }: ResultMessage,
@@ -24,7 +25,7 @@ export function outcomeOf(
   }
   // A condition gives a `skip_reason`, and a module without check mode a message.
   const unrun = parts.find((part) => part['skipped'] === true && /check[ _]mode/i.test(textOf(part['msg'])));
-  const isBlind = unrun !== undefined || (status === 'skipped' && isBare(result) && ACTIONS.has(action));
+  const isBlind = unrun !== undefined || (status === 'skipped' && parts.some(isBare) && ACTIONS.has(action));
   // Later tasks of the role may depend on its result.
   if (drift && isBlind && ACTIONS.has(action))
     return { status, changes: [], reason: `${NOT_CHECKED}drift does not run ${action}` };
@@ -53,6 +54,8 @@ function partsOf(result: Result): readonly Result[] {
 }
 
 function isBare(result: Result): boolean {
+  // An item that `creates` or `removes` has skipped explains this in its message.
+  if ('ansible_loop_var' in result && 'msg' in result) return false;
   return !['skip_reason', 'skipped_reason', 'censored', 'results'].some((key) => key in result);
 }
 

@@ -54,7 +54,7 @@ export class Progress {
     at.hasFailed ||= outcome.status === 'failed';
     if (status === 'unreachable' && cause?.kind === 'unreachable') return task.lose(cause);
     if (outcome.status === 'changed') for (const name of [notifies].flat()) at.notified.add(name);
-    if (outcome.status === 'changed' && this.#job.check)
+    if (this.#job.check && message.isReal && message.result['changed'] === true)
       this.#job.warn(`"${message.title}" ran and reported a change, because it has check_mode: false`, host);
     for (const text of messagesOf(message)) task.show(text);
     await task.end(status === 'unreachable' && cause ? { ...outcome, error: cause } : outcome);

@@ -28,6 +28,22 @@ describe('a result of Ansible', () => {
     assert.equal(outcomeOf(message('skipped', {}, 'raw'), { ...RUN, check: true }).status, 'unknown');
   });
 
+  for (const [cause, more, expected] of [
+    ['check mode', {}, 'unknown'],
+    ['a condition', { skip_reason: 'Conditional result was False' }, 'skipped'],
+    ['creates', { msg: '/a exists, matching creates option' }, 'skipped'],
+  ] as const)
+    it(`is ${expected} for a loop of commands that ${cause} skips`, () => {
+      const given = message('skipped', { results: [item(1, { skipped: true, ...more })] }, 'script');
+      assert.equal(outcomeOf(given, { ...RUN, check: true }).status, expected);
+    });
+
+  it('prints a field of ansible_loop that debug names', () => {
+    const results = [item('x', { ansible_loop: { index: 1 }, 'ansible_loop.index': 1 })];
+    const [text = ''] = messagesOf(message('ok', { results }, 'debug'));
+    assert.deepEqual(JSON.parse(text), { item: 'x', 'ansible_loop.index': 1 });
+  });
+
   it('has the changes of its items', () => {
     const results = [
       item(1, {
@@ -54,6 +70,20 @@ describe('a result of Ansible', () => {
     const { error } = outcomeOf(message('failed', { msg: 'One or more items failed', results }), RUN);
     assert.equal(error?.what, 'item {"n":1}: non-zero return code (exit code 3)');
     assert.equal(error?.why, 'no such file\nitem c: failed_when is true');
+  });
+
+  it('is a real change in check mode with check_mode: false', () => {
+    const given = { ...message('ok', { changed: true }), isReal: true };
+    assert.equal(outcomeOf(given, { ...RUN, check: true }).status, 'changed');
+  });
+
+  it('names the assertion that has failed', () => {
+    assert.equal(outcomeOf(message('failed', { assertion: 'port > 0' }), RUN).error?.why, 'port > 0');
+  });
+
+  it('names an unreachable item', () => {
+    const results = [item('db', { unreachable: true, msg: 'timeout' })];
+    assert.equal(outcomeOf(message('unreachable', { results }), RUN).error?.what, 'item db: timeout');
   });
 
   it('says why facts could not be gathered', () => {

@@ -163,6 +163,25 @@ describe('plays that Ansible runs', function () {
       assert.deepEqual(said, ['***,***,***,***'], output);
     });
 
+    it('hides a password that ends in a colon, and numbers in their canonical form', async () => {
+      project.write({
+        password: 'pw',
+        word: sealed('sesame:'),
+        'pins.yml': sealed('a: 0123456\nb: 739_146\n'),
+        'site.yml': `- { hosts: localhost, vars_files: [pins.yml], tasks: [${say("{{ lookup('file', 'word') }} {{ a }} {{ b }}")}] }`,
+      });
+      const { said, output } = await play('site.yml', '--vault-password-file', 'password');
+      assert.deepEqual(said, ['*** *** ***'], output);
+    });
+
+    it('warns in check mode of a real change by a task whose failure is ignored', async () => {
+      const task = 'fail: {}, changed_when: true, ignore_errors: true';
+      project.write({
+        'site.yml': `- { hosts: localhost, tasks: [{ name: real, ${task}, check_mode: false }, { ${task} }] }`,
+      });
+      assert.match((await play('site.yml', '--check')).warnings, /^"real" ran and reported a change.*$/);
+    });
+
     for (const [verdict, condition, expected] of [
       ['rejects synchronize to a remote host', '', 1],
       ['only warns of synchronize with a condition', ', when: wanted', 0],

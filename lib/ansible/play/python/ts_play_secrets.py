@@ -1,6 +1,7 @@
 """Gives Ansible the passwords of the run, and reports everything that Ansible decrypts before it can be printed."""
 import base64
 import re
+from contextlib import suppress
 
 import yaml
 from ansible.cli import CLI
@@ -15,12 +16,20 @@ JINJA = re.compile(r'\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}', re.S)
 ASSIGNMENT = re.compile(r'^[ \t]*(?:export[ \t]+)?[\w.-]+[ \t]*=[ \t]*(\S.*)', re.M)
 
 
+def spellings_of(scalar):
+    """Ansible prints a number such as 1_000 or 0123 in its canonical form."""
+    if scalar.tag in ('tag:yaml.org,2002:int', 'tag:yaml.org,2002:float'):
+        with suppress(ValueError, IndexError):
+            return [scalar.value, str(yaml.constructor.SafeConstructor().construct_object(scalar))]
+    return [scalar.value]
+
+
 def scalars_in(node, seen):
     if id(node) in seen:
         return []
     seen.add(id(node))
     if isinstance(node, yaml.ScalarNode):
-        return [node.value]
+        return spellings_of(node)
     children = [value for _, value in node.value] if isinstance(node, yaml.MappingNode) else node.value
     return [value for child in children for value in scalars_in(child, seen)]
 
@@ -42,8 +51,10 @@ def secrets_in(text):
         values = []
     if len(text) > MAX_SEARCHED:
         return values
+    # A single line may be a password that only looks like YAML.
+    is_document = values and '\n' in text.strip()
     # A key without a value and a line such as `---` reveal nothing.
-    whole = [line for line in text.splitlines() if re.search(r'\w.*[^:]$', line)] if values else [text]
+    whole = [line for line in text.splitlines() if re.search(r'\w.*[^:]$', line)] if is_document else [text]
     fragments = [part for value in [*values, *assigned_in(text)] for part in JINJA.split(value) if len(part) >= 4]
     return list({each for value in whole + values + fragments for each in (value, value.strip())})
 
