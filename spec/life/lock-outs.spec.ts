@@ -198,6 +198,11 @@ cat ~plain/.ssh/authorized_keys; ls -A /etc/sysctl.d /etc/systemd/system /etc/sy
     await fault;
     assert.match(said, /the host has reverted the changes: /);
     await isOpen();
+    // The host may keep the lease of the lost connection until it notices the loss, which would fail the next test.
+    assert.equal(
+      (await play([file({ path: '/root/zz-after-cut', content: '' })], { wait: true })).exitCode,
+      0,
+    );
   });
 
   describe('with ufw', () => {

@@ -39,8 +39,8 @@ export function describeServices(): void {
     };
     for (const [title, tasks] of Object.entries(cases))
       it(title, async () => {
-        await playEach(tasks);
-        assert.notEqual(await on(HOST, 'cat /etc/zzapp'), 'old');
+        const { said } = await playEach(tasks);
+        assert.notEqual(await on(HOST, 'cat /etc/zzapp'), 'old', said);
         assert.deepEqual(await undo(), { exitCode: 0, said: '' });
         const shown = await on(
           HOST,
