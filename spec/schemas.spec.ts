@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { Ajv } from 'ajv';
+import { valueSchema } from '../lib/cli/schema/value-schema.ts';
 import { inventorySchema } from '../lib/inventory/yaml/schema.ts';
 import type { VarsSchema } from '../lib/model/vars/schema.ts';
 import { shippedModules } from '../roles/index.ts';
@@ -16,11 +17,19 @@ describe('the schemas', () => {
     strict: true,
     allowUnionTypes: true,
     formats: { secret: true },
-    keywords: ['formerly'],
+    keywords: ['formerly', 'coerce'],
   });
 
   it('of the inventory are valid', () => {
     assert.ok(ajv.compile(inventorySchema)({ all: { hosts: { web1: null } } }));
+  });
+
+  it('for editors accept the numbers and booleans that a run converts to strings', () => {
+    const validate = ajv.compile(valueSchema({ type: 'string', coerce: true }));
+    assert.deepEqual(
+      ['a', 30, true, []].map((value) => validate(value)),
+      [true, true, true, false],
+    );
   });
 
   for (const [name, module] of Object.entries(shippedModules))

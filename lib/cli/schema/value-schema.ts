@@ -62,6 +62,7 @@ function stringSchema(schema: Extract<Schema, { readonly type: 'string' }>): Jso
   const {
     formerly: _,
     format: __,
+    coerce,
     enum: choices,
     pattern,
     minLength,
@@ -76,6 +77,7 @@ function stringSchema(schema: Extract<Schema, { readonly type: 'string' }>): Jso
     ...(minLength === undefined ? {} : { minLength }),
     ...(maxLength === undefined ? {} : { maxLength }),
   };
-  if (Object.keys(limits).length === 0) return rest;
-  return { ...rest, anyOf: [limits, { pattern: LATER }] };
+  const typed = coerce ? { ...rest, type: ['string', 'number', 'boolean'] } : rest;
+  if (Object.keys(limits).length === 0) return typed;
+  return { ...typed, anyOf: [limits, { pattern: LATER }] };
 }
