@@ -28,7 +28,7 @@ function mirrorKeys(vars: Vars, version: string): Refusal | undefined {
   if (key === undefined || can(version, 'mirrors')) return undefined;
   return {
     what: `RabbitMQ ${version} has no mirrored queues: ha-* policies were removed in 4.0`,
-    why: `the broker refuses every policy with an ha-* key, and ha_policy_definition has ${key}`,
+    why: `the broker rejects every policy with an ha-* key, and ha_policy_definition has ${key}`,
     next: 'set the number of losses that queues must survive instead, such as ha_policy_survive: 1, which uses quorum queues',
   };
 }
@@ -42,7 +42,7 @@ function definitionKeys(vars: Vars, version: string): Refusal | undefined {
   if (unknown !== undefined) {
     return {
       what: `RabbitMQ ${version} does not support the key ${unknown} in ha_policy_definition`,
-      why: 'the broker refuses a policy with an unknown key',
+      why: 'the broker rejects a policy with an unknown key',
       next: `remove ${unknown} from ha_policy_definition`,
     };
   }
@@ -61,7 +61,7 @@ function operatorKeys(vars: Vars, version: string): Refusal | undefined {
   if (key === undefined) return undefined;
   return {
     what: `RabbitMQ ${version} does not support ${key} in an operator policy`,
-    why: 'the broker refuses a policy with an unknown key',
+    why: 'the broker rejects a policy with an unknown key',
     next: `remove ${key} from ha_policy_operator`,
   };
 }

@@ -73,7 +73,7 @@ function wrongValue({ ha_policy_definition: definition }: Vars): string | undefi
     if (isNumericKey(key) && !Number.isInteger(value))
       return `${key} in ha_policy_definition must be a whole number without quotes, but it is ${JSON.stringify(value)}`;
     if (typeof value === 'object' && !Array.isArray(value))
-      return `${key} in ha_policy_definition needs a text, a number or a list, but it is ${JSON.stringify(value)}`;
+      return `${key} in ha_policy_definition needs a string, a number or a list, but it is ${JSON.stringify(value)}`;
   }
   return undefined;
 }

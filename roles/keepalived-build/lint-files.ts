@@ -89,7 +89,7 @@ function notRead({ name, spot }: Watch, path: string): Finding {
     rule: 'check-script-not-read',
     what: `the script of ${name} was not checked: there is no ${path}`,
     why: 'the simulation assumes that it fails exactly while HAProxy is dead, and does nothing else',
-    next: 'copy it from the host to the folder of its keepalived.conf',
+    next: 'copy it from the host to the directory of its keepalived.conf',
   };
 }
 

@@ -95,6 +95,6 @@ function checkNode(
   const names = [host.name, host.name.replace(/\..*/, ''), host.address];
   if (!names.some((name) => isValidFor(own, name)))
     warn(
-      `the certificate in ${origin} is only for ${namesOf(own)}: the other nodes refuse ${host.name} unless that is the host in its node's name`,
+      `the certificate in ${origin} is only for ${namesOf(own)}: the other nodes reject ${host.name} unless that is the host in its node's name`,
     );
 }

@@ -28,7 +28,7 @@ function leftOut({ hosts, at }: LintUse<Vars>): readonly Finding[] {
       severity: isKept ? 'hint' : 'warning',
       rule: 'left-out-unguarded',
       what: `with partition handling ${handling?.value ?? 'keep'}, a broker that was left out can go on confirming messages`,
-      why: 'after a freeze or a network partition it joins the others by a restart, which discards these messages',
+      why: 'after a freeze or a network partition it restarts to rejoin the cluster, which discards these messages',
       next: `remove the value from ${variable}: site.ts then sets pause_minority and installs the rejoin loop`,
     },
   ];
@@ -48,7 +48,7 @@ function oldTls(uses: readonly LintUse<Vars>[]): readonly Finding[] {
           severity: 'warning',
           rule: 'tls-version-old',
           what: `old TLS versions are enabled: ${old.map(([key, value]) => `${key} = ${value}`).join(', ')}`,
-          why: 'TLS 1.1 and older have known weaknesses, and current clients and libraries refuse them',
+          why: 'TLS 1.1 and older have known weaknesses, and current clients and libraries reject them',
           next: 'use only tlsv1.2 and tlsv1.3',
         },
       ];

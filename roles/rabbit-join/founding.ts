@@ -24,7 +24,7 @@ export function refuseWithoutFounder(
   const holds = founders?.holds === 'members' || founders?.holds === 'data';
   if (!holds || founders.hosts.some((host) => available.has(host))) return;
   throw new Error(
-    `the others join ${founders.hosts.join(', ')} (${founders.what}), which does not run and is not part of this run: start it, then run this again`,
+    `seed node ${founders.hosts.join(', ')} (${founders.what}) is stopped and excluded from this run: start it, then run this again`,
   );
 }
 
@@ -43,7 +43,7 @@ export function refuseSecondCluster(
   if (first === undefined || answers.has(first.name) || knownMembers(founder).length > 1) return;
   if (answers.size * 2 <= wanted.length) {
     throw new Error(
-      `the founding node ${first.name} does not answer, and only ${answers.size} of ${wanted.length} nodes do, none of them in a cluster: this could create a second cluster; start ${first.name}, or set another rabbit_seed`,
+      `the seed node ${first.name} does not answer, and only ${answers.size} of ${wanted.length} nodes do, none of them in a cluster: this could create a second cluster; start ${first.name}, or set another rabbit_seed`,
     );
   }
   warn(`${first.name} does not answer: ${founder.node} founds the cluster instead`);

@@ -37,11 +37,11 @@ export function fileSystems(hosts: ReadonlyMap<string, BrokerHost>): readonly st
   return [...hosts].flatMap(([host, { fileSystem = '' }]) => {
     if (IN_MEMORY.test(fileSystem))
       return [
-        `the data folder of ${host} is on ${fileSystem}, so it is lost when the host restarts: use a disk`,
+        `the data directory of ${host} is on ${fileSystem}, so it is lost when the host restarts: use a disk`,
       ];
     if (!DISTRIBUTED.test(fileSystem)) return [];
     return [
-      `the data folder of ${host} is on ${fileSystem}, which can damage the data of a broker: use a local disk or a block device`,
+      `the data directory of ${host} is on ${fileSystem}, which can damage the data of a broker: use a local disk or a block device`,
     ];
   });
 }

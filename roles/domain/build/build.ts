@@ -71,7 +71,7 @@ printf '%s\n' "\${sum%% *}" >${`${artifact}.sha256`}
 /** Makes `$work` below the root, where programs must run anyway: hardened hosts mount all temporary folders with `noexec`. */
 function workFolder(recipe: Recipe): Script {
   const home = homeOf(recipe);
-  const advice = `programs can't run in ${home}: mount it without noexec, or set ${recipe.name}_root to another folder`;
+  const advice = `programs can't run in ${home}: mount it without noexec, or set ${recipe.name}_root to another directory`;
   return sh`${newPath(home)}
 rm -rf -- ${home}/.ts-play-work-??????
 work=$(mktemp -d ${`${home}/.ts-play-work-XXXXXX`})

@@ -52,16 +52,16 @@ export function checkPair(pair: Pair, warn: Warn): Chain {
     });
   if (required.length === 0 && !known.some((name) => isValidFor(own, name)))
     warn(
-      `the certificate in ${origin} is only for ${namesOf(own)}, and clients that use another name refuse it: set rabbit_clients_tls_names to the names that they use`,
+      `the certificate in ${origin} is only for ${namesOf(own)}, and clients that use another name reject it: set rabbit_clients_tls_names to the names that they use`,
     );
   if (!isSelfSigned(own) && pathOf([...chain, ...authorities]).length === 1)
     warn(
       next
-        ? `the chain in ${origin} is wrong: ${subjectOf(next)} has not signed the first certificate, so clients that don't have its issuer refuse it`
-        : `the certificate in ${origin} has no chain, so clients that don't have its issuer refuse it: put the issuer's certificate after it, as in fullchain.pem`,
+        ? `the chain in ${origin} is wrong: ${subjectOf(next)} has not signed the first certificate, so clients that don't have its issuer reject it`
+        : `the certificate in ${origin} has no chain, so clients that don't have its issuer reject it: put the issuer's certificate after it, as in fullchain.pem`,
     );
   if (!hasPurpose(own, 'serverAuth'))
-    warn(`the certificate in ${origin} lacks the extended key usage serverAuth, so most clients refuse it`);
+    warn(`the certificate in ${origin} lacks the extended key usage serverAuth, so most clients reject it`);
   return chain;
 }
 

@@ -29,7 +29,7 @@ export function readPem(variable: string, path: string): Pem {
 export function certificatesIn({ origin, text }: Pem): Chain {
   if (text.includes('----------BEGIN '))
     throw inputError(`${origin} has two PEM blocks on one line`, {
-      next: 'begin each block on a line of its own',
+      next: 'begin each block on a new line',
     });
   const [first, ...others] = (text.match(CERTIFICATE) ?? []).map((block, index) => {
     const certificate = attempt(() => new X509Certificate(block));
@@ -38,7 +38,7 @@ export function certificatesIn({ origin, text }: Pem): Chain {
   });
   if (first === undefined)
     throw inputError(`${origin} contains no PEM certificate`, {
-      next: 'give a text with "BEGIN CERTIFICATE"; openssl x509 -inform der converts a binary file',
+      next: 'use PEM text that contains "BEGIN CERTIFICATE"; openssl x509 -inform der converts a binary file',
     });
   return [first, ...others];
 }

@@ -15,7 +15,7 @@ export function refuseWeak(sent: Chain, origin: string): void {
     const flaw = weaknessOf(each) ?? (index === 0 ? unusableKeyOf(each) : undefined);
     if (flaw === undefined) continue;
     throw inputError(`the certificate ${subjectOf(each)} in ${origin} has ${flaw}`, {
-      why: 'current versions of OpenSSL or Erlang refuse it, in servers and in clients',
+      why: 'current versions of OpenSSL or Erlang reject it, in servers and in clients',
       next: `${index === 0 ? 'get a certificate' : 'leave it out if clients have its issuer, or get a chain'} with RSA of 2048 bits or more, or with P-256, signed with SHA-256`,
     });
   }

@@ -16,7 +16,7 @@ export async function answersOf<T>({ query }: Asking, hosts: readonly Host[], re
   const values = [...answers.values()].flatMap(({ value }) => (value ? [value] : []));
   if (values.length > 0) return values;
   for (const { name } of hosts) {
-    const answer = answers.get(name) ?? { why: 'its host is lost, or the time limit has passed' };
+    const answer = answers.get(name) ?? { why: 'its host is unreachable, or the request timed out' };
     if ('why' in answer)
       throw new PlayError({
         kind: 'failed',

@@ -33,7 +33,7 @@ export const rabbitBackup = defineOperation({
       const among = hosts.map(({ name }) => name);
       const { host, missing } = sourceOf(cluster.nodes, cluster.live.members, among);
       if (missing.length > 0)
-        warn(`the definitions are those of ${host}, which runs without ${missing.join(', ')}`);
+        warn(`the definitions come from ${host}, which runs without ${missing.join(', ')}`);
       const exported = (await query([{ name: host }], askDefinitions())).get(host);
       if (exported === undefined) return;
       const { document, tag, counts } = exported;
@@ -97,7 +97,7 @@ function inFolder<T>(to: string, kind: 'input' | 'failed', work: (folder: string
       kind,
       what: `can't save a backup in ${resolve(to)}`,
       why: messageOf(error),
-      next: 'give a folder that you can write to with --to',
+      next: 'specify a writable directory with --to',
     });
   }
 }

@@ -52,6 +52,6 @@ export function sourceOf(
     kind: 'failed',
     what: `the definitions of ${candidates.map(({ host }) => host).join(', ')} may be stale, so they are not saved`,
     why: [...new Set(candidates.map(({ doubt }) => doubt))].join('\n'),
-    next: 'run it without --limit, or repair the cluster: ts-play status.ts says how. To keep them all the same, run on that host: rabbitmqctl export_definitions FILE',
+    next: 'run it without --limit, or repair the cluster: ts-play status.ts says how. To save the definitions anyway, run on that host: rabbitmqctl export_definitions FILE',
   });
 }

@@ -44,7 +44,7 @@ export function replaceBrokers(inventory: Inventory): Replacement | undefined {
     if (of(group).length === 0) throw refusal(`the group ${group} has no hosts`, `list ${what} in it`);
   const both = green.filter((name) => old.includes(name));
   if (both.length > 0)
-    throw refusal(`${few(both)} is in both ${NEW} and ${GIVEN}`, 'the new cluster needs hosts of its own');
+    throw refusal(`${few(both)} is in both ${NEW} and ${GIVEN}`, 'the new cluster needs dedicated hosts');
   if (of(OLD).length > 0)
     throw refusal(
       `the group ${OLD} has hosts, and is needed for the old brokers`,

@@ -49,7 +49,7 @@ export function rebootRolling(
   const { default: usual } = params.properties.proxy_group;
   const { proxy_group: proxyGroup = usual } = given;
   if (proxyGroup !== usual && !groups.has(proxyGroup))
-    throw new Error(`proxy_group is ${proxyGroup}, which is no group of the inventory`);
+    throw new Error(`proxy_group is ${proxyGroup}, which is not a group of the inventory`);
   if (given.always && reboot === false)
     throw new Error('always reboots every host: remove it, or reboot: false');
   const proxies = groups.get(proxyGroup) ?? [];

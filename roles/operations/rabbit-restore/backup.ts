@@ -47,7 +47,7 @@ function readable<T>(path: string, read: () => T, earlier?: Backup): T {
       why: messageOf(error),
       next: earlier
         ? `take the backup before it: --from ${earlier.path}`
-        : 'give a folder of backup.ts with --from',
+        : 'specify a directory created by backup.ts with --from',
     });
   }
 }

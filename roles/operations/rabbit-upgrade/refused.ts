@@ -55,7 +55,7 @@ export function refusedBy(to: string, nodes: readonly Usage[]): readonly string[
       ? `, or add deprecated_features.permit.${key}: "true" to rabbit_config_settings and run site.ts`
       : '';
     return [
-      `${to} refuses ${what}: ${few(names)}; ${next}${setting}. To upgrade anyway: -e rabbit_allow_refused_clients=true`,
+      `${to} rejects ${what}: ${few(names)}; ${next}${setting}. To upgrade anyway: -e rabbit_allow_refused_clients=true`,
     ];
   });
 }

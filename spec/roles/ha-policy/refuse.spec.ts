@@ -110,7 +110,7 @@ describe('the check for all versions, before any host is contacted', () => {
       /can't set delivery-limit: use ha_policy_delivery_limit/,
     ],
     [{ ha_policy_definition: { 'max-length': '5' } }, /max-length .* must be a whole number without quotes/],
-    [{ ha_policy_definition: { overflow: {} } }, /overflow .* needs a text, a number or a list/],
+    [{ ha_policy_definition: { overflow: {} } }, /overflow .* needs a string, a number or a list/],
     [
       { ha_policy_definition: { 'ha-mode': 'all' }, ha_policy_replication: 'quorum' },
       /ha-mode, with which a policy applies to no quorum queue/,

@@ -50,7 +50,7 @@ describe('membership', () => {
   it('is refused to a broker with data, with the options', () => {
     assert.throws(
       () => changes(running('c', { queues: 2, vhosts: ['/', 'v'] })),
-      /^Error: mq-c has data that joining would destroy \(a standalone node with 2 queues, 1 virtual host\); to choose the founding node: rabbit_seed: mq-c; .*; only if that data may be lost: -e '\{"rabbit_allow_data_loss": \["mq-c"\]\}'$/,
+      /^Error: mq-c has data that joining would destroy \(a standalone node with 2 queues, 1 virtual host\); to choose the seed node: rabbit_seed: mq-c; .*; only if that data may be lost: -e '\{"rabbit_allow_data_loss": \["mq-c"\]\}'$/,
     );
     assert.throws(() => changes(down('c', [c], 4)), /mq-c has data/);
     const two = { founder: { node: a, members: [a, 'rabbit@b'] } };

@@ -191,7 +191,7 @@ describe('the second step of rabbit-join', () => {
   it('refuses to found a cluster if too few hosts answer', async () => {
     await assert.rejects(
       seed([host('c')], { c: fresh.c }),
-      /the founding node a does not answer, and only 1 of 3 nodes do.*start a, or set another/,
+      /the seed node a does not answer, and only 1 of 3 nodes do.*start a, or set another/,
     );
     // A host that is already in a cluster does not found one.
     assert.equal((await seed([host('c')], { c: cluster.c })).seed, c);
@@ -214,7 +214,7 @@ describe('the second step of rabbit-join', () => {
   it('refuses to found a cluster while a broker with data is stopped', async () => {
     await assert.rejects(
       seed(three.slice(1), { ...fresh, a: down('a', [a], 3) }),
-      /the others join a \(not running, with 3 queues on disk\), which does not run/,
+      /seed node a \(not running, with 3 queues on disk\) is stopped/,
     );
   });
 

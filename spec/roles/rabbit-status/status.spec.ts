@@ -429,8 +429,8 @@ no problems found`,
     const on = (fileSystem: string) =>
       statusOf(seen({ hosts: new Map([['a', { ...hostFacts, fileSystem }]]) })).remarks;
     assert.deepEqual(on('xfs'), []);
-    assert.match(on('nfs')[0] ?? '', /^the data folder of a is on nfs, which can damage/);
-    assert.match(on('tmpfs')[0] ?? '', /^the data folder of a is on tmpfs, so it is lost/);
+    assert.match(on('nfs')[0] ?? '', /^the data directory of a is on nfs, which can damage/);
+    assert.match(on('tmpfs')[0] ?? '', /^the data directory of a is on tmpfs, so it is lost/);
   });
 
   it('notes clocks that differ by more than the time that reading them took', () => {

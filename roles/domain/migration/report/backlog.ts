@@ -23,7 +23,7 @@ export function ofBacklog(queue: SurveyedQueue, survey: Survey, target: Target):
       ? [
           blocker(
             'limit',
-            'with its unacknowledged messages it exceeds its length limit, so some would be dropped or refused',
+            'with its unacknowledged messages it exceeds its length limit, so some would be dropped or rejected',
             'raise the limit, or let consumers catch up',
           ),
         ]

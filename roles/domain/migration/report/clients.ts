@@ -22,7 +22,7 @@ const AMQP = 'AMQP 0-9-1';
 const OSLO = /^.+:\d+:[0-9a-f]{8}-[0-9a-f-]{27}$/;
 const givesUp = blocker(
   'refused-login',
-  'oslo.messaging gives up at a refused login, so it drops notifications and fails calls during the pause',
+  'oslo.messaging does not retry a rejected login, so it drops notifications and fails calls during the pause',
   'stop its services during the migration, or use blue-green.ts',
 );
 
@@ -128,7 +128,7 @@ function ofConnections(own: readonly SurveyedClient[], target: Target): readonly
       : [
           frames(
             'frame-max',
-            `it has a frame_max of ${small.frameMax}${small.product ? ` (${small.product})` : ''}; from 4.1 on, RabbitMQ refuses less than ${FRAME_MIN}`,
+            `it has a frame_max of ${small.frameMax}${small.product ? ` (${small.product})` : ''}; from 4.1 on, RabbitMQ rejects less than ${FRAME_MIN}`,
             'raise it in the client (amqplib: update to 0.10.7)',
           ),
         ]),

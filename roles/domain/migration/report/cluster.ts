@@ -92,7 +92,7 @@ function ofMessages(survey: Survey, queues: readonly PlannedQueue[], target: Tar
       difference(
         'x-death',
         'RabbitMQ 4 does not count on in the header x-death of a message that a client has published again, so a limit of retries that reads it is never reached; these queues dead-letter',
-        'let such clients count in a header of their own (Spring AMQP does from 3.2 on)',
+        'make such clients keep the count in a custom header (Spring AMQP does from 3.2 on)',
       ),
       ({ queue }) => isNewOn4 && settingOf(queue, 'dead-letter-exchange', survey) !== undefined,
     ),

@@ -79,7 +79,7 @@ const processOf = ({ vhost, name }: SurveyedQueue) => `${vhost === '/' ? '%2F' :
 
 function ofName(queue: SurveyedQueue, namesakes: readonly SurveyedQueue[]): readonly Remark[] {
   if (Buffer.byteLength(processOf(queue)) > MAX_NAME) {
-    const reason = `its name and that of its virtual host are too long for a quorum queue: ${MAX_NAME - 1} bytes together`;
+    const reason = `the queue name and the virtual host name are too long for a quorum queue: ${MAX_NAME - 1} bytes together`;
     return [blocker('name', reason, `give it a shorter name; ${STAYS}`)];
   }
   const others = namesakes.flatMap((each) => (each === queue ? [] : idOfQueue(each)));

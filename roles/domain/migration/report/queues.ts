@@ -62,7 +62,7 @@ function ofRemaining(queue: SurveyedQueue, target: Target): readonly Remark[] {
       ? [
           blocker(
             feature,
-            `the new cluster refuses ${what}`,
+            `the new cluster rejects ${what}`,
             `change the declaration, or add deprecated_features.permit.${feature}: "true" to rabbit_config_settings of the new brokers`,
           ),
         ]

@@ -82,7 +82,7 @@ export function blockersOf({ verdicts, unusedClassic }: Judgement): readonly str
         const why = remarks
           .filter(({ blocks }) => blocks)
           .map(({ reason, remedy }) => `${reason}; ${remedy}`);
-        return printable(`${id}: ${why.join('. Also, ')}. To go on all the same: ${sh`--accept ${id}`}`);
+        return printable(`${id}: ${why.join('. Also, ')}. To continue anyway: ${sh`--accept ${id}`}`);
       }),
   ];
 }

@@ -30,7 +30,7 @@ export function lostDeadLetters(
   }
   return [...senders].map(
     ([target, names]) =>
-      `dead letters of ${few([...names].sort())} would be lost while ${queueTitle(target)} is away: ${whyAway(target)}`,
+      `dead letters of ${few([...names].sort())} would be lost while ${queueTitle(target)} is unavailable: ${whyAway(target)}`,
   );
 }
 

@@ -94,7 +94,7 @@ export function refusals(nodes: Nodes, founding: Founding, inRun: readonly strin
     ),
     ...(away
       ? [
-          `the others join ${name}, which does not run and is not part of this run: ts-play start-cluster.ts -i INVENTORY starts it`,
+          `seed node ${name} is stopped and excluded from this run: ts-play start-cluster.ts -i INVENTORY starts it`,
         ]
       : []),
   ];

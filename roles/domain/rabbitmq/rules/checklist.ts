@@ -17,7 +17,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   classic_queue_mirroring:
     'RabbitMQ 4.0 and later have no mirrors, and a rolling upgrade fails while a policy has ha-mode; use quorum queues',
   transient_nonexcl_queues:
-    'some versions from RabbitMQ 4.3 on refuse queues that are neither durable nor exclusive; declare them as one of both',
+    'some versions from RabbitMQ 4.3 on reject queues that are neither durable nor exclusive; declare them as durable or exclusive',
 };
 
 /**

@@ -80,7 +80,7 @@ function memberReason(
 }
 
 function unlistedReason(node: string): string {
-  return `${node} is a member, but it is down and not in the inventory. If it is lost for good: ts-play forget-node.ts -i INVENTORY --node ${node}`;
+  return `${node} is a member, but it is down and not in the inventory. If it is permanently lost: ts-play forget-node.ts -i INVENTORY --node ${node}`;
 }
 
 function restart(nodes: readonly string[], hosts: ReadonlyMap<string, string>): string {

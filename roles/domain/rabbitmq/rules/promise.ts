@@ -30,8 +30,8 @@ export function unconfirmedDeadLetters(
       severity: 'hint',
       rule: 'dead-letters-unconfirmed',
       what: `${what} dead-letters at most once`,
-      why: 'a broker that fails loses the dead letters on their way, and all that are sent while the queue that gets them is away',
-      next: `use quorum queues with ${AT_LEAST_ONCE}; a full queue then refuses messages`,
+      why: 'a broker that fails loses the dead letters in transit, and all that are sent while the target queue is unavailable',
+      next: `use quorum queues with ${AT_LEAST_ONCE}; a full queue then rejects messages`,
     },
   ];
 }

@@ -21,7 +21,7 @@ export function remediesFor(founders: readonly string[], losers: readonly string
   const others = losers.length > 1 ? 'the other host' : losers.join(', ');
   const keep = founders.map((host) => `rabbit_seed: ${host}`).join(' or ');
   return [
-    ...(founders.length > 0 ? [`to choose the founding node: ${keep}`] : []),
+    ...(founders.length > 0 ? [`to choose the seed node: ${keep}`] : []),
     `to keep the data of ${others}: remove that host from the group; or move the data first (messages with a shovel, the rest with rabbitmqctl export_definitions), then run there: rabbitmqctl stop_app && rabbitmqctl reset && rabbitmqctl start_app`,
     `only if that data may be lost: ${losers.map(allow).join(' or ')}`,
   ];
@@ -35,7 +35,7 @@ export function remediesFor(founders: readonly string[], losers: readonly string
 export function forgottenWithQueues(host: string, stored: number): readonly string[] {
   return [
     `the cluster has forgotten the node of ${host}, which still has ${stored === 1 ? 'a queue or replica' : `${stored} queues or replicas`} on its disk and has to join again without ${stored === 1 ? 'it' : 'them'}: messages that no other node has would be missing`,
-    `to join it again: ${allow(host)}; its data folder is moved aside, not deleted`,
+    `to join it again: ${allow(host)}; its data directory is moved aside, not deleted`,
     `to leave it out of the cluster: remove ${host} from the group`,
   ];
 }

@@ -92,7 +92,7 @@ export async function ableToBoot<V>({
   for (const [name, node] of nodes)
     if (isBroken(node) && isHalfMade(node))
       warn(
-        `${name}: ${node.node} was interrupted in its first boot and can't boot any more (${logExcerpt(node)}). Its data folder, which contains no data, ${check ? 'would be' : 'is'} moved to ${aside}`,
+        `${name}: ${node.node} was interrupted in its first boot and can't boot any more (${logExcerpt(node)}). Its data directory, which contains no data, ${check ? 'would be' : 'is'} moved to ${aside}`,
       );
   return (host) => {
     const node = nodes.get(host);

@@ -6,7 +6,7 @@ export const oslo: Application = {
   packages: ['python3-oslo.messaging'],
   program: python('oslo_jobs.py'),
   // It gives up at a refused login, and then drops notifications.
-  remedy: (way) => (way === 'migrate-queues' ? { blocker: /refused login/, stops: true } : undefined),
+  remedy: (way) => (way === 'migrate-queues' ? { blocker: /rejected login/, stops: true } : undefined),
 };
 
 /** As OpenStack's installers configure it for mirrored queues. */

@@ -195,7 +195,7 @@ describe('the check of certificates', () => {
     assert.match(between([late], [old, root]), /^refused: .*CN=old .* has expired/);
     assert.match(
       between([issue('mq', { by: root, names: ['a'] })], [root], [root]),
-      /other nodes refuse b unless/,
+      /other nodes reject b unless/,
     );
   });
 });

@@ -94,7 +94,7 @@ describe('the dead letters that a restart loses', () => {
   it('are those for a queue that is away meanwhile', () => {
     assert.equal(
       lost(only(a)),
-      'dead letters of jobs would be lost while dead is away: it is only on rabbit@a',
+      'dead letters of jobs would be lost while dead is unavailable: it is only on rabbit@a',
     );
     assert.match(lost(only(a), only(b)), /only on/);
     assert.match(lost({ members: [a, b] }), /only 2 members/);

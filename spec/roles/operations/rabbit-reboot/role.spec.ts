@@ -204,7 +204,7 @@ describe('a rolling reboot', () => {
       rebootRolling({ groups: inventory }).plays.map((play) => play.hosts);
     assert.deepEqual(patterns(groups).slice(-2), ['proxies:!brokers', 'brokers:proxies']);
     assert.deepEqual([...new Set(patterns(new Map([['brokers', ['a']]])))], ['brokers']);
-    assert.throws(() => rebootRolling({ groups }, { proxy_group: 'lbs' }), /no group of the inventory/);
+    assert.throws(() => rebootRolling({ groups }, { proxy_group: 'lbs' }), /not a group of the inventory/);
     assert.throws(
       () => rebootRolling({ groups }, { always: true, reboot: false }),
       /always reboots every host/,

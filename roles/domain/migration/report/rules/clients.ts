@@ -32,8 +32,8 @@ export function reconnects({ protocol, target }: Connection): Remark | undefined
   if (target.way !== 'in-place') return undefined;
   return difference(
     'protocol',
-    `it speaks ${protocol}, and its login is refused during the pause`,
-    'let it try again after a refused login, and send again what the broker has not acknowledged',
+    `it speaks ${protocol}, and its login is rejected during the pause`,
+    'configure the client to retry a rejected login and to resend messages that the broker has not acknowledged',
   );
 }
 
@@ -55,7 +55,7 @@ export function insideBroker({ target }: Connection): Remark {
     ? blocker(
         'protocol',
         'it runs inside an old broker, as a static shovel does, and would go on working there',
-        'remove it from the configuration of the old brokers, and add it to that of the new ones afterwards',
+        'remove it from the configuration of the old brokers, and add it to the configuration of the new brokers afterwards',
       )
     : difference(
         'protocol',
@@ -77,7 +77,7 @@ export function cancelOnFailover({ converted, target }: Consumers): Remark | und
   if (converted === '' || since(target, '4.0')) return undefined;
   return blocker(
     'cancel-on-failover',
-    `it consumes from ${converted} with x-cancel-on-ha-failover, which quorum queues of ${target.version} refuse`,
+    `it consumes from ${converted} with x-cancel-on-ha-failover, which quorum queues of ${target.version} reject`,
     `remove that argument, or ${KEEP}`,
   );
 }

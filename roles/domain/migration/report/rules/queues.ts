@@ -71,7 +71,7 @@ export function singleActive({ queue, converts }: Move): Remark | undefined {
   if (!converts || queue.arguments['x-single-active-consumer'] !== true) return undefined;
   return difference(
     'single-active',
-    'a quorum queue with a single active consumer refuses basic.get, with error 405',
+    'a quorum queue with a single active consumer rejects basic.get, with error 405',
     `consume instead, or ${KEEP}`,
   );
 }
@@ -96,6 +96,6 @@ export function consumerTimeout({ target, setting }: Move): Remark | undefined {
 
 export function firstVersion({ converts, dropped }: Move): Remark | undefined {
   if (converts || !dropped.includes('x-queue-version')) return undefined;
-  const reason = 'it has x-queue-version 1, and from 4.3 on the broker refuses such a declaration';
+  const reason = 'it has x-queue-version 1, and from 4.3 on the broker rejects such a declaration';
   return blocker('queue-version', reason, 'remove that argument from the declaration');
 }

@@ -122,14 +122,14 @@ describe('the gate before brokers join one cluster', () => {
     assert.deepEqual(await refusals(back(0)), []);
     const [what = '', join = '', ...more] = await refusals(back(2));
     assert.match(what, /^the cluster has forgotten the node of c, which still has 2 queues or replicas/);
-    assert.match(join, /-e '\{"rabbit_allow_data_loss": \["c"\]\}'; its data folder is moved aside/);
+    assert.match(join, /-e '\{"rabbit_allow_data_loss": \["c"\]\}'; its data directory is moved aside/);
     assert.equal(more.length, 1);
     assert.deepEqual(await refusals(back(2), { vars: { rabbit_allow_data_loss: ['c'] } }), []);
   });
 
   it('refuses to join a stopped founding node that is not part of the run', async () => {
     const [reason = ''] = await refusals({ ...blank, c: down('c', [c], 1) }, { next: ['a', 'b'] });
-    assert.match(reason, /^the others join c, which does not run and is not part of this run/);
+    assert.match(reason, /^seed node c is stopped and excluded from this run/);
     assert.deepEqual(await refusals({ ...blank, c: down('c', [c], 1) }), []);
   });
 });

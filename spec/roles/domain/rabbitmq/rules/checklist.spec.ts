@@ -108,6 +108,6 @@ describe('the production checklist', () => {
     );
     assert.equal(texts.length, 2);
     assert.match(texts[0] ?? '', /something_new: a later version of RabbitMQ removes it/);
-    assert.match(texts[1] ?? '', /transient_nonexcl_queues: some versions from RabbitMQ 4\.3 on refuse/);
+    assert.match(texts[1] ?? '', /transient_nonexcl_queues: some versions from RabbitMQ 4\.3 on reject/);
   });
 });

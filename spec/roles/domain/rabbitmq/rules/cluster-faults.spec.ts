@@ -87,7 +87,7 @@ describe('the faults of a cluster', () => {
     assert.deepEqual(reasons(rest, { silent: ['c'] }), []);
     assert.deepEqual(reasons(rest, { silent: ['mq3'] }), [], 'its node may have another name than the host');
     assert.deepEqual(reasons(rest), [
-      'rabbit@c is a member, but it is down and not in the inventory. If it is lost for good: ts-play forget-node.ts -i INVENTORY --node rabbit@c',
+      'rabbit@c is a member, but it is down and not in the inventory. If it is permanently lost: ts-play forget-node.ts -i INVENTORY --node rabbit@c',
     ]);
     const foreign = { members: [a, b, c, x] };
     const guest = { a: running('a', foreign), b: running('b', foreign), c: running('c', foreign) };
