@@ -31,6 +31,7 @@ import type { ProxyChange } from '../domain/rolling/proxy-change.ts';
 import { ALWAYS } from '../domain/rolling/sequence.ts';
 import { varsOf } from '../domain/vars-of.ts';
 import { askCheckedBroker, listensForVips, reachesBroker } from './client-tests.ts';
+import { requireSafeRollback } from './keepalived-rollback.ts';
 import { verifiedReload } from './reload.ts';
 
 const FILES = [CONFIG, USERS, PEM, CHECK_LOGIN, UNIT, ADMIN_UNIT, PROFILE];
@@ -47,6 +48,7 @@ export async function haproxyChange(context: StepContext<HaproxyVars>): Promise<
   const [routes, checkedPorts] = await Promise.all([
     routesOf(context, context.hosts),
     context.query(context.hosts.filter(managesKeepalived), askCheckedPort),
+    requireSafeRollback(context),
   ]);
   const hasBroker = !context.check && (await isAnyBrokerServing(context, routes));
   return {

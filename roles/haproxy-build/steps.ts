@@ -43,6 +43,7 @@ const configureAndStart: Step<HaproxyVars> = async (context) => {
 export const rolling: ProxySteps<HaproxyVars> = proxySteps({
   name: 'haproxy',
   pidFile: PID_FILE,
+  isAdopting: (vars) => vars.haproxy_adopt.length > 0,
   configure: together(openPorts, addAccount, install, configureAndStart),
   changeOf: async (context) => (await import('./change.ts')).haproxyChange(context),
 });

@@ -9,6 +9,7 @@ import { collect } from './run/collect.ts';
 import { awaitFaultEnd, injectFaults } from './run/inject.ts';
 import { type Context, type RunStep, runOf, startedRun } from './run/run.ts';
 import { settle, stop } from './run/settle.ts';
+import { markRun } from './run/unstarted.ts';
 import { scenarioNamed } from './scenarios.ts';
 import { CLIENT } from './site.ts';
 
@@ -25,8 +26,11 @@ export const proofRun = defineOperation({
   params: runParams,
   validate: ({ scenario }) => void scenarioNamed(scenario),
   // A fault in addition to a drain is an outage. A preflight would not stop the runs, because their plays have `always`.
-  gates: ({ brokers, proxies }) => [
-    noDrainedHosts(({ group }) => [...new Set([...group(brokers), ...group(proxies)])]),
+  gates: ({ brokers, proxies, scenario, run }) => [
+    noDrainedHosts(async (context) => {
+      await markRun(context, runName({ scenario, run }), 'unstarted');
+      return [...new Set([...context.group(brokers), ...context.group(proxies)])];
+    }),
   ],
   steps(params) {
     const ofRun = (name: string, tasksOf: RunStep, find: typeof runOf | typeof startedRun = startedRun) =>

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
-import { check, defineOperation, file, inputError, sh, step } from '../../lib/index.ts';
+import { check, defineOperation, file, inputError, PlayError, sh, step } from '../../lib/index.ts';
 import { ledgerOf } from './ledger/ledger.ts';
 import { renderPage } from './ledger/page.ts';
 import type { RunRecord } from './ledger/record.ts';
 import { renderLedger } from './ledger/render.ts';
 import { verdictParams } from './params.ts';
+import { unstartedRuns } from './run/unstarted.ts';
 
 /** Writes the ledger of all runs, and checks that no message was lost. */
 export const proofVerdict = defineOperation({
@@ -24,8 +25,16 @@ export const proofVerdict = defineOperation({
     step('write the ledger', async (context) => {
       const [controller] = context.hosts;
       if (context.check || controller === undefined) return;
+      const unstarted = await unstartedRuns(context);
+      const started = names.filter((name) => !unstarted.includes(name));
+      if (started.length === 0 && unstarted.length > 0)
+        throw new PlayError({
+          kind: 'failed',
+          what: 'no run of the proof has started, so there is no new ledger',
+          next: 'correct the errors of the runs, and run this again',
+        });
       const records: RunRecord[] = [];
-      for (const name of names) {
+      for (const name of started) {
         const answers = await context.query([controller], {
           name: `the record of ${name}`,
           fresh: true,

@@ -22,6 +22,8 @@ import type { Rollout } from './proxy-rollout.ts';
 interface ProxyService<V> {
   readonly name: ServiceName;
   readonly pidFile: string;
+  /** Whether the run may take over a service that has another PID file. */
+  isAdopting?(vars: V): boolean;
   /** Installs, configures and starts the service. */
   readonly configure: Step<V>;
   /** Called only if a running service changes. */
@@ -45,7 +47,6 @@ export interface ProxySteps<V> {
 
 export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
   const { name } = service;
-  const askState = stateFact(service);
   const progress = defineHandoff<Progress<V>>({
     name: `change of ${name}`,
     from: `the role ${name}-build`,
@@ -58,6 +59,10 @@ export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
       (await progressOf(context)).rollout?.[stage](context) ?? (() => []);
   return {
     async changeStandby(context) {
+      const askState = stateFact(
+        service,
+        context.hosts.some(({ vars }) => service.isAdopting?.(vars)),
+      );
       const [layout, states] = await Promise.all([
         service.configure(context),
         context.query(context.hosts, askState),
@@ -88,11 +93,12 @@ export function proxySteps<V>(service: ProxyService<V>): ProxySteps<V> {
   };
 }
 
-/** Starts no process. HAProxy keeps running on a drained host. */
-function stateFact<V>({ name, pidFile }: ProxyService<V>): Fact<ServiceState> {
+/** Starts no process, except for a takeover. HAProxy keeps running on a drained host. */
+function stateFact<V>({ name, pidFile }: ProxyService<V>, isAdopting: boolean): Fact<ServiceState> {
+  const isActive = isAdopting ? sh`systemctl is-active -q ${name}` : sh`false`;
   return defineFact({
     name: `state of ${name}`,
-    script: sh`if [ -e ${pidFile} ]; then echo running; fi
+    script: sh`if [ -e ${pidFile} ] || ${isActive}; then echo running; fi
 if [ -d ${backupDirectory(name)} ]; then echo unfinished; fi
 if ${isDrained}; then echo drained; fi`,
     parse: ({ stdout }) => ({

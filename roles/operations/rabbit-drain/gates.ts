@@ -1,6 +1,7 @@
-import type { Gate } from '../../../lib/index.ts';
+import { defineFact, type Gate, sh } from '../../../lib/index.ts';
 import { virtualAddresses } from '../../domain/keepalived/instances.ts';
 import { keepsDeadLetters } from '../../domain/rabbitmq/dead-letters/gate.ts';
+import { brokerWord } from '../../domain/rabbitmq/erlang/writer.ts';
 import { askHealth } from '../../domain/rabbitmq/facts/health.ts';
 import { restartable } from '../../domain/rabbitmq/gates/foreign.ts';
 import { notTheLastServer } from '../../domain/rabbitmq/rolling/last-server.ts';
@@ -21,9 +22,13 @@ export function drainGates(node: string, proxyGroup: string): readonly Gate[] {
   return [
     canHandOver(node, proxyGroup),
     ...proxyGates(proxyGroup, WITHIN),
-    ...[restartable(), keepsDeadLetters, notTheLastServer(node, proxyGroup), clusterSurvives(node)].map(
-      forBroker,
-    ),
+    ...[
+      restartable(),
+      hasMaintenanceMode(node),
+      keepsDeadLetters,
+      notTheLastServer(node, proxyGroup),
+      clusterSurvives(node),
+    ].map(forBroker),
   ];
 }
 
@@ -54,5 +59,31 @@ function clusterSurvives(node: string): Gate {
     at: ['before'],
     within: WITHIN,
     check: async ({ query }) => risksOfDrain((await query([{ name: node }], askHealth)).get(node)),
+  };
+}
+
+/** Only maintenance mode closes the broker's connections. Another gate rejects a broker that does not answer. */
+function hasMaintenanceMode(node: string): Gate {
+  const askSupport = defineFact({
+    name: 'support for maintenance mode',
+    script: sh`${brokerWord<[]>('words:maintenance_support')()}
+echo "$answer"`,
+    parse: ({ stdout }) => stdout.trim(),
+  });
+  return {
+    name: 'the broker has maintenance mode',
+    at: ['before'],
+    async check({ query }) {
+      const support = (await query([{ name: node }], askSupport)).get(node);
+      if (support === 'disabled')
+        return [
+          `maintenance mode is disabled: run rabbitmqctl enable_feature_flag maintenance_mode_status on ${node} first`,
+        ];
+      return support === 'missing'
+        ? [
+            `RabbitMQ on ${node} has no working maintenance mode: upgrade it with ts-play upgrade-rolling.ts, or use ts-play reboot-rolling.ts instead`,
+          ]
+        : [];
+    },
   };
 }

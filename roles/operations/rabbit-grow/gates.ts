@@ -1,6 +1,7 @@
 import type { Gate } from '../../../lib/index.ts';
 import { askBroker } from '../../domain/rabbitmq/facts/snapshot.ts';
 import { healthOf } from '../../domain/rabbitmq/gates/cluster.ts';
+import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { clusterProblems } from '../../domain/rabbitmq/rules/safety.ts';
 
 /**
@@ -12,6 +13,8 @@ export function readyToGrow(host: string): Gate {
     name: `the cluster is healthy before ${host} joins`,
     at: ['before'],
     async check(context) {
+      const drained = await noDrainedPlayHosts.check(context);
+      if (drained.length > 0) return drained;
       const views = await healthOf(context);
       views.delete(host);
       const newNode = (await context.query([{ name: host }], askBroker)).get(host);

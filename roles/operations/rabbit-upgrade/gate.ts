@@ -1,6 +1,7 @@
 import { type Gate, type HostView, sh } from '../../../lib/index.ts';
 import { answersOf } from '../../domain/migration/answer.ts';
 import { noMigrationInPlace } from '../../domain/migration/progress/unfinished.ts';
+import { noDrainedPlayHosts } from '../../domain/rabbitmq/gates/drained.ts';
 import { compareVersions, plainVersion } from '../../domain/rabbitmq/rules/versions.ts';
 import { joinSettings } from '../../domain/rabbitmq/settings/join.ts';
 import { askFlags, type Flags } from './flags.ts';
@@ -19,6 +20,8 @@ export function canUpgrade(packageName: string | readonly string[], version: str
     name: 'the upgrade to the new version is possible',
     at: ['before'],
     async check(context) {
+      const drained = await noDrainedPlayHosts.check(context);
+      if (drained.length > 0) return drained;
       const { playHosts, query } = context;
       const [checked, [known], usage, migrating] = await Promise.all([
         Promise.all(playHosts.map((host) => checkHost(context, host, [packageName].flat(), version))),

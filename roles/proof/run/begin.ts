@@ -8,6 +8,7 @@ import { CONTROL_VHOST } from '../queues.ts';
 import { CLIENT, entering, labOf } from '../site.ts';
 import { waitForRecovery } from './recovery.ts';
 import { type Context, type Run, type RunStep, runningBroker } from './run.ts';
+import { markRun } from './unstarted.ts';
 
 /** The clients' time limit in seconds, in addition to the fault and the recovery. */
 const EXTRA_SECONDS = 900;
@@ -31,6 +32,7 @@ export const cleanUp: RunStep = ({ work, hosts }) => [
 /** Waits for a healthy cluster, then starts the clients and the recording of the virtual address. */
 export const begin: RunStep = async (run, context) => {
   const { own, work, scenario, seconds, brokers, proxies, front } = run;
+  await markRun(context, run.name, 'started');
   const state = context.check ? undefined : await healthyState(context, run);
   if (state === undefined && !context.check) return [];
   const first = runningBroker(state, brokers);

@@ -44,9 +44,16 @@ look() ->
             Ref = monitor(process, Pause),
             clients:close(),
             receive {'DOWN', Ref, _, _, _} -> ok end,
-            rabbit:is_running() andalso rabbit_maintenance:resume_all_client_listeners(),
+            rabbit:is_running() andalso resume(),
             {stopped, {started, _}} = {rabbit_boot_state:get(), init:get_status()},
             start_again()
+    end.
+
+%% The start has ended maintenance mode without systemd, so the drop-in file of drain.ts had no effect.
+resume() ->
+    case filelib:is_regular("/etc/systemd/system/rabbitmq-server.service.d/ts-play-drained.conf") of
+        true -> rabbit_maintenance:drain();
+        false -> rabbit_maintenance:resume_all_client_listeners()
     end.
 
 %% Only if a majority runs without this node, so that never all nodes restart. It asks only nodes that are

@@ -16,3 +16,6 @@ export function noDrainedHosts(
     },
   };
 }
+
+/** The same gate for all hosts of the play. */
+export const noDrainedPlayHosts: Gate = noDrainedHosts(({ playHosts }) => playHosts);

@@ -1,12 +1,19 @@
 %% Short answers that the scripts of changes need.
 -module(words).
--export([maintenance/0, node_type/0, cluster_id/0, password_digest/1]).
+-export([maintenance/0, maintenance_support/0, node_type/0, cluster_id/0, password_digest/1]).
 
 %% `none` for versions without maintenance mode, or in which it is broken.
 maintenance() ->
     case rabbit_misc:version() =/= "3.11.17" andalso code:ensure_loaded(rabbit_maintenance) of
         {module, _} -> rabbit_maintenance:is_being_drained_consistent_read(node());
         _ -> none
+    end.
+
+maintenance_support() ->
+    case maintenance() =/= none andalso rabbit_feature_flags:list(disabled) of
+        false -> missing;
+        #{maintenance_mode_status := _} -> disabled;
+        _ -> available
     end.
 
 node_type() -> rabbit_mnesia:node_type().

@@ -44,13 +44,12 @@ export const healthPorts = side((found) => found.healthPorts, wantedHealthPorts)
 
 export const clientPorts = side(({ fronts }) => fronts, frontsOf);
 
-export const bindAddresses = side(
-  ({ addresses }) => addresses,
-  ({ setting }) => {
-    const listed = setting(haproxySettings, 'haproxy_front_addresses');
-    return listed.length > 0 ? [...listed] : [setting(haproxySettings, 'haproxy_front_bind')];
-  },
-);
+export function bindAddressesOf({ setting }: HostView): readonly string[] {
+  const listed = setting(haproxySettings, 'haproxy_front_addresses');
+  return listed.length > 0 ? [...listed] : [setting(haproxySettings, 'haproxy_front_bind')];
+}
+
+export const bindAddresses = side(({ addresses }) => addresses, bindAddressesOf);
 
 /** The ports of the brokers' plugins to which HAProxy sends clients. They are the same for all brokers. */
 export const usedPluginPorts = side<readonly PluginPort[]>(

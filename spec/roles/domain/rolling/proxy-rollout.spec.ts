@@ -4,6 +4,7 @@ import { isRescue } from '../../../../lib/model/flow/block.ts';
 import { watchVips } from '../../../../roles/domain/keepalived/vip.ts';
 import { proxySteps } from '../../../../roles/domain/rolling/proxy-steps.ts';
 import { knownHost } from '../../../known-host.ts';
+import { inEveryShell } from '../../../support/sandbox.ts';
 import { context } from '../rabbitmq/nodes.ts';
 
 const VIPS = ['192.0.2.200', '192.0.2.201'];
@@ -150,5 +151,34 @@ describe('the watch of the virtual IPs', () => {
     assert.deepEqual((await watchVips(run, VIPS, { within: 0, stableFor: 60 })).wrong, [
       { vip: VIPS[0], holders: [] },
     ]);
+  });
+});
+
+inEveryShell('the takeover of a service with another PID file', (box) => {
+  it('has a rollback', async () => {
+    box().rebase('/var/lib/ts-play');
+    box().standIn('systemctl');
+    const base = contextOf(['a'], () => '');
+    const layout = await proxySteps<NoVars>({
+      name: 'haproxy',
+      pidFile: box().path('pid'),
+      isAdopting: () => true,
+      configure: () => () => [task('write')],
+      changeOf: async () => ({
+        isSimultaneous: false,
+        turnOf: ({ tasks }) => ({ paths: [], activate: sh`:`, change: tasks }),
+      }),
+    }).changeStandby({
+      ...base,
+      differing: async (_, tasks) => tasks,
+      query: async (hosts, fact) =>
+        fact.name === 'state of haproxy'
+          ? new Map([['a', fact.parse(await box().run(fact.script))]])
+          : base.query(hosts, fact),
+    });
+    assert.equal(
+      base.hosts.flatMap(layout).find(isRescue)?.title,
+      'restore the previous configuration of haproxy',
+    );
   });
 });

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Gate } from '../../../../lib/index.ts';
 import { reportPlay } from '../../../../roles/operations/rabbit-blue-green/report.ts';
+import { readyToGrow } from '../../../../roles/operations/rabbit-grow/gates.ts';
 import { stay } from '../../../../roles/operations/rabbit-leave/stay.ts';
 import { migrationPlays } from '../../../../roles/operations/rabbit-migrate/index.ts';
-import { proofRun } from '../../../../roles/proof/index.ts';
+import { canUpgrade } from '../../../../roles/operations/rabbit-upgrade/gate.ts';
+import { proofRun, proofVerdict } from '../../../../roles/proof/index.ts';
 import { type Clusters, simulation } from '../rabbit-blue-green/clusters.ts';
 import { leavingNode } from '../rabbit-leave/leavers.ts';
 
@@ -30,6 +32,24 @@ describe('a drained host', () => {
         `${drained} is drained: run ts-play undrain.ts --node ${drained} first`,
       ]);
     });
+
+  for (const [playbook, gate] of [
+    ['scale-out.ts', readyToGrow('new')],
+    ['upgrade-rolling.ts', canUpgrade('rabbitmq-server', undefined)],
+  ] as const)
+    it(`is rejected by ${playbook}`, async () => {
+      const { context } = simulation({ drained: 'old' });
+      assert.deepEqual(await gate.check({ ...context, moment: 'before', next: [], roles: [] }), [
+        'old is drained: run ts-play undrain.ts --node old first',
+      ]);
+    });
+
+  it('does not make prove.ts report an earlier ledger', async () => {
+    const { context, run } = simulation({ drained: 'new' });
+    for (const gate of proof ?? []) await gate.check({ ...context, moment: 'before', next: [], roles: [] });
+    const roles = [proofVerdict({ ledger: '/proof', runs: ['kill-leader-1'] })];
+    await assert.rejects(run([{ name: 'verdict', hosts: 'localhost', roles }]), /no new ledger/);
+  });
 
   it('does not prevent migrate-queues.ts --open', async () => {
     assert.deepEqual(await reasons(inPlace(true), { drained: 'old' }), []);

@@ -91,3 +91,17 @@ describe('the drain of a broker', () => {
   for (const [title, [view, reason]] of Object.entries(CASES))
     it(title, () => assert.match(risksOfDrain(health(view)).join(), reason));
 });
+
+describe('the gate for maintenance mode', () => {
+  const gate = rabbitDrain({ node: 'b' }).gates?.find(({ name }) => name.includes('maintenance mode'));
+  for (const [support, reason] of Object.entries({
+    available: /^$/,
+    disabled: /enable_feature_flag/,
+    missing: /upgrade-rolling/,
+  }))
+    it(`recognizes that the mode is ${support}`, async () => {
+      const run = contextOf({ 'support for maintenance mode': support });
+      const next = [knownHost('b', { groups: ['brokers'] })];
+      assert.match(String(await gate?.check({ ...run, moment: 'before', next, roles: [] })), reason);
+    });
+});
