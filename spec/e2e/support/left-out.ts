@@ -27,8 +27,8 @@ const publish = (host: string, queue: string, payload: string, headers: object =
     properties: { delivery_mode: 2, headers },
   });
 
-async function drain(queue: string): Promise<readonly string[]> {
-  const wanted = { count: 50, ackmode: 'ack_requeue_false', encoding: 'auto' };
+async function getMessages(queue: string, { requeue = false } = {}): Promise<readonly string[]> {
+  const wanted = { count: 50, ackmode: `ack_requeue_${requeue}`, encoding: 'auto' };
   const messages: { payload: string }[] = JSON.parse(
     await api(KEPT, 'POST', `queues/%2F/${queue}/get`, wanted),
   );
@@ -122,11 +122,14 @@ export function describeLeftOut(): void {
         assert.equal(refused.code, 2);
         assert.match(troubles(refused), /start-cluster\.ts -i INVENTORY --rejoin hadoop003 /);
       }
+      // Until the stale leader notices that its mirrors are gone, RabbitMQ sends them a copy of each message.
+      const onMajority = await getMessages('both', { requeue: true });
+      assert.match(onMajority.join(), /^kept(,stale)?$/);
       const played = await shipped('start-cluster.ts', '--rejoin', STALE);
       assert.equal(played.code, 0, troubles(played));
       await isWhole();
-      assert.deepEqual(await drain('both'), ['kept', 'stale']);
-      assert.deepEqual(await drain('new'), ['stale', 'only there']);
+      assert.deepEqual(await getMessages('both'), [...onMajority, 'stale']);
+      assert.deepEqual(await getMessages('new'), ['stale', 'only there']);
     });
 
     it('joins again by itself with pause_minority, also after a restart of its service', async () => {
