@@ -15,6 +15,8 @@ import { makeResult, recordSkip, timeLine } from './results.mjs';
 
 /** @import { Result } from './results.mjs' */
 
+const MAX_REASON_LENGTH = 500;
+
 /**
  * With several jobs, each file shows its output when it has ended.
  * @param {readonly string[]} files
@@ -55,7 +57,10 @@ function collect(runner, results) {
     resultOf(test).seconds += secondsOf(test);
   });
   runner.on('fail', (test, error) => {
-    const [reason] = String(error?.message ?? error).split('\n');
+    // The lines after the first one have the actual and the expected value.
+    const reason = String(error?.message ?? error)
+      .replaceAll(/\s+/g, ' ')
+      .slice(0, MAX_REASON_LENGTH);
     resultOf(test).failures.push(`${test.fullTitle()}: ${reason}`);
     resultOf(test).seconds += secondsOf(test);
   });

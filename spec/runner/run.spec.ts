@@ -69,6 +69,11 @@ describe('npm test -- rest', () => {
     });
   }
 
+  it('shows more than the first line of an error in the summary', () => {
+    writeSpec('two', "throw new Error('values differ:\\n  1 is not 2')");
+    assert.match(rest().stdout, /^FAILED: .*values differ: 1 is not 2$/m);
+  });
+
   it('repeats only what has not passed, and counts the earlier results', () => {
     writeSpec('two', "throw new Error('planted')");
     rest();
