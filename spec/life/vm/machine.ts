@@ -25,8 +25,11 @@ export const PATIENCE = 1800;
 
 const CONSOLE = join(VM_CACHE, 'console.log');
 
+/** Under nested virtualization, `/dev/kvm` can exist although no guest boots with it. */
+const HAS_KVM = existsSync('/dev/kvm') && process.env['TS_PLAY_TEST_KVM'] !== 'false';
+
 /** Without KVM the machine's clock counts instructions, so that none of its time limits expires because this machine is busy. */
-const ACCELERATOR = existsSync('/dev/kvm') ? ['-accel', 'kvm'] : ['-accel', 'tcg', '-icount', 'shift=1'];
+const ACCELERATOR = HAS_KVM ? ['-accel', 'kvm'] : ['-accel', 'tcg', '-icount', 'shift=1'];
 
 /**
  * The kernel has a driver for NVMe, so it needs no initrd. On busy cores, its watchdogs would take a pause for a hang.
