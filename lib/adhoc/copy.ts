@@ -37,7 +37,7 @@ function copyTasks({ from, to, backup, ...attributes }: Copy): readonly Task[] {
   if (stats === undefined) {
     throw inputError(`there is no file ${from} on this machine`, {
       why: 'copy sends a file to the hosts',
-      next: 'to copy a file from the hosts: ts-play fetch PATTERN FILE FOLDER/',
+      next: 'to copy a file from the hosts: ts-play fetch PATTERN FILE DIRECTORY/',
     });
   }
   try {

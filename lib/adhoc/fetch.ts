@@ -47,14 +47,14 @@ function cantSave(to: string, thrown: unknown): PlayError {
     kind: 'failed',
     what: `can't save ${to} on this machine`,
     why: messageOf(thrown),
-    next: 'use another folder: ts-play fetch PATTERN FILE FOLDER',
+    next: 'use another directory: ts-play fetch PATTERN FILE DIRECTORY',
   });
 }
 
 /** @throws PlayError for a host whose name would lead out of the folder */
 function localPath(folder: string, host: string, file: string): string {
   if (host === '.' || host === '..' || host.includes('/')) {
-    throw inputError(`the host's name can't be the name of a folder: ${JSON.stringify(host)}`);
+    throw inputError(`the host's name can't be the name of a directory: ${JSON.stringify(host)}`);
   }
   return join(folder, host, file);
 }

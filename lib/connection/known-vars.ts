@@ -91,7 +91,7 @@ const UNSUPPORTED: Readonly<Record<string, Unsupported>> = {
   },
   ansible_ssh_executable: {
     is: 'warning',
-    next: 'ts-play has an SSH client of its own; ansible_connection: openssh uses this program',
+    next: 'ts-play has a built-in SSH client; ansible_connection: openssh uses this program',
     same: ['ssh', '/usr/bin/ssh'],
   },
   ansible_shell_type: { is: 'warning', next: 'tasks always run in sh', same: ['sh'] },

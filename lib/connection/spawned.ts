@@ -97,7 +97,7 @@ function notStarted(program: string, cause: NodeJS.ErrnoException): PlayError {
     kind: 'unreachable',
     what: isMissing ? `${program} is not installed on the controller` : `can't start ${program}`,
     why: cause.message,
-    next: isMissing ? `install ${program}, or add its folder to the PATH` : undefined,
+    next: isMissing ? `install ${program}, or add its directory to the PATH` : undefined,
     cause,
   });
 }

@@ -103,7 +103,7 @@ export class HostBatches {
       throw new PlayError({
         kind: 'unreachable',
         what: `opening a shell on the host timed out after ${seconds} s`,
-        next: `check whether 'ssh HOST true' hangs too; causes are a home folder on an unreachable server or a full process table`,
+        next: `check whether 'ssh HOST true' hangs too; causes are a home directory on an unreachable server or a full process table`,
         where: { host },
         cause: error,
       });
@@ -154,7 +154,7 @@ export class HostBatches {
     if (ending === 'died' && frames.running === undefined) {
       const next =
         frames.exit === 127
-          ? 'add the folder of the program timeout, of coreutils, to the PATH of the login'
+          ? 'add the directory of the timeout program (coreutils) to the PATH of the login'
           : undefined;
       throw this.failed("the host can't run the batch", frames.outside || 'it printed no message', next);
     }

@@ -41,7 +41,7 @@ export async function claimFolder(
   const reply = (await changes.make([part], seconds, options)).frames.reply(part.id);
   if (reply?.code !== 0)
     throw changes.failed(
-      "can't create a folder for uploads in /var/tmp or /tmp",
+      "can't create a directory for uploads in /var/tmp or /tmp",
       reply?.stderr || 'no answer',
     );
   const [path = '', inner] = reply.stdout.split('\n');

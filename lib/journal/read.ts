@@ -40,7 +40,7 @@ export async function readRun(
 export async function runIds(folder: string): Promise<readonly number[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
-    throw inputError(`can't read the folder of the journals: ${folder}`, { why: error.message });
+    throw inputError(`can't read the journal directory: ${folder}`, { why: error.message });
   });
   return idsIn(names);
 }

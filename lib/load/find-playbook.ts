@@ -81,7 +81,7 @@ function missing(given: string, path: string): PlayError {
 function isFolder(given: string, path: string): PlayError {
   const [first, ...others] = codeIn(path).map((name) => join(given, name));
   const more = others.length < MOST_NAMES ? others : [...others.slice(0, MOST_NAMES - 1), '…'];
-  return inputError(`the playbook is a folder: ${given}`, {
+  return inputError(`the playbook is a directory: ${given}`, {
     next:
       first === undefined
         ? 'give the path of a .ts file'

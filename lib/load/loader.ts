@@ -72,7 +72,7 @@ export function loadTimer(file: string, stop: (error: PlayError) => void): NodeJ
   const seconds = loadSeconds();
   const what = `the playbook did not load within ${seconds} seconds`;
   const why = 'its code is still waiting for something';
-  const next = `add a time limit to what it waits for, or allow more seconds: ${LOAD_VARIABLE}=${seconds * 5}`;
+  const next = `add a timeout to what it waits for, or allow more seconds: ${LOAD_VARIABLE}=${seconds * 5}`;
   return setTimeout(
     () => stop(inputError(what, { where: { file }, why, next })),
     Math.min(seconds * 1000, MOST_MS),

@@ -19,7 +19,7 @@ const SETTINGS: Kinds<ProjectConfig> = {
   diff: flag,
   acceptNew: flag,
   undo: UNDO,
-  journal: [(value) => value === false || filled[0](value), 'a folder or false'],
+  journal: [(value) => value === false || filled[0](value), 'a directory or false'],
 };
 export const settingNames = Object.keys(SETTINGS) as readonly (keyof ProjectConfig)[];
 

@@ -274,7 +274,7 @@ function fullForm({ defaults, varsFiles, tasks, ...rest }: AnyRole, place: RoleS
     )
       throw refuse(
         `${key} of role ${name} is not a path or a list of paths`,
-        `write ${key}: 'folder/main.yml'`,
+        `write ${key}: 'directory/main.yml'`,
       );
   const own = locate(place.file, files, varsFiles);
   const source = (!own.files && rest.source) || { name, place, hasPrefix: rest.prefix !== undefined, ...own };

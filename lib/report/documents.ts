@@ -33,7 +33,7 @@ export async function writeDocument({ path, text }: RunDocument, run: RecordedRu
 /** Better before a run than after it. @throws PlayError `input` if the file can't be written */
 export function refuseUnwritable({ path }: RunDocument): void {
   const found = statSync(path, { throwIfNoEntry: false });
-  if (found?.isDirectory()) throw unwritable(path, new Error('it is a folder'));
+  if (found?.isDirectory()) throw unwritable(path, new Error('it is a directory'));
   try {
     accessSync(found === undefined ? dirname(path) : path, constants.W_OK);
   } catch (thrown) {
@@ -44,6 +44,6 @@ export function refuseUnwritable({ path }: RunDocument): void {
 function unwritable(path: string, thrown: unknown): PlayError {
   return inputError(`can't write ${path}`, {
     why: messageOf(thrown),
-    next: 'name a file in an existing folder',
+    next: 'name a file in an existing directory',
   });
 }

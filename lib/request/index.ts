@@ -67,7 +67,7 @@ export function resumeRun(
     const { start, file } = recorded;
     if (start.folder !== process.cwd())
       throw inputError(`can't resume run ${run} here: its paths start in ${start.folder}`, {
-        next: 'start the program in that folder',
+        next: 'start the program in that directory',
       });
     return openJob(requestOf(start, { ...changes, resume: resolve(file) }), {
       ...context,

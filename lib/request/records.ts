@@ -74,7 +74,8 @@ export function recordsOf(
   async function endJournal(): Promise<Omit<Recorded, 'unwritten'>> {
     const failure = await writer?.end();
     if (failure !== undefined) {
-      const advice = 'TS_PLAY_JOURNAL=FOLDER chooses another folder, TS_PLAY_JOURNAL=false none';
+      const advice =
+        'TS_PLAY_JOURNAL=DIRECTORY selects another directory, TS_PLAY_JOURNAL=false disables journals';
       return { warning: `can't write the journal of this run: ${failure.message}\n  next: ${advice}` };
     }
     if (folder === undefined || writer?.id === undefined) return {};

@@ -2,7 +2,7 @@ import type { TaskEvent } from '../report/state.ts';
 import { isSameTask, type Predicted } from './compare.ts';
 
 const OTHER_KEY =
-  'the plan was made with another key, so secrets and the texts that contain them are not compared: give plan and apply the same TS_PLAY_HASH_KEY';
+  'the plan was made with another key, so secrets and the strings that contain them are not compared: give plan and apply the same TS_PLAY_HASH_KEY';
 
 /**
  * Today's prediction, with the plan's hashes of secrets wherever they can't be compared: if the plan has another key, or if each

@@ -70,7 +70,7 @@ export async function fingerprintOver(paths: readonly string[]): Promise<Fingerp
 export async function refuseOther({ program, files }: Fingerprint, worker: string): Promise<void> {
   if (program !== programPrint())
     throw new OtherCode(
-      inputError(`the worker ${worker} refuses the run: the fingerprint of its ts-play differs`, {
+      inputError(`the worker ${worker} rejects the run: the fingerprint of its ts-play differs`, {
         next: `install the same ts-play on both, and restart the worker; it has ${programPrint()}, the run needs ${program}`,
       }),
     );
@@ -79,7 +79,7 @@ export async function refuseOther({ program, files }: Fingerprint, worker: strin
   if (others.length === 0) return;
   const list = someOf(others, 5);
   throw new OtherCode(
-    inputError(`the worker ${worker} refuses the run: the fingerprint of the code differs in ${list}`, {
+    inputError(`the worker ${worker} rejects the run: the fingerprint of the code differs in ${list}`, {
       next: `give both the same files, for example with git pull in ${process.cwd()} of the worker`,
     }),
   );

@@ -57,6 +57,6 @@ export function own(what: string, path: string): string {
   if (inner !== undefined) return isAbsolute(path) ? inner : path;
   throw inputError(`the ${what} ${path} is outside the project`, {
     why: `workers use only the files of their checkout, which here is ${process.cwd()}`,
-    next: 'start ts-play in the top folder of the project, and keep the file in it',
+    next: 'start ts-play in the root directory of the project, and keep the file in it',
   });
 }

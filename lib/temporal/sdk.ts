@@ -76,7 +76,7 @@ export function unusable({ address, namespace }: Server, thrown: unknown): PlayE
     });
   const why = messageOf(thrown);
   if (status === STATUS.denied || status === STATUS.unauthenticated)
-    return inputError(`Temporal at ${address} refuses this client`, {
+    return inputError(`Temporal at ${address} rejects this client`, {
       why,
       next: 'set TEMPORAL_API_KEY, or TEMPORAL_TLS_CLIENT_CERT_PATH and TEMPORAL_TLS_CLIENT_KEY_PATH',
     });

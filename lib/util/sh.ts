@@ -274,7 +274,9 @@ function quoteValue(value: Exclude<Interpolated, Script> | undefined, quoting: Q
         : kind === 'null'
           ? 'write a default with ??'
           : 'convert it, as with String(…) or JSON.stringify(…)';
-    throw new Error(`a value in a script must be a text, a number or a list of them, not ${kind}: ${remedy}`);
+    throw new Error(
+      `a value in a script must be a string, a number or a list of them, not ${kind}: ${remedy}`,
+    );
   }
   const words: ScriptPart[] = [];
   for (const item of value) words.push(' ', ...quoteValue(item, quoting));

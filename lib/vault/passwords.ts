@@ -18,7 +18,7 @@ export function passwordFile(given: string, option: string): string {
   throw inputError(
     stats === undefined
       ? `there is no vault password file "${given}"`
-      : `the vault password file "${given}" is a folder`,
+      : `the vault password file "${given}" is a directory`,
     {
       where: { file: option },
       next: 'to be asked for the password: --ask-vault-pass, or --vault-id NAME@prompt',

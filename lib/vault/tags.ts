@@ -36,7 +36,7 @@ export function isSecretTag(tag: string | undefined): tag is string {
 export function taggedSecret(tag: string, text: unknown, where: Place): Secret {
   const make = TAGS[tag];
   if (make !== undefined && typeof text === 'string' && text !== '') return make(text, where);
-  throw inputError(`the tag ${tag} needs a text`, { where });
+  throw inputError(`the tag ${tag} needs a string`, { where });
 }
 
 /** Commands and relative paths start in the folder of the file that names them. */

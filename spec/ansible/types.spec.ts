@@ -44,7 +44,7 @@ describe('ts-play ansible', function () {
   after(() => project?.dispose());
 
   it('writes nothing without a module, or if one is refused', async () => {
-    await assert.rejects(ansible('add'), /no module is named/);
+    await assert.rejects(ansible('add'), /missing module name/);
     await assert.rejects(ansible('add', 'shop.tools.old', 'copy'), /copy is an action plugin/);
     assert.match(await ansible('add', '--check'), /is missing/);
     assert.equal(existsSync(project.path(FILE)), false);

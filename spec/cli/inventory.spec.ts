@@ -142,7 +142,7 @@ describe('ts-play inventory', () => {
   it('--explain shows every place that sets a variable, and which one counts', async () => {
     const text = await shown('--explain', 'site_port', 'web1', 'site.ts', '-e', 'site_port=1');
     const lines = text.trimEnd().split('\n');
-    assert.match(lines[0] ?? '', /^site_port of web1: set in \d places, the last one counts$/);
+    assert.match(lines[0] ?? '', /^site_port of web1: set in \d places, the last one takes precedence$/);
     assert.match(lines[1] ?? '', /^ {3}8000 +default of site +.*site\.ts:8:7$/);
     assert.match(text, /^ {3}8080 .* hosts\.yml:13:11$/m);
     assert.match(lines.at(-1) ?? '', /^-> 1 +the command line +-e$/);
@@ -164,7 +164,7 @@ describe('ts-play inventory', () => {
     place.write({ 'more.yml': '# colours\ncolor: "{{ inventory_hostname }}"\n' });
     const args = ['-i', 'templates.yml', '-e', 'color=red', '-e', '@more.yml', '--explain', 'color', 'one'];
     assert.deepEqual((await outputOf(place, inventoryCommand, ...args)).trimEnd().split('\n'), [
-      'color of one: set in 2 places, the last one counts',
+      'color of one: set in 2 places, the last one takes precedence',
       '   red                       the command line  -e',
       '-> {{ inventory_hostname }}  the command line  more.yml:2:1',
       '   = one',
@@ -210,7 +210,7 @@ describe('the places that set a variable', () => {
       { value: true, place: {}, from: 'host web1' },
     ];
     const lines = explained('v', 'web1', values).split('\n');
-    assert.equal(lines[0], 'v of web1: set in 3 places, the last one counts');
+    assert.equal(lines[0], 'v of web1: set in 3 places, the last one takes precedence');
     assert.match(lines[1] ?? '', /^ {3}a {2,}group all {2}hosts\.yml:3:3$/);
     assert.match(lines[2] ?? '', /^ {3}\{"long":"x+… {2}group web {2}group_vars\/web\.yml:1:3$/);
     assert.match(lines[3] ?? '', /^-> true {2,}host web1$/);

@@ -23,7 +23,7 @@ describe('a playbook that needs a variable from -e', () => {
     const { code, stdout, stderr } = await run('--list-hosts');
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^play text \(all\): 2 hosts\n {2}here\n {2}there\n/);
-    assert.match(stderr, /^warning: a run would be refused: .*site.mjs:4.*release is not set/m);
+    assert.match(stderr, /^warning: a run would be rejected: .*site.mjs:4.*release is not set/m);
   });
 
   it('lists its tasks without it, as far as they can be made', async () => {

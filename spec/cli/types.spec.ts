@@ -62,7 +62,7 @@ describe('ts-play types, with the role of the manual', function () {
   it('warns of a text from -e where the types promise a number', async () => {
     const args = ['site.ts', '-i', 'hosts.yml', '--syntax-check', '-e', 'shop_copy=1', '-e', '{"shop_n": 1}'];
     const { stdout, stderr } = await place.run(...args);
-    assert.deepEqual((stdout + stderr).match(/-e \w+=… gives a text/g), ['-e shop_copy=… gives a text']);
+    assert.deepEqual((stdout + stderr).match(/-e \w+=… gives a string/g), ['-e shop_copy=… gives a string']);
   });
 
   it('reports stale types', async () => {

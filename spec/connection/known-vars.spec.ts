@@ -79,7 +79,7 @@ describe('names of connection variables', () => {
 
   it('that have no effect cause a warning with their place', () => {
     assert.deepEqual(judgeNames(host({ ansible_ssh_executable: '/opt/ssh' })), [
-      'ansible_ssh_executable (hosts.yml:1) has no effect: ts-play has an SSH client of its own; ansible_connection: openssh uses this program',
+      'ansible_ssh_executable (hosts.yml:1) has no effect: ts-play has a built-in SSH client; ansible_connection: openssh uses this program',
     ]);
     assert.deepEqual(
       judgeNames(host({ ansible_ssh_executable: '/usr/bin/ssh', ansible_shell_type: 'sh' })),

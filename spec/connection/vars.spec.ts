@@ -123,10 +123,10 @@ describe('connection variables', () => {
 
   it('refuse a key that is a folder', () => {
     const { what, where } = mistake({ ansible_user: 'x', ansible_ssh_private_key_file: '/etc' });
-    assert.equal(what, 'the private key /etc is a folder');
+    assert.equal(what, 'the private key /etc is a directory');
     assert.equal(where.line, 2);
     assert.throws(() => checkConnectionVars(host({}), { privateKeyFile: '/etc' }), {
-      what: 'the private key /etc is a folder',
+      what: 'the private key /etc is a directory',
       next: 'correct --private-key',
     });
   });

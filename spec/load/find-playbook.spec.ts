@@ -47,11 +47,14 @@ describe('findPlaybook', () => {
 
   it('lists the playbooks of a folder', () => {
     assert.deepEqual(refused('some'), [
-      'the playbook is a folder: ~/some',
+      'the playbook is a directory: ~/some',
       'give one of its files: ts-play ~/some/a.ts -i inventory.yml\nothers are ~/some/b.mjs',
     ]);
     for (const name of ['none', 'folder.ts'])
-      assert.deepEqual(refused(name), [`the playbook is a folder: ~/${name}`, 'give the path of a .ts file']);
+      assert.deepEqual(refused(name), [
+        `the playbook is a directory: ~/${name}`,
+        'give the path of a .ts file',
+      ]);
   });
 
   it('accepts YAML', () => {

@@ -22,12 +22,12 @@ export function ansibleCommand({ exit }: CommandContext): Command {
   ansible
     .command('add')
     .description(`writes the types of modules' arguments and results to ${FILE}`)
-    .argument('[modules...]', 'their names; those that the file has are written again')
+    .argument('[modules...]', 'module names; modules already in the file are regenerated')
     .option('--check', 'write nothing; exit code 2 if a module is missing in the file, or stale')
     .action((given: readonly string[], { check }: { readonly check?: true }) => {
       const names = [...added(), ...given];
       if (names.length === 0 && !check)
-        throw inputError('no module is named', { next: 'ts-play ansible add community.general.ini_file' });
+        throw inputError('missing module name', { next: 'ts-play ansible add community.general.ini_file' });
       if (!check) return write(names);
       const fault = faultOf(given);
       writeOut(`${fault ?? `${FILE} is up to date`}\n`);

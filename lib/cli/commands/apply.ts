@@ -6,7 +6,7 @@ import { requestFields } from '../options/request.ts';
 import { runCommand } from '../run-command.ts';
 
 const HELP = `
-It has the options of the plan, unless you give others. Type it in the same folder as the plan. A host that has changed since the plan
+It has the options of the plan, unless you give others. Run it in the same directory as the plan. A host that has changed since the plan
 was made fails, and nothing is changed there.`;
 
 /** `ts-play apply`. */

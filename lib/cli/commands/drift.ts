@@ -22,7 +22,7 @@ Parameters of the playbook are given with -e name=value.`;
 /** `ts-play drift`. */
 export function driftCommand({ args, exit }: CommandContext): Command {
   const command = new Command('drift')
-    .argument('<playbook>', 'the playbook that describes the wanted state')
+    .argument('<playbook>', 'the playbook that describes the desired state')
     .addHelpText('after', HELP)
     .action(async (given: string, flags: RunFlags) => {
       const how = { args, usage: `ts-play drift ${given}`, reporter: driftReporter };

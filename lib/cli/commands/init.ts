@@ -25,7 +25,7 @@ interface KeyFlags {
 export function initCommand({ shipped, exit }: CommandContext): Command {
   const { templates = [] } = shipped;
   const command = new Command('init')
-    .argument('[folder]', 'where to create it; existing files are never overwritten', '.')
+    .argument('[directory]', 'where to create it; existing files are never overwritten', '.')
     .addOption(
       new Option('--template <name>', 'a project for shipped playbooks, instead of a small example').choices(
         templates.map(({ name }) => name),
@@ -35,7 +35,7 @@ export function initCommand({ shipped, exit }: CommandContext): Command {
     for (const { name, value, description } of template.options)
       command.option(`--${name} <${value}>`, `${template.name}: ${description}`);
   command
-    .option('--accept-new', "save the keys of a template's new hosts without a question")
+    .option('--accept-new', "save the keys of a template's new hosts without prompting")
     .option('--no-host-keys', "don't contact a template's hosts to offer their keys");
   return command.action(async (folder: string, flags: Answers & KeyFlags) => {
     const { acceptNew, hostKeys, ...answers } = flags;

@@ -8,12 +8,15 @@ import { addSourceOptions } from '../project/sources.ts';
 export function inventoryCommand({ shipped }: CommandContext): Command {
   const command = new Command('inventory')
     .usage('--list | --host <name> | --graph [group] | --explain <variable> <host>  [playbook] [options]')
-    .argument('[words...]', 'a playbook: adds the variables next to it, and those of its roles')
+    .argument('[words...]', 'a playbook: adds the variables next to it, and the variables of its roles')
     .option('--list', 'all groups, hosts and variables as JSON, in the format of ansible-inventory')
     .option('--host <name>', 'the variables of one host as JSON')
     .option('--graph [group]', 'the tree of groups and hosts')
     .option('--vars', 'with --graph: also the variables')
-    .option('--explain <variable>', 'every place that sets a variable of a host, and which one counts')
+    .option(
+      '--explain <variable>',
+      'every place that sets a variable of a host, and which one takes precedence',
+    )
     .action(async (words: readonly string[], flags: InventoryFlags) => {
       writeOut(`${await showInventory(words, flags, shipped)}\n`);
     });

@@ -74,7 +74,7 @@ export function labCommand(): Command {
     });
 
   named(lab.command('enter'))
-    .description("run a command of this machine in the lab's network")
+    .description("run a local command in the lab's network")
     .usage('[--name <lab>] -- <command...>')
     .argument('<command...>')
     .action(async (command: string[], { name }: Named) => {

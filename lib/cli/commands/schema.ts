@@ -8,7 +8,7 @@ import { usedBy } from '../schema/project-schema.ts';
 /** `ts-play schema`. */
 export function schemaCommand({ shipped }: CommandContext): Command {
   return new Command('schema')
-    .argument('[playbooks...]', 'default: all in this folder and in playbooks/')
+    .argument('[playbooks...]', 'default: all in this directory and in playbooks/')
     .option('--vars', 'the schema for files in group_vars and host_vars')
     .addHelpText(
       'after',

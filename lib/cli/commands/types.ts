@@ -20,14 +20,14 @@ import { addSourceOptions, type SourceFlags } from '../project/sources.ts';
 /** `ts-play types`. */
 export function typesCommand({ shipped, exit }: CommandContext): Command {
   const command = new Command('types')
-    .argument('[playbooks...]', 'default: all in this folder and in playbooks/')
+    .argument('[playbooks...]', 'default: all in this directory and in playbooks/')
     .option('--check', 'write nothing; exit code 2 if the file is missing or stale')
     .action(
       async (given: readonly string[], { check, ...flags }: SourceFlags & { readonly check?: true }) => {
         const paths = given.length > 0 ? given : findPlaybooks(process.cwd());
         const settled = await settle({ playbook: paths[0] ?? '', ...requestFields(flags) });
         if (paths.length === 0 && settled.request.inventory === undefined)
-          throw inputError('there is no playbook in this folder or in playbooks/, and no inventory', {
+          throw inputError('there is no playbook in this directory or in playbooks/, and no inventory', {
             next: 'name them: ts-play types site.ts -i inventory.yml',
           });
         const modules: string[] = [];

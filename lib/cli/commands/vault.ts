@@ -89,7 +89,7 @@ export function vaultCommand(): Command {
     .option('--encrypt-vault-id <id>', 'the vault id to encrypt with, if there are several')
     .action(async (file: string, flags: Flags) => {
       if (existsSync(file))
-        throw inputError(`${file} exists already`, { next: `ts-play vault edit ${file}` });
+        throw inputError(`${file} already exists`, { next: `ts-play vault edit ${file}` });
       const identity = await newIdentity(flags);
       const text = await editText(Buffer.alloc(0), file);
       writeBytes(file, Buffer.from(seal(text, identity, identity.id)));

@@ -110,7 +110,7 @@ async function valuesOf(
 ): Promise<readonly Suggestion[]> {
   if (of.argChoices !== undefined) return of.argChoices.map((word) => ({ word }));
   const name = 'attributeName' in of ? of.attributeName() : of.name();
-  const takesFile = /file|folder/.test('flags' in of ? of.flags : of.name());
+  const takesFile = /file|directory/.test('flags' in of ? of.flags : of.name());
   const source = Object.hasOwn(SOURCES, name) ? SOURCES[name] : takesFile ? files : undefined;
   const words = source === undefined ? [] : await source(project, start);
   return [...new Set(words)].map((word) => ({ word }));

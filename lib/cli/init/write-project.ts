@@ -28,11 +28,11 @@ export async function writeProject(
   const existing = paths.filter((path) => existsSync(join(folder, path)));
   if (existing.length > 0) {
     throw inputError(
-      `the folder has ${existing.length === 1 ? 'a file' : 'files'} that would be overwritten`,
+      `the directory has ${existing.length === 1 ? 'a file' : 'files'} that would be overwritten`,
       {
         where: { file: given },
         why: existing.join('\n'),
-        next: 'use another folder: ts-play init my-site',
+        next: 'use another directory: ts-play init my-site',
       },
     );
   }

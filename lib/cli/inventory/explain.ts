@@ -18,7 +18,8 @@ export function explained(variable: string, host: string, values: readonly SetVa
     ({ value, from, place }) => [short(shown(value)), whose(from), filePlace(place)] as const,
   );
   const lines = aligned(rows).map((line, index) => `${index === rows.length - 1 ? '->' : '  '} ${line}`);
-  const places = rows.length === 1 ? 'set in one place' : `set in ${rows.length} places, the last one counts`;
+  const places =
+    rows.length === 1 ? 'set in one place' : `set in ${rows.length} places, the last one takes precedence`;
   return [`${variable} of ${host}: ${places}`, ...lines].join('\n');
 }
 

@@ -33,13 +33,13 @@ export function addTemporalOptions(command: Command, args: readonly string[]): C
       '--queue <name>',
       'with --temporal: the task queue of hosts without ts_play_queue (default: ts-play)',
     )
-    .option('--slice <hosts>', 'with --temporal: hosts of one activity (default: the forks)', positive)
+    .option('--slice <hosts>', 'with --temporal: hosts per activity (default: the number of forks)', positive)
     .option(
       '--worker-timeout <seconds>',
-      'with --temporal: when a silent worker counts as lost (default: 20)',
+      'with --temporal: timeout after which an unresponsive worker is considered lost (default: 20)',
       positive,
     )
-    .option('--detach', 'with --temporal: print the id of the run for ts-play attach, and leave');
+    .option('--detach', 'with --temporal: print the id of the run for ts-play attach, and exit');
 }
 
 function addNamespace(command: Command): Command {

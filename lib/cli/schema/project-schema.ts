@@ -16,7 +16,7 @@ import type { Used } from './inventory-schema.ts';
 export async function usedBy(given: readonly string[], shipped: Shipped): Promise<Used> {
   const paths = given.length > 0 ? given : findPlaybooks(process.cwd());
   if (paths.length === 0) {
-    throw inputError('there is no playbook in this folder or in playbooks/', {
+    throw inputError('there is no playbook in this directory or in playbooks/', {
       next: 'name a playbook: ts-play schema site.ts > inventory.schema.json',
     });
   }

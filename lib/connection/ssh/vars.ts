@@ -131,7 +131,7 @@ export function missingKeys(
 /** Why a private key can't be read; `undefined` when it can. @param file absolute */
 export function keyFileTrouble(file: string): string | undefined {
   try {
-    if (statSync(file).isDirectory()) return `the private key ${file} is a folder`;
+    if (statSync(file).isDirectory()) return `the private key ${file} is a directory`;
     accessSync(file, constants.R_OK);
     return undefined;
   } catch (error) {

@@ -33,7 +33,7 @@ export function findFile(
   if (here) {
     if ((statSync(cwd).mode & 0o002) === 0) return here;
     warn(
-      `${here.file} is ignored, as in Ansible: everybody can write to its folder; name it in ANSIBLE_CONFIG to use it`,
+      `${here.file} is ignored, as in Ansible: everybody can write to its directory; name it in ANSIBLE_CONFIG to use it`,
     );
   }
   return read(join(env['HOME'] ?? expandHome('~'), '.ansible.cfg')) ?? read('/etc/ansible/ansible.cfg');

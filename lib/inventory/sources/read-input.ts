@@ -25,7 +25,7 @@ async function unreadable(file: string, what: string, cause: unknown): Promise<P
   const code = codeOf(cause);
   const where = { file };
   if (code === 'EISDIR') {
-    return inputError(`"${file}" is a folder, but the ${what} must be a file`, {
+    return inputError(`"${file}" is a directory, but the ${what} must be a file`, {
       where,
       next: 'name one file in it',
       cause,

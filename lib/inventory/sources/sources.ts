@@ -30,7 +30,7 @@ export async function findSource(given: string, ignored: readonly string[] = SUF
   const files = await filesIn(given, ignored);
   if (files.length > 0) return { given, files, folder: given };
   const names = await readdir(given);
-  throw inputError(`the folder "${given}" contains no inventory`, {
+  throw inputError(`the directory "${given}" contains no inventory`, {
     where: { file: given },
     why: names.length === 0 ? 'it is empty' : `these names are ignored, as in Ansible: ${names.join(', ')}`,
     next: 'name the file itself with -i, or give it another suffix, such as .yml',

@@ -46,9 +46,9 @@ export function octalText(place: Place): string | undefined {
 export function numberWarning(name: string, value: number | string, place: Place): string | undefined {
   const source = sources.get(place);
   if (source !== undefined && GROUPED.test(source))
-    return `${name} (${filePlace(place)}) is a string, but in Ansible ${source} is a number: quote a text; write a number without _`;
+    return `${name} (${filePlace(place)}) is a string, but in Ansible ${source} is a number: quote a string; write a number without _`;
   if (source !== undefined && EXPONENT.test(source))
-    return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is a string: quote a text; write a number without the exponent`;
+    return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is a string: quote a string; write a number without the exponent`;
   const octal = Number.parseInt(source ?? '', 8);
   if (source === undefined || !LEADING_ZERO.test(source) || octal === value) return undefined;
   return `${name} (${filePlace(place)}) is ${value}, but in Ansible ${source} is ${/[89]/.test(source) ? 'a string' : `the octal number ${octal}`}: quote a file mode or another text; write other numbers without the 0`;

@@ -85,7 +85,7 @@ async function entriesOf(path: string): Promise<readonly string[]> {
   } catch (error) {
     const code = codeOf(error);
     if (code === 'ENOENT') return [];
-    const what = code === 'ENOTDIR' ? `${path} must be a folder` : `the folder ${path} can't be read`;
+    const what = code === 'ENOTDIR' ? `${path} must be a directory` : `the directory ${path} can't be read`;
     throw inputError(what, { where: { file: path }, why: String(code ?? error), cause: error });
   }
 }

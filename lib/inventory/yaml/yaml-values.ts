@@ -84,7 +84,7 @@ export class YamlValues {
     if (isSecretTag(node.tag)) return this.#secret(node, node.tag);
     if (node.tag !== undefined && !/^(?:!|!unsafe|tag:yaml\.org,2002:\w+)$/.test(node.tag)) {
       return this.#mistake(node, `unknown tag ${node.tag}`, {
-        next: 'remove it; the supported tags are !unsafe and those of YAML, such as !!str',
+        next: 'remove it; the supported tags are !unsafe and the standard YAML tags, such as !!str',
       });
     }
     const within = this.#literal;
@@ -237,7 +237,10 @@ export class YamlValues {
       this.#template = before;
       const entries = value !== null && typeof value === 'object' ? this.entries.get(value) : undefined;
       if (entries === undefined && this.mistakes.length === mistakes) {
-        this.#mistake(source, 'the merge key << takes a map, an alias of a map, or a list of those');
+        this.#mistake(
+          source,
+          'the merge key << takes a map, an alias of a map, or a list of maps and aliases',
+        );
       }
       for (const entry of entries ?? []) {
         if (into.has(entry.key)) continue;

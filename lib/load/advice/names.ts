@@ -52,7 +52,7 @@ const unknownKey: Rule = (complaint) => {
   const { call, said } = complaint;
   if (/\bSecret\b/.test(type) && !type.includes('{'))
     return {
-      what: 'an object stands where a text belongs',
+      what: 'an object is used where a string is expected',
       next: 'write JSON.stringify(value, null, 2), or use a template',
     };
   if (/\bTaskList\b/.test(type) && !/^(?:Omit<)?Play/.test(type) && !type.includes('{'))
@@ -130,7 +130,7 @@ const missingKey: Rule = ({ said, call, code }) => {
   if (call === 'file' && name === 'state')
     return {
       what: 'file needs content or source',
-      next: 'add one; for a folder write directory({ path }), for a mode permissions({ path, mode })',
+      next: 'add one; for a directory write directory({ path }), for a mode permissions({ path, mode })',
     };
   if (
     call === 'file' &&

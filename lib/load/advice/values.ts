@@ -20,7 +20,7 @@ const notTask: Rule = ({ said, given, wanted, code, placeOf }) => {
   };
   if (given === 'void')
     return /\.forEach\(/.test(code)
-      ? { what: 'forEach returns no tasks', next: 'write map in its place', where: at(/forEach\(/) }
+      ? { what: 'forEach returns no tasks', next: 'write map instead', where: at(/forEach\(/) }
       : { what: 'the function returns no tasks', next: 'write => [ … ] without braces, or return [ … ]' };
   if (given === 'Task')
     return { what: 'one task stands where a list belongs', next: 'put it in brackets: [task]' };
@@ -60,14 +60,14 @@ const notScript: Rule = ({ wanted, given, key, call, code }) => {
     };
   if (wanted !== 'Interpolated') return undefined;
   return {
-    what: 'a value in sh must be a text, a number or a list of them',
+    what: 'a value in sh must be a string, a number or a list of them',
     next: given === 'undefined' ? 'write a default after it: ?? …' : 'write String(…) around it',
   };
 };
 
 const notObject: Rule = ({ wanted, call, said }) => {
   if (call === 'fail' && wanted === 'string')
-    return { what: 'fail takes a text', next: "write fail('the reason')" };
+    return { what: 'fail takes a string', next: "write fail('the reason')" };
   const first = keysOfTask(call)?.find((key) => /^(?:run|names?|path)$/.test(key));
   if (!/^Argument of type '(?:string|Script)'/.test(said) || first === undefined) return undefined;
   return {
@@ -121,7 +121,7 @@ const byKey: Rule = ({ key, given, wanted, said, text }) => {
     ],
     [
       key === 'mode' && given === 'number',
-      'mode must be a text',
+      'mode must be a string',
       `write mode: '${(/\d+$/.exec(text)?.[0] ?? '644').padStart(4, '0')}'`,
     ],
     [key === 'hosts' && /\[/.test(given), 'hosts must be one pattern', "write hosts: 'web:db'"],

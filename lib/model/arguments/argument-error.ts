@@ -62,7 +62,7 @@ function shown(value: unknown, shape: Shape): string {
     const isPrivate = shape.some((member) =>
       typeof member === 'string' ? member === 'Script' || member === 'Secret' : 'fields' in member,
     );
-    return isPrivate || value.length > MAX_SHOWN_LENGTH ? 'a text' : JSON.stringify(withoutSecrets(value));
+    return isPrivate || value.length > MAX_SHOWN_LENGTH ? 'a string' : JSON.stringify(withoutSecrets(value));
   }
   if (typeof value !== 'object' || value === null) return String(value);
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);

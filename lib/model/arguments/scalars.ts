@@ -40,7 +40,7 @@ const numeric = (description: string, accepts: (value: number) => boolean): Scal
 
 /** By the name of the type in TypeScript. */
 export const SCALARS = {
-  string: scalar('a text', (value) => typeof value === 'string'),
+  string: scalar('a string', (value) => typeof value === 'string'),
   boolean: scalar('true or false', (value) => typeof value === 'boolean'),
   number: numeric('a number', (value) => !Number.isNaN(value)),
   null: scalar('null', (value) => value === null),

@@ -35,7 +35,7 @@ export function interruptedApply(thrown: unknown, task: Task): unknown {
   return explained(
     thrown,
     `"${task.title}" was being applied; it is unknown whether the change was made, completely or in part`,
-    'run the playbook again; it is refused while a script of this run is still running on the host',
+    'run the playbook again; it is rejected while a script of this run is still running on the host',
   ).at({ task: task.title });
 }
 

@@ -74,7 +74,7 @@ export class StepMarkers {
       if (task.owns(marker) || this.#named.has(marker.path)) continue;
       this.#named.add(marker.path);
       this.#warn(
-        `another handler named "${task.title}" is pending: run the play that has notified it, or give it up on the host: rm ${quote(marker.path)}`,
+        `another handler named "${task.title}" is pending: run the play that has notified it, or discard it on the host: rm ${quote(marker.path)}`,
       );
     }
     return { ...reply, stdout };

@@ -68,7 +68,7 @@ export async function checkInput(
   for (const host of locked) checkBecome(host, true);
   mistakes.refuse();
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
-    warn(`a run would be refused: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`);
+    warn(`a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`);
   return { plays, locked, connections, contacted };
 }
 

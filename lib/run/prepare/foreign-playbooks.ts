@@ -40,7 +40,7 @@ export async function withForeignPlays(
     else await opened.close();
     if (opened.error && !isList) throw opened.error;
     for (const { what } of opened.error ? errorsIn(opened.error) : [])
-      warn(`a run would be refused: ${what}`);
+      warn(`a run would be rejected: ${what}`);
     for (const text of opened.warnings) warn(text);
     return opened.plays.map((foreignPlay) => ({
       name: uniqueName(foreignPlay.name, names),

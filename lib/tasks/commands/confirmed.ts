@@ -72,7 +72,11 @@ function faultOfTask(task: Task): readonly [what: string, next: string] | undefi
   // A task that waits for its secret is judged when its change comes.
   if (!isUnmade(task) && isReadOnly(task)) return rejectionByConfirmed(task);
   const option = (['on', 'as'] as const).find((name) => options[name] !== undefined);
-  if (option) return [`"${title}" has the option ${option}, so confirmed can't revert it`, 'move it out'];
+  if (option)
+    return [
+      `"${title}" has the option ${option}, so confirmed can't revert it`,
+      'move it outside confirmed()',
+    ];
   if (notified(task).some(({ oneAtATime }) => oneAtATime !== undefined))
     return [
       `"${title}" notifies a handler with oneAtATime, but hosts revert without waiting for each other`,

@@ -11,7 +11,7 @@ import { sh } from '../../util/sh.ts';
  */
 export function fail(message: string, options: Omit<TaskOptions, 'notify'> = {}): Task {
   if (typeof message !== 'string' || message.trim() === '')
-    throw new Error("fail needs a text: write fail('the reason')");
+    throw new Error("fail needs a string: write fail('the reason')");
   const task = saying('fail', options, message, () => {
     throw new PlayError({ kind: 'failed', what: message });
   });

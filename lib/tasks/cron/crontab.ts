@@ -67,7 +67,7 @@ function ownLines(all: readonly string[], { name, line, isAbsent }: Job): readon
 
 function misplaced(name: string, marker: number): Error {
   return new Error(
-    `the comment '${MARKER}${name}' in line ${marker + 1} may not be above its job, as after sorting: put each such comment directly above its job, and remove those without one`,
+    `the comment '${MARKER}${name}' in line ${marker + 1} may not be above its job, as after sorting: put each such comment directly above its job, and remove the comments that have no job`,
   );
 }
 

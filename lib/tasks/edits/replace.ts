@@ -77,7 +77,9 @@ function fileEdit(want: ReplaceWant): FileEdit {
     edit(text) {
       const next = replaced(text);
       if (replaced(next) === next) return next;
-      throw new Error(`a second run would change ${want.path} again: make match not fit its own result`);
+      throw new Error(
+        `a second run would change ${want.path} again: make sure that match does not match the replacement`,
+      );
     },
   };
 }

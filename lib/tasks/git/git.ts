@@ -54,7 +54,7 @@ const gitType: TaskType<GitWant, Checkout> = {
     if (keyFile !== undefined) hostPath(keyFile);
     if (/^\w+:\/\/[^/]*:[^/]*@/.test(repo))
       throw new Error(
-        `git ${path} needs repo as a text without a password: use user and password for a login`,
+        `git ${path} needs repo as a string without a password: use user and password for a login`,
       );
     if (!/^(?:\/|\w[^\s/]*:).+$/.test(repo))
       throw new Error(`repo '${repo}' is neither a URL nor an absolute path`);

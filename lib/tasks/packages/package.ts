@@ -253,7 +253,7 @@ function consequences(
     parse({ code, stdout, stderr }) {
       // An earlier task may add the repository.
       if (code === IMPOSSIBLE && pending.length === 0)
-        throw new Error(`${state.manager} refuses the change: ${stderr}`);
+        throw new Error(`${state.manager} rejects the change: ${stderr}`);
       return [...manager.removals(stdout)]
         .filter(([name]) => !isKnown(name))
         .map(([name, from]) => ({ what: `package ${name}`, from, to: 'absent' }));

@@ -48,7 +48,7 @@ function compute(sign: string, a: number, b: number): number {
 function mismatch(sign: string, a: unknown, b: unknown): PlayError {
   const isText = [a, b].some((value) => typeof value === 'string');
   return inputError(`"${sign}" does not work with ${kindOf(a)} and ${kindOf(b)}`, {
-    next: isText ? 'join texts with ~, or convert a text to a number with the filter int' : undefined,
+    next: isText ? 'join strings with ~, or convert a string to a number with the filter int' : undefined,
   });
 }
 

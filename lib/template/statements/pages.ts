@@ -82,6 +82,6 @@ function load(file: Node, { scope, renderer }: Frame, isOptional = false): Templ
 
 export function noTemplate(name: string): PlayError {
   return inputError(`there is no template "${name}"`, {
-    next: 'give its path from the folder of the template or of the playbook, or from "templates" in one of them',
+    next: 'give its path relative to the directory of the template or of the playbook, or to "templates" in one of them',
   });
 }

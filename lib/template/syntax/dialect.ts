@@ -44,6 +44,6 @@ function optionOf(pair: string, file: string): readonly [string, string | boolea
   if (isFlag && /^(?:True|False)$/.test(written)) return [name, written === 'True'];
   throw inputError(`the option "${name}" of the header has a wrong value`, {
     where,
-    next: isFlag ? 'write True or False' : 'write a text in quotes',
+    next: isFlag ? 'write True or False' : 'write a string in quotes',
   });
 }

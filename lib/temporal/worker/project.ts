@@ -102,7 +102,7 @@ export class OwnRun {
     const { playbook, options } = this.#job ?? (await this.open(ticket.request, ticket.fingerprint));
     const prepared = await prepareRun(playbook, { ...options, ...omitted(ticket.finished) }, true);
     if (hostsPrint(prepared) !== ticket.hosts)
-      throw inputError(`the worker ${this.worker} refuses the run: its inventory has other hosts`, {
+      throw inputError(`the worker ${this.worker} rejects the run: its inventory has other hosts`, {
         next: 'make the inventory script print the same hosts on all workers, and run the playbook again',
       });
     return { ticket, prepared, forks: new PQueue({ concurrency: options.forks ?? FORKS }) };

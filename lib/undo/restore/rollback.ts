@@ -177,7 +177,7 @@ export class Rollback {
 function guardError({ playbook, guard, isOwnGuard }: StoredRun): PlayError {
   return new PlayError({
     kind: 'failed',
-    what: `undo refuses this run of ${playbook}, and has changed nothing`,
+    what: `undo cannot roll back this run of ${playbook}, and has changed nothing`,
     why: `the playbook protects its changes with ${guard}; undo would change all hosts at once, without that protection`,
     next: `restore the old variables, and run the playbook again${isOwnGuard ? '; or add --force, and --limit for one host at a time' : ''}`,
   });

@@ -82,7 +82,7 @@ export function secret(
     )
   )
     throw new Error(
-      'a value in a secret must be a text, a number or a secret: convert it, or write a default with ??',
+      'a value in a secret must be a string, a number or a secret: convert it, or write a default with ??',
     );
   const texts = values.map((part) => (part instanceof Secret ? part : String(part)));
   // The secrets in a list or a script have just become masks.

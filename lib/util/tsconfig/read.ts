@@ -35,7 +35,8 @@ export async function tsconfigFor(given: string): Promise<TsconfigLookup> {
   if (path === undefined) return {};
   try {
     // Its aliases would decide which code runs.
-    if (isForeign(path)) throw new Error('it belongs to another user, and everybody can write to its folder');
+    if (isForeign(path))
+      throw new Error('it belongs to another user, and everybody can write to its directory');
     return { tsconfig: await read(path, file) };
   } catch (thrown) {
     return { problem: `${path} is not used: ${messageOf(thrown)}` };

@@ -60,7 +60,7 @@ describe('the sources of an inventory', () => {
     tree.write('none/README.md', '');
     tree.write('empty.yml', '---\n');
     await assert.rejects(load('none'), {
-      what: /folder .*none" contains no inventory/,
+      what: /directory .*none" contains no inventory/,
       why: /ignored, as in Ansible: README\.md/,
     });
     await assert.rejects(load('empty.yml', 'empty.yml'), /the inventory is empty/);

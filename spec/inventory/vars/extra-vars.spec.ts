@@ -64,7 +64,7 @@ describe('parseExtraVars', () => {
     ['{1: a}', /name 1 is not a string/, /-e "\{…\}":1:2/],
     ['@', /no file name/, /-e "@"/],
     ['@vars.yaml', /there is no variables file/, /vars\.yaml/],
-    ['@.', /is a folder/, /./],
+    ['@.', /is a directory/, /./],
     ['@list.yml', /must be a map/, /list\.yml:1:1/],
     ['@broken.yml', /not valid YAML/, /broken\.yml:3:2/],
     ['@number.yml', /name 2 is not a string/, /number\.yml:2:1/],

@@ -279,7 +279,7 @@ describe('a template in a variable', () => {
     assert.deepEqual(
       numberWarnings(varsOf('all: { hosts: { a: { commit: 1234e56, name: "1e3", x: 1.5 } } }')),
       [
-        'commit (hosts.yml:1:30) is 1.234e+59, but in Ansible 1234e56 is a string: quote a text; write a number without the exponent',
+        'commit (hosts.yml:1:30) is 1.234e+59, but in Ansible 1234e56 is a string: quote a string; write a number without the exponent',
       ],
     );
     assert.deepEqual(numberWarnings(varsOf('a x=1e3')), []);

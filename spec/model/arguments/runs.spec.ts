@@ -91,7 +91,7 @@ describe('arguments without a static type', function () {
 
   it('are reported with the path to a nested value', () => {
     assert.throws(() => library.packageFiles({ files: [{ url: true, sha256: 'a' }] } as never), {
-      what: /^files\[0\]\.url of task .* must be a text, not true$/,
+      what: /^files\[0\]\.url of task .* must be a string, not true$/,
     });
   });
 

@@ -86,7 +86,7 @@ describe('what packages decides', () => {
   it('simulates nothing for a hold', () => assert.equal(others({ hold: true }, has()), undefined));
 
   it('fails if the manager refuses, unless an earlier task may change that', () => {
-    assert.throws(() => others(gone, has(), [], IMPOSSIBLE), /apt refuses the change: no way/);
+    assert.throws(() => others(gone, has(), [], IMPOSSIBLE), /apt rejects the change: no way/);
     assert.equal(others(gone, has(), [{ names: 'vim' }], IMPOSSIBLE), GIT);
   });
 });

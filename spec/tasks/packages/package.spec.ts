@@ -180,7 +180,7 @@ curl.x86_64                            8.6-1                updates`,
       'Removing dependent packages:\n old.x x86_64 1-1 @r 1 k',
     ])
       assert.deepEqual(all('dnf', `Installing:\n new x86_64 2-1 r 1 k\n${row}\n\nTransaction Summary`), old);
-    assert.throws(() => all('apt', '', 65), /apt refuses the change: E: no/);
+    assert.throws(() => all('apt', '', 65), /apt rejects the change: E: no/);
   });
 
   it('marks a dependency as manual', () => {

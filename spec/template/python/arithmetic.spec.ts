@@ -26,7 +26,7 @@ describe('arithmetic in templates', () => {
     ['5 // 0', /division by zero/],
     [
       '-"a"',
-      /"-" does not work with a number and a string\n.*\n.*convert a text to a number with the filter int/,
+      /"-" does not work with a number and a string\n.*\n.*convert a string to a number with the filter int/,
     ],
     ['-db', /"-" does not work with a number and a map/],
   ]);

@@ -14,7 +14,7 @@ interface CopyFlags extends AdHocFlags {
 export function copyCommand(context: CommandContext): Command {
   const command = new Command('copy')
     .argument('<pattern>', 'the hosts, as in a playbook: web, web[0:2], all:!db')
-    .argument('<file>', 'a file or a folder on this machine; of FOLDER/ only the content is copied')
+    .argument('<file>', 'a file or a directory on this machine; DIRECTORY/ copies only its contents')
     .argument('<destination>', 'an absolute path on the hosts; DIRECTORY/ keeps the name of the file')
     .option('--owner <name>', 'the owner of the file on the hosts')
     .option('--group <name>', 'the group of the file on the hosts')

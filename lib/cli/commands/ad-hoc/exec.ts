@@ -26,8 +26,8 @@ export function execCommand(context: CommandContext): Command {
     .usage('[options] <pattern> -- <command...>')
     .argument('<pattern>', 'the hosts, as in a playbook: web, web[0:2], all:!db')
     .argument('[command...]', 'the command, or the arguments of the script')
-    .option('--script <file>', 'run a script of this machine; - reads it from stdin')
-    .option('--time-limit <seconds>', 'end the command on a host after this time', seconds)
+    .option('--script <file>', 'run a local script; - reads it from stdin')
+    .option('--time-limit <seconds>', 'timeout for the command on each host', seconds)
     .addHelpText('after', EXAMPLES)
     .action(async (pattern: string, words: readonly string[], flags: ExecFlags) => {
       try {

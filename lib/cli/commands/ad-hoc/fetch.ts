@@ -9,7 +9,7 @@ export function fetchCommand(context: CommandContext): Command {
   const command = new Command('fetch')
     .argument('<pattern>', 'the hosts, as in a playbook: web, web[0:2], all:!db')
     .argument('<file>', 'an absolute path on the hosts')
-    .argument('<folder>', 'a folder on this machine; the file of a host is saved as FOLDER/HOST/PATH')
+    .argument('<directory>', 'a directory on this machine; each file is saved as DIRECTORY/HOST/PATH')
     .action(async (pattern: string, file: string, folder: string, flags: AdHocFlags) => {
       try {
         context.exit(await runAdHoc(fetchPlaybook(pattern, file, folder), { flags }, context));

@@ -29,7 +29,7 @@ variables or roles, run the playbook again instead: that takes only seconds more
       try {
         process.chdir(recorded.start.folder);
       } catch (thrown) {
-        throw inputError(`can't enter the folder of the run: ${recorded.start.folder}`, {
+        throw inputError(`can't enter the run's working directory: ${recorded.start.folder}`, {
           why: messageOf(thrown),
         });
       }

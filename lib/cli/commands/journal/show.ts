@@ -16,7 +16,7 @@ interface ShowFlags extends Pick<ReplayOptions, 'output'> {
 export function showCommand(): Command {
   return new Command('show')
     .argument('[run]', 'the number of a run, or the path of its journal or of a plan; default: the last run')
-    .option('-D, --diff', 'show the diffs of a plan; those of a run are shown if it had this option')
+    .option('-D, --diff', 'show the diffs of a plan; a run has diffs only if it was started with this option')
     .option('-v, --verbose', 'more output, as for a run', counted, 0)
     .addOption(new Option('--output <kind>').choices(['plain', 'json']).default('plain'))
     .action(async (given: string | undefined, { output, verbose, diff = false }: ShowFlags) => {

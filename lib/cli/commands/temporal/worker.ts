@@ -16,7 +16,7 @@ interface WorkerFlags extends TemporalFlags, VaultFlags {
 }
 
 const HELP = `
-The current folder is the project: the worker runs only its playbooks and inventories, with the keys of its own user.
+The current directory is the project: the worker runs only its playbooks and inventories, with the keys of its own user.
 Ctrl-C or SIGTERM lets running changes end, and leaves the rest to other workers.`;
 
 /** `ts-play worker`. */

@@ -82,7 +82,7 @@ function wordsOf(rest: string, place: Place): readonly string[] {
   try {
     return splitWords(rest, true);
   } catch {
-    throw inputError('a quote is not closed', { where: place, next: 'close it; ssh refuses this file, too' });
+    throw inputError('a quote is not closed', { where: place, next: 'close it; ssh rejects this file, too' });
   }
 }
 
@@ -110,7 +110,7 @@ function refuseWritable(file: string): void {
   if (own === undefined || ((uid === 0 || uid === own) && (mode & 0o022) === 0)) return;
   throw inputError(`other users can change ${file}`, {
     where: { file },
-    why: 'ssh refuses such a file, too',
+    why: 'ssh rejects such a file, too',
     next: `chown ${own} ${file} && chmod go-w ${file}`,
   });
 }

@@ -8,7 +8,7 @@ import { runDeferredHandlers } from '../pending-handlers.ts';
 import type { HostStep, Runner } from '../step.ts';
 
 const RUN_ROLE =
-  'if the task waits for a pending handler, run its role too, or move the task after those that notify the handler';
+  'if the task waits for a pending handler, run its role too, or move the task after the tasks that notify the handler';
 
 /** A task that changes nothing, and polls its probe until nothing differs. */
 export const wait: Runner<'wait'> = {

@@ -21,7 +21,7 @@ import { READS, sourceOf } from './odd-texts.ts';
 
 const ADVICE =
   // biome-ignore lint/suspicious/noTemplateCurlyInString: code that the user is to write
-  "write secret`key=${password}` for a text, secretJoin(lines, '\\n') instead of join, and secretJson({ password }), secretYaml(…) or secretEnv(…) for a file";
+  "write secret`key=${password}` for a string, secretJoin(lines, '\\n') instead of join, and secretJson({ password }), secretYaml(…) or secretEnv(…) for a file";
 /** Code or Jinja that can make any number of asterisks: `'*'.repeat(60)`, `padEnd(60, '*')`, `'*' * 60`. */
 const REPEATS = /['"`]\*+['"`]\s*[.)*]/;
 

@@ -46,7 +46,10 @@ export function judgeTexts(
     for (const word of new Set(text.match(NO_TEXT))) {
       const isIn = (other: string) => other.match(NO_TEXT)?.includes(word);
       if (printedWords().has(word) || isIn(code) || isIn(valuesOf(vars as Vars, host.vars))) continue;
-      const [what, next] = [`a value that is no text has become "${word}" in task ${type}`, remedyFor(word)];
+      const [what, next] = [
+        `a value that is not a string has become "${word}" in task ${type}`,
+        remedyFor(word),
+      ];
       if (!READS.test(code))
         return inputError(what, { where: { host: host.name, ...where() }, next, cause: SLIP });
       warn(`${filePlace(where())}: ${what}, unless a file has this text: ${next}`);
@@ -101,7 +104,7 @@ function remedyFor(word: string): string {
   if (word === '[object Promise]') return 'write await before the value, and async before its function';
   if (word === '[native code]') return 'call the function: write () after its name';
   if (word.startsWith('[object')) return 'use one of its fields, or write JSON.stringify(…) around it';
-  return 'check the values that it is calculated from: one is not set, is 0, or is no number';
+  return 'check the values that it is calculated from: one is not set, is 0, or is not a number';
 }
 
 function valuesOf(...all: readonly Vars[]): string {

@@ -66,7 +66,7 @@ export function firstFile(choice: FileChoice, { name, place }: RoleSource): Vars
   const found = choice.find((path) => path === false || existsSync(path));
   if (found !== undefined) return found === false ? undefined : readFile(found);
   const last = String(choice.at(-1));
-  throw inputError(`role ${name} has no file of variables ${choice.join(' or ')}`, {
+  throw inputError(`role ${name} has no variables file ${choice.join(' or ')}`, {
     where: place,
     next: didYouMean(basename(last), entriesOf(dirname(last))) ?? 'create the file, or correct the path',
   });
@@ -134,7 +134,7 @@ function parse(file: string): VarsFile {
 
 function textOf(file: string): string {
   const refusal = (what: string, next: string, why?: string) =>
-    inputError(`the file of variables ${what}`, { where: { file }, why, next });
+    inputError(`the variables file ${what}`, { where: { file }, why, next });
   let bytes: Buffer;
   try {
     bytes = readFileSync(file);

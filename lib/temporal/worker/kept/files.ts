@@ -183,7 +183,7 @@ export class KeptFiles {
     return new PlayError({
       ...this.#changed(path).toTrouble(),
       why: 'that was while the run worked on this machine, but it looks like an update of the checkout',
-      next: 'run the playbook again; if one of its tasks writes this file, name the file or its folder in that task',
+      next: 'run the playbook again; if one of its tasks writes this file, name the file or its directory in that task',
     });
   }
 

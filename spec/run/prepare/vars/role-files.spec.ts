@@ -171,8 +171,8 @@ describe('a role with Ansible’s files', () => {
 
   it('refuses a file that is missing, encrypted or no text', async () => {
     const using = (path: string) => () => check(role(() => {}, [], path)());
-    await assertRefused(using('defaults/main.yaml'), { what: 'has no file', next: '"main.yml"' });
-    await assertRefused(using('default/{{ os }}.yml'), { what: 'has no file' });
+    await assertRefused(using('defaults/main.yaml'), { what: 'has no variables file', next: '"main.yml"' });
+    await assertRefused(using('default/{{ os }}.yml'), { what: 'has no variables file' });
     tree.write('defaults/vault.yml', '$ANSIBLE_VAULT;1.1;AES256\n3132\n');
     await assertRefused(using('defaults/vault.yml'), { what: 'is encrypted' });
     writeFileSync(tree.path('defaults/latin.yml'), Buffer.from('a: \xe4', 'latin1'));

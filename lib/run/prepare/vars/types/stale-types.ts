@@ -48,7 +48,7 @@ export function textsInExtraVars(
   const members = inventoryPartOf(readTypes(file)).matchAll(/^ {2}readonly (\w+): (boolean|number);$/gm);
   return [...members].flatMap(([, name = '', type]) =>
     loose.has(name) && !declared.includes(name)
-      ? `-e ${name}=… gives a text, but tasks expect a ${type}: write -e '{"${name}": ${type === 'number' ? 1 : false}}'`
+      ? `-e ${name}=… gives a string, but tasks expect a ${type}: write -e '{"${name}": ${type === 'number' ? 1 : false}}'`
       : [],
   );
 }
