@@ -7,6 +7,7 @@ import type { Secret } from '../util/secrets/secret.ts';
 import type { Script } from '../util/sh.ts';
 import type { Reply } from './fact.ts';
 import type { Status } from './results/events.ts';
+import type { RunRequest } from './results/run-request.ts';
 import type { Change, Task } from './task.ts';
 
 /** The program of a role. */
@@ -86,15 +87,9 @@ export interface ForeignContext {
   /** The extra variables that the program can read from the user's files. */
   readonly extraFiles: readonly (readonly [name: string, path: string])[];
   readonly connections: readonly ConnectionType[];
-  readonly options: {
+  readonly options: Pick<RunRequest, 'forks' | 'check' | 'diff' | 'tags' | 'skipTags' | 'user'> & {
     readonly limit?: string | undefined;
-    readonly forks?: number;
-    readonly check?: boolean;
-    readonly diff?: boolean;
-    readonly tags?: readonly string[];
-    readonly skipTags?: readonly string[];
     readonly startAtTask?: string | undefined;
-    readonly user?: string;
     readonly privateKeyFile?: string;
     readonly become?: boolean | string;
     readonly becomeMethod?: string;

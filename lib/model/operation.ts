@@ -78,13 +78,12 @@ export function defineOperation<const S extends VarsSchema>(
   const use = (...given: Given<S>): RoleUse => {
     const [values = {}, givenOptions] = given as readonly [NoVars?, Options?];
     const options = checkUseOptions(givenOptions, name);
+    const names = Object.keys(schema.properties);
     const unknown = Object.keys(values).find((key) => !(key in schema.properties));
     if (unknown !== undefined) {
       throw inputError(`unknown parameter ${unknown} for operation ${name}`, {
         where: callerPlace(use),
-        next:
-          didYouMean(unknown, Object.keys(schema.properties)) ??
-          `its parameters are: ${Object.keys(schema.properties).join(', ') || 'none'}`,
+        next: didYouMean(unknown, names) ?? `its parameters are: ${names.join(', ') || 'none'}`,
       });
     }
     const { values: checked, problems } = checkValues(schema, values);

@@ -138,11 +138,9 @@ export interface PlaybookMade<P = Play>
 }
 
 /** A playbook whose plays depend on parameters. They are set with options of their own on the command line, or with `-e`. */
-export interface ParametricPlaybook extends Pick<Playbook, 'description' | 'examples'> {
+export interface ParametricPlaybook extends Pick<Playbook, 'description' | 'examples' | 'printsReports'> {
   readonly name: string;
   readonly params: VarsSchema;
-  /** As in {@link Playbook}. */
-  readonly printsReports?: boolean;
   /** Called before any host is contacted. Throws an Error for invalid parameters. */
   make(input: PlaybookInput<CheckedVars>): PlaybookMade | Promise<PlaybookMade>;
 }

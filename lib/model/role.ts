@@ -124,18 +124,11 @@ export interface RoleInput<S extends VarsSchema, Z, D, F, N extends string>
 }
 
 /** A role or an operation, as one play uses it. */
-export interface RoleUse extends RoleRules<CheckedVars> {
+export interface RoleUse extends RoleRules<CheckedVars>, Omit<RoleSettings<VarsSchema>, 'vars'> {
   /** The word for it in errors. Default `role`. */
   readonly kind?: 'role' | 'operation' | 'play';
-  readonly name: string;
-  readonly prefix: string;
-  readonly otherPrefixes?: readonly string[];
   readonly schema: VarsSchema;
-  /** @internal */
-  readonly source?: RoleSource | undefined;
   readonly given: Readonly<Record<string, unknown>>;
-  /** Defaults that depend on the host. They replace those of the schema. */
-  defaults?(host: HostView): CheckedVars;
   /** The schema of an operation's parameters. Their values are already set. */
   readonly params?: VarsSchema;
   readonly tags: readonly string[];

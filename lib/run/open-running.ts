@@ -2,11 +2,13 @@ import PQueue from 'p-queue';
 import { makeAuthor } from '../host/lease/apply-record.ts';
 import type { Listener, RunEvent } from '../model/results/events.ts';
 import { orAborted } from '../util/abort.ts';
+import { getOrInsert } from '../util/get-or-insert.ts';
 import { orInterrupted } from '../util/interrupt.ts';
 import { runRedactor } from '../util/secrets/redact.ts';
 import { Turns } from './converge/turns.ts';
 import { redacting } from './emit.ts';
 import type { Connect, Proposal } from './options.ts';
+import { PendingChanges } from './predict/pending-changes.ts';
 import { sudoPassword } from './prepare/become.ts';
 import type { PreparedRun } from './prepare/prepare.ts';
 import { Handoffs } from './prepare/steps/handoffs.ts';
@@ -52,20 +54,16 @@ export function openRunning(
   signal: AbortSignal,
   { onSession, beforeChange, ...hooks }: RunHooks = {},
 ): Running {
-  const { playbook, extra, connections } = prepared;
+  const { playbook, connections } = prepared;
   const redactor = runRedactor();
   const stopping = new AbortController();
-  const { confirm } = prepared.options;
-  const options = {
-    ...prepared.options,
-    ...(confirm && {
-      confirm: Object.assign(
-        (proposal: Proposal) => orInterrupted(Promise.resolve(confirm(proposal))),
-        confirm,
-      ),
-    }),
-    signal: AbortSignal.any([stopping.signal, signal]),
-  };
+  const options = { ...prepared.options, signal: AbortSignal.any([stopping.signal, signal]) };
+  const { confirm } = options;
+  if (confirm)
+    options.confirm = Object.assign(
+      (asked: Proposal) => orInterrupted(Promise.resolve(confirm(asked))),
+      confirm,
+    );
   const emit = redacting(listener, redactor);
   const open: Connect = options.connect ?? (async (host, signal) => connections.route(host).open(signal));
   // Our own connections end at once, and must be left the time to clean up.
@@ -76,24 +74,23 @@ export function openRunning(
     emit,
     redactor,
     author,
-    sudoPassword: (host) => sudoPassword(host, connections, options),
+    sudoPassword: (host) => sudoPassword(host, prepared),
     run: options,
     onSession,
     beforeChange,
   });
+  const pending = new Map<string, PendingChanges>();
   return {
-    playbook,
+    ...prepared,
     options,
-    extra,
     emit,
-    connections,
     pool,
     redactor,
     tags: new TagBook(options),
     omissions: new Omissions(options),
     author,
     stop: (error) => stopping.abort(error),
-    pendingChanges: new Map(),
+    pendingChanges: (host) => getOrInsert(pending, host, () => new PendingChanges()),
     branch: '',
     loginRisks: new Map(),
     lookedAhead: new Map(),

@@ -54,12 +54,9 @@ export async function execute(
 
 /** Asks for the passphrases of keys. */
 async function unlocked(prepared: PreparedRun): Promise<PreparedRun> {
-  const {
-    options: { ask, connect },
-    contacted,
-    connections,
-  } = prepared;
-  if (ask && !connect) await Promise.all([...contacted].map((host) => connections.route(host).unlock?.(ask)));
+  const { ask, connect } = prepared.options;
+  if (ask && !connect)
+    await Promise.all([...prepared.contacted].map((host) => prepared.connections.route(host).unlock?.(ask)));
   return prepared;
 }
 
@@ -69,9 +66,6 @@ async function runPrepared(
   signal: AbortSignal,
   started: number,
 ): Promise<void> {
-  const { playbook, warnings, plays, locked } = prepared;
-  const lock = playbook.lock && { name: playbook.lock.name, hosts: locked };
-
   const tally = new Tally();
   const counted: Listener = (event) => {
     tally.listen(event);
@@ -79,7 +73,7 @@ async function runPrepared(
     listener(event);
   };
   const running = openRunning(prepared, counted, signal);
-  const { options, emit, pool, tags, omissions } = running;
+  const { options, warnings, plays, emit, pool, tags, omissions } = running;
 
   emit(runEvent(prepared));
   for (const warning of warnings.events) emit(warning);
@@ -87,7 +81,7 @@ async function runPrepared(
   let aborted = false;
   try {
     if (options.diff) await findSecretFiles(plays.slice(1), running);
-    await withLock(lock, plays, running, () => runPlays(plays, running));
+    await withLock(running, () => runPlays(plays, running));
   } catch (thrown) {
     if (!options.signal?.aborted && asPlayError(thrown, 'failed').kind !== 'aborted') throw thrown;
     aborted = true;

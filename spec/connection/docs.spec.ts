@@ -27,7 +27,7 @@ describe('the inventories in the documentation', () => {
 
   it('of become set users, methods and passwords', () => {
     const users = hostsIn('Privilege escalation (become)').map((host) =>
-      becomeUser(host, true, undefined, connections),
+      becomeUser(host, true, { options: {}, connections }),
     );
     assert.deepEqual(
       users.map((become) => [become?.user, become?.method, become?.password?.reveal()]),

@@ -69,7 +69,10 @@ describe('ansible.cfg', () => {
   it('sets whom to become, below plays and options', async () => {
     const host = await hostWith('[privilege_escalation]\nbecome_user=app\nbecome_method=su');
     const become = (play?: boolean | string, becomeMethod?: string) => {
-      const found = becomeUser(host, play, undefined, new Connections(builtinConnections), { becomeMethod });
+      const found = becomeUser(host, play, {
+        connections: new Connections(builtinConnections),
+        options: { becomeMethod },
+      });
       return found && `${found.method} ${found.user}`;
     };
     assert.deepEqual([become(), become(true), become('db', 'doas')], [undefined, 'su app', 'doas db']);

@@ -72,15 +72,8 @@ function convertScalar(given: unknown, shape: Shape, path: string, findings: Fin
   for (const member of shape)
     if (typeof member === 'object' && 'literal' in member && member.synonyms?.includes(value))
       return member.literal;
-  if (
-    !(
-      typeof value === 'string' ||
-      typeof value === 'bigint' ||
-      value instanceof URL ||
-      Number.isFinite(value)
-    )
-  )
-    return undefined;
+  const isText = typeof value === 'string' || value instanceof URL;
+  if (!isText && typeof value !== 'bigint' && !Number.isFinite(value)) return undefined;
   const text = String(value);
   const word = text.trim();
   const number = DECIMAL.test(word) ? Number(word.replaceAll('_', '')) : undefined;

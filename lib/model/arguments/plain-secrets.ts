@@ -1,8 +1,8 @@
 import { containsPlainValue, hasPlainValues } from '../../util/secrets/plain-values.ts';
-import { Redactor } from '../../util/secrets/redact.ts';
 import type { Secret } from '../../util/secrets/secret.ts';
 import { Script } from '../../util/sh.ts';
 import { isPlainObject } from '../slips/unknown-keys.ts';
+import { redacted } from './argument-error.ts';
 import type { Checked } from './check.ts';
 
 const revealedSecrets = new WeakMap<object, readonly Secret[]>();
@@ -14,11 +14,7 @@ export function recordRevealedSecrets({ value, revealed }: Checked<unknown>): vo
 
 /** Whether a text contains a secret that {@link recordRevealedSecrets} has recorded for these arguments. */
 export function containsRevealedSecret(text: string, args: unknown): boolean {
-  const secrets = revealedSecrets.get(Object(args));
-  if (secrets === undefined) return false;
-  const search = new Redactor();
-  search.add(...secrets);
-  return search.clean(text) !== text;
+  return redacted(text, revealedSecrets.get(Object(args)) ?? []) !== text;
 }
 
 /** Whether arguments have a secret as an ordinary string: a converted `Secret`, or a value from an encrypted file. */

@@ -1,4 +1,5 @@
-import { checkArguments } from '../slips/unknown-keys.ts';
+import { UnsetValue } from '../../util/unset-value.ts';
+import { checkKeys, isPlainObject } from '../slips/unknown-keys.ts';
 import type { TaskOptions, TaskType, WrittenTaskOptions } from '../task.ts';
 import { type Checked, checkShape } from './check.ts';
 import { checkSchema } from './custom-schema.ts';
@@ -14,7 +15,12 @@ export function checkTaskArguments<Want>(given: Want, type: Declared): Checked<W
   const context = { subject: `task ${type.name}`, advice };
   if (type.argumentShape) return checkShape(given, type.argumentShape, context);
   if (type.argumentSchema) return checkSchema(given, type.argumentSchema, context);
-  return { value: given, warnings: checkArguments(given, type.keys, context), revealed: [] };
+  const { keys } = type;
+  if (!(keys instanceof Map) || !isPlainObject(given)) return { value: given, warnings: [], revealed: [] };
+  for (const [key, value] of Object.entries(given))
+    if (keys.has(key) && Array.isArray(value) && value.includes(undefined))
+      throw new UnsetValue(`an item of ${key}`);
+  return { value: given, warnings: checkKeys(given, { ...context, keys }), revealed: [] };
 }
 
 /** Checks the second argument of a task. Throws like {@link checkShape}. */

@@ -1,11 +1,6 @@
-import { type Claims, withClaims } from './claims.ts';
+import { withClaims } from './claims.ts';
+import type { Pending } from './pending.ts';
 import { nameOf, type Properties, type Resource } from './resource.ts';
-
-/** A task, or a pending one. */
-export interface Manager {
-  readonly claims: Claims;
-  readonly resources?: readonly Resource[] | undefined;
-}
 
 /** A resource with only the properties that are wanted. */
 export interface Wish extends Omit<Resource, 'state'> {
@@ -15,7 +10,7 @@ export interface Wish extends Omit<Resource, 'state'> {
 }
 
 /** What a task wants. A program may have written it by hand, or have replaced its claims. */
-export function wishesOf({ claims, resources = [] }: Manager): readonly Wish[] {
+export function wishesOf({ claims, resources = [] }: Pick<Pending, 'claims' | 'resources'>): readonly Wish[] {
   return withClaims(resources, claims).map((each) => ({
     ...each,
     name: nameOf(each),

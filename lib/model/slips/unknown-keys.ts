@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { filePlace, inputError, type Place, PlayError } from '../../util/errors.ts';
 import { ownPlace } from '../../util/stack.ts';
 import { isSlip } from '../../util/text/nearest.ts';
-import { UnsetValue } from '../../util/unset-value.ts';
 import type { Keys } from '../keys.ts';
 import { forKey } from './ansible-names.ts';
 
@@ -50,19 +49,6 @@ export function checkKeys(
     const next = advice ?? forKey(key, [...keys.keys()]) ?? 'remove it';
     return [`${what}${where.file ? ` (${filePlace(where)})` : ''} has no effect: ${next}`];
   });
-}
-
-/** The same for the arguments of a task, if its type declares keys. @throws UnsetValue for `undefined` in a list */
-export function checkArguments(
-  given: unknown,
-  keys: Keys | undefined,
-  expected: CheckContext,
-): readonly string[] {
-  if (!(keys instanceof Map) || !isPlainObject(given)) return [];
-  for (const [key, value] of Object.entries(given))
-    if (keys.has(key) && Array.isArray(value) && value.includes(undefined))
-      throw new UnsetValue(`an item of ${key}`);
-  return checkKeys(given, { ...expected, keys });
 }
 
 /** False for an instance of a class, which may have fields of its own. */

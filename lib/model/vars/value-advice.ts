@@ -12,11 +12,9 @@ export function adviceFor(
   whole: unknown,
   hasDefault: boolean,
 ): string {
-  const value = valueAt(whole, instancePath.split('/').slice(1));
-  if (keyword === 'type') {
-    const typed = typeAdvice(params['type'], value);
-    if (typed !== undefined) return typed;
-  }
+  const value = instancePath.split('/').slice(1).reduce(partAt, whole);
+  const typed = keyword === 'type' && typeAdvice(params['type'], value);
+  if (typed) return typed;
   const allowed = keyword === 'enum' ? (params['allowedValues'] as readonly unknown[]).map(String) : [];
   const near = typeof value === 'string' ? didYouMean(value, allowed) : undefined;
   return near ?? (hasDefault ? 'correct the value, or remove it to use the default' : 'correct the value');
@@ -36,12 +34,6 @@ function typeAdvice(type: unknown, value: unknown): string | undefined {
   return undefined;
 }
 
-function valueAt(whole: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>(
-    (value, key) =>
-      typeof value === 'object' && value !== null && !(value instanceof Secret)
-        ? (value as Readonly<Record<string, unknown>>)[key]
-        : undefined,
-    whole,
-  );
+function partAt(value: unknown, key: string): unknown {
+  return value instanceof Secret ? undefined : Reflect.get(Object(value), key);
 }

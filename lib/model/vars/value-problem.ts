@@ -1,6 +1,6 @@
 // Which of the validator's errors to show, in words.
 import type { ErrorObject } from 'ajv';
-import { nearest } from '../../util/text/nearest.ts';
+import { didYouMean } from '../../util/text/nearest.ts';
 
 /** One rule that a value breaks. */
 export interface Broken {
@@ -31,10 +31,7 @@ export function brokenRule(first: ErrorObject, errors: readonly ErrorObject[]): 
   if (keyword === 'additionalProperties') {
     const key = String(params['additionalProperty']);
     const known = Object.keys(parentSchema?.['properties'] ?? {});
-    const meant = nearest(key, known);
-    const next = meant
-      ? `did you mean "${meant}"?`
-      : `remove it; the keys are: ${known.join(', ') || 'none'}`;
+    const next = didYouMean(key, known) ?? `remove it; the keys are: ${known.join(', ') || 'none'}`;
     return { error, keys: [...keys, key], rule: 'is an unknown key', next };
   }
   if (keyword === 'required')

@@ -1,7 +1,7 @@
 import type { Answer } from '../../host/look.ts';
 import type { Applied, ApplyOptions } from '../../host/session-options.ts';
 import { seriesCandidates } from './batch/members.ts';
-import type { TaskHosts } from './options.ts';
+import type { ConvergeOptions } from './options.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
 /** How many tasks are probed together after a change. It is low because the next task may change something too. */
@@ -13,13 +13,13 @@ const PROBES_AFTER_CHANGE = 2;
  */
 export class Answers {
   readonly #list: TaskList;
-  readonly #hosts: TaskHosts;
+  readonly #hosts: ConvergeOptions;
   /** Each answer with the host's change counter when it was read. It is valid until the counter increases. */
   readonly #known = new Map<Entry, { readonly answer: Answer; readonly changes: number }>();
   /** How many tasks the next round trip leaves out. Inserted tasks are therefore probed in addition. */
   #unprobed = 0;
 
-  constructor(list: TaskList, hosts: TaskHosts) {
+  constructor(list: TaskList, hosts: ConvergeOptions) {
     this.#list = list;
     this.#hosts = hosts;
   }

@@ -27,7 +27,7 @@ export async function predictChange(entry: Entry, step: HostStep): Promise<Outco
   const { task } = entry;
   const { prediction } = step;
   const found = await assess(entry, step);
-  if (found.changes.length === 0) return prediction.unchanged(task, prediction.doubt(task, found));
+  if (found.changes.length === 0) return prediction.unchanged(task, found);
   await foresee(task, found, prediction.pending(task), step.shell(task.options.on));
   const assessment = await withConsequences(task, found, step.shell(task.options.on), true);
   const { hasChanged } = task.judge ?? {};

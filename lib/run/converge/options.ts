@@ -8,14 +8,11 @@ import type { AroundStep } from './outcome.ts';
 import type { Progress } from './progress.ts';
 import type { Turns } from './turns.ts';
 
-/** The hosts of the tasks: the host itself, or the one that a task's `on` names. */
-export interface TaskHosts {
+export interface ConvergeOptions {
+  /** The shell of the host itself, or of the host that a task's `on` names. */
   shell(on: string | undefined): Shell;
-  /** Counter of all changes on the host in this run. */
+  /** Counter of all changes on that host in this run. */
   changes(on: string | undefined): number;
-}
-
-export interface ConvergeOptions extends TaskHosts {
   readonly host: string;
   readonly check: boolean;
   readonly turns: Turns;

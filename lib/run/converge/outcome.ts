@@ -1,6 +1,6 @@
 import type { Reply } from '../../model/fact.ts';
 import type { Basis, Status, TaskRef } from '../../model/results/events.ts';
-import type { Apply, Assessment, Change, Task } from '../../model/task.ts';
+import type { Apply, Change, Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 
 /** The result of one task. */
@@ -25,13 +25,6 @@ export function skipped(reason: string): Outcome {
 
 export function unknown(reason: string): Outcome {
   return { status: 'unknown', changes: [], reason };
-}
-
-/** A change that is about to be sent. */
-export interface Sent {
-  readonly task: Task;
-  readonly assessment: Assessment;
-  readonly apply: Apply;
 }
 
 /** Runs a selected task by calling `work`, or gives its outcome without that. */

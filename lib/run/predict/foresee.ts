@@ -18,11 +18,6 @@ const accountsOf = pendingSummary(
   },
 );
 
-interface Account {
-  readonly kind: 'user' | 'group';
-  readonly name: string;
-}
-
 /**
  * For check mode: finds out whether a change could be made, as far as this is possible without making it.
  * @param pending the earlier tasks that check mode did not apply
@@ -54,11 +49,11 @@ export function hideSecrets(assessment: Assessment): void {
   for (const secret of applyOf(assessment)?.script.secrets ?? []) announce(secret.reveal());
 }
 
-function accountOf(words: string): Account {
+function accountOf(words: string): { readonly kind: 'user' | 'group'; readonly name: string } {
   return { kind: words.startsWith('user ') ? 'user' : 'group', name: words.slice(words.indexOf(' ') + 1) };
 }
 
-function accountProbe({ kind, name }: Account): Probe {
+function accountProbe({ kind, name }: ReturnType<typeof accountOf>): Probe {
   return {
     script: sh`! command -v getent >/dev/null || getent ${kind === 'user' ? 'passwd' : 'group'} ${name} >/dev/null || echo absent`,
   };

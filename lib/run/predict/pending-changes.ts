@@ -4,13 +4,6 @@ import type { Assessment, Change, Pending, Task } from '../../model/task.ts';
 import { isSameValue } from './claims.ts';
 import { type Cause, causeOfDoubt, filledBy } from './side-effects.ts';
 
-/** A task that would or might change something. */
-export interface Recorded extends Pick<Task, 'type' | 'title' | 'claims' | 'resources' | 'sideEffects'> {
-  /** Undefined if they are not known. */
-  readonly changes?: readonly Change[];
-  readonly isSelfContained: boolean;
-}
-
 /** The changes that check mode predicted for one host, in all plays and roles of the run. */
 export class PendingChanges {
   readonly #pending: Pending[] = [];
@@ -55,19 +48,15 @@ export class PendingChanges {
     return causeOfDoubt(causes, this.#pending, task, assessment)?.title;
   }
 
-  /** Records a task that would change something. */
-  changed(task: Recorded): void {
-    this.#certain.add(this.#pending.length);
-    this.unknown(task);
-  }
-
-  /** Records a task that might change something. */
-  unknown({ type, title, claims, resources, sideEffects, changes, isSelfContained }: Recorded): void {
+  /** Records a task that would make these changes. Without them, it might change something. */
+  record(task: Task, isSelfContained: boolean, changes?: readonly Change[]): void {
+    const { type, title, claims, resources, sideEffects } = task;
+    if (changes) this.#certain.add(this.#pending.length);
     const effects = sideEffects?.(changes);
     // The scripts of self-contained roles concern only their own programs.
     if (effects && !(isSelfContained && effects === 'anything'))
       this.#causes.push({ title, at: this.#pending.length, effects, isSelfContained });
-    for (const filled of filledBy({ claims, resources }))
+    for (const filled of filledBy(task))
       this.#causes.push({ title, at: this.#pending.length, effects: filled, isSelfContained });
     this.#pending.push({ task: title, type, claims, resources });
     this.#last = title;

@@ -34,11 +34,6 @@ export class Prediction {
     return this.#of(task).awaited(task) ?? this.#pendingChanges(undefined).awaited(task);
   }
 
-  /** The earlier package or script that may change the answer of a task that finds no difference now. */
-  doubt(task: Task, assessment: Assessment): string | undefined {
-    return this.#of(task).doubt(task, assessment, this.#isSelfContained);
-  }
-
   /** Whether earlier tasks would already have made all changes of this one. */
   isCovered(task: Task): boolean {
     return this.#of(task).covers(task);
@@ -46,7 +41,7 @@ export class Prediction {
 
   /** Records a task that would make these changes. */
   changed(task: Task, { changes, leaves }: Pick<Assessment, 'changes' | 'leaves'>, basis?: Basis): Outcome {
-    this.#record('changed', { ...task, resources: leaves?.() ?? task.resources }, changes);
+    this.#record({ ...task, resources: leaves?.() ?? task.resources }, changes);
     for (const handler of notified(task)) this.wouldNotify.add(handler.name);
     return { status: 'changed', changes, basis };
   }
@@ -59,13 +54,15 @@ export class Prediction {
   }
 
   /** Later tasks are compared with the host as it is, so the task is not recorded. */
-  unchanged(task: Task, doubt: string | undefined): Outcome {
+  unchanged(task: Task, found?: Assessment): Outcome {
+    // Without an assessment nobody knows what the task reads, so any earlier change may affect it.
+    const doubt = found ? this.#of(task).doubt(task, found, this.#isSelfContained) : this.awaited(task);
     return doubt === undefined ? OK : this.#mayChange(task, `${IN_DOUBT}; it may depend on "${doubt}"`);
   }
 
   /** Records a task whose result can't be predicted. */
   unknown(task: Task, reason: string): Outcome {
-    this.#record('unknown', task);
+    this.#record(task);
     return this.#mayChange(task, reason);
   }
 
@@ -78,8 +75,8 @@ export class Prediction {
     return this.#pendingChanges(options.on);
   }
 
-  #record(what: 'changed' | 'unknown', task: Task, changes?: readonly Change[]): void {
-    this.#of(task)[what]({ ...task, ...(changes && { changes }), isSelfContained: this.#isSelfContained });
+  #record(task: Task, changes?: readonly Change[]): void {
+    this.#of(task).record(task, this.#isSelfContained, changes);
     if (task.options.on !== undefined) this.#pendingChanges(undefined).elsewhere(task);
   }
 }

@@ -3,58 +3,55 @@ import type { Connections } from '../../connection/registry.ts';
 import { VarReader } from '../../connection/var-reader.ts';
 import { BECOME_METHODS, type BecomeMethod, type BecomeUser } from '../../host/become/become-user.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
+import type { Play } from '../../model/play.ts';
 import { inputError } from '../../util/errors.ts';
-import type { Secret } from '../../util/secrets/secret.ts';
-import { revealValue } from '../../util/secrets/secret.ts';
+import { revealValue, type Secret } from '../../util/secrets/secret.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
+import type { RunOptions } from '../options.ts';
 
 /** How to become another user on hosts whose inventory does not say it. */
-export interface BecomeDefaults {
-  /** `--become-method`: `sudo`, `su` or `doas`. Default `sudo`. */
-  readonly becomeMethod?: string | undefined;
-  /** `-K`: the password that sudo, su or doas ask for. */
-  readonly becomePassword?: Secret | undefined;
+export type BecomeDefaults = {
+  readonly [K in 'become' | 'becomeMethod' | 'becomePassword']?: RunOptions[K] | undefined;
+};
+
+interface BecomeContext {
+  readonly options: BecomeDefaults;
+  readonly connections: Connections;
 }
 
 /**
  * The user that a host's tasks run as, and how to become that user; undefined if that is the login user.
  * As in Ansible, the inventory overrides the play, and the play overrides the command line.
- * @param commandLine `-b` or the user to become; used if neither the inventory nor the play sets one
  * @throws PlayError `input` for a variable that can't be used
  */
 export function becomeUser(
   host: InventoryHost,
   play: boolean | string | undefined,
-  commandLine: boolean | string | undefined,
-  connections: Connections,
-  defaults: BecomeDefaults = {},
+  { options, connections }: BecomeContext,
 ): BecomeUser | undefined {
   // `become: true` in a play names no user, so the user from the command line is used.
-  const requested = (play === true ? commandLine || play : play) ?? commandLine ?? false;
+  const requested = (play === true ? options.become || play : play) ?? options.become ?? false;
   const wanted = flag(host, 'ansible_become') ?? requested !== false;
   if (!wanted) return undefined;
+  const named = typeof requested === 'string' ? requested : undefined;
   const vars = new VarReader(host, {
-    ansible_become_user: typeof requested === 'string' ? requested : undefined,
-    ansible_become_method: defaults.becomeMethod,
+    ansible_become_user: named,
+    ansible_become_method: options.becomeMethod,
   });
-  const method = becomeMethod(vars, defaults);
-  const user = userName(vars, method) ?? (typeof requested === 'string' ? requested : 'root');
+  const method = becomeMethod(vars, options);
+  const user = userName(vars, method) ?? named ?? 'root';
   if (user === connections.route(host).user) return undefined;
   judgeBecomeNames(host);
   const program = vars.text(ofMethod(NAMES.becomeProgram, method));
-  return { user, method, program, password: passwordFor(vars, method, defaults) };
+  return { user, method, program, password: passwordFor(vars, method, options) };
 }
 
 /** Whether `-b` would let a host's tasks run as another user than now. */
-export function canBecome(
-  host: InventoryHost,
-  play: boolean | string | undefined,
-  commandLine: boolean | string | undefined,
-  connections: Connections,
-): boolean {
-  const isOther = (asked: typeof commandLine) => becomeUser(host, play, asked, connections) !== undefined;
+export function canBecome(host: InventoryHost, play: Play['become'], run: BecomeContext): boolean {
+  const isOther = (become: Play['become']) =>
+    becomeUser(host, play, { ...run, options: { become } }) !== undefined;
   try {
-    return !isOther(commandLine) && isOther(true);
+    return !isOther(run.options.become) && isOther(true);
   } catch {
     // Become has a variable that can't be used, which matters only with -b.
     return false;
@@ -64,13 +61,12 @@ export function canBecome(
 /** What sudo may ask a host's login user for, when a single task runs as another user. */
 export function sudoPassword(
   host: InventoryHost,
-  connections: Connections,
-  defaults: BecomeDefaults,
+  { options, connections }: BecomeContext,
 ): Secret | undefined {
   // root needs none, so that the variable may be unusable.
   if (connections.route(host).user === 'root') return undefined;
-  const vars = new VarReader(host, { ansible_become_method: defaults.becomeMethod });
-  return becomeMethod(vars, defaults) === 'sudo' ? passwordFor(vars, 'sudo', defaults) : undefined;
+  const vars = new VarReader(host, { ansible_become_method: options.becomeMethod });
+  return becomeMethod(vars, options) === 'sudo' ? passwordFor(vars, 'sudo', options) : undefined;
 }
 
 function becomeMethod(vars: VarReader, { becomeMethod: given }: BecomeDefaults): BecomeMethod {
@@ -94,8 +90,8 @@ function userName(vars: VarReader, method: BecomeMethod): string | undefined {
   throw vars.wrong(name, `${name} must be a string, not ${JSON.stringify(value)}`);
 }
 
-function passwordFor(vars: VarReader, method: BecomeMethod, defaults: BecomeDefaults): Secret | undefined {
-  return vars.secret(ofMethod(NAMES.becomePassword, method)) ?? defaults.becomePassword;
+function passwordFor(vars: VarReader, method: BecomeMethod, options: BecomeDefaults): Secret | undefined {
+  return vars.secret(ofMethod(NAMES.becomePassword, method)) ?? options.becomePassword;
 }
 
 /** The names that count for a method: the general ones, and its own, such as `ansible_su_pass`. */

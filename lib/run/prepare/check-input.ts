@@ -9,7 +9,7 @@ import { errorsIn, filePlace } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import type { RunOptions } from '../options.ts';
 import { becomeUser } from './become.ts';
-import { draftPlan, type PlanDraft, type PlannedPlay } from './plan.ts';
+import { draftPlan, type PlanDraft, type PlannedPlay, type PlannedRun } from './plan.ts';
 import { refuseStaticConflicts } from './static-conflicts.ts';
 import { refuseUnknownTags } from './steps/unknown-tags.ts';
 import { rejectUnsupported } from './unsupported.ts';
@@ -17,7 +17,7 @@ import { refuseUsedTemplates } from './vars/used-templates.ts';
 import type { Warnings } from './warnings.ts';
 
 /** What a run needs of its input, which has no mistakes. */
-export interface CheckedInput extends PlanDraft {
+export interface CheckedInput extends PlanDraft, PlannedRun {
   readonly connections: Connections;
   /** The hosts of the plays and of the lock. */
   readonly contacted: ReadonlySet<InventoryHost>;
@@ -43,10 +43,10 @@ export async function checkInput(
   if (options.basis) mistakes.attempt(() => rejectUnsupported(plays, 'plan'));
   const ofRun = isList ? new Mistakes() : mistakes;
   if (!isChecked)
-    await refuseUsedTemplates(plays, options, extra, warn).catch((thrown: unknown) => ofRun.add(thrown));
+    await refuseUsedTemplates(plays, options, warn).catch((thrown: unknown) => ofRun.add(thrown));
   // Only with right variables are the tasks known, and so their tags.
   if (!isChecked && mistakes.error === undefined)
-    await refuseUnknownTags(playbook, plays, options, extra).catch((thrown: unknown) => mistakes.add(thrown));
+    await refuseUnknownTags({ playbook, plays, options }).catch((thrown: unknown) => mistakes.add(thrown));
   for (const play of plays) mistakes.attempt(() => refuseStaticConflicts(play, options));
   const connections = mistakes.attempt(() => connectionsOf(playbook, options));
   if (connections === undefined) throw mistakes.error;
@@ -55,21 +55,21 @@ export async function checkInput(
   const contacted = new Set([...plays.flatMap(hostsOf), ...locked]);
   if (isChecked) {
     mistakes.refuse();
-    return { plays, locked, connections, contacted };
+    return { playbook, options, plays, locked, connections, contacted };
   }
   for (const host of contacted) {
     const route = ofRun.attempt(() => connections.route(host));
     for (const text of route?.warnings ?? []) warnings.add(text, host.name);
   }
   const checkBecome = (host: InventoryHost, play: boolean | string | undefined) =>
-    ofRun.attempt(() => becomeUser(host, play, options.become, connections, options));
+    ofRun.attempt(() => becomeUser(host, play, { options, connections }));
   for (const { hosts, play } of plays)
     for (const host of foreignPlayOf(play) ? [] : hosts) checkBecome(host, play.become);
   for (const host of locked) checkBecome(host, true);
   mistakes.refuse();
   for (const { what, where, why } of ofRun.error ? errorsIn(ofRun.error) : [])
     warn(`a run would be rejected: ${[filePlace(where), what, why].filter(Boolean).join(': ')}`);
-  return { plays, locked, connections, contacted };
+  return { playbook, options, plays, locked, connections, contacted };
 }
 
 /** Whether a connection variable has a template that only the program of a play may be able to evaluate. */

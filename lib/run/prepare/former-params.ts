@@ -1,8 +1,8 @@
 // Some parameters of playbooks were variables in the first release. Their `formerly` has these names.
 import { isDeepStrictEqual } from 'node:util';
-import type { Inventory } from '../../inventory/inventory.ts';
-import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
+import { noExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { VarsSchema } from '../../model/vars/schema.ts';
+import type { RunOptions } from '../options.ts';
 import { hostVar } from './vars/vars.ts';
 
 /** A variable that stands for a parameter. */
@@ -17,11 +17,9 @@ export interface FormerParam {
  * The variables in `-e` and in the inventory that a playbook takes as parameters. An inventory can't name the target of an operation,
  * switch on a permission, or give several values: such variables are left out, so that the run refuses them.
  */
-export function formerParams(
-  { properties, required = [] }: VarsSchema,
-  inventory: Inventory,
-  extra: ExtraVars,
-): readonly FormerParam[] {
+export function formerParams(params: VarsSchema, options: RunOptions): readonly FormerParam[] {
+  const { properties, required = [] } = params;
+  const { inventory, extraVars: extra = noExtraVars } = options;
   return Object.entries(properties).flatMap(([param, schema]) =>
     (schema.formerly ?? []).flatMap((variable): readonly FormerParam[] => {
       if (Object.hasOwn(extra.vars, variable)) return [{ variable, param }];

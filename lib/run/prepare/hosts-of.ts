@@ -1,7 +1,7 @@
 import { loginVariable, withRemoteUser } from '../../connection/host-login.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
 import { partsOf } from '../../inventory/parts.ts';
-import { selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
+import { limitHosts, selectHosts, type Warn } from '../../inventory/patterns/patterns.ts';
 import { parseTerms } from '../../inventory/patterns/terms.ts';
 import { varsOf } from '../../inventory/vars/boolean-words.ts';
 import { bindHost } from '../../inventory/vars/templates.ts';
@@ -31,6 +31,23 @@ export function playHosts(play: string, pattern: string, inventory: Inventory, w
     return { hosts: [bindHost(CONTROLLER, inventory)] };
   }
   return matchHosts(pattern, inventory, `hosts of play "${play}"`, warn);
+}
+
+/** The hosts that `--limit` selects. @throws PlayError `input` */
+export function withinLimit(
+  hosts: readonly InventoryHost[],
+  limit: string | undefined,
+  inventory: Inventory,
+  warn?: Warn,
+): readonly InventoryHost[] {
+  if (limit === undefined) return hosts;
+  try {
+    const all = hosts.map(({ name }) => name);
+    const names = new Set(limitHosts(all, limit, inventory, undefined, (text) => warn?.(`--limit: ${text}`)));
+    return hosts.filter(({ name }) => names.has(name));
+  } catch (thrown) {
+    throw asPlayError(thrown, 'input', { file: '--limit' });
+  }
 }
 
 /** A host with the login of a play. Warns if the inventory overrides `remoteUser`. @throws PlayError `input` */
@@ -81,23 +98,19 @@ function matchHosts(pattern: string, inventory: Inventory, where: string, warn: 
     throw asPlayError(thrown, 'input', { file: where });
   }
   if (names.length === 0) {
-    const none = unmatched.join('; ') || whyNone(pattern, inventory);
-    return { hosts: [], none, isIntended: unmatched.length === 0 && isEmptyOnPurpose(pattern, inventory) };
+    if (unmatched.length > 0) return { hosts: [], none: unmatched.join('; ') };
+    const terms = parseTerms(pattern).flatMap(({ role, text }) => (role === 'add' ? text : []));
+    const isIntended = terms.every((text) => inventory.emptyGroups?.has(text));
+    return { hosts: [], none: whyNone(pattern, terms, inventory), isIntended };
   }
   for (const text of unmatched) warn(`${where}: ${text}`);
   return { hosts: names.flatMap((name) => inventory.hosts.get(name) ?? []) };
 }
 
-function isEmptyOnPurpose(pattern: string, { emptyGroups }: Inventory): boolean {
-  return parseTerms(pattern)
-    .filter(({ role }) => role === 'add')
-    .every(({ text }) => emptyGroups?.has(text));
-}
-
-function whyNone(pattern: string, { groups, groupPlaces }: Inventory): string {
-  const empty = parseTerms(pattern)
-    .filter(({ role, text }) => role === 'add' && groups.get(text)?.length === 0)
-    .map(({ text }) => {
+function whyNone(pattern: string, terms: readonly string[], { groups, groupPlaces }: Inventory): string {
+  const empty = terms
+    .filter((text) => groups.get(text)?.length === 0)
+    .map((text) => {
       const place = groupPlaces?.get(text);
       return `the group ${text}${place ? ` (${filePlace(place)})` : ''} has no hosts`;
     });

@@ -18,7 +18,7 @@ export async function makePlaybook(
   options: RunOptions,
 ): Promise<{ readonly playbook: Playbook; readonly options: RunOptions }> {
   if (!('make' in playbook)) return { playbook, options };
-  const former = formerParams(playbook.params, options.inventory, options.extraVars ?? noExtraVars);
+  const former = formerParams(playbook.params, options);
   const params = paramsOf(playbook, options, former);
   try {
     const made = await playbook.make({

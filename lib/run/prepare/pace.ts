@@ -32,28 +32,20 @@ export function inOrder(
 
 /** Checks the numbers of a play and applies them to its hosts. @throws PlayError `input` */
 export function paceOf(hosts: readonly InventoryHost[], play: Play): Pace {
-  const { maxFailed, name } = play;
-  return {
-    batches: batches(hosts, play),
-    maxFailed: maxFailed === undefined ? undefined : mostFailed(maxFailed, hosts.length, name),
-  };
+  return { batches: batches(hosts, play), maxFailed: mostFailed(hosts.length, play) };
 }
 
-function mostFailed(maxFailed: unknown, all: number, play: string): number {
+function mostFailed(all: number, { maxFailed, name: play }: Play): number | undefined {
+  if (maxFailed === undefined) return undefined;
   const count = countOf(maxFailed, all);
   if (Number.isInteger(count) && count >= 0) return count;
   throw invalid('maxFailed', 'a number of hosts or a percentage', maxFailed, play);
 }
 
 /** Splits hosts into batches of the sizes in `serial`. The last size is repeated. */
-function batches(
-  hosts: readonly InventoryHost[],
-  { serial, name }: Play,
-): readonly (readonly InventoryHost[])[] {
+function batches(hosts: readonly InventoryHost[], { serial, name }: Play): Pace['batches'] {
   if (serial === undefined || hosts.length === 0) return hosts.length === 0 ? [] : [hosts];
-  const sizes = (Array.isArray(serial) ? serial : [serial]).map((size) =>
-    batchSize(size, hosts.length, name),
-  );
+  const sizes = [serial].flat().map((size) => batchSize(size, hosts.length, name));
   const result: (readonly InventoryHost[])[] = [];
   for (let start = 0, turn = 0; start < hosts.length; turn += 1) {
     const size = sizes[Math.min(turn, sizes.length - 1)] ?? hosts.length;

@@ -1,5 +1,3 @@
-import type { Inventory } from '../../inventory/inventory.ts';
-import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import { missingValues } from '../../model/vars/values.ts';
 import { PlayError } from '../../util/errors.ts';
@@ -8,8 +6,7 @@ import type { Mistakes } from '../../util/mistakes.ts';
 /** Returns a function that matches a pattern of the playbook, or notes its mistake. A group that many plays miss is one mistake. */
 export function patternErrors(
   { plays }: Playbook,
-  inventory: Inventory,
-  extra: ExtraVars,
+  isSet: (name: string) => boolean,
   mistakes: Mistakes,
 ): <T>(pattern: string, match: () => T) => T | undefined {
   const noted = new Set<string>();
@@ -19,7 +16,7 @@ export function patternErrors(
     } catch (thrown) {
       if (!(thrown instanceof PlayError)) throw thrown;
       const same = plays.filter(({ hosts }) => hosts === pattern);
-      if (!noted.has(thrown.what)) mistakes.add(withNeededVars(thrown, same, inventory, extra));
+      if (!noted.has(thrown.what)) mistakes.add(withNeededVars(thrown, same, isSet));
       noted.add(thrown.what);
       return undefined;
     }
@@ -33,16 +30,13 @@ export function patternErrors(
 function withNeededVars(
   error: PlayError,
   plays: readonly Play[],
-  { hosts }: Inventory,
-  extra: ExtraVars,
+  isSet: (name: string) => boolean,
 ): PlayError {
   const required = plays.flatMap(({ roles = [], vars }) => [
     ...roles.flatMap(({ schema, given }) => missingValues(schema, given)),
     ...(vars === undefined ? [] : missingValues(vars, {})),
   ]);
-  const unset = [...new Set(required)].filter(
-    (name) => ![extra, ...hosts.values()].some(({ vars }) => Object.hasOwn(vars, name)),
-  );
+  const unset = [...new Set(required)].filter((name) => !isSet(name));
   if (unset.length === 0) return error;
   const next = [error.next, `the hosts will also need these variables: ${unset.join(', ')}`];
   return new PlayError({ ...error.toTrouble(), next: next.filter(Boolean).join('\n') });

@@ -1,22 +1,23 @@
 import { factBook } from '../../inventory/facts/book.ts';
 import type { Inventory, InventoryHost } from '../../inventory/inventory.ts';
-import { limitHosts, type Warn } from '../../inventory/patterns/patterns.ts';
+import type { Warn } from '../../inventory/patterns/patterns.ts';
 import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
 import { numberWarnings } from '../../inventory/vars/templates.ts';
 import { foreignPlayOf } from '../../model/foreign.ts';
 import type { CheckedVars, HostView, RoleHost } from '../../model/host-view.ts';
 import type { Play, Playbook } from '../../model/play.ts';
 import type { RoleUse } from '../../model/role.ts';
-import { asInputError, asPlayError, inputError, type PlayError } from '../../util/errors.ts';
+import { asInputError, inputError, type PlayError } from '../../util/errors.ts';
 import { Mistakes } from '../../util/mistakes.ts';
 import { didYouMean } from '../../util/text/nearest.ts';
-import type { Selection } from '../options.ts';
+import type { RunOptions, Selection } from '../options.ts';
 import {
   CONTROLLER,
   foreignHost,
   lockHosts,
   type MatchedHosts,
   playHosts,
+  withinLimit,
   withPlayLogin,
 } from './hosts-of.ts';
 import { inOrder, type Pace, paceOf } from './pace.ts';
@@ -52,6 +53,14 @@ export interface PlannedPlay extends Pace {
   readonly views: HostViews;
 }
 
+/** A playbook with its planned plays. */
+export interface PlannedRun {
+  readonly playbook: Playbook;
+  readonly plays: readonly PlannedPlay[];
+  /** With the inventory as the playbook and `-e` have changed it. */
+  readonly options: RunOptions;
+}
+
 /**
  * Plans a run and finds all mistakes that can be found before a host is contacted.
  * @param warn receives possible mistakes, such as a play without hosts
@@ -64,15 +73,9 @@ export function plan(
   selection: Selection,
   warn: Warn = () => {},
 ): readonly PlannedPlay[] {
-  const mistakes = new Mistakes();
-  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn), {
-    inventory,
-    extra,
-    selection,
-    warn,
-    mistakes,
-  });
-  mistakes.refuse();
+  const planning = { inventory, extra, selection, warn, mistakes: new Mistakes() };
+  const { plays } = draftPlan(checkPlaybookOptions(playbook, warn), planning);
+  planning.mistakes.refuse();
   return plays;
 }
 
@@ -92,23 +95,16 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   for (const text of uses.flatMap(({ warnings = [] }) => warnings)) warn(text);
   for (const role of selection.roles ?? []) mistakes.attempt(() => refuseUnknownRole(role, uses));
   const views = new HostViews(inventory, extra, new RunSelection(selection));
-  const matching = patternErrors(playbook, inventory, extra, mistakes);
+  const hosts = [...inventory.hosts.values()];
+  const isSet = (name: string) => [extra, ...hosts].some(({ vars }) => Object.hasOwn(vars, name));
+  const matching = patternErrors(playbook, isSet, mistakes);
   const plays = playbook.plays.flatMap((play, index) => {
     const name = play.name || `play ${index + 1}`;
     const foreign = foreignPlayOf(play)?.hosts.map((host) => foreignHost(host, inventory));
     if (foreign) {
       const none = foreign.length === 0 ? `"${play.hosts}" matches no host` : undefined;
-      const planned = {
-        name,
-        play,
-        hosts: foreign,
-        ...paceOf(foreign, play),
-        allHosts: [],
-        roles: [],
-        none,
-        views,
-      };
-      return selection.roles?.length ? [] : planned;
+      if (selection.roles?.length) return [];
+      return { name, play, hosts: foreign, ...paceOf(foreign, play), allHosts: [], roles: [], none, views };
     }
     const matched = matching(play.hosts, () => playHosts(name, play.hosts, inventory, warn));
     return (matched && mistakes.attempt(() => planPlay(play, name, matched, views, planning))) ?? [];
@@ -116,11 +112,11 @@ export function draftPlan(playbook: Playbook, planning: Planning): PlanDraft {
   const { lock, formerParams = [] } = playbook;
   const locked = (lock && matching(lock.hosts, () => lockHosts(lock, inventory, warn))) ?? [];
   const taken = formerParams.map(({ variable }) => variable);
-  mistakes.attempt(() => refuseUnknownVars(uses, [...inventory.hosts.values()], extra, taken, warn));
+  mistakes.attempt(() => refuseUnknownVars(uses, hosts, extra, taken, warn));
   for (const { variable, param } of formerParams)
     warn(`${variable} is now the parameter ${param}: replace it with -e ${param}=…`);
-  for (const text of renamedVars(uses, [...inventory.hosts.values()], extra)) warn(text);
-  for (const text of new Set([...inventory.hosts.values()].flatMap(({ vars }) => numberWarnings(vars))))
+  for (const text of renamedVars(uses, hosts, extra)) warn(text);
+  for (const text of new Set(hosts.flatMap(({ vars }) => numberWarnings(vars))))
     if (!playbook.plays.every(foreignPlayOf)) warn(text);
   for (const play of plays) {
     const context = {
@@ -182,9 +178,8 @@ function planPlay(
   const all = inOrder(matched, play);
   if (none !== undefined && !isIntended) warn(`play "${name}" has no hosts: ${none}`);
   if (isIdle(play)) warn(`play "${name}" has no roles, tasks or gates: it only connects to its hosts`);
-  const names = all.map((host) => host.name);
-  const limited = new Set(limitedTo(names, selection.limit, inventory, warn));
-  const isInLimit = (host: InventoryHost) => limited.has(host.name) || host === CONTROLLER;
+  const limited = new Set(withinLimit(all, selection.limit, inventory, warn));
+  const isInLimit = (host: InventoryHost) => limited.has(host) || host === CONTROLLER;
   const selected = new Map(
     all.map((host) => [
       host.name,
@@ -212,30 +207,7 @@ function planPlay(
     const usesFacts = factBook().reads > 0 && [...vars.values()].some(hasLateVars);
     return vars.size === own?.length ? [{ use, vars, ...(usesFacts && { usesFacts }) }] : [];
   });
-  return {
-    name,
-    play,
-    allHosts,
-    hosts,
-    ...paceOf(hosts, play),
-    roles,
-    none,
-    views,
-  };
-}
-
-function limitedTo(
-  names: readonly string[],
-  limit: string | undefined,
-  inventory: Inventory,
-  warn: Warn,
-): readonly string[] {
-  if (limit === undefined) return names;
-  try {
-    return limitHosts(names, limit, inventory, undefined, (text) => warn(`--limit: ${text}`));
-  } catch (thrown) {
-    throw asPlayError(thrown, 'input', { file: '--limit' });
-  }
+  return { name, play, allHosts, hosts, ...paceOf(hosts, play), roles, none, views };
 }
 
 function isIdle(play: Play): boolean {

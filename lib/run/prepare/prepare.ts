@@ -50,9 +50,6 @@ export function prepare(playbook: Playbook | ParametricPlaybook, options: RunOpt
 
 /** The checked input of a run. */
 export interface PreparedRun extends CheckedInput {
-  readonly playbook: Playbook;
-  /** With the inventory as the playbook and `-e` have changed it. */
-  readonly options: RunOptions;
   readonly extra: ExtraVars;
   readonly warnings: Warnings;
 }
@@ -88,20 +85,17 @@ export async function prepareRun(
   mistakes.attempt(() => refuseUnknownExtraVars(requested, playbook, given.inventory, extra));
   const options = { ...given, inventory: withExtraVars(given.inventory, extra.vars) };
   for (const text of sourceWarnings.get(requested) ?? []) warnings.add(text);
-  await loadUsedSecrets(playbook, options.inventory, options);
+  await loadUsedSecrets(playbook, options);
   const checked = await checkInput(playbook, options, mistakes, warnings, isChecked, isList);
   const types = findTypesFile(options.inventory.playbookFolder);
   if (types !== undefined) {
     const { staleTypes, textsInExtraVars } = await import('./vars/types/stale-types.ts');
-    const roles = playbook.plays.flatMap(({ roles = [] }) =>
-      roles.flatMap(({ source }) => (source?.files ? source : [])),
-    );
+    const uses = playbook.plays.flatMap(({ roles = [] }) => roles);
+    const roles = uses.flatMap(({ source }) => (source?.files ? source : []));
     const stale = staleTypes(types, roles, asked.inventory);
     if (stale !== undefined) warnings.add(stale);
-    const declared = playbook.plays.flatMap(({ roles = [], vars }) => [
-      ...roles.flatMap(namesOf),
-      ...Object.keys(vars?.properties ?? {}),
-    ]);
+    const ofPlays = playbook.plays.flatMap(({ vars }) => Object.keys(vars?.properties ?? {}));
+    const declared = [...uses.flatMap(namesOf), ...ofPlays];
     for (const text of textsInExtraVars(types, extra, declared)) warnings.add(text);
   }
   if (options.check && playbook.plays.some(workOf))
@@ -116,5 +110,5 @@ export async function prepareRun(
     ),
   );
   for (const secret of secretsIn([vars, options.password])) runRedactor().add(secret);
-  return { ...checked, playbook, options, extra, warnings };
+  return { ...checked, extra, warnings };
 }

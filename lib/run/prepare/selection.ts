@@ -44,45 +44,31 @@ export class RunSelection {
     const { roles: requested = [] } = this.#options;
     const plays = this.#plays.get(host) ?? [];
     const uses = next.play.roles ?? [];
+    const earlier = plays.flatMap((each) => each.selected);
     const requestedBefore = (index: number) =>
-      [...plays.flatMap((each) => each.selected), ...uses.slice(0, index)]
-        .map(({ name }) => name)
-        .filter((name) => requested.includes(name));
-    const selected =
-      requested.length === 0
-        ? uses
-        : uses.filter((use, index) => isRoleSelected(use, requested, requestedBefore(index)));
+      requested.filter((role) => [...earlier, ...uses.slice(0, index)].some(({ name }) => name === role));
+    const selected = uses.filter((use, index) => isRoleSelected(use, requested, requestedBefore(index)));
     this.#plays.set(host, [...plays, { ...next, selected }]);
     return selected;
   }
 
   of(host: string): HostSelection {
+    const { roles = [], tags, skipTags, startAtTask, finished } = this.#options;
     const plays = this.#plays.get(host) ?? [];
     return {
-      roles: this.#options.roles ?? [],
+      roles,
       isOutsideLimit: plays.some(({ isInLimit }) => !isInLimit),
-      statusOf: (role, tags = []) => {
+      statusOf: (role, own = []) => {
         const last = plays.findLast(({ play }) => play.roles?.some(({ name }) => name === role));
         if (last === undefined) return 'absent';
-        if (!this.#runs(host, last, role, tags)) return 'excluded';
-        return this.#options.startAtTask === undefined ? 'selected' : 'uncertain';
+        if (!last.isInLimit) return 'excluded';
+        const isSelected = last.selected
+          .filter(({ name }) => name === role)
+          .slice(finished?.(last.name, host, role) ?? 0)
+          .some((use) => areTagsSelected([...(last.play.tags ?? []), ...use.tags, ...own], tags, skipTags));
+        if (!isSelected) return 'excluded';
+        return startAtTask === undefined ? 'selected' : 'uncertain';
       },
     };
-  }
-
-  #runs(
-    host: string,
-    { name, play, isInLimit, selected }: HostPlay,
-    role: string,
-    own: readonly string[],
-  ): boolean {
-    const { tags, skipTags, finished } = this.#options;
-    return (
-      isInLimit &&
-      selected
-        .filter((use) => use.name === role)
-        .slice(finished?.(name, host, role) ?? 0)
-        .some((use) => areTagsSelected([...(play.tags ?? []), ...use.tags, ...own], tags, skipTags))
-    );
   }
 }

@@ -5,7 +5,7 @@ import { asPlayError, PlayError } from '../../util/errors.ts';
 import type { RunOptions } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';
 import type { PlannedPlay } from './plan.ts';
-import { selectedBy } from './steps/tags.ts';
+import { TagBook } from './steps/tag-book.ts';
 
 /**
  * Refuses a play whose list of tasks contradicts itself. Tasks that depend on a host are compared when its step begins.
@@ -15,7 +15,7 @@ export function refuseStaticConflicts({ name, play }: PlannedPlay, options: RunO
   // These options leave tasks out.
   if (options.roles?.length || options.startAtTask !== undefined) return;
   if (play.tasks === undefined || typeof play.tasks === 'function') return;
-  const selected = flatTasks(play.tasks).filter(selectedBy(play.tags ?? [], options.tags, options.skipTags));
+  const selected = flatTasks(play.tasks).filter(new TagBook(options).selectedBy(play.tags ?? []));
   try {
     new ClaimBook().add(
       selected.filter((task) => task.options.on === undefined && !isRescue(task)).map(renewed),

@@ -77,9 +77,7 @@ function refuseRole(role: unknown, where: string): void {
   }
   if (typeof role !== 'object' || role === null || !('steps' in role) || !('schema' in role)) {
     throw inputError(`${where} is ${kindOf(role)}, not a role`, {
-      ...(role === undefined
-        ? { why: 'an imported name is undefined if its module does not export it' }
-        : {}),
+      why: role === undefined ? 'an imported name is undefined if its module does not export it' : undefined,
       next: 'use the return value of a role that defineRole created: roles: [motd()]',
     });
   }
@@ -132,9 +130,5 @@ function kindOf(value: unknown): string {
 }
 
 function malformed(what: string, next = 'a step is: async (context) => (host) => [ … tasks … ]'): PlayError {
-  return new PlayError({
-    kind: 'failed',
-    what,
-    next,
-  });
+  return new PlayError({ kind: 'failed', what, next });
 }

@@ -6,27 +6,22 @@ import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import type { ConvergeOptions } from '../converge/options.ts';
-import { taskSlips } from '../prepare/slips/task-slips.ts';
-import type { Reading, Stage } from '../prepare/steps/stage.ts';
-
-/** A step on one host. */
-interface StepOnHost {
-  readonly stage: Stage;
-  readonly layout: Layout<CheckedVars>;
-  readonly host: InventoryHost;
-  readonly first: string | undefined;
-  readonly reading: Reading;
-  warn(text: string): void;
-}
+import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
+import type { Reading } from '../prepare/steps/stage.ts';
 
 /** Returns the function that gets the tasks of `withResult` for one host's step. It throws the error of the user's function. */
-export function continuationsOf(step: StepOnHost): NonNullable<ConvergeOptions['after']> {
-  const { stage, host, first, warn } = step;
+export function continuationsOf(
+  step: Pick<StepCall, 'stage' | 'layout' | 'first'>,
+  host: InventoryHost,
+  ofStep: Reading,
+  warn: (text: string) => void,
+): NonNullable<ConvergeOptions['after']> {
+  const { stage, first } = step;
   /** For each added task, the function that has returned it. */
   const layouts = new Map<Task, Layout<CheckedVars>>();
   return async (source, result, all) => {
     notePrinted(result);
-    const reading = { ...step.reading, after: { source, tasks: all } };
+    const reading = { ...ofStep, after: { source, tasks: all } };
     const next = (task: Task | undefined) => task?.continuation?.(result) as readonly Task[];
     const tasks = await stage.layOutReading(host, () => next(source), first, reading);
     // The search for unset variables calls the function with another view of the host, which only the outer function takes.

@@ -1,56 +1,36 @@
 import type { HostSession } from '../../host/session.ts';
+import type { InventoryHost } from '../../inventory/inventory.ts';
 import { withoutTemplates } from '../../inventory/vars/templates.ts';
 import type { TaskRef } from '../../model/results/events.ts';
-import { asPlayError, type PlayError } from '../../util/errors.ts';
+import { asPlayError } from '../../util/errors.ts';
 import { DeferredSecret } from '../../util/secrets/deferred-secret.ts';
 import { secretsIn } from '../../util/secrets/secret.ts';
 import { eventError } from '../emit.ts';
 import type { HostWork, WorkHost, WorkResult } from '../prepare/work.ts';
 import { adviseBecome } from './hosts/permission.ts';
-import type { Shells } from './hosts/shells.ts';
-import type { PlayHosts } from './play-hosts.ts';
-import type { Running } from './running.ts';
+import type { PlayBatch } from './play-batch.ts';
 
-/**
- * The default for the maximum number of hosts in parallel. It is higher than for playbooks: an ad hoc command mostly
- * waits for the network.
- */
-export const AD_HOC_FORKS = 100;
-
-/** Does ad hoc work on all hosts. Each one begins as soon as it is connected. */
-export async function doWork(
-  work: HostWork,
-  play: string,
-  hosts: PlayHosts,
-  shells: Shells,
-  running: Running,
-): Promise<void> {
-  await hosts.connectAll(async (host) => {
-    running.ids.last += 1;
-    const ref = { id: `${play}/${running.ids.last}`, play, role: 'tasks', host: host.name, task: work.title };
-    running.redactor.add(
-      ...secretsIn(withoutTemplates(host.vars)).filter((each) => !(each instanceof DeferredSecret)),
-    );
-    let opening: Promise<HostSession> | undefined;
-    const open = async () => {
-      opening = shells.session(host);
-      const opened = await opening;
-      running.emit({ type: 'applying', ...ref });
-      return opened;
-    };
-    try {
-      const advise = (error: PlayError, output: string) =>
-        shells.canBecome(host) ? adviseBecome(error, output) : error;
-      const isOk = await reportWork(work, { host, session: () => opening ?? open() }, ref, running, advise);
-      if (!isOk) hosts.leave(host.name);
-    } finally {
-      // Frees the connection now: a run on many hosts would otherwise hold all of them until its end.
-      await opening?.then(
-        (opened) => opened.close(),
-        () => {},
-      );
-    }
-  });
+/** Does ad hoc work on a host, which does not wait for the connections of other hosts. */
+export async function doWork(work: HostWork, host: InventoryHost, batch: PlayBatch): Promise<void> {
+  const { planned, hosts, shells, running } = batch;
+  const { emit, ids, redactor } = running;
+  const play = planned.name;
+  const ref = { id: `${play}/${++ids.last}`, play, role: 'tasks', host: host.name, task: work.title };
+  redactor.add(...secretsIn(withoutTemplates(host.vars)).filter((each) => !(each instanceof DeferredSecret)));
+  let opening: Promise<HostSession> | undefined;
+  const open = async () => {
+    opening = shells.session(host);
+    const opened = await opening;
+    emit({ type: 'applying', ...ref });
+    return opened;
+  };
+  try {
+    if (!(await reportWork(work, { host, session: () => opening ?? open() }, ref, batch)))
+      hosts.leave(host.name);
+  } finally {
+    // Frees the connection now: a run on many hosts would otherwise hold all of them until its end.
+    await (await opening?.catch(() => undefined))?.close();
+  }
 }
 
 /** @returns false if the work failed */
@@ -58,8 +38,7 @@ async function reportWork(
   work: HostWork,
   { host, session }: Pick<WorkHost, 'host' | 'session'>,
   ref: TaskRef,
-  { emit }: Running,
-  advise: (error: PlayError, output: string) => PlayError,
+  { running: { emit }, shells }: PlayBatch,
 ): Promise<boolean> {
   const started = performance.now();
   /** The last line that the host printed to stderr. */
@@ -82,7 +61,7 @@ async function reportWork(
     changes: changes ?? [],
     durationMs: Math.round(performance.now() - started),
     ...(code === undefined ? {} : { code }),
-    ...(error === undefined ? {} : { error: eventError(advise(error, complaint)) }),
+    ...(error && { error: eventError(shells.canBecome(host) ? adviseBecome(error, complaint) : error) }),
   });
   return status !== 'failed';
 }

@@ -6,31 +6,22 @@ import { groupBy } from '../../util/group-by.ts';
 import { decryptedValue } from '../../util/secrets/decrypted-secret.ts';
 import { converge } from '../converge/converge.ts';
 import { type BasisOf, basisOfChange } from '../predict/basis.ts';
-import type { ClaimBook } from '../predict/claims.ts';
-import type { PlannedPlay } from '../prepare/plan.ts';
 import { FINISHED } from '../prepare/steps/omissions.ts';
 import { continuationsOf, followedTitles } from './continuations.ts';
-import { type LaidOutStage, type Layouts, placeOf } from './layouts.ts';
-import type { MadeChanges } from './made-changes.ts';
-import type { Running } from './running.ts';
+import type { Shells } from './hosts/shells.ts';
+import { type LaidOutStage, type PlayBatch, placeOf } from './play-batch.ts';
 import { shownTitle, taskEvents } from './task-events.ts';
-
-/** What the steps of one batch share. */
-interface Batch {
-  readonly play: PlannedPlay;
-  readonly running: Running;
-  readonly layouts: Layouts;
-  readonly made: MadeChanges;
-  readonly claimsOf: (host: string) => ClaimBook;
-}
 
 /** Runs the tasks of one step on one host. @returns false if the host failed */
 export async function runHostStep(
   host: InventoryHost,
-  { stage, shells, tasks: all, whyOmitted, layout, first }: LaidOutStage,
-  { play, running, layouts, made, claimsOf }: Batch,
+  laid: LaidOutStage,
+  shells: Shells,
+  batch: PlayBatch,
 ): Promise<boolean> {
-  const tasks = all.get(host.name) ?? [];
+  const { stage, whyOmitted } = laid;
+  const { planned: play, running, made } = batch;
+  const tasks = laid.tasks.get(host.name) ?? [];
   const { options, emit } = running;
   const { confirm, basisOf } = options;
   const of = { play: play.name, role: stage.role, host: host.name };
@@ -43,7 +34,7 @@ export async function runHostStep(
     selected.push(...added);
     const wishing = added.filter((task) => !isRescue(task) && !transient.has(task));
     for (const [name, own] of groupBy(wishing, (task) => task.options.on ?? host.name))
-      claimsOf(name).add(own);
+      batch.claimsOf(name).add(own);
   };
   select(tasks);
   const isInProcess = isInProcessPlay(play.play) && tasks.every(isInProcessTask);
@@ -60,8 +51,7 @@ export async function runHostStep(
     const own = basisOfChange(assessment, target, options.hashKey);
     return basisOf?.({ ...of, host, task, assessment, user: target.user, basis: own }) ?? own;
   };
-  const step = { stage, layout, host, first, reading: layouts.reading(host, shells), warn };
-  const tasksAfter = continuationsOf(step);
+  const tasksAfter = continuationsOf(laid, host, batch.reading(host, shells), warn);
   const proposal = (task: Task, changes: readonly Change[]) => ({
     ...of,
     task: shownTitle(task),
@@ -69,7 +59,7 @@ export async function runHostStep(
     isRescue: isRescue(task),
     follows: followedTitles(task, selected),
   });
-  const branch = [running.branch, ...(stage.branches ?? []).map((part) => part.branch)].join();
+  const branch = [running.branch, ...(stage.use?.branches ?? []).map((part) => part.branch)].join();
   const around = running.around?.({ ...of, branch }, selected);
   const ok = await converge(tasks, {
     shell: (on) => shell(on),
@@ -78,7 +68,7 @@ export async function runHostStep(
     changes: (on) => running.pool.changes(on ?? host.name),
     check: options.check ?? false,
     turns: running.turns,
-    pendingChanges: (on) => layouts.pendingChangesOf(on ?? host.name),
+    pendingChanges: (on) => running.pendingChanges(on ?? host.name),
     isSelfContained: stage.isSelfContained ?? false,
     selected: isSelected,
     whyOmitted: (task) => whyOmitted(host.name, task),

@@ -4,6 +4,7 @@ import type { TaskRef } from '../../model/results/events.ts';
 import type { Apply, Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
+import { someOf } from '../../util/text/some-of.ts';
 import type { Shells } from './hosts/shells.ts';
 import type { Running } from './running.ts';
 
@@ -40,8 +41,7 @@ export class MadeChanges {
     const done = await Promise.all(tasks.map((task) => this.#isDone(of, task, earlier !== undefined)));
     const titles = tasks.filter((_, index) => !done[index]).map(({ title }) => `"${title}"`);
     if (titles.length === 0) return;
-    const list = titles.slice(0, 3).join(', ') + (titles.length > 3 ? ` and ${titles.length - 3} more` : '');
-    const text = `skipped as finished, but the task or the host has changed since: ${list}; run the playbook again instead of resuming it`;
+    const text = `skipped as finished, but the task or the host has changed since: ${someOf(titles, 3)}; run the playbook again instead of resuming it`;
     emit({ type: 'warning', host: of.host, text });
   }
 

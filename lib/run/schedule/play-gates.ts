@@ -4,9 +4,12 @@ import { isInProcessPlay } from '../../model/in-process.ts';
 import type { PlayError } from '../../util/errors.ts';
 import { defaultCacheDir } from '../options.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
+import { handoffContext } from '../prepare/steps/handoffs.ts';
+import { stagesOf } from '../prepare/steps/stage.ts';
 import { taskCache } from '../prepare/steps/task-cache.ts';
 import { checkGates } from './gates.ts';
-import { PlayRun } from './play-run.ts';
+import { PlayBatch } from './play-batch.ts';
+import { readAhead } from './play-run.ts';
 import type { Running } from './running.ts';
 
 /**
@@ -31,8 +34,10 @@ export async function checkPlayGates(
   if (gates.length === 0 || (check && (moment === 'between' || moment === 'after'))) return true;
   const { name, roles, views, allHosts } = planned;
   const unread = new Map<string, PlayError>();
+  const batch = new PlayBatch(planned, [], running);
   const context = {
-    ...new PlayRun(planned, [], running).gateFunctions((host, error) => unread.set(host, error)),
+    ...handoffContext(running.handoffs),
+    query: batch.mode({ role: 'gates' }, batch.shells, (host, error) => unread.set(host, error)).query,
     moment,
     next: next.map((host) => views.of(host)),
     roles: roles.map(({ use }) => use.name),
@@ -64,7 +69,7 @@ export async function preflight(plays: readonly PlannedPlay[], running: Running)
       running.lookedAhead.set(planned.play, running.pool.epoch);
       const [holds] = await Promise.all([
         checkPlayGates(planned, own, 'preflight', planned.hosts, true, plays.slice(0, at)),
-        new PlayRun(planned, planned.batches[0] ?? [], own).lookAhead(),
+        readAhead(stagesOf(planned, own), new PlayBatch(planned, planned.batches[0] ?? [], own)),
       ]);
       return holds;
     }),

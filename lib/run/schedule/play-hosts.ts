@@ -12,12 +12,14 @@ export const FORKS = 20;
 
 /** The hosts of a play. Runs functions on them in parallel and removes those that fail. */
 export class PlayHosts {
+  /** The names of the hosts that failed or lost their connection. */
+  readonly failed: string[] = [];
+  /** Lets an executor see and decide which hosts are dropped. */
+  around: AroundBatch | undefined;
   readonly #play: string;
   readonly #running: Running;
   readonly #left: Map<string, InventoryHost>;
-  readonly #failed: string[] = [];
   readonly #queue: PQueue;
-  #around: AroundBatch | undefined;
   #phase = 0;
 
   /** @param forks the maximum number of the play's hosts in parallel */
@@ -43,16 +45,6 @@ export class PlayHosts {
     return this.#left.has(name);
   }
 
-  /** The names of the hosts that failed or lost their connection. */
-  get failed(): readonly string[] {
-    return this.#failed;
-  }
-
-  /** Lets an executor see and decide which hosts are dropped. */
-  follow(around: AroundBatch | undefined): void {
-    this.#around = around;
-  }
-
   /** Calls `work` for every host that has not failed. If it throws, the host is removed from the play. */
   async onAll(work: (host: InventoryHost) => Promise<void>): Promise<void> {
     const { signal } = this.#running.options;
@@ -62,7 +54,7 @@ export class PlayHosts {
         this.inTurn(async () => {
           signal?.throwIfAborted();
           try {
-            const failure = this.#around?.failure(host.name, phase);
+            const failure = this.around?.failure(host.name, phase);
             // The hosts that had begun beside it must begin again.
             if (failure) throw await turn(failure);
             await work(host);
@@ -75,8 +67,8 @@ export class PlayHosts {
       ),
     );
     this.#phase += 1;
-    for (const { name } of this.#around ? this.left : []) {
-      const failure = this.#around?.failure(name, this.#phase);
+    for (const { name } of this.around ? this.left : []) {
+      const failure = this.around?.failure(name, this.#phase);
       if (failure) this.drop(name, failure);
     }
   }
@@ -96,7 +88,7 @@ export class PlayHosts {
     if (!this.has(name)) return;
     const { emit } = this.#running;
     const report = eventError(error);
-    this.#around?.dropped(name, this.#phase, error);
+    this.around?.dropped(name, this.#phase, error);
     if (error.kind === 'unreachable') emit({ type: 'unreachable', host: name, error: report });
     else emit({ type: 'host-failed', play: this.#play, host: name, error: report });
     this.leave(name);
@@ -105,17 +97,13 @@ export class PlayHosts {
   /** Removes all hosts, because the step failed. If one host caused it, only that one is reported as unreachable. */
   dropAll(error: PlayError): void {
     const { host: failedHost } = error.where;
-    for (const { name } of this.left) {
-      const own = failedHost === undefined || failedHost === name;
-      this.drop(
-        name,
-        own ? error.at({ host: name }) : new PlayError({ ...error.toTrouble(), kind: 'failed' }),
-      );
-    }
+    const ofOthers = new PlayError({ ...error.toTrouble(), kind: 'failed' });
+    for (const { name } of this.left)
+      this.drop(name, (failedHost ?? name) === name ? error.at({ host: name }) : ofOthers);
   }
 
   /** Removes a host from the play. The reason was already reported. */
   leave(name: string): void {
-    if (this.#left.delete(name)) this.#failed.push(name);
+    if (this.#left.delete(name)) this.failed.push(name);
   }
 }

@@ -4,8 +4,9 @@ import { undoName } from '../../model/play.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
 import { Omissions } from '../prepare/steps/omissions.ts';
 import { TagBook } from '../prepare/steps/tag-book.ts';
+import { PlayBatch } from './play-batch.ts';
 import { checkPlayGates } from './play-gates.ts';
-import { PlayRun } from './play-run.ts';
+import { runBatch } from './play-run.ts';
 import type { RollWork } from './roll.ts';
 import type { Running } from './running.ts';
 
@@ -20,12 +21,12 @@ export function rollWork(
   return {
     emit,
     gates: (moment, next, waits) => checkPlayGates(planned, running, moment, next, waits),
-    batch: (hosts, how) => new PlayRun(planned, hosts, running, how).batch(),
+    batch: (hosts, how) => runBatch(new PlayBatch(planned, hosts, running, how)),
     async undo(hosts) {
       if (planned.play.undo === undefined || options.check) return;
       const play = undoName(planned.name);
       emit({ type: 'play', play, hosts: hosts.map((host) => host.name) });
-      await undoRun(planned, hosts, running).batch();
+      await runBatch(undoBatch(planned, hosts, running));
       emit({ type: 'play-end', play });
     },
     wasReached: (host) => isInProcessPlay(planned.play) || pool.roundTrips(host) > 0 || reached.has(host),
@@ -48,8 +49,8 @@ export function undoPlay(planned: PlannedPlay, batch: readonly InventoryHost[]):
 }
 
 /** `undo` always runs completely, even if the run was limited to some roles or tags. */
-export function undoRun(planned: PlannedPlay, batch: readonly InventoryHost[], running: Running): PlayRun {
+export function undoBatch(play: PlannedPlay, batch: readonly InventoryHost[], running: Running): PlayBatch {
   const options = { ...running.options, roles: [], tags: [], skipTags: [] };
   const complete = { options, tags: new TagBook(), omissions: new Omissions() };
-  return new PlayRun(undoPlay(planned, batch), batch, { ...running, ...complete });
+  return new PlayBatch(undoPlay(play, batch), batch, { ...running, ...complete });
 }

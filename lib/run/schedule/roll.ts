@@ -110,11 +110,9 @@ export class Roll<Host extends { readonly name: string }> {
     const { name, batches } = this.#planned;
     const left = this.#remaining(batches.slice(turn).flat()).map((host) => host.name);
     this.#exclude(left);
-    const parts = [
-      `play "${name}" stops: ${why}`,
-      ...(unfinished.length > 0 ? [`hosts not finished: ${unfinished.join(', ')}`] : []),
-      ...(left.length > 0 ? [`hosts not changed: ${left.join(', ')}`] : []),
-    ];
+    const parts = [`play "${name}" stops: ${why}`];
+    if (unfinished.length > 0) parts.push(`hosts not finished: ${unfinished.join(', ')}`);
+    if (left.length > 0) parts.push(`hosts not changed: ${left.join(', ')}`);
     this.#work.emit({ type: 'warning', text: parts.join('; ') });
     this.#work.emit({ type: 'play-end', play: name, ...(unfinished.length > 0 ? { unfinished } : {}) });
   }

@@ -26,18 +26,13 @@ interface OtherPlays {
 export async function runPlays(
   plays: readonly PlannedPlay[],
   running: Running,
-  { removed, isOver, reached, later }: OtherPlays = {
-    removed: new Set(),
-    isOver: false,
-    reached: new Set(),
-    later: [],
-  },
+  { removed = new Set(), isOver = false, reached = new Set(), later = [] }: Partial<OtherPlays> = {},
 ): Promise<boolean> {
   const holds = await preflight(plays, running);
   if (!holds) running.emit({ type: 'warning', text: 'the run was refused before its first change' });
   const sections = sectionsOf(plays, ({ play }) => play.branches, running.options);
   const order: PlayOrder = { waiting: new Set([...plays, ...later]), isOver: isOver || !holds, reached };
-  await runSections(sections, removed, running, order).finally(() => factBook().use(undefined));
+  await runSections(sections, { ...running, removed, order }).finally(() => factBook().use(undefined));
   return order.isOver;
 }
 
@@ -49,35 +44,28 @@ interface PlayOrder extends Pick<OtherPlays, 'reached'> {
   isOver: boolean;
 }
 
-/** @param removed hosts that later plays of this branch must not use */
-async function runSections(
-  sections: readonly Section<PlannedPlay>[],
-  removed: Set<string>,
-  running: Running,
-  order: PlayOrder,
-): Promise<void> {
-  const runBranch = async ({ key, sections: inner }: BranchOf<PlannedPlay>) => {
-    const own = new Set(removed);
-    await runSections(inner, own, { ...running, branch: running.branch + key }, order).catch(
-      (thrown: unknown) => {
-        order.isOver = true;
-        throw thrown;
-      },
-    );
-    for (const host of own) removed.add(host);
+interface Branch extends Running {
+  /** The hosts that later plays of this branch must not use. */
+  readonly removed: Set<string>;
+  readonly order: PlayOrder;
+}
+
+async function runSections(all: readonly Section<PlannedPlay>[], running: Branch): Promise<void> {
+  const runBranch = async ({ key, sections }: BranchOf<PlannedPlay>) => {
+    const own = { ...running, branch: running.branch + key, removed: new Set(running.removed) };
+    await runSections(sections, own).catch((thrown: unknown) => {
+      running.order.isOver = true;
+      throw thrown;
+    });
+    for (const host of own.removed) running.removed.add(host);
   };
-  for (const section of sections) {
+  for (const section of all) {
     if ('branches' in section) await allEnded(section.branches.map(runBranch));
-    else for (const planned of section.items) await runPlay(planned, removed, running, order);
+    else for (const planned of section.items) await runPlay(planned, running);
   }
 }
 
-async function runPlay(
-  planned: PlannedPlay,
-  removed: Set<string>,
-  running: Running,
-  order: PlayOrder,
-): Promise<void> {
+async function runPlay(planned: PlannedPlay, { order, removed, ...running }: Branch): Promise<void> {
   if (order.isOver && !planned.play.always) return;
   order.waiting.delete(planned);
   const foreign = foreignPlayOf(planned.play);

@@ -1,16 +1,14 @@
-import type { Connections } from '../../connection/registry.ts';
 import type { Author } from '../../host/lease/apply-record.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
-import type { ExtraVars } from '../../inventory/vars/extra-vars.ts';
-import type { Play, Playbook } from '../../model/play.ts';
+import type { Play } from '../../model/play.ts';
 import type { Listener } from '../../model/results/events.ts';
 import type { Task } from '../../model/task.ts';
 import type { PlayError } from '../../util/errors.ts';
 import type { Redactor } from '../../util/secrets/redact.ts';
 import type { AroundStep, StepPlace } from '../converge/outcome.ts';
 import type { Turns } from '../converge/turns.ts';
-import type { RunOptions } from '../options.ts';
 import type { PendingChanges } from '../predict/pending-changes.ts';
+import type { PreparedRun } from '../prepare/prepare.ts';
 import type { Handoffs } from '../prepare/steps/handoffs.ts';
 import type { Omissions } from '../prepare/steps/omissions.ts';
 import type { TagBook } from '../prepare/steps/tag-book.ts';
@@ -51,12 +49,8 @@ export type AroundGate = (
 ) => Promise<readonly string[]>;
 
 /** The state that all plays of a run share. */
-export interface Running {
-  readonly playbook: Playbook;
-  readonly options: RunOptions;
-  readonly extra: ExtraVars;
+export interface Running extends PreparedRun {
   readonly emit: Listener;
-  readonly connections: Connections;
   readonly pool: Pool;
   /** The hosts that earlier plays and batches have removed from the current play. */
   readonly removed?: ReadonlySet<string>;
@@ -72,7 +66,7 @@ export interface Running {
   /** The last number that was used in the id of a task. */
   readonly ids: { last: number };
   /** The changes that check mode predicted, by host. */
-  readonly pendingChanges: Map<string, PendingChanges>;
+  readonly pendingChanges: (host: string) => PendingChanges;
   /** The values that steps and gates handed on. Each play has its own store. */
   readonly handoffs: Handoffs;
   /** Limits how many hosts work at the same time in all plays together, with `--forks`. */

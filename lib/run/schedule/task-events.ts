@@ -16,7 +16,7 @@ import type { Running } from './running.ts';
 export function taskEvents(
   task: Task,
   of: Pick<TaskRef, 'play' | 'role' | 'step' | 'host'>,
-  running: Pick<Running, 'redactor' | 'secretFiles' | 'emit' | 'ids' | 'options'>,
+  running: Running,
   canBecome: () => boolean,
 ): Progress {
   const { emit, ids, options } = running;
@@ -48,12 +48,7 @@ export function taskEvents(
   };
 }
 
-function diffOf(
-  task: Task,
-  { changes }: TaskOutcome,
-  run: Pick<Running, 'redactor' | 'secretFiles'>,
-): string {
-  const { redactor, secretFiles } = run;
+function diffOf(task: Task, { changes }: TaskOutcome, { redactor, secretFiles }: Running): string {
   const hasSecret = (line: string) => redactor.clean(line) !== line;
   const diffs = changes.flatMap(({ text }) =>
     text && secretFiles

@@ -6,8 +6,9 @@ import type { Connect } from '../../run/options.ts';
 import type { PlannedPlay } from '../../run/prepare/plan.ts';
 import { findSecretFiles } from '../../run/prepare/steps/offline-layout.ts';
 import { withLock } from '../../run/schedule/hosts/lock.ts';
-import { PlayRun } from '../../run/schedule/play-run.ts';
-import { undoRun } from '../../run/schedule/roll-work.ts';
+import { PlayBatch } from '../../run/schedule/play-batch.ts';
+import { runBatch, runSteps, selectedTasks } from '../../run/schedule/play-run.ts';
+import { undoBatch } from '../../run/schedule/roll-work.ts';
 import { runPlays } from '../../run/schedule/run-plays.ts';
 import type { Running } from '../../run/schedule/running.ts';
 import { stopOf } from '../../run/stop.ts';
@@ -66,7 +67,7 @@ export async function runPart(
   const sliced = work.kind === 'span' ? {} : { forks, around: withoutTies(hooks.around) };
   const options = { ...prepared.options, connect };
   const running = openRunning({ ...prepared, options }, counted, signal, { ...hooks, ...sliced });
-  const { plays, playbook, locked } = prepared;
+  const { plays } = prepared;
   const names = work.kind === 'span' ? plays.slice(work.play, work.end).flatMap(namesIn) : work.hosts;
   let found: Found = {};
   try {
@@ -75,14 +76,9 @@ export async function runPart(
       await predictAgain(plays.slice(0, work.play), drifted, names, running);
     if (work.kind !== 'span') found = await runSlice(plays, work, running);
     else
-      await withLock(
-        playbook.lock && { name: playbook.lock.name, hosts: locked },
-        plays,
-        running,
-        async () => {
-          found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
-        },
-      );
+      await withLock(running, async () => {
+        found = await runSpan(plays, { ...work, reached: [...work.reached, ...reached] }, running);
+      });
   } catch (thrown) {
     if (!running.options.signal?.aborted) throw thrown;
   } finally {
@@ -110,11 +106,14 @@ async function runSlice(plays: readonly PlannedPlay[], work: SliceWork, running:
   const planned = plays[work.play];
   if (planned === undefined) throw new RangeError(`no play ${work.play}`);
   const hosts = among(planned, new Set(work.hosts));
-  const playRun = new PlayRun(planned, hosts, running, { steps, mayFail, isRest });
-  if (kind === 'steps') return playRun.batch();
-  const undo = undoRun(planned, hosts, running);
-  if (kind === 'undo') return undo.batch();
-  const tasks = [...(await playRun.tasks()), ...(running.options.check ? [] : await undo.tasks())];
+  const batch = new PlayBatch(planned, hosts, running, { steps, mayFail, isRest });
+  if (kind === 'steps') return runBatch(batch);
+  const undo = undoBatch(planned, hosts, running);
+  if (kind === 'undo') return runBatch(undo);
+  const tasks = [
+    ...(await selectedTasks(batch)),
+    ...(running.options.check ? [] : await selectedTasks(undo)),
+  ];
   const ties = tasks.map(tieOf);
   return { tie: ties.includes(RESULT_TIE) ? RESULT_TIE : ties.find(Boolean) };
 }
@@ -143,7 +142,7 @@ async function predictAgain(
   for (const planned of wanted.size === 0 ? [] : earlier) {
     const hosts = among(planned, wanted);
     if (hosts.length > 0)
-      await new PlayRun(planned, hosts, { ...running, emit() {}, around: undefined }).run();
+      await runSteps(new PlayBatch(planned, hosts, { ...running, emit() {}, around: undefined }));
   }
 }
 

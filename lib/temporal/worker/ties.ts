@@ -48,13 +48,11 @@ function takesTurns(task: Task): boolean {
 }
 
 /** @throws PlayError `input` for a template or a secret that this worker can't read */
-export async function tiesOf(planned: PlannedPlay, { options, extra }: PreparedRun): Promise<Ties> {
+export async function tiesOf(planned: PlannedPlay, { options }: PreparedRun): Promise<Ties> {
   const { play, roles, hosts, maxFailed } = planned;
-  const stages = stagesOf(planned, { options, extra, tags: new TagBook(options) });
+  const stages = stagesOf(planned, { options });
   const undo = play.undo && !options.check ? undoPlay(planned, hosts) : undefined;
-  const undoing = undo
-    ? stagesOf(undo, { options: { ...options, roles: [] }, extra, tags: new TagBook() })
-    : [];
+  const undoing = undo ? stagesOf(undo, { options: { ...options, roles: [] }, tags: new TagBook() }) : [];
   const gates = [...(play.gates ?? []), ...roles.flatMap(({ use }) => use.gates ?? [])];
   const reading = stages.find(({ hasContext }) => hasContext);
   const groups = joined(stages, play.strategy);
@@ -63,7 +61,7 @@ export async function tiesOf(planned: PlannedPlay, { options, extra }: PreparedR
     gates.length > 0 && 'has gates',
     reading && `has the role ${reading.role}, whose steps can read other hosts and use handoffs`,
     play.branches?.length && 'runs in parallel with other plays',
-    stages.some(({ branches }) => branches?.length) && 'has roles in parallel',
+    stages.some(({ use }) => use?.branches?.length) && 'has roles in parallel',
     roles.some(({ usesFacts }) => usesFacts) &&
       'has a role whose variables are checked with the facts of all hosts',
     play.throttle !== undefined && 'has throttle',
@@ -91,7 +89,7 @@ export async function tiesOf(planned: PlannedPlay, { options, extra }: PreparedR
     barriers: [0, ...(options.check ? ends.slice(-1) : ends)],
   };
   for (const stage of [...stages, ...undoing].filter(({ hasContext }) => !hasContext)) {
-    const layout = await Promise.race([offlineStep(stage, planned, options).catch(() => undefined), turn()]);
+    const layout = await Promise.race([offlineStep(stage).catch(() => undefined), turn()]);
     if (layout === undefined) ties.needsFacts = true;
     else
       for await (const some of portionsOf(stage, hosts))

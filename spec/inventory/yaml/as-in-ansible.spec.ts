@@ -40,7 +40,7 @@ describe('the files of an Ansible user', () => {
       flag: { ...text, type: 'boolean' },
     } as const;
     const play = { name: 'p', vars: { type: 'object', additionalProperties: false, properties } } as const;
-    assert.deepEqual(taskVars(play, host, extra, new HostViews(inventory, extra)), {
+    assert.deepEqual(taskVars(play, host, new HostViews(inventory, extra)), {
       plain: 'No',
       alias: 'No',
       via: 'No',

@@ -76,8 +76,8 @@ describe('check mode after a package or a script', () => {
 
   it('leaves the shipped roles to predict their own packages and scripts', () => {
     const changes = new PendingChanges();
-    changes.changed({ ...installing('additions'), isSelfContained: true });
-    changes.changed({ ...script, isSelfContained: true });
+    changes.record(installing('additions'), true, [{ what: 'run' }]);
+    changes.record(script, true, [{ what: 'run' }]);
     assert.deepEqual(
       [changes.doubt(gone, {}, true), changes.doubt(gone, {}, false), changes.doubt(kept, {}, false)],
       [undefined, 'the package', undefined],
@@ -86,7 +86,7 @@ describe('check mode after a package or a script', () => {
 
   it('does not trust a file where packages have theirs', () => {
     const changes = new PendingChanges();
-    changes.changed({ ...installing('additions'), isSelfContained: false });
+    changes.record(installing('additions'), false, [{ what: 'run' }]);
     const doubt = (path: string) => changes.doubt(file({ path, content: '' }), {}, false);
     assert.deepEqual(['/usr/bin/a', '/usr/local/bin/a', '/etc/a'].map(doubt), [
       'the package',

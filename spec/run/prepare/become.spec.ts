@@ -14,12 +14,11 @@ import { secret } from '../../../lib/util/secrets/secret.ts';
 const me = userInfo().username;
 
 interface Options extends BecomeDefaults {
-  readonly become?: boolean | string;
   readonly user?: string;
 }
 
-function become(given: InventoryHost, play?: boolean | string, { become, user, ...defaults }: Options = {}) {
-  return becomeOf(given, play, become, new Connections(builtinConnections, { user }), defaults);
+function become(given: InventoryHost, play?: boolean | string, { user, ...options }: Options = {}) {
+  return becomeOf(given, play, { options, connections: new Connections(builtinConnections, { user }) });
 }
 
 function becomeUser(...given: Parameters<typeof become>): string | undefined {
@@ -97,8 +96,9 @@ describe('the user to become', () => {
 
   it('has a password for single tasks, unless it is root', () => {
     const password = (vars: Readonly<Record<string, unknown>>) =>
-      sudoPassword(host(vars), new Connections(builtinConnections), {
-        becomePassword: secret('typed'),
+      sudoPassword(host(vars), {
+        connections: new Connections(builtinConnections),
+        options: { becomePassword: secret('typed') },
       })?.reveal();
     assert.equal(password(ann), 'typed');
     assert.equal(password({ ...ann, ansible_become_password: 'own' }), 'own');

@@ -367,7 +367,7 @@ describe('plan', () => {
           extra,
           {},
         );
-        return refuseUsedTemplates(plays, { inventory: templated }, extra);
+        return refuseUsedTemplates(plays, { inventory: templated });
       };
       const reads = (name: string) => (host: PlayHost) => {
         assert.ok(host.vars[name] !== undefined, 'some other error');
@@ -386,7 +386,7 @@ describe('plan', () => {
         noExtra,
         {},
       );
-      await assert.rejects(refuseUsedTemplates(undo, { inventory: templated }, noExtra), /variable a/);
+      await assert.rejects(refuseUsedTemplates(undo, { inventory: templated }), /variable a/);
     });
 
     it('with a leading zero are a warning', () => {

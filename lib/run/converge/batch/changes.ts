@@ -1,8 +1,8 @@
 // The scripts for a batch of changes.
 import { type Member, Series } from '../../../host/series.ts';
 import type { Applied, ApplyOptions } from '../../../host/session-options.ts';
+import type { TaskChange } from '../../../undo/engine.ts';
 import { lines, sh } from '../../../util/sh.ts';
-import type { Sent } from '../outcome.ts';
 import type { HostStep } from '../step.ts';
 import type { Entry } from '../task-list.ts';
 import { Batch } from './batch.ts';
@@ -17,11 +17,11 @@ const MIN_JOINT_CHANGES = 5;
 
 interface Planned extends Member {
   readonly entry: Entry;
-  readonly sent?: Sent;
+  readonly sent?: TaskChange;
 }
 
 /** Makes a task's change, if possible in a batch with the next ones, unless an earlier task's batch has started it. */
-export async function sendChange(entry: Entry, sent: Sent, step: HostStep): Promise<Applied['reply']> {
+export async function sendChange(entry: Entry, sent: TaskChange, step: HostStep): Promise<Applied['reply']> {
   const batch = entry.batch?.hasReached(entry) ? entry.batch : startBatch(entry, sent, step);
   const reply = await batch.take(entry);
   if (reply) return reply;
@@ -29,7 +29,7 @@ export async function sendChange(entry: Entry, sent: Sent, step: HostStep): Prom
   return entry === batch.members[0] ? ended.reply : (ended.cut ?? 'died');
 }
 
-function startBatch(entry: Entry, sent: Sent, step: HostStep): Batch {
+function startBatch(entry: Entry, sent: TaskChange, step: HostStep): Batch {
   const { task, progress, index } = entry;
   const all = planSeries(entry, step);
   const joint = step.hasJointFailed ? undefined : jointMembers(all);

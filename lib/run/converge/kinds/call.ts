@@ -3,6 +3,7 @@ import type { Called } from '../../../model/call.ts';
 import { notified } from '../../../model/handler.ts';
 import { isReadOnly } from '../../../model/resources/reversible.ts';
 import type { Change, Task } from '../../../model/task.ts';
+import type { TaskChange } from '../../../undo/engine.ts';
 import { reasonOf } from '../../../util/errors.ts';
 import { lines, sh } from '../../../util/sh.ts';
 import { Batch, type Member } from '../batch/batch.ts';
@@ -16,7 +17,7 @@ import {
   unansweredCall,
   withLaterCalls,
 } from '../failures.ts';
-import { NOT_CONFIRMED, OK, type Sent, skipped } from '../outcome.ts';
+import { NOT_CONFIRMED, OK, skipped } from '../outcome.ts';
 import { notifyHandlers } from '../pending-handlers.ts';
 import type { HostStep, Runner } from '../step.ts';
 import type { Entry } from '../task-list.ts';
@@ -32,8 +33,7 @@ export const call: Runner<'call'> = {
     const { task } = entry;
     const result = await check(entry, step, () => true);
     if (result.skipped !== undefined) return step.prediction.unknown(task, result.skipped);
-    // Nobody knows what a call reads, so any earlier change may affect it.
-    if (result.changes.length === 0) return step.prediction.unchanged(task, step.prediction.awaited(task));
+    if (result.changes.length === 0) return step.prediction.unchanged(task);
     return step.prediction.changed(task, result, step.basis?.(sentOf(entry).assessment, task));
   },
 
@@ -137,7 +137,7 @@ function accept(entry: CallEntry, result: Result, step: HostStep): Result {
 }
 
 /** The change of a call by itself, which identifies it in plans and journals. */
-function sentOf({ task }: Member): Sent {
+function sentOf({ task }: Member): TaskChange {
   const assessment = task.assess({ code: 0, stdout: '', stderr: '' }, []);
   return { task, assessment, apply: assessment.apply() };
 }

@@ -16,7 +16,7 @@ export const wait: Runner<'wait'> = {
     const found = await assess(entry, step);
     if (found.changes.length > 0)
       return unknown(`it would wait for: ${found.changes.map(describeChange).join('; ')}`);
-    return step.prediction.unchanged(entry.task, step.prediction.doubt(entry.task, found));
+    return step.prediction.unchanged(entry.task, found);
   },
 
   async apply(entry, step) {

@@ -91,12 +91,8 @@ function isInCode(name: string, code: string): boolean {
 }
 
 function jinjaAdvice(name: string, type: string): string {
-  const ours: Readonly<Record<string, string>> = { inventory_hostname: 'host.name', item: 'item' };
-  const value = Object.hasOwn(ours, name)
-    ? ours[name]
-    : name.startsWith('ansible_')
-      ? 'facts.…'
-      : `vars.${name}`;
+  const ours = new Map(Object.entries({ inventory_hostname: 'host.name', item: 'item' }));
+  const value = ours.get(name) ?? (name.startsWith('ansible_') ? 'facts.…' : `vars.${name}`);
   return `{{ ${name} }} stays as it is in task ${type}: write \${${value}} in backticks, or use template() for a file`;
 }
 

@@ -18,7 +18,7 @@ import { findUnsetVars } from './unset-vars.ts';
 import { type OnUnset, watchContext, watchHost } from './watch.ts';
 
 /** A call of a step, and the tasks that it has given, by host. */
-interface StepCall {
+export interface StepCall {
   readonly stage: Stage;
   /** Without it, only the function that the step has returned is called again. */
   readonly context?: StepContext<CheckedVars>;

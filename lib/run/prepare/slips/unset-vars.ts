@@ -38,13 +38,8 @@ export async function findUnsetVars(
   if (suspects.length === 0) return found;
   const textsWith = async (onUnset: OnUnset) => {
     const tasksOf = await replay(onUnset);
-    return Promise.all(
-      suspects.map(({ host }) =>
-        tasksOf(host)
-          .then(textOf)
-          .catch(() => undefined),
-      ),
-    );
+    const texts = suspects.map(async ({ host }) => textOf(await tasksOf(host)));
+    return Promise.all(texts.map((text) => text.catch(() => undefined)));
   };
   const reads = new Map<string, Read>();
   const trial = (key?: string, value?: unknown) =>

@@ -1,16 +1,14 @@
 import type { Warn } from '../../../inventory/patterns/patterns.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
-import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { type ForeignPlay, foreignPlayOf } from '../../../model/foreign.ts';
 import { isHandlerTask } from '../../../model/handler.ts';
 import { asInputError, messageOf, PlayError } from '../../../util/errors.ts';
+import { groupAdjacent } from '../../../util/group-adjacent.ts';
 import { withoutSecrets } from '../../../util/secrets/redact.ts';
-import type { RunOptions } from '../../options.ts';
-import type { PlannedPlay } from '../plan.ts';
+import type { PlannedRun } from '../plan.ts';
 import { watchHost } from '../slips/watch.ts';
 import { layOutOffline } from './offline-layout.ts';
 import { type Stage, stagesOf } from './stage.ts';
-import { TagBook } from './tag-book.ts';
 
 /** A play, with what is known of it before a run. */
 export interface ListedPlay {
@@ -30,25 +28,19 @@ export interface ListedPlay {
   }[];
 }
 
-interface Listing {
-  readonly plays: readonly PlannedPlay[];
-  readonly options: RunOptions;
-  readonly extra: ExtraVars;
-}
-
 /**
  * Calls the functions that return tasks.
  * @param warn with it, a function that fails without a variable is called again, with `{{ NAME }}` as the value
  * @throws PlayError `input` if that of a play throws: it would stop a run half-way
  */
-export function listPlays({ plays, options, extra }: Listing, warn?: Warn): Promise<readonly ListedPlay[]> {
+export function listPlays({ plays, options }: PlannedRun, warn?: Warn): Promise<readonly ListedPlay[]> {
   return Promise.all(
     plays.map(async (play) => {
       const foreign = foreignPlayOf(play.play);
       const roles = foreign ? [...foreignRoles(foreign)] : [];
       let steps: { readonly name?: string; readonly tasks: readonly (string | null)[] }[] = [];
-      for (const stage of stagesOf(play, { options, extra, tags: new TagBook(options) })) {
-        const titles = await titlesOf(stage, play, options, warn);
+      for (const stage of stagesOf(play, { options })) {
+        const titles = await titlesOf(stage, warn);
         steps.push({ ...(stage.name && { name: withoutSecrets(stage.name) }), tasks: titles });
         if (!stage.last) continue;
         const tasks = steps.flatMap((each) => each.tasks);
@@ -62,25 +54,18 @@ export function listPlays({ plays, options, extra }: Listing, warn?: Warn): Prom
 
 /** In the order of the run, so the play's own tasks can appear before and after its roles. */
 function foreignRoles({ roles, tasks }: ForeignPlay): ListedPlay['roles'] {
-  const listed: { name: string; tasks: string[] }[] = [];
-  for (const { role, title } of tasks) {
-    const name = roles[role ?? roles.length] ?? 'tasks';
-    if (listed.at(-1)?.name !== name) listed.push({ name, tasks: [] });
-    listed.at(-1)?.tasks.push(withoutSecrets(title));
-  }
-  return listed;
+  const roleOf = ({ role }: ForeignPlay['tasks'][number]) => roles[role ?? roles.length] ?? 'tasks';
+  return groupAdjacent(tasks, roleOf).map((own) => ({
+    name: roleOf(own[0]),
+    tasks: own.map(({ title }) => withoutSecrets(title)),
+  }));
 }
 
 /** Each title once. Handlers are left out, because they run only after a change. */
-async function titlesOf(
-  stage: Stage,
-  play: PlannedPlay,
-  options: RunOptions,
-  warn?: Warn,
-): Promise<readonly (string | null)[]> {
+async function titlesOf(stage: Stage, warn?: Warn): Promise<readonly (string | null)[]> {
   try {
     const titles = new Set<string>();
-    const { needsFacts } = await layOutOffline(stage, play, options, (task) => {
+    const { needsFacts } = await layOutOffline(stage, (task) => {
       if (stage.selected(task) && !isHandlerTask(task)) titles.add(task.title);
     });
     return [...new Set([...titles].map((title) => withoutSecrets(title))), ...(needsFacts ? [null] : [])];
@@ -89,12 +74,12 @@ async function titlesOf(
     const error = asInputError(thrown);
     if (warn === undefined) throw error;
     const reasons = new Set<string>();
-    const titles = await titlesOf(withNames(stage, reasons), play, options).catch((again: unknown) => {
+    const titles = await titlesOf(withNames(stage, reasons)).catch((again: unknown) => {
       // No variable is the cause.
       if (reasons.size === 0 || messageOf(again) === messageOf(error)) throw error;
       return [];
     });
-    warn(`the play "${play.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
+    warn(`the play "${stage.planned.name}" may have other tasks in a run: ${[...reasons].join('; ')}`);
     return titles;
   }
 }

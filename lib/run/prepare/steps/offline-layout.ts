@@ -2,12 +2,9 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { Task } from '../../../model/task.ts';
-import type { RunOptions } from '../../options.ts';
-import type { Running } from '../../schedule/running.ts';
 import type { PlannedPlay } from '../plan.ts';
 import { Handoffs, handoffContext } from './handoffs.ts';
-import { type Stage, stagesOf } from './stage.ts';
-import { type StepMode, stepContext } from './step-context.ts';
+import { type Stage, type Staging, stagesOf } from './stage.ts';
 
 /** The most hosts whose tasks a check before the run holds in memory. */
 const PORTION = 50;
@@ -37,21 +34,16 @@ export interface OfflineLayout {
  * @param onTask is called for the tasks of all hosts
  * @throws the error of the step if it needs facts
  */
-export async function layOutOffline(
-  stage: Stage,
-  play: PlannedPlay,
-  options: Pick<RunOptions, 'cacheDir'>,
-  onTask: (task: Task) => void = () => {},
-): Promise<OfflineLayout> {
+export async function layOutOffline(stage: Stage, onTask?: (task: Task) => void): Promise<OfflineLayout> {
   const found = { isComplete: true, needsFacts: false };
-  const layout = await offlineStep(stage, play, options, () => {
+  const layout = await offlineStep(stage, () => {
     found.isComplete = false;
   });
-  const first = play.hosts.find((host) => stage.includes(host))?.name;
-  for await (const hosts of portionsOf(stage, play.hosts))
+  const first = stage.planned.hosts.find(stage.includes)?.name;
+  for await (const hosts of portionsOf(stage, stage.planned.hosts))
     for (const host of hosts) {
       const { value, missing } = factBook().attempt(() => stage.layOut(host, layout, first));
-      for (const task of value ?? []) onTask(task);
+      for (const task of value ?? []) onTask?.(task);
       found.needsFacts ||=
         value === undefined || value.some((task) => task.continuation && stage.selected(task));
       found.isComplete &&= !missing && value?.every((task) => !task.continuation) === true;
@@ -59,41 +51,19 @@ export async function layOutOffline(
   return found;
 }
 
-/** Calls a step without contacting a host. @param onAsked is called if it asks for facts or handoffs */
-export function offlineStep(
-  stage: Stage,
-  { hosts, allHosts, views }: PlannedPlay,
-  options: Pick<RunOptions, 'cacheDir'>,
-  onAsked = () => {},
-): ReturnType<Stage['step']> {
-  const included = hosts.filter((host) => stage.includes(host));
+/** Calls a step without contacting a host: queries return nothing. @param onAsked is called if it asks for facts or handoffs */
+export function offlineStep(stage: Stage, onAsked = () => {}): ReturnType<Stage['step']> {
+  const { hosts, allHosts, views } = stage.planned;
+  const included = hosts.filter(stage.includes);
   // The step of a play's own tasks asks only whether there is a host.
   const seen = stage.role === 'tasks' && !stage.hasContext ? included.slice(0, 1) : included;
-  const own = seen.map((host) => views.withVars(host, stage.vars(host)));
-  const view = {
-    hosts: () => own,
+  return stage.step({
+    hosts: seen.map((host) => views.withVars(host, stage.vars(host))),
     playHosts: allHosts,
     check: true,
-    cacheDir: options.cacheDir ?? '',
+    cacheDir: stage.options.cacheDir ?? '',
     pending: () => [],
-    group: (name: string) => views.group(name),
-  };
-  return stage.step(stepContext(view, listMode(onAsked)));
-}
-
-/** Lets the run know the secret files of later plays. A step that reads facts adds its own when its play looks ahead. */
-export async function findSecretFiles(plays: readonly PlannedPlay[], running: Running): Promise<void> {
-  for (const play of plays) {
-    for (const stage of stagesOf(play, running)) {
-      // The run reports an error when it gets to the step.
-      if (!stage.hasContext) await layOutOffline(stage, play, running.options).catch(() => {});
-    }
-  }
-}
-
-/** The mode for listing tasks: all queries return nothing, and there are no handoffs. */
-function listMode(onAsked: () => void): StepMode {
-  return {
+    group: (name) => views.group(name),
     query: async () => {
       onAsked();
       return new Map();
@@ -108,5 +78,12 @@ function listMode(onAsked: () => void): StepMode {
     },
     warn: () => {},
     report: () => {},
-  };
+  });
+}
+
+/** Lets the run know the secret files of later plays. A step that reads facts adds its own when its play looks ahead. */
+export async function findSecretFiles(plays: readonly PlannedPlay[], staging: Staging): Promise<void> {
+  // The run reports an error when it gets to the step.
+  for (const stage of plays.flatMap((play) => stagesOf(play, staging)))
+    if (!stage.hasContext) await layOutOffline(stage).catch(() => {});
 }

@@ -14,12 +14,6 @@ export const FINISHED = 'an earlier run finished the role';
 /** Why a task does not run on a host; undefined if it does. */
 export type WhyOmitted = (host: string, task: Task) => string | undefined;
 
-/** The tasks of a step before the one to start at, by host. */
-interface Early {
-  readonly hasMatch: boolean;
-  readonly tasks: ReadonlyMap<string, ReadonlySet<Task>>;
-}
-
 /**
  * Omits tasks that the user does not want or that an earlier run finished. Their steps still run: others may need the values
  * that they hand on. Handlers are never omitted, because they may be pending from an earlier run.
@@ -41,15 +35,19 @@ export class Omissions {
     let hasBegun = this.#options.startAtTask === undefined;
     return (stage, tasks) => {
       hasBegun ||= this.#first !== undefined && this.#first !== play;
-      const early = hasBegun ? undefined : this.#before(tasks);
-      if (early?.hasMatch) {
-        hasBegun = true;
-        this.#first = play;
+      // A host without the task to start at runs no task of this step.
+      const early = new Map<string, ReadonlySet<Task>>();
+      for (const [host, all] of hasBegun ? [] : tasks) {
+        const own = all.filter((task) => !isHandlerTask(task));
+        const titles = own.map(({ title }) => title);
+        const first = this.#findStart(play, titles);
+        hasBegun ||= first >= 0;
+        early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
       }
       const done = new Set([...tasks.keys()].filter((host) => this.#isFinished(play.name, host, stage)));
       return (host, task) => {
         if (isHandlerTask(task)) return undefined;
-        if (early?.tasks.get(host)?.has(task)) return 'before --start-at-task';
+        if (early.get(host)?.has(task)) return 'before --start-at-task';
         if (this.#options.drift && driftSupportOf(task) === 'counted' && stage.selected(task))
           return `${NOT_CHECKED}${task.continuation ? 'other tasks depend on its result' : 'it sets a state'}, but drift runs no actions`;
         return done.has(host) ? FINISHED : undefined;
@@ -59,12 +57,8 @@ export class Omissions {
 
   /** For a play of another program: where it is, relative to the task to start at. */
   position(play: PlannedPlay, titles: readonly string[]): 'before' | 'at' | 'after' {
-    const { startAtTask: wanted } = this.#options;
-    if (wanted === undefined || this.#first !== undefined) return 'after';
-    for (const title of titles) this.#titles.add(title);
-    if (!titles.includes(wanted) && !(wanted.includes('*') && titles.some(nameTest(wanted)))) return 'before';
-    this.#first = play;
-    return 'at';
+    if (this.#options.startAtTask === undefined || this.#first !== undefined) return 'after';
+    return this.#findStart(play, titles) < 0 ? 'before' : 'at';
   }
 
   /** Why no task was run; undefined if the task to start at was found. */
@@ -75,21 +69,14 @@ export class Omissions {
     return `--start-at-task: no task is called "${title}", so none was run; ${advice}`;
   }
 
-  /** The tasks before the one to start at. A host without that task runs none of this step. */
-  #before(tasks: ReadonlyMap<string, readonly Task[]>): Early {
+  /** The index of the task to start at, or -1. Records the titles, and the play if it has that task. */
+  #findStart(play: PlannedPlay, titles: readonly string[]): number {
     const { startAtTask: wanted = '' } = this.#options;
     const isLike = wanted.includes('*') ? nameTest(wanted) : () => false;
-    const early = new Map<string, ReadonlySet<Task>>();
-    let hasMatch = false;
-    for (const [host, own] of tasks) {
-      for (const task of own) if (!isHandlerTask(task)) this.#titles.add(task.title);
-      const first = own.findIndex(
-        (task) => !isHandlerTask(task) && (task.title === wanted || isLike(task.title)),
-      );
-      hasMatch ||= first >= 0;
-      early.set(host, new Set(first < 0 ? own : own.slice(0, first)));
-    }
-    return { hasMatch, tasks: early };
+    for (const title of titles) this.#titles.add(title);
+    const index = titles.findIndex((title) => title === wanted || isLike(title));
+    if (index >= 0) this.#first = play;
+    return index;
   }
 
   #isFinished(play: string, host: string, { role, last }: Stage): boolean {

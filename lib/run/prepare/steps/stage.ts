@@ -1,12 +1,9 @@
 import { isPromise } from 'node:util/types';
 import type { InventoryHost } from '../../../inventory/inventory.ts';
-import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
-import type { BranchPart } from '../../../model/flow/branch.ts';
 import { withGuards } from '../../../model/flow/guards.ts';
 import { renewed } from '../../../model/flow/renewal.ts';
 import { flatTasks, type HostQuery } from '../../../model/flow/task-list.ts';
 import { continuationTitle, following } from '../../../model/flow/with-result.ts';
-import type { Foreign } from '../../../model/foreign.ts';
 import { withHandlers } from '../../../model/handler.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import { driftSupportOf } from '../../../model/kinds/support.ts';
@@ -24,7 +21,7 @@ import { taskHost, taskVars, withHostFacts, withTaskHosts } from '../vars/play-v
 import { asLayout, asTasks } from '../well-formed.ts';
 import { renderTasks, runVars, withRestoredSecrets } from './render-tasks.ts';
 import { recording } from './step-context.ts';
-import type { TagBook } from './tag-book.ts';
+import { TagBook } from './tag-book.ts';
 import { type CachedStep, type StepTraits, taskCache } from './task-cache.ts';
 
 /** How the function of a host's tasks reads the host. */
@@ -37,15 +34,13 @@ export interface Reading extends HostQuery {
 
 /** One step of a role in a play, or the play's own tasks. */
 export interface Stage extends StepTraits {
+  readonly planned: PlannedPlay;
+  readonly options: RunOptions;
   readonly role: string;
   /** The name of the step, if it has one. */
   readonly name?: string | undefined;
-  /** The branches of `parallel` that contain its role. */
-  readonly branches?: readonly BranchPart[] | undefined;
-  /** The program that runs its role. Its tasks are then only stand-ins. */
-  readonly foreign?: Foreign | undefined;
-  /** The tags of its play and its role. */
-  readonly tags?: readonly string[];
+  /** Missing for the play's own tasks. If another program runs the role, its tasks are only stand-ins. */
+  readonly use?: RoleUse;
   /** Whether it is the last step of its role. */
   readonly last: boolean;
   /** Whether its role applies to the host. The other hosts have no tasks. */
@@ -71,28 +66,22 @@ export interface Stage extends StepTraits {
 }
 
 /** What the steps of a play need of their run. */
-interface Staging {
+export interface Staging {
   readonly options: RunOptions;
-  readonly extra: ExtraVars;
-  readonly tags: TagBook;
+  readonly tags?: TagBook;
   readonly secretFiles?: SecretFiles | undefined;
 }
 
 /** All steps of a play's roles, in order, and then the play's own tasks. */
-export function stagesOf(
-  planned: PlannedPlay,
-  { options, extra, tags, secretFiles }: Staging,
-): readonly Stage[] {
+export function stagesOf(planned: PlannedPlay, staging: Staging): readonly Stage[] {
+  const { options, tags = new TagBook(options), secretFiles } = staging;
   const { name: playName, play, roles } = planned;
-  const common = { planned, options, extra, secretFiles };
+  const common = { planned, options, secretFiles };
   const stages = roles.flatMap(({ use, vars, usesFacts }) =>
     use.steps.map((step, index) =>
       stageOf({
         role: use.name,
         name: nameOfStep(step),
-        branches: use.branches,
-        foreign: use.foreign,
-        tags: [...(play.tags ?? []), ...use.tags],
         isSelfContained: use.selfContained,
         ...common,
         validate: usesFacts && index === 0 ? (context) => validateLate(use, context) : undefined,
@@ -101,7 +90,7 @@ export function stagesOf(
         includes: (host) => vars.has(host.name),
         vars: (host) =>
           use.foreign
-            ? taskVars({ name: playName, roles: play.roles ?? [] }, host, extra, planned.views)
+            ? taskVars({ name: playName, roles: play.roles ?? [] }, host, planned.views)
             : (vars.get(host.name) ?? {}),
         step: use.foreign ? withTaskHosts(step) : withHostFacts(step),
         use,
@@ -119,13 +108,12 @@ export function stagesOf(
   const own = stageOf({
     role: 'tasks',
     ...common,
-    play: playName,
     owner: planned,
     index: 0,
     title: `tasks of play "${playName}"`,
     last: true,
     includes: () => true,
-    vars: (host) => taskVars(play, host, extra, planned.views),
+    vars: (host) => taskVars(play, host, planned.views),
     step: () => layout,
     hasContext: false,
     isSameForAll: typeof tasks !== 'function' && !flatTasks(tasks).some(isTemplatedTask),
@@ -142,8 +130,8 @@ export function joined(
   const groups: Stage[][] = [];
   for (const stage of stages) {
     const last = groups.at(-1);
-    const isSameProgram = stage.foreign?.program === last?.[0]?.foreign?.program;
-    if (last && isSameProgram && (stage.foreign || (strategy === 'free' && !stage.hasContext)))
+    const isSameProgram = stage.use?.foreign?.program === last?.[0]?.use?.foreign?.program;
+    if (last && isSameProgram && (stage.use?.foreign || (strategy === 'free' && !stage.hasContext)))
       last.push(stage);
     else groups.push([stage]);
   }
@@ -151,36 +139,27 @@ export function joined(
 }
 
 interface Source extends Omit<Stage, 'step' | 'layOut' | 'layOutReading'>, Omit<Staging, 'tags'> {
-  /** For a play's own tasks: its name. */
-  readonly play?: string;
-  readonly use?: RoleUse;
   /** The name for errors. */
   readonly title: string;
-  readonly planned: PlannedPlay;
   step(context: StepContext<CheckedVars>): unknown;
 }
 
-function stageOf({ title, play, use, step, planned, options, extra, secretFiles, ...rest }: Source): Stage {
+function stageOf({ title, step, secretFiles, ...rest }: Source): Stage {
+  const { planned, options, use } = rest;
   const entries = new WeakMap<Layout<CheckedVars>, CachedStep | undefined>();
-  const finish = (
-    host: InventoryHost,
-    given: unknown,
-    first: string | undefined,
-    after?: Reading['after'],
-  ) => {
+  const finish = (host: InventoryHost, given: unknown, isFirst: boolean, after?: Reading['after']) => {
     const all = after
       ? asTasks(given, `the function for the ${continuationTitle(after.source)}`).map((task) =>
           following(renewed(task), after.source),
         )
       : asTasks(given, title).map(renewed);
     const own = all.filter(
-      (task) =>
-        (!task.options.once || host.name === first) && !(options.drift && driftSupportOf(task) === 'skipped'),
+      (task) => (!task.options.once || isFirst) && !(options.drift && driftSupportOf(task) === 'skipped'),
     );
     const tasks = renderTasks(own, {
       host,
       inventory: options.inventory,
-      extra: extra.vars,
+      extra: planned.views.extra.vars,
       layers: () => [
         planned.views.scope(host, planned.play.roles, use).vars,
         use ? withRestoredSecrets(declaredVars(rest.vars(host))) : declaredVars(rest.vars(host)),
@@ -189,22 +168,23 @@ function stageOf({ title, play, use, step, planned, options, extra, secretFiles,
       selected: rest.selected,
     });
     secretFiles?.add(tasks);
-    return withHandlers(rest.role, tasks, play, after?.tasks);
+    return withHandlers(rest.role, tasks, use ? undefined : planned.name, after?.tasks);
   };
   /** The tasks, or for an async function the promise of a function that finishes them. */
   const build = (...[host, layout, first, reading]: [...Parameters<Stage['layOut']>, Reading?]) => {
     const { query = () => new Promise(() => {}), after } = reading ?? {};
     const entry = entries.get(layout);
+    const isFirst = host.name === first;
     const cached = entry?.tasks.get(host.name);
-    if (cached?.isFirst === (host.name === first)) {
+    if (cached?.isFirst === isFirst) {
       secretFiles?.add(cached.list);
       return cached.list;
     }
     const call = () => layout(Object.assign(planned.views.withVars(host, rest.vars(host)), { query }));
     const given = withGuards(call, rest.selected);
-    if (isPromise(given)) return given.then((list) => () => finish(host, list, first, after));
-    const tasks = finish(host, given, first, after);
-    const built = { isFirst: host.name === first, given: given as readonly Task[], list: tasks };
+    if (isPromise(given)) return given.then((list) => () => finish(host, list, isFirst, after));
+    const tasks = finish(host, given, isFirst, after);
+    const built = { isFirst, given: given as readonly Task[], list: tasks };
     if (entry) taskCache().store(rest, entry, host.name, built);
     return tasks;
   };

@@ -1,6 +1,6 @@
 import type { Task } from '../../../model/task.ts';
 import { didYouMean } from '../../../util/text/nearest.ts';
-import { selectedBy } from './tags.ts';
+import { areTagsSelected } from './tags.ts';
 
 /** Tags with a special meaning. They are valid even if no task has them. */
 const SPECIAL: ReadonlySet<string> = new Set(['all', 'always', 'never', 'tagged', 'untagged']);
@@ -23,7 +23,8 @@ export class TagBook {
   readonly #only: readonly string[];
   readonly #skip: readonly string[];
   readonly #known = new Set<string>();
-  #hasSeenTasks = false;
+  /** Whether any task was checked so far. */
+  hasSeenTasks = false;
 
   constructor({ tags = [], skipTags = [] }: TagOptions = {}) {
     this.#only = tags;
@@ -33,11 +34,12 @@ export class TagBook {
   /** Returns a function that is false for tasks that the tags exclude. `inherited` has the tags of their role and play. */
   selectedBy(inherited: readonly string[]): (task: Task) => boolean {
     this.add(inherited);
-    const selects = selectedBy(inherited, this.#only, this.#skip);
     return (task) => {
-      this.#hasSeenTasks = true;
+      this.hasSeenTasks = true;
       this.add(task.options.tags ?? []);
-      return selects(task);
+      // Tags don't apply to handlers: a pending handler must always run.
+      if (task.type === 'handler') return true;
+      return areTagsSelected([...inherited, ...(task.options.tags ?? [])], this.#only, this.#skip);
     };
   }
 
@@ -49,7 +51,7 @@ export class TagBook {
   /** Adds what the book of another part of the run has seen. */
   merge({ known, hasSeenTasks }: Pick<TagBook, 'known' | 'hasSeenTasks'>): void {
     this.add(known);
-    this.#hasSeenTasks ||= hasSeenTasks;
+    this.hasSeenTasks ||= hasSeenTasks;
   }
 
   /** All tags that exist, in order. */
@@ -59,36 +61,24 @@ export class TagBook {
 
   /** The requested tags that nothing has. */
   get unknownTags(): readonly UnknownTag[] {
-    return [
-      ...this.#missing(this.#only).map((tag) => this.#unknownTags('--tags', tag)),
-      ...this.#missing(this.#skip).map((tag) => this.#unknownTags('--skip-tags', tag)),
-    ];
-  }
-
-  /** Whether any task was checked so far. */
-  get hasSeenTasks(): boolean {
-    return this.#hasSeenTasks;
+    return [...this.#unknownTags('--tags', this.#only), ...this.#unknownTags('--skip-tags', this.#skip)];
   }
 
   /** Whether none of the requested tags exists, so that the run did nothing for them. */
   get isWithoutMatch(): boolean {
-    return (
-      this.#hasSeenTasks && this.#only.length > 0 && this.#missing(this.#only).length === this.#only.length
-    );
+    return this.hasSeenTasks && this.#only.length > 0 && this.#only.every(this.#isUnknown);
   }
 
-  #missing(tags: readonly string[]): readonly string[] {
-    return tags.filter((tag) => !SPECIAL.has(tag) && !this.#known.has(tag));
-  }
+  readonly #isUnknown = (tag: string): boolean => !SPECIAL.has(tag) && !this.#known.has(tag);
 
-  #unknownTags(option: UnknownTag['option'], tag: string): UnknownTag {
+  #unknownTags(option: UnknownTag['option'], tags: readonly string[]): readonly UnknownTag[] {
     const { known } = this;
-    return {
+    return tags.filter(this.#isUnknown).map((tag) => ({
       option,
       what: `no play, role or task has the tag "${tag}"`,
       next:
         didYouMean(tag, known) ??
         (known.length > 0 ? `the tags are: ${known.join(', ')}` : 'the playbook has no tags'),
-    };
+    }));
   }
 }

@@ -1,39 +1,24 @@
 import type { Inventory } from '../../../inventory/inventory.ts';
 import { noExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { Playbook } from '../../../model/play.ts';
-import { type PlannedPlay, plan } from '../plan.ts';
-import type { PreparedRun } from '../prepare.ts';
+import { type PlannedPlay, type PlannedRun, plan } from '../plan.ts';
 import { layOutOffline } from './offline-layout.ts';
 import { stagesOf } from './stage.ts';
-import { TagBook } from './tag-book.ts';
-import { addDeclaredTags } from './unknown-tags.ts';
+import { declaredTags } from './unknown-tags.ts';
 
 /**
  * The tags of a playbook that are known without contacting a host. Those of tasks need an inventory in which the variables of the
  * roles are valid.
  */
 export function tagsOf(playbook: Playbook, inventory: Inventory): Promise<readonly string[]> {
-  return plannedTags({
-    playbook,
-    plays: planOf(playbook, inventory),
-    options: { inventory },
-    extra: noExtraVars,
-  });
+  return plannedTags({ playbook, plays: planOf(playbook, inventory), options: { inventory } });
 }
 
 /** The same for a prepared run. */
-export async function plannedTags({
-  playbook,
-  plays,
-  options,
-  extra,
-}: Pick<PreparedRun, 'playbook' | 'plays' | 'options' | 'extra'>): Promise<readonly string[]> {
-  const tags = new TagBook();
-  addDeclaredTags(playbook, tags);
-  for (const planned of plays) {
-    for (const stage of stagesOf(planned, { options, extra, tags }))
-      await layOutOffline(stage, planned, {}, stage.selected).catch(() => {});
-  }
+export async function plannedTags({ playbook, plays, options }: PlannedRun): Promise<readonly string[]> {
+  const tags = declaredTags(playbook);
+  for (const stage of plays.flatMap((play) => stagesOf(play, { options, tags })))
+    await layOutOffline(stage, stage.selected).catch(() => {});
   return tags.known;
 }
 

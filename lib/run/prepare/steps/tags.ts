@@ -1,23 +1,8 @@
-import type { Task } from '../../../model/task.ts';
-
 /**
  * Whether `--tags` and `--skip-tags` select a task, as in Ansible. A task has its own tags and those of its role and play.
  * `always` runs unless it is skipped by name; `never` runs only if one of its tags is requested. `all`, `tagged` and
  * `untagged` can be requested and skipped.
  */
-export function selectedBy(
-  inherited: readonly string[],
-  only?: readonly string[],
-  skip?: readonly string[],
-): (task: Task) => boolean {
-  return (task) => {
-    // Tags don't apply to handlers: a pending handler must always run.
-    if (task.type === 'handler') return true;
-    return areTagsSelected([...inherited, ...(task.options.tags ?? [])], only, skip);
-  };
-}
-
-/** Whether `--tags` and `--skip-tags` select a task with exactly these tags. */
 export function areTagsSelected(
   own: readonly string[],
   only: readonly string[] = [],

@@ -1,38 +1,28 @@
-import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import { flatTasks } from '../../../model/flow/task-list.ts';
 import { foreignPlayOf } from '../../../model/foreign.ts';
 import type { Play, Playbook } from '../../../model/play.ts';
 import { inputError } from '../../../util/errors.ts';
 import { Mistakes } from '../../../util/mistakes.ts';
-import type { RunOptions } from '../../options.ts';
-import type { PlannedPlay } from '../plan.ts';
+import type { PlannedRun } from '../plan.ts';
 import { layOutOffline } from './offline-layout.ts';
 import { stagesOf } from './stage.ts';
-import { TagBook } from './tag-book.ts';
+import { TagBook, type TagOptions } from './tag-book.ts';
 
 /**
  * Refuses unknown tags if all tags can be determined without contacting a host. Otherwise the run warns about them at its end.
  * @throws PlayError `input`
  */
-export async function refuseUnknownTags(
-  playbook: Playbook,
-  planned: readonly PlannedPlay[],
-  options: RunOptions,
-  extra: ExtraVars,
-): Promise<void> {
-  const tags = new TagBook(options);
-  addDeclaredTags(playbook, tags);
+export async function refuseUnknownTags({ playbook, plays, options }: PlannedRun): Promise<void> {
+  const tags = declaredTags(playbook, options);
   if (tags.unknownTags.length === 0) return;
   // Excluded roles and plays may have these tags.
   if ((options.roles ?? []).length > 0) return;
   if (playbook.plays.some((play) => foreignPlayOf(play)?.hasIncludes)) return;
-  const left = new Set(planned.map(({ play }) => play));
+  const left = new Set(plays.map(({ play }) => play));
   if (playbook.plays.some((play) => !left.has(play) && canAddTags(play))) return;
-  for (const each of planned) {
-    for (const stage of stagesOf(each, { options, extra, tags })) {
-      const layout = await layOutOffline(stage, each, options, stage.selected).catch(() => undefined);
-      if (!layout?.isComplete) return;
-    }
+  for (const stage of plays.flatMap((play) => stagesOf(play, { options, tags }))) {
+    const layout = await layOutOffline(stage, stage.selected).catch(() => undefined);
+    if (!layout?.isComplete) return;
   }
   const mistakes = new Mistakes();
   for (const { what, option, next } of tags.unknownTags)
@@ -40,14 +30,16 @@ export async function refuseUnknownTags(
   mistakes.refuse();
 }
 
-/** Adds the tags of plays and roles, and those of tasks that don't depend on the host. */
-export function addDeclaredTags({ plays }: Playbook, tags: TagBook): void {
+/** A book with the tags of plays, roles, and tasks that don't depend on the host. */
+export function declaredTags({ plays }: Playbook, options?: TagOptions): TagBook {
+  const tags = new TagBook(options);
   for (const play of plays) tags.add(foreignPlayOf(play)?.tags ?? []);
   for (const { tags: own = [], roles = [], tasks } of plays) {
     tags.add(own);
     for (const role of roles) tags.add(role.tags);
     if (Array.isArray(tasks)) for (const task of flatTasks(tasks)) tags.add(task.options.tags ?? []);
   }
+  return tags;
 }
 
 function canAddTags({ roles = [], tasks = [] }: Play): boolean {

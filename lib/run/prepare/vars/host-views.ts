@@ -15,7 +15,7 @@ import { roleVar } from './vars.ts';
 export class HostViews {
   readonly selection: RunSelection;
   readonly #inventory: Inventory;
-  readonly #extra: ExtraVars;
+  readonly extra: ExtraVars;
   /** All roles that the playbook has for a host, in order. */
   readonly #uses = new Map<string, RoleUse[]>();
   readonly #known = new Map<InventoryHost, HostView>();
@@ -25,7 +25,7 @@ export class HostViews {
   constructor(inventory: Inventory, extra: ExtraVars, selection = new RunSelection({})) {
     this.selection = selection;
     this.#inventory = inventory;
-    this.#extra = extra;
+    this.extra = extra;
   }
 
   /** Adds the roles that a play has for these hosts, also those that `--role` or `--limit` exclude. */
@@ -35,7 +35,24 @@ export class HostViews {
   }
 
   of(host: InventoryHost): HostView {
-    return getOrInsert(this.#known, host, () => this.#view(host));
+    return getOrInsert(this.#known, host, () => ({
+      name: host.name,
+      // A getter, so that an address with a template is an error only if it is used.
+      get address() {
+        const { ansible_host: given } = host.vars;
+        const address = given instanceof Secret ? given.reveal() : given;
+        return typeof address === 'string' && address !== '' ? address : host.name;
+      },
+      groups: host.groups,
+      inventoryVars: host.vars,
+      // The schema check guarantees the type.
+      setting: (of, name) => this.#setting(host, of, name) as SettingOf<typeof of.vars, typeof name>,
+      selection: () => this.selection.of(host.name),
+      givenByPlaybook: () =>
+        (this.#uses.get(host.name) ?? []).flatMap(({ given }) =>
+          Object.keys(given).filter((name) => given[name] !== undefined),
+        ),
+    }));
   }
 
   /** A host with its variables for one role. */
@@ -47,7 +64,7 @@ export class HostViews {
   /** What templates see on a host. @param role one of the play's roles; none for the play's own tasks */
   scope(host: InventoryHost, roles: readonly RoleUse[] = [], role?: RoleUse): RoleScope {
     return new RoleScope(
-      { host, view: this.of(host), inventory: this.#inventory, extra: this.#extra, roles },
+      { host, view: this.of(host), inventory: this.#inventory, extra: this.extra, roles },
       role,
     );
   }
@@ -64,43 +81,18 @@ export class HostViews {
     const former = uses.flatMap(({ schema }) => schema.properties[variable]?.formerly ?? []);
     const names = [variable, ...former];
     const written = (vars: object) => names.find((name) => Object.hasOwn(vars, name));
-    const extraName = written(this.#extra.vars);
-    if (extraName !== undefined) return extraVarPlace(this.#extra, extraName);
+    const extraName = written(this.extra.vars);
+    if (extraName !== undefined) return extraVarPlace(this.extra, extraName);
     if (uses.some((use) => use.given[variable] !== undefined)) return { file: playbook };
     const known = this.#inventory.hosts.get(host);
     return known?.place(written(known.vars) ?? variable) ?? {};
   }
 
-  #view(host: InventoryHost): HostView {
-    return {
-      name: host.name,
-      // A getter, so that an address with a template is an error only if it is used.
-      get address() {
-        const { ansible_host: given } = host.vars;
-        const address = given instanceof Secret ? given.reveal() : given;
-        return typeof address === 'string' && address !== '' ? address : host.name;
-      },
-      groups: host.groups,
-      inventoryVars: host.vars,
-      setting: (of, name) => this.#setting(host, of, name),
-      selection: () => this.selection.of(host.name),
-      givenByPlaybook: () =>
-        (this.#uses.get(host.name) ?? []).flatMap(({ given }) =>
-          Object.keys(given).filter((name) => given[name] !== undefined),
-        ),
-    };
-  }
-
-  #setting<S extends VarsSchema, K extends keyof S['properties'] & string>(
-    host: InventoryHost,
-    of: RoleSettings<S>,
-    name: K,
-  ): SettingOf<S, K> {
+  #setting(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string): unknown {
     const known = getOrInsert(this.#settings, of.vars, () => new Map());
     const key = `${name} ${host.name}`;
     if (!known.has(key)) known.set(key, valueForCode(this.#read(host, of, name)));
-    // The schema check guarantees the type.
-    return known.get(key) as SettingOf<S, K>;
+    return known.get(key);
   }
 
   #read(host: InventoryHost, of: RoleSettings<VarsSchema>, name: string): unknown {
@@ -109,6 +101,6 @@ export class HostViews {
     const use = own.findLast(({ given }) => given[name] !== undefined);
     const role = use ?? { ...of, schema: of.vars, given: {}, tags: [], steps: [], validate: () => {} };
     const scope = this.scope(host, uses, use ?? own.at(-1) ?? role);
-    return roleVar({ role, host, extra: this.#extra, scope }, name, of.defaults?.(this.of(host)));
+    return roleVar({ role, host, extra: this.extra, scope }, name, of.defaults?.(this.of(host)));
   }
 }

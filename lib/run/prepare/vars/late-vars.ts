@@ -1,20 +1,10 @@
 // Variables with a schema whose templates use facts. They can be checked only in a play.
 
-import { factBook } from '../../../inventory/facts/book.ts';
 import type { CheckedVars } from '../../../model/host-view.ts';
 import type { RoleUse } from '../../../model/role.ts';
 import type { StepContext } from '../../../model/step.ts';
 import { varsForCode } from '../../../model/vars/decrypted-vars.ts';
 import { declaredVars } from './file-vars.ts';
-
-/** A getter that gives the checked value as soon as `evaluate` has its facts. */
-export function lateVar(name: string, evaluate: () => unknown, checked: () => unknown): PropertyDescriptor {
-  const get = () => {
-    const { missing } = factBook().attempt(evaluate);
-    return missing ? factBook().miss(missing, name).fail() : checked();
-  };
-  return { get, enumerable: true, configurable: true };
-}
 
 export function hasLateVars(vars: CheckedVars): boolean {
   return Object.values(Object.getOwnPropertyDescriptors(declaredVars(vars))).some(

@@ -22,14 +22,16 @@ import { acceptedNames, roleVars } from './vars.ts';
 export function taskVars(
   { name, vars: schema, roles = [] }: Pick<Play, 'name' | 'vars' | 'roles'>,
   host: InventoryHost,
-  extra: ExtraVars,
   views: HostViews,
 ): Vars | CheckedVars {
   const scope = views.scope(host, roles);
   if (schema === undefined)
-    return addFacts(host.name, roles.length > 0 ? scope.vars : overlay(overridden(host, extra.vars), {}));
+    return addFacts(
+      host.name,
+      roles.length > 0 ? scope.vars : overlay(overridden(host, views.extra.vars), {}),
+    );
   const use = { kind: 'play', name, prefix: '', schema, given: {}, tags: [], steps: [] } as const;
-  return roleVars({ role: { ...use, validate: () => {} }, host, extra, scope });
+  return roleVars({ role: { ...use, validate: () => {} }, host, extra: views.extra, scope });
 }
 
 /** The host for the function of a play's tasks. A copy of it has no `facts`, and so does not read them. */

@@ -1,7 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { factBook } from '../../../inventory/facts/book.ts';
 import { isTemplateRefusal } from '../../../inventory/vars/evaluation.ts';
-import type { ExtraVars } from '../../../inventory/vars/extra-vars.ts';
 import type { Play } from '../../../model/play.ts';
 import { isSlipError } from '../../../model/slips/unknown-keys.ts';
 import type { Task } from '../../../model/task.ts';
@@ -31,14 +30,13 @@ export const expectedFacts = perRun(() => new Map<Play, ReadonlySet<string>>());
 export async function refuseUsedTemplates(
   plays: readonly PlannedPlay[],
   options: RunOptions,
-  extra: ExtraVars,
   warn: (text: string) => void = () => {},
 ): Promise<void> {
   const mistakes = new Mistakes();
   for (const planned of plays) {
     const { play } = planned;
     const hosts = planned.hosts.filter(
-      (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, extra, planned.views)),
+      (host) => play.vars === undefined || mistakes.attempt(() => taskVars(play, host, planned.views)),
     );
     for (const { use, vars } of planned.roles) {
       const host = hosts.find(({ name }) => vars.has(name));
@@ -49,13 +47,10 @@ export async function refuseUsedTemplates(
     );
     expectedFacts().set(play, expected);
     const undo = play.undo && { ...planned, roles: [], play: { ...play, tasks: play.undo } };
-    const undoing = undo ? stagesOf(undo, { options, extra, tags: new TagBook() }) : [];
-    for (const stage of [...stagesOf(planned, { options, extra, tags: new TagBook(options) }), ...undoing]) {
+    const undoing = undo ? stagesOf(undo, { options, tags: new TagBook() }) : [];
+    for (const stage of [...stagesOf(planned, { options }), ...undoing]) {
       if (stage.hasContext) continue;
-      const layout = await Promise.race([
-        offlineStep(stage, planned, options).catch(() => undefined),
-        turn(),
-      ]);
+      const layout = await Promise.race([offlineStep(stage).catch(() => undefined), turn()]);
       if (layout === undefined) continue;
       const first = hosts.find((host) => stage.includes(host))?.name;
       for await (const some of portionsOf(stage, hosts)) {

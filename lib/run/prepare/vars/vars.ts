@@ -18,7 +18,6 @@ import { perRun } from '../../../util/run-scope.ts';
 import { decryptedValue, isDecrypted } from '../../../util/secrets/decrypted-secret.ts';
 import { didYouMean, isTypo } from '../../../util/text/nearest.ts';
 import { withFileVars, withFraction } from './file-vars.ts';
-import { lateVar } from './late-vars.ts';
 import { namesInFiles } from './role-files.ts';
 import type { RoleScope } from './role-scope.ts';
 import { isNear, refuseTypo } from './typos.ts';
@@ -35,14 +34,14 @@ export function roleVars(reading: Reading, defaults: CheckedVars = {}): CheckedV
   const given: Record<string, unknown> = {};
   const late: PropertyDescriptorMap = {};
   for (const [name, schema] of Object.entries(role.schema.properties)) {
+    const read = () => factBook().attempt(() => givenValue(name, schema, reading));
+    const get = () => {
+      const { missing } = read();
+      return missing ? factBook().miss(missing, name).fail() : roleVar(reading, name, defaults);
+    };
     mistakes.attempt(() => {
-      const { value, missing } = factBook().attempt(() => givenValue(name, schema, reading));
-      if (missing)
-        late[name] = lateVar(
-          name,
-          () => givenValue(name, schema, reading),
-          () => roleVar(reading, name, defaults),
-        );
+      const { value, missing } = read();
+      if (missing) late[name] = { get, enumerable: true, configurable: true };
       else given[name] = value === undefined ? defaults[name] : value;
     });
   }
@@ -99,15 +98,13 @@ export function refuseUnknownVars(
       role.source?.hasPrefix === false ? namesOf(role).map((name) => [name, role]) : [],
     ),
   );
-  const isSet = (name: string) => [extra, ...hosts].some(({ vars }) => Object.hasOwn(vars, name));
+  // Most hosts have the same variables, so each name is checked once, at its first place.
+  const places = new Map(Object.keys(extra.vars).map((name) => [name, () => extraVarPlace(extra, name)]));
+  for (const host of hosts)
+    for (const name of Object.keys(host.vars))
+      if (!places.has(name)) places.set(name, () => ({ host: host.name, ...host.place(name) }));
+  const isSet = (name: string) => places.has(name);
   const mistakes = new Mistakes();
-  // Most hosts have the same variables.
-  const checked = new Set(taken);
-  const check = (name: string, place: () => Place) => {
-    if (checked.has(name)) return;
-    checked.add(name);
-    mistakes.attempt(() => refuseUnknown(name, place));
-  };
   const refuseUnknown = (name: string, place: () => Place) => {
     const parameter = roles.flatMap((role) => parameterOf(role, name) ?? [])[0];
     if (parameter !== undefined) {
@@ -127,26 +124,20 @@ export function refuseUnknownVars(
         `the role's variables are: ${namesOf(owner).join(', ')}`,
     });
   };
-  for (const name of Object.keys(extra.vars)) check(name, () => extraVarPlace(extra, name));
-  for (const host of hosts) {
-    for (const name of Object.keys(host.vars)) check(name, () => ({ host: host.name, ...host.place(name) }));
-  }
+  for (const [name, place] of places)
+    if (!taken.includes(name)) mistakes.attempt(() => refuseUnknown(name, place));
   for (const role of roles) {
     for (const name of Object.keys(role.given)) {
       if (acceptedNames(role.schema).includes(name)) continue;
       const names = namesOf(role);
       // The templates of a role with files may use variables that no file has.
-      if (
-        role.source?.files === undefined ||
-        (!names.includes(name) && names.some((each) => isNear(name, each)))
-      ) {
-        mistakes.add(
-          inputError(`unknown variable ${name} for role ${role.name}`, {
-            where: { file: 'the playbook' },
-            next: didYouMean(name, names),
-          }),
-        );
-      }
+      if (role.source?.files && (names.includes(name) || !names.some((each) => isNear(name, each)))) continue;
+      mistakes.add(
+        inputError(`unknown variable ${name} for role ${role.name}`, {
+          where: { file: 'the playbook' },
+          next: didYouMean(name, names),
+        }),
+      );
     }
   }
   mistakes.refuse();

@@ -3,9 +3,9 @@ import type { ForeignJob, ForeignTask, LoginVars } from '../../../model/foreign.
 import type { RecordPlace } from '../../../model/resources/undo.ts';
 import type { Task } from '../../../model/task.ts';
 import { asPlayError } from '../../../util/errors.ts';
+import { getOrInsert } from '../../../util/get-or-insert.ts';
 import { perRun } from '../../../util/run-scope.ts';
 import { sh } from '../../../util/sh.ts';
-import { PendingChanges } from '../../predict/pending-changes.ts';
 import { foreignHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
 import { Shells } from '../hosts/shells.ts';
@@ -15,7 +15,7 @@ import { taskEvents } from '../task-events.ts';
 import { lentHost, withLoginVars } from './lent-host.ts';
 
 /** Where roles or a play of another program run. */
-export interface ForeignPlace {
+interface ForeignPlace {
   readonly planned: PlannedPlay;
   readonly roles: readonly string[];
   /** Any of their stand-ins. */
@@ -116,13 +116,7 @@ export class ForeignTasks {
   }
 
   #begin({ host: name, role: at, title, tags }: Parameters<ForeignJob['begin']>[0]): ForeignTask {
-    const {
-      planned: { name: play },
-      roles,
-      standIn,
-      shells,
-      running,
-    } = this.#place;
+    const { planned, roles, standIn, shells, running } = this.#place;
     const host = this.#host(name);
     const role = roles[at] ?? '';
     const trace = this.#enter(host.name, role);
@@ -131,7 +125,9 @@ export class ForeignTasks {
     const task = { ...standIn, title };
     // The program says itself what would change: a task may opt out of check mode.
     const events = { ...running, options: { ...running.options, check: false } };
-    const progress = taskEvents(task, { play, role, host: host.name }, events, () => shells.canBecome(host));
+    const progress = taskEvents(task, { play: planned.name, role, host: host.name }, events, () =>
+      shells.canBecome(host),
+    );
     const started = performance.now();
     if (!running.options.check) progress.applying();
     return {
@@ -145,11 +141,8 @@ export class ForeignTasks {
         const { status } = outcome;
         const durationMs = Math.round(performance.now() - started);
         if (status === 'failed') trace.failed ??= at;
-        if (status === 'would change' || status === 'unknown') {
-          const pending = running.pendingChanges.get(name) ?? new PendingChanges();
-          running.pendingChanges.set(name, pending);
-          pending.unknown({ ...task, isSelfContained: false });
-        }
+        if (status === 'would change' || status === 'unknown')
+          running.pendingChanges(name).record(task, false);
         // A host that the program has not contacted, or that `ts-play undo` can't find, gets no record.
         const login =
           (this.#hosts.has(name) || running.options.inventory.hosts.has(name)) && this.#lastLogins.get(name);
@@ -166,38 +159,28 @@ export class ForeignTasks {
 
   /** Ends the roles on a host. Until then each may still get a handler. */
   finish(host: string): void {
-    const {
-      planned: { name: play },
-      roles,
-      hosts,
-      running,
-    } = this.#place;
+    const { planned, roles, hosts, running } = this.#place;
     const { begun, last, failed } = this.#traceOf(host);
     const reached = failed ?? (hosts.has(host) && !this.halted.has(host) ? roles.length : last);
     for (const role of new Set(roles)) {
       // A play's own tasks can fail before its roles have begun.
       const ok = roles.lastIndexOf(role) < reached && (roles[reached] !== 'tasks' || begun.has(role));
       if (ok) this.#enter(host, role);
-      if (begun.has(role)) running.emit({ type: 'role-end', play, role, host, ok });
+      if (begun.has(role)) running.emit({ type: 'role-end', play: planned.name, role, host, ok });
     }
     if (failed !== undefined) hosts.leave(host);
   }
 
   #enter(host: string, role: string): Trace {
-    const {
-      planned: { name: play },
-      running,
-    } = this.#place;
+    const { planned, running } = this.#place;
     const trace = this.#traceOf(host);
-    if (!trace.begun.has(role)) running.emit({ type: 'role', play, role, host, tasks: [] });
+    if (!trace.begun.has(role)) running.emit({ type: 'role', play: planned.name, role, host, tasks: [] });
     trace.begun.add(role);
     return trace;
   }
 
   #traceOf(host: string): Trace {
-    const trace = this.#traces.get(host) ?? { begun: new Set(), changed: new Set(), last: 0 };
-    this.#traces.set(host, trace);
-    return trace;
+    return getOrInsert(this.#traces, host, () => ({ begun: new Set(), changed: new Set(), last: 0 }));
   }
 
   /** Lets `ts-play undo` name the role among the things that it can't take back. */

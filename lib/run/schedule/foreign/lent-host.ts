@@ -4,9 +4,9 @@ import { loginVariable, withConnectionVars } from '../../../connection/host-logi
 import type { InventoryHost } from '../../../inventory/inventory.ts';
 import type { ForeignHost, LoginVars } from '../../../model/foreign.ts';
 import { uploadedPath } from '../../../model/task.ts';
-import { PlayError } from '../../../util/errors.ts';
 import { revealValue } from '../../../util/secrets/secret.ts';
 import { sh } from '../../../util/sh.ts';
+import { failed } from '../../converge/failures.ts';
 import type { Shells } from '../hosts/shells.ts';
 import type { Running } from '../running.ts';
 
@@ -40,10 +40,7 @@ export function lentHost(
   // The program may be waiting for the host to come up.
   pool.allowRetry(host);
   const cut = (how: string) =>
-    new PlayError({
-      kind: 'failed',
-      what: how === 'died' ? 'a command has killed the shell on the host' : 'a command has timed out',
-    });
+    failed(how === 'died' ? 'a command has killed the shell on the host' : 'a command has timed out');
   return {
     login: connections.route(host).user,
     async run({ user, ...command }) {

@@ -21,26 +21,20 @@ export async function runForeignPlay(
   const { name: play } = planned;
   const { emit, options } = running;
   const position = running.omissions.position(planned, foreign.startNames);
-  const hostsOf = (names: readonly string[]) =>
-    new PlayHosts(
-      play,
-      names.map((name) => foreignHost(name, options.inventory)),
-      running,
-      1,
-    );
   const place = {
     planned,
     running,
     roles: [...foreign.roles, 'tasks'],
     standIn: foreign.standIn,
     shells: new Shells(planned, running),
-    hosts: hostsOf([]),
+    hosts: new PlayHosts(play, [], running, 1),
   };
   const tasks = new ForeignTasks(place);
   let started: readonly string[] = [];
   const begin = (matched: readonly string[]) => {
     started = matched.filter((name) => !removed.has(name));
-    place.hosts = hostsOf(started);
+    const hosts = started.map((name) => foreignHost(name, options.inventory));
+    place.hosts = new PlayHosts(play, hosts, running, 1);
     emit({ type: 'play', play, hosts: started });
     return started;
   };

@@ -7,47 +7,54 @@ import { asPlayError } from '../../../util/errors.ts';
 import { foreignContext } from '../../prepare/foreign-context.ts';
 import { foreignHost } from '../../prepare/hosts-of.ts';
 import type { PlannedPlay } from '../../prepare/plan.ts';
-import type { LaidOutStage } from '../layouts.ts';
-import { type ForeignPlace, ForeignTasks } from './foreign-tasks.ts';
+import { FINISHED } from '../../prepare/steps/omissions.ts';
+import type { Shells } from '../hosts/shells.ts';
+import type { LaidOutStage, PlayBatch } from '../play-batch.ts';
+import { ForeignTasks } from './foreign-tasks.ts';
 
-interface ForeignBatch extends Omit<ForeignPlace, 'roles'> {
-  readonly laidOut: readonly LaidOutStage[];
-  /** The hosts that have something to do. */
-  readonly chosen: readonly InventoryHost[];
-  /** Whether `--start-at-task` omits some of their tasks. */
-  readonly startsWithin: boolean;
-  /** How many more hosts may fail. */
-  readonly mayFail: number;
-}
-
-/** Lets another program run adjacent roles. @returns the hosts that were stopped because too many others failed */
-export async function runForeign(batch: ForeignBatch): Promise<ReadonlySet<string>> {
-  const { laidOut, chosen, hosts, running } = batch;
+/** Lets another program run adjacent roles. @returns its hosts; the other hosts only report their stand-ins as skipped */
+export async function runForeign(
+  laidOut: readonly LaidOutStage[],
+  shells: Shells,
+  batch: PlayBatch,
+): Promise<ReadonlySet<string>> {
+  const { planned, hosts, running, mayFail } = batch;
   const { signal } = running.options;
+  const omissions = (host: string) =>
+    laidOut.flatMap(({ stage, tasks, whyOmitted }) =>
+      (tasks.get(host) ?? []).filter(stage.selected).map((task) => whyOmitted(host, task)),
+    );
+  const chosen = hosts.left.map(({ name }) => name).filter((host) => omissions(host).includes(undefined));
+  const [standIn] = laidOut.flatMap(({ tasks }) => tasks.get(chosen[0] ?? '') ?? []);
+  if (standIn === undefined) return new Set();
+  const hasStartTask = chosen.flatMap(omissions).some((why) => why !== undefined && why !== FINISHED);
   const roles = laidOut.map(({ stage }) => stage.role);
-  const tasks = new ForeignTasks({ ...batch, roles });
-  const confirmed = await tasks.confirm(
-    chosen.map(({ name }) => name),
-    roles.join(', '),
-  );
+  const tasks = new ForeignTasks({ planned, roles, standIn, hosts, shells, running });
+  const confirmed = await tasks.confirm(chosen, roles.join(', '));
+  const removedHosts = [...(running.removed ?? []), ...hosts.failed];
+  const job = { ...tasks.job, hosts: confirmed, removedHosts, mayFail, hasStartTask };
   try {
-    if (confirmed.length > 0) await laidOut[0]?.stage.foreign?.run(jobOf(batch, confirmed, tasks));
+    if (confirmed.length > 0) await laidOut[0]?.stage.use?.foreign?.run(withRoles(job, laidOut, batch));
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed', { role: roles[0] });
     if (error.kind === 'aborted' || signal?.aborted) throw error;
     for (const name of confirmed) hosts.drop(name, error);
   }
   signal?.throwIfAborted();
-  for (const { name } of chosen) tasks.finish(name);
-  return tasks.halted;
+  for (const name of chosen) tasks.finish(name);
+  for (const name of tasks.halted) batch.unfinished.add(name);
+  return new Set(chosen);
 }
 
-function jobOf(batch: ForeignBatch, hosts: readonly string[], { job }: ForeignTasks): RolesJob {
-  const { planned, laidOut, mayFail, running } = batch;
+function withRoles(
+  job: ForeignJob & Pick<RolesJob, 'hosts' | 'mayFail'>,
+  laidOut: readonly LaidOutStage[],
+  { planned, running, hosts: { forks } }: PlayBatch,
+): RolesJob {
   const { play } = planned;
   const roles = planned.roles.flatMap(({ use: { foreign, tags } }) => {
-    const laid = laidOut.find(({ stage }) => stage.foreign === foreign);
-    const skippedHosts = laid ? hosts.filter((name) => !laid.tasks.get(name)?.length) : [];
+    const laid = laidOut.find(({ stage }) => stage.use?.foreign === foreign);
+    const skippedHosts = laid ? job.hosts.filter((name) => !laid.tasks.get(name)?.length) : [];
     return foreign ? { foreign, tags: [...(play.tags ?? []), ...tags], skippedHosts } : [];
   });
   const defaults = Object.entries(play.vars?.properties ?? {}).flatMap(([name, schema]) =>
@@ -55,17 +62,11 @@ function jobOf(batch: ForeignBatch, hosts: readonly string[], { job }: ForeignTa
   );
   return {
     ...job,
-    ...{ roles, hosts, mayFail },
-    context: foreignContext(
-      running.playbook,
-      { ...running.options, forks: batch.hosts.forks },
-      planned.hosts,
-    ),
+    roles,
+    context: foreignContext(running.playbook, { ...running.options, forks }, planned.hosts),
     play: planned.name,
-    selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.foreign)),
+    selected: laidOut.map(({ stage }) => roles.findIndex(({ foreign }) => foreign === stage.use?.foreign)),
     playHosts: planned.hosts.map(({ name }) => name),
-    removedHosts: [...(running.removed ?? []), ...batch.hosts.failed],
-    hasStartTask: batch.startsWithin,
     keywords: play,
     playDefaults: new Map(defaults),
     roleDefaults: (name) => roleDefaults(foreignHost(name, running.options.inventory), planned, job.warn),

@@ -10,7 +10,6 @@ import { attempts } from '../../../util/attempts.ts';
 import { asPlayError, type PlayError } from '../../../util/errors.ts';
 import { failed } from '../../converge/failures.ts';
 import { becomeUser } from '../../prepare/become.ts';
-import type { PlannedPlay } from '../../prepare/plan.ts';
 import { taskCache } from '../../prepare/steps/task-cache.ts';
 import { FORKS } from '../play-hosts.ts';
 import type { LoginTarget, Running } from '../running.ts';
@@ -21,11 +20,9 @@ import type { OnOpening } from './pool.ts';
 /** The time between two attempts to take a lock that another run holds. */
 const RETRY_SECONDS = 2;
 
-/** A playbook's lock, and the hosts where it is held. */
-interface Lock {
-  readonly name: string;
-  readonly hosts: readonly InventoryHost[];
-}
+/** A run whose playbook has a lock. */
+type Locking = Running & { readonly lockName: string };
+type Release = () => void;
 
 /**
  * Calls `work` while the lock is held on its hosts. On each host a process holds it, and that process ends with our
@@ -34,37 +31,34 @@ interface Lock {
  * is not called. A `gate` event has the reason: who, from where and since when.
  * @throws PlayError `aborted`
  */
-export async function withLock(
-  lock: Lock | undefined,
-  plays: readonly PlannedPlay[],
-  running: Running,
-  work: () => Promise<unknown>,
-): Promise<void> {
+export async function withLock(run: Running, work: () => Promise<unknown>): Promise<void> {
+  const { playbook, plays, locked, options } = run;
   // Check mode changes nothing, so it needs no lock.
-  if (lock === undefined || running.options.check) return void (await work());
-  const releases: (() => void)[] = [];
+  if (playbook.lock === undefined || options.check) return void (await work());
+  const running = { ...run, lockName: playbook.lock.name };
+  const releases: Release[] = [];
   try {
-    const { forks = FORKS, wait, follow } = running.options;
+    const { forks = FORKS, wait, follow } = options;
     // A script can continue after its run has ended, on any host of the run's plays.
     const others = plays
       .filter(({ play }) => !isInProcessPlay(play))
       .flatMap(({ hosts, play }) => hosts.map((host) => ({ host, become: play.become })));
     const otherHosts = new Map(others.map((other) => [other.host.name, other]));
-    for (const { name } of lock.hosts) otherHosts.delete(name);
+    for (const { name } of locked) otherHosts.delete(name);
     const queue = new PQueue({ concurrency: forks });
     // Runs that wait take the hosts one by one, all in the same order. Otherwise each could hold one and wait for the other's.
     const order = new PQueue({ concurrency: wait || follow ? 1 : forks });
-    const sorted = lock.hosts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const sorted = locked.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const locking = Promise.allSettled([
-      ...sorted.map((host) => queue.add(() => lockHost(lock, host, order, running))),
+      ...sorted.map((host) => queue.add(() => lockHost(host, order, running))),
       ...[...otherHosts.values()].map((other) => queue.add(() => checkHost(other, running))),
     ]);
-    const hosts = [...lock.hosts, ...[...otherHosts.values()].map(({ host }) => host)];
+    const hosts = [...locked, ...[...otherHosts.values()].map(({ host }) => host)];
     const results = await connectingAhead(hosts, running.pool, forks, locking);
     for (const result of results)
       if (result.status === 'fulfilled' && result.value) releases.push(result.value);
     const refused = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
-    if (refused.length > 0) return refuse(lock, refused, running);
+    if (refused.length > 0) return refuse(refused, running);
     // The previous holder may have changed local files after the tasks were built.
     taskCache().hasUntrackedState = true;
     await work();
@@ -73,7 +67,7 @@ export async function withLock(
   }
 }
 
-function refuse({ name }: Lock, refused: readonly unknown[], { emit }: Running): void {
+function refuse(refused: readonly unknown[], { lockName: name, emit }: Locking): void {
   const errors = refused.map((reason) => asPlayError(reason, 'failed'));
   const aborted = errors.find(({ kind }) => kind === 'aborted');
   if (aborted) throw aborted;
@@ -82,25 +76,20 @@ function refuse({ name }: Lock, refused: readonly unknown[], { emit }: Running):
 }
 
 /** Takes the lock on one host. @returns a function that releases it; undefined for an unreachable host */
-async function lockHost(
-  lock: Lock,
-  host: InventoryHost,
-  order: PQueue,
-  running: Running,
-): Promise<(() => void) | undefined> {
+async function lockHost(host: InventoryHost, order: PQueue, running: Locking): Promise<Release | undefined> {
   let first: Promise<Held> | undefined;
   const opening = sessionOn({ host, become: true }, running, (session) => {
-    if (order.concurrency > 1) first = session.hold(holdScript(lock.name, host.name, running.author));
+    if (order.concurrency > 1) first = session.hold(holdScript(running.lockName, host.name, running.author));
     // If the shell does not open, that error counts.
     first?.catch(() => {});
   });
   const [session, taken] = await Promise.all([
     opening,
-    order.add(() => opening.then((opened) => opened && takeOn(opened, lock, running, first))),
+    order.add(() => opening.then((opened) => opened && takeOn(opened, running, first))),
   ]);
   if (session === undefined || taken === undefined) return undefined;
   const { line: said, release } = taken;
-  if (said.startsWith('held ')) return keep(session, lock, taken, running);
+  if (said.startsWith('held ')) return keep(session, taken, running);
   release();
   const busy = holderIn(said);
   if (busy) throw failed(`${busy}; the lock is released when that run ends`);
@@ -111,7 +100,7 @@ async function lockHost(
  * Takes the lock again when its connection was lost. If another run has it then, this run is stopped.
  * @returns a function that releases it
  */
-function keep(session: HostSession, { name }: Lock, taken: Held, running: Running): () => void {
+function keep(session: HostSession, taken: Held, running: Locking): Release {
   let current = taken;
   let isReleased = false;
   const watch = async () => {
@@ -121,12 +110,12 @@ function keep(session: HostSession, { name }: Lock, taken: Held, running: Runnin
       await sleep(RETRY_SECONDS * 1000, undefined, { ref: false });
       if (isReleased) return;
       if (lost !== undefined) await session.recover(lost);
-      current = await session.hold(holdScript(name, session.name, running.author));
+      current = await session.hold(holdScript(running.lockName, session.name, running.author));
       if (isReleased) return current.release();
       const holder = holderIn(current.line);
       // A run that finds the lease of this one gives the lock back at once.
       refusals = holder === undefined ? 0 : refusals + 1;
-      if (holder !== undefined && refusals > 1) throw lockLost(session.name, name, holder);
+      if (holder !== undefined && refusals > 1) throw lockLost(session.name, running.lockName, holder);
     }
   };
   watch().catch((thrown: unknown) => {
@@ -149,15 +138,10 @@ function lockLost(host: string, name: string, holder: string): PlayError {
 }
 
 /** Tries to take the lock, again and again if this run may wait for another one. */
-async function takeOn(
-  session: HostSession,
-  { name, hosts }: Lock,
-  running: Running,
-  first?: Promise<Held>,
-): Promise<Held> {
+async function takeOn(session: HostSession, running: Locking, first?: Promise<Held>): Promise<Held> {
   const { wait, follow, signal } = running.options;
   const hold = async (sent?: Promise<Held>): Promise<Held> => {
-    const held = await (sent ?? session.hold(holdScript(name, session.name, running.author)));
+    const held = await (sent ?? session.hold(holdScript(running.lockName, session.name, running.author)));
     // What earlier runs with this lock still have on the host.
     const others = othersIn(/^held (.*)$/s.exec(held.line)?.[1]?.replaceAll(RECORD_END, '\n') ?? '', running);
     if (others.length === 0) return held;
@@ -174,14 +158,14 @@ async function takeOn(
     if (!(wait || follow) || holder === undefined) break;
     taken.release();
     if (attempt === 1) running.emit({ type: 'warning', host: session.name, text: `waiting: ${holder}` });
-    if (follow) await followHolder(hosts, running);
+    if (follow) await followHolder(running);
   }
   return taken;
 }
 
 /** Shows what the holder of the lock is doing now, on the hosts that this run has contacted. */
-async function followHolder(hosts: readonly InventoryHost[], running: Running): Promise<void> {
-  const contacted = hosts.filter((host) => running.pool.isContacted(host));
+async function followHolder(running: Running): Promise<void> {
+  const contacted = running.locked.filter((host) => running.pool.isContacted(host));
   await allEnded(
     contacted.map(async (host) => {
       const session = await sessionOn({ host, become: true }, running);
@@ -199,12 +183,11 @@ async function checkHost(target: LoginTarget, running: Running): Promise<undefin
 /** Undefined for an unreachable host. The play that needs the host reports the error. */
 async function sessionOn(
   { host, become }: LoginTarget,
-  { options, pool, connections }: Running,
+  running: Running,
   onOpening?: OnOpening,
 ): Promise<HostSession | undefined> {
   try {
-    const user = becomeUser(host, become, options.become, connections, options);
-    return await pool.session(host, user, '', onOpening);
+    return await running.pool.session(host, becomeUser(host, become, running), '', onOpening);
   } catch (thrown) {
     const error = asPlayError(thrown, 'failed');
     if (error.kind === 'aborted') throw error;

@@ -10,8 +10,8 @@ import { becomeUser } from '../../prepare/become.ts';
 import type { LoginTarget, Running } from '../running.ts';
 
 /** The user whom a play's scripts run as. */
-export function userOf({ host, become }: LoginTarget, { options, connections }: Running): string {
-  return becomeUser(host, become, options.become, connections, options)?.user ?? connections.route(host).user;
+export function userOf({ host, become }: LoginTarget, running: Running): string {
+  return becomeUser(host, become, running)?.user ?? running.connections.route(host).user;
 }
 
 /** The target with another login. If the run is root, that login must be able to become root. */
@@ -20,12 +20,10 @@ export function withLogin(target: LoginTarget, login: Login | undefined, running
   const { user, address, port, password, becomePassword, privateKeyFile } = login;
   const keyFile =
     privateKeyFile && (privateKeyFile.startsWith('~') ? privateKeyFile : resolve(privateKeyFile));
-  const given = Object.entries({ user, address, port, keyFile, password, becomePassword });
+  const given: Record<string, Value | undefined> = { user, address, port, keyFile, password, becomePassword };
   const vars: Record<string, Value> = {};
-  for (const [setting, names] of Object.entries(NAMES)) {
-    const value = given.find(([name]) => name === setting)?.[1];
-    if (value !== undefined) for (const name of names) vars[name] = value;
-  }
+  for (const [setting, names] of Object.entries(NAMES))
+    for (const name of names) if (given[setting] !== undefined) vars[name] = given[setting];
   const become = userOf(target, running) === 'root' ? 'root' : target.become;
   return { host: { ...target.host, vars: overlay(target.host.vars, vars) }, become };
 }
@@ -36,15 +34,14 @@ export async function logIn(
   seconds: number,
   running: Running,
 ): Promise<HostSession | PlayError> {
-  const { options, connections, pool } = running;
   try {
-    const become = becomeUser(target.host, target.become, options.become, connections, options);
-    const session = await pool.anew(target.host, become, seconds);
+    const become = becomeUser(target.host, target.become, running);
+    const session = await running.pool.anew(target.host, become, seconds);
     const [answer] = await session.ask([{ script: sh`:` }], { seconds });
     if (typeof answer === 'object') return session;
     return new PlayError({ kind: 'failed', what: 'the shell does not answer' });
   } catch (thrown) {
-    options.signal?.throwIfAborted();
+    running.options.signal?.throwIfAborted();
     return asPlayError(thrown, 'failed');
   }
 }

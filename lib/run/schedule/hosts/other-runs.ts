@@ -41,9 +41,8 @@ export async function followOthers(
   for (const other of found) {
     const { task } = other;
     if (task === undefined) continue;
-    ids.last += 1;
     const of = { play, host, role: 'follow' };
-    const ref = { ...of, id: `${play}/${ids.last}`, task };
+    const ref = { ...of, id: `${play}/${++ids.last}`, task };
     emit({ type: 'play', play, hosts: [host] });
     emit({ type: 'role', ...of, tasks: [task] });
     emit({ type: 'applying', ...ref });

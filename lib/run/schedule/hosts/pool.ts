@@ -13,8 +13,7 @@ import { customStore } from '../../../undo/store/location.ts';
 import { asPlayError, PlayError } from '../../../util/errors.ts';
 import { getOrInsert } from '../../../util/get-or-insert.ts';
 import type { Redactor } from '../../../util/secrets/redact.ts';
-import type { Secret } from '../../../util/secrets/secret.ts';
-import { revealValue } from '../../../util/secrets/secret.ts';
+import { revealValue, type Secret } from '../../../util/secrets/secret.ts';
 import type { Connect, RunOptions } from '../../options.ts';
 
 /**
@@ -40,11 +39,13 @@ export interface PoolOptions {
 
 /** The connections of a run: one for each login of each host, opened when first needed, with one session for each user. */
 export class Pool {
+  /** How many hosts are being connected, and how many were connected so far. */
+  readonly attempts = { pending: 0, succeeded: 0 };
   readonly #options: PoolOptions;
   readonly #connections = new Map<string, Promise<RenewableConnection>>();
   readonly #sessions = new Map<string, Promise<HostSession>>();
   /** The open connections, by host name. */
-  readonly #logins = new Map<string, readonly RenewableConnection[]>();
+  readonly #logins = new Map<string, RenewableConnection[]>();
   /** For each login that has failed: the host's counter of changes at that time. */
   readonly #failed = new Map<string, number>();
   readonly #opened = new Map<string, readonly HostSession[]>();
@@ -56,7 +57,6 @@ export class Pool {
   readonly #detours = new Map<string, InventoryHost>();
   /** The sessions of {@link Pool.anew}. */
   readonly #extra: HostSession[] = [];
-  readonly #attempts = { pending: 0, succeeded: 0 };
   readonly #epoch: Epoch = { value: 0 };
 
   constructor(options: PoolOptions) {
@@ -112,11 +112,6 @@ export class Pool {
   /** If the connection to the host with this name is lost and can't be opened again, tries these variables. */
   alsoVia(host: InventoryHost): void {
     this.#detours.set(loginKey(host), host);
-  }
-
-  /** How many hosts are being connected, and how many were connected so far. */
-  get attempts(): { readonly pending: number; readonly succeeded: number } {
-    return this.#attempts;
   }
 
   /** Increases whenever the answers of the hosts become invalid. */
@@ -230,24 +225,19 @@ export class Pool {
       this.#epoch.value += 1;
       emit({ type: 'warning', host: host.name, text: `${what}; connecting again` });
     };
-    this.#attempts.pending += 1;
+    this.attempts.pending += 1;
+    const renewal = { open, onLoss, signal: run.signal, seconds: run.reconnectSeconds };
     const opening = open()
       .then((first) => {
-        this.#attempts.succeeded += 1;
-        return new RenewableConnection(first, {
-          open,
-          onLoss,
-          signal: run.signal,
-          seconds: run.reconnectSeconds,
-        });
+        const opened = new RenewableConnection(first, renewal);
+        this.attempts.succeeded += 1;
+        getOrInsert(this.#logins, host.name, () => []).push(opened);
+        return opened;
       })
       .finally(() => {
-        this.#attempts.pending -= 1;
+        this.attempts.pending -= 1;
       });
-    opening.then(
-      (opened) => this.#logins.set(host.name, [...(this.#logins.get(host.name) ?? []), opened]),
-      () => this.#failed.set(loginKey(host), this.changes(host.name)),
-    );
+    opening.catch(() => this.#failed.set(loginKey(host), this.changes(host.name)));
     this.#connections.set(loginKey(host), opening);
     return opening;
   }

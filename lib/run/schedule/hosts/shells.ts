@@ -38,7 +38,7 @@ export class Shells {
     const host = this.#host(name);
     const common = await this.session(host);
     const { branch } = this.#running;
-    return branch === '' ? common : new BranchShell(common, () => this.session(host, branch));
+    return branch === '' ? common : branchShell(common, () => this.session(host, branch));
   }
 
   /** The shells of a host and of the hosts that its tasks name in `on`. */
@@ -63,7 +63,7 @@ export class Shells {
     host: InventoryHost,
     user: string | undefined,
   ): Promise<{ session: HostSession; as?: string }> {
-    const { options, pool, connections, branch } = this.#running;
+    const { pool, connections, branch } = this.#running;
     const open = (become: BecomeUser | undefined) => pool.session(host, become, branch);
     if (user === undefined || user === connections.route(host).user)
       return { session: await open(undefined) };
@@ -71,7 +71,7 @@ export class Shells {
     if (user === own?.user) return { session: await open(own) };
     if (own?.user === 'root') return { session: await open(own), as: user };
     const vars = overlay(host.vars, { ansible_become: true, ansible_become_user: user });
-    const become = becomeUser({ ...host, vars }, user, undefined, connections, options);
+    const become = becomeUser({ ...host, vars }, user, this.#running);
     // `as` needs sudo.
     if (user !== 'root' && become?.method === 'sudo') return { session: await open(undefined), as: user };
     return { session: await open(become) };
@@ -92,13 +92,11 @@ export class Shells {
 
   /** Whether `-b` would let the tasks run as another user. */
   canBecome(host: InventoryHost): boolean {
-    const { options, connections } = this.#running;
-    return canBecome(host, this.#planned.play.become, options.become, connections);
+    return canBecome(host, this.#planned.play.become, this.#running);
   }
 
   #become(host: InventoryHost): BecomeUser | undefined {
-    const { options, connections } = this.#running;
-    return becomeUser(host, this.#planned.play.become, options.become, connections, options);
+    return becomeUser(host, this.#planned.play.become, this.#running);
   }
 
   #host(name: string): InventoryHost {
@@ -115,32 +113,12 @@ export class Shells {
  * this branch makes its changes in a shell of its own. Until the common shell changes something, it also reads for this
  * branch, because it may already know the answers: a run without changes opens no further shell.
  */
-class BranchShell implements Shell {
-  readonly #common: HostSession;
-  readonly #own: () => Promise<HostSession>;
-
-  constructor(common: HostSession, own: () => Promise<HostSession>) {
-    this.#common = common;
-    this.#own = own;
-  }
-
-  get lookSeconds(): number {
-    return this.#common.lookSeconds;
-  }
-
-  async ask(...given: Parameters<Shell['ask']>): ReturnType<Shell['ask']> {
-    return (this.#common.changes > 0 ? await this.#own() : this.#common).ask(...given);
-  }
-
-  async apply(...given: Parameters<Shell['apply']>): ReturnType<Shell['apply']> {
-    return (await this.#own()).apply(...given);
-  }
-
-  async download(...given: Parameters<Shell['download']>): ReturnType<Shell['download']> {
-    return (await this.#own()).download(...given);
-  }
-
-  outdate(): void {
-    this.#common.outdate();
-  }
+function branchShell(common: HostSession, own: () => Promise<HostSession>): Shell {
+  return {
+    lookSeconds: common.lookSeconds,
+    ask: async (...given) => (common.changes > 0 ? await own() : common).ask(...given),
+    apply: async (...given) => (await own()).apply(...given),
+    download: async (...given) => (await own()).download(...given),
+    outdate: () => common.outdate(),
+  };
 }

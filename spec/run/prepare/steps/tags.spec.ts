@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { selectedBy } from '../../../../lib/run/prepare/steps/tags.ts';
+import { TagBook } from '../../../../lib/run/prepare/steps/tag-book.ts';
 import { thing } from '../../things.ts';
 
 /** The tags of the tasks. The expected selections are those of Ansible 2.14. */
 const tasks = ['', 'web', 'db', 'web,db', 'always', 'never', 'never,web', 'always,web'];
 
 function chosen(only: readonly string[], skip: readonly string[] = [], inherited: readonly string[] = []) {
-  const selected = selectedBy(inherited, only, skip);
+  const selected = new TagBook({ tags: only, skipTags: skip }).selectedBy(inherited);
   return tasks.filter((tags) =>
     selected(thing({ name: 't', value: 'v' }, { tags: tags.split(',').filter(Boolean) })),
   );

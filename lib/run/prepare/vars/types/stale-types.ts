@@ -3,6 +3,7 @@ import { dirname, relative } from 'node:path';
 import type { Inventory } from '../../../../inventory/inventory.ts';
 import type { ExtraVars } from '../../../../inventory/vars/extra-vars.ts';
 import type { RoleSource } from '../../../../model/vars/role-source.ts';
+import { someOf } from '../../../../util/text/some-of.ts';
 import { inventoryHead, inventoryPartOf, inventoryText, roleText } from './type-text.ts';
 
 /** The text of a file of types, with the line ends that it was written with. */
@@ -30,10 +31,9 @@ export function staleTypes(
   if (inventory && written.startsWith(inventoryHead(sources)))
     stale.push(...changedNames(written, inventoryText(inventory, sources)));
   const all = [...new Set(stale)];
-  const shown = all.length > 5 ? `${all.slice(0, 5).join(', ')} and ${all.length - 5} more` : all.join(', ');
   return all.length === 0
     ? undefined
-    : `the types in ${relative('.', file)} are stale for ${shown}: run ts-play types`;
+    : `the types in ${relative('.', file)} are stale for ${someOf(all, 5)}: run ts-play types`;
 }
 
 /**

@@ -1,36 +1,37 @@
 import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
-import type { CheckedVars } from '../../model/host-view.ts';
-import type { Layout } from '../../model/step.ts';
 import type { Task } from '../../model/task.ts';
 import { asPlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { defaultCacheDir } from '../options.ts';
-import { PendingChanges } from '../predict/pending-changes.ts';
+import { ClaimBook } from '../predict/claims.ts';
 import type { PlannedPlay } from '../prepare/plan.ts';
-import { taskSlips } from '../prepare/slips/task-slips.ts';
+import { type StepCall, taskSlips } from '../prepare/slips/task-slips.ts';
 import { handoffContext } from '../prepare/steps/handoffs.ts';
-import type { WhyOmitted } from '../prepare/steps/omissions.ts';
+import type { Omissions, WhyOmitted } from '../prepare/steps/omissions.ts';
 import type { Reading, Stage } from '../prepare/steps/stage.ts';
 import { type StepMode, type StepView, stepContext } from '../prepare/steps/step-context.ts';
+import { workOf } from '../prepare/work.ts';
 import { PlayFacts } from './hosts/play-facts.ts';
-import type { Shells } from './hosts/shells.ts';
-import type { PlayHosts } from './play-hosts.ts';
+import { Shells } from './hosts/shells.ts';
+import { MadeChanges } from './made-changes.ts';
+import { FORKS, PlayHosts } from './play-hosts.ts';
 import { differingTasks, type OnUnread, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
 
+/**
+ * The default for the maximum number of hosts in parallel. It is higher than for playbooks: an ad hoc command mostly
+ * waits for the network.
+ */
+const AD_HOC_FORKS = 100;
+
 /** A step, and the tasks that it returned for each host. */
 export interface LaidOutStage extends LaidOut {
-  readonly stage: Stage;
-  readonly shells: Shells;
   readonly whyOmitted: WhyOmitted;
 }
 
-interface LaidOut {
-  readonly tasks: ReadonlyMap<string, readonly Task[]>;
-  readonly layout: Layout<CheckedVars>;
-  readonly first: string | undefined;
+interface LaidOut extends Pick<StepCall, 'stage' | 'tasks' | 'layout' | 'first'> {
   /** Whether tasks are missing, because their function is async and the hosts were not to be read. */
   readonly awaits: boolean;
 }
@@ -39,7 +40,7 @@ export function placeOf({ role, name }: Stage): { readonly role: string; readonl
   return name === undefined ? { role } : { role, step: name };
 }
 
-export interface BatchOptions {
+interface BatchOptions {
   /** True for all batches but the first: tasks with `once` have already run. */
   readonly later?: boolean;
   /** Whether the first host of the play runs elsewhere. It shows the tasks with `once` that the tags exclude. */
@@ -50,25 +51,39 @@ export interface BatchOptions {
   readonly steps?: readonly [number, number] | undefined;
 }
 
-/** Calls the steps of one batch, and gives them what they may see and read. */
-export class Layouts {
+/** The state of one batch of a play. It calls the steps, and gives them what they may see and read. */
+export class PlayBatch {
+  readonly planned: PlannedPlay;
+  readonly running: Running;
+  readonly options: BatchOptions;
+  readonly hosts: PlayHosts;
+  readonly shells: Shells;
   readonly facts: PlayFacts;
-  readonly #play: PlannedPlay;
-  readonly #running: Running;
-  readonly #hosts: PlayHosts;
-  readonly #batch: BatchOptions;
+  readonly made: MadeChanges;
+  readonly omits: ReturnType<Omissions['forBatch']>;
+  readonly unfinished = new Set<string>();
+  readonly #claims = new Map<string, ClaimBook>();
 
-  constructor(play: PlannedPlay, hosts: PlayHosts, running: Running, shells: Shells, batch: BatchOptions) {
-    this.#play = play;
-    this.#running = running;
-    this.#hosts = hosts;
-    this.#batch = batch;
-    this.facts = new PlayFacts(this.mode({ role: 'facts' }, shells));
+  constructor(play: PlannedPlay, hosts: readonly InventoryHost[], running: Running, how: BatchOptions = {}) {
+    const forks = running.options.forks ?? (workOf(play.play) ? AD_HOC_FORKS : FORKS);
+    this.planned = play;
+    this.running = running;
+    this.options = how;
+    this.hosts = new PlayHosts(play.name, hosts, running, Math.min(forks, play.play.throttle ?? forks));
+    this.shells = new Shells(play, running);
+    this.facts = new PlayFacts(this.mode({ role: 'facts' }, this.shells));
+    this.made = new MadeChanges(this.shells, running);
+    this.omits = running.omissions.forBatch(play);
+  }
+
+  /** How many more hosts may fail. If it is negative, no further step starts. */
+  get mayFail(): number {
+    return (this.options.mayFail ?? Infinity) - this.hosts.failed.length;
   }
 
   /** The tasks of each host. Without any if the step failed. */
   async layOut(stage: Stage, shells: Shells, mayRead = true): Promise<LaidOut> {
-    const { options } = this.#running;
+    const { options } = this.running;
     const tasks = new Map<string, readonly Task[]>();
     let awaits = false;
     try {
@@ -82,27 +97,27 @@ export class Layouts {
       const first = this.first(stage);
       const isOwn = (task: Task) => !task.options.once || stage.selected(task);
       const reading = (host: InventoryHost) => this.reading(host, shells);
-      await this.#hosts.onAll(async (host) => {
+      await this.hosts.onAll(async (host) => {
         const all = await (mayRead
           ? stage.layOutReading(host, layout, first, reading(host))
           : this.facts.settle(() => stage.layOut(host, layout, first)));
         awaits ||= all === undefined;
-        tasks.set(host.name, (this.#batch.isRest ? all?.filter(isOwn) : all) ?? []);
+        tasks.set(host.name, (this.options.isRest ? all?.filter(isOwn) : all) ?? []);
       });
-      const call = { stage, layout, first, tasks, reading, hosts: this.#hosts.left, context };
+      const call = { stage, layout, first, tasks, reading, hosts: this.hosts.left, context };
       for (const [host, error] of await taskSlips(call, context.warn))
-        this.#hosts.drop(host, error.at(placeOf(stage)));
-      return { tasks, layout, first, awaits };
+        this.hosts.drop(host, error.at(placeOf(stage)));
+      return { stage, tasks, layout, first, awaits };
     } catch (thrown) {
       const error = asPlayError(thrown, 'failed', placeOf(stage));
       if (error.kind === 'aborted' || options.signal?.aborted) throw error;
-      this.#hosts.dropAll(error);
-      return { tasks, layout: () => [], first: undefined, awaits: false };
+      this.hosts.dropAll(error);
+      return { stage, tasks, layout: () => [], first: undefined, awaits: false };
     }
   }
 
   reading({ name }: InventoryHost, shells: Shells): Reading {
-    const { signal } = this.#running.options;
+    const { signal } = this.running.options;
     return {
       settle: (code) => orAborted(this.facts.settle(code), signal),
       // Meanwhile a play in another branch may have set its own facts.
@@ -112,36 +127,36 @@ export class Layouts {
 
   /** The host that runs the tasks with `once`. */
   first(stage: Stage): string | undefined {
-    return this.#batch.later ? undefined : this.#hosts.left.find((host) => stage.includes(host))?.name;
+    return this.options.later ? undefined : this.hosts.left.find(stage.includes)?.name;
   }
 
   view(stage: Stage): StepView {
-    const { options } = this.#running;
+    const { options } = this.running;
     return {
       check: options.check ?? false,
       earlierPlan: options.earlierPlan,
-      hasChanged: () => !options.check && this.#running.pool.hasChanged,
+      hasChanged: () => !options.check && this.running.pool.hasChanged,
       cacheDir: options.cacheDir ?? defaultCacheDir(),
       hosts: () =>
-        this.#hosts.left
-          .filter((host) => stage.includes(host))
-          .map((host) => this.#play.views.withVars(host, stage.vars(host))),
-      playHosts: this.#play.allHosts,
-      pending: (name) => this.pendingChangesOf(name).pending,
-      group: (name) => this.#play.views.group(name),
+        this.hosts.left
+          .filter(stage.includes)
+          .map((host) => this.planned.views.withVars(host, stage.vars(host))),
+      playHosts: this.planned.allHosts,
+      pending: (name) => this.running.pendingChanges(name).pending,
+      group: (name) => this.planned.views.group(name),
     };
   }
 
   /** The mode of a run: queries read the hosts, and a host of the batch that can't be read fails. */
   mode(place: ReturnType<typeof placeOf>, shells: Shells, onUnread?: OnUnread): StepMode {
-    const { emit, handoffs } = this.#running;
+    const { emit, handoffs } = this.running;
     const read = async <T>(name: string, fact: Fact<T>) => {
       try {
         return [[name, await readFact(shells, name, fact)] as const];
       } catch (thrown) {
         const error = asPlayError(thrown, 'failed', place);
         if (error.kind === 'aborted') throw error;
-        this.#hosts.drop(name, error);
+        this.hosts.drop(name, error);
         onUnread?.(name, error);
         return [];
       }
@@ -152,11 +167,11 @@ export class Layouts {
         new Map((await Promise.all(hosts.map(({ name }) => read(name, fact)))).flat()),
       download: async ({ name }, path, to) => (await shells.of(name)).download(path, to),
       warn: (text) => emit({ type: 'warning', text }),
-      report: (report) => emit({ type: 'report', play: this.#play.name, role: place.role, ...report }),
+      report: (report) => emit({ type: 'report', play: this.planned.name, role: place.role, ...report }),
     };
   }
 
-  pendingChangesOf(name: string): PendingChanges {
-    return getOrInsert(this.#running.pendingChanges, name, () => new PendingChanges());
+  claimsOf(host: string): ClaimBook {
+    return getOrInsert(this.#claims, host, () => new ClaimBook());
   }
 }
