@@ -8,7 +8,7 @@ import { SHAPES } from '../support/argument-shapes.ts';
 import { validateName } from '../support/names.ts';
 import { abort, printedLines } from '../support/programs.ts';
 
-/** The task's host connects to the port, with bash or nc. A name that does not resolve is neither open nor closed. */
+/** The task's host connects to the port, with bash or nc. If the name does not resolve, the task keeps waiting, even for a closed port. */
 export interface WaitForPortWant {
   /** A TCP port. */
   readonly port: Port;

@@ -12,9 +12,9 @@ import { printedLines, requireProgram } from '../support/programs.ts';
 import { PIP_PROBE } from './pip-probe.ts';
 
 /**
- * The host needs Python 3.8, and `latest` needs pip 22.2. Once everything is installed, only `latest` queries the
- * index. A URL or path is reinstalled when the URL or path changes, but not when its content changes. Dependencies are
- * checked, but not named in the report.
+ * The host needs Python 3.8 or later, and `latest` needs pip 22.2 or later. Once everything is installed, only `latest`
+ * queries the package index. A URL or path is reinstalled when the URL or path changes, but not when its content
+ * changes. Dependencies are checked, but not named in the report.
  */
 export interface PipWant extends Pick<ScriptContext, 'cwd' | 'env'> {
   /** Requirements, as in `gunicorn`, `django>=4.2,<5` and `celery[redis]`; also URLs and paths on the host. */

@@ -10,7 +10,7 @@ export interface FirewallWant {
   readonly port?: number | string | readonly (number | string)[] | undefined;
   /** Services of firewalld. For ufw, applications as in `'Nginx Full'`, or names in `/etc/services`. */
   readonly service?: string | readonly string[] | undefined;
-  /** `vrrp` has no ports, and needs ufw 0.36.2. `all` is for all traffic of the networks in `from` or `to`. Default `tcp`. */
+  /** `vrrp` has no ports, and needs ufw 0.36.2 or later. `all` is for all traffic of the networks in `from` or `to`. Default `tcp`. */
   readonly protocol?: 'tcp' | 'udp' | 'vrrp' | 'all' | undefined;
   /** Addresses or networks, as in `10.0.0.0/8`. Default: all senders. */
   readonly from?: string | readonly string[] | undefined;
