@@ -51,8 +51,8 @@ export async function bundle(root) {
 }
 
 /** One script, which lib/launch/start.mjs can load together with its cached code. */
-function commandLine(source, common) {
-  return build({
+async function commandLine(source, common) {
+  const result = await build({
     ...common,
     entryPoints: [{ in: source, out: 'cli' }],
     outExtension: { '.js': '.cjs' },
@@ -67,6 +67,18 @@ function commandLine(source, common) {
     define: { 'import.meta.url': 'bundledUrl' },
     banner: { js: BUNDLED_URL },
   });
+  const file = join(common.outdir, 'cli.cjs');
+  writeFileSync(file, withSharedModuleKey(readFileSync(file, 'utf8')));
+  return result;
+}
+
+/**
+ * esbuild wraps each module in an object whose only key is the module's path. V8 shares at most 1536 hidden classes among
+ * object literals with one key, so the wrappers would slow down all later literals. The padding keeps the source map valid.
+ * @param {string} code
+ */
+function withSharedModuleKey(code) {
+  return code.replace(/(?<==__(?:esm|commonJS)\(\{)"[^"]+"(?=\()/g, (key) => 'load'.padEnd(key.length));
 }
 
 /**
