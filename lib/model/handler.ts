@@ -24,25 +24,23 @@ export function isHandlerTask(task: Task): task is HandlerTask {
 
 /** The handlers that the tasks notify, each once, in the order in which they run. */
 export function handlersOf(tasks: readonly Task[]): readonly Handler[] {
-  const byName = new Map<string, Handler>();
-  for (const handler of tasks.flatMap(notified))
-    if (!byName.has(handler.name)) byName.set(handler.name, handler);
-  return mergeOrders(tasks.map(notifiedNames)).names.flatMap((name) => byName.get(name) ?? []);
+  const all = tasks.flatMap(notified);
+  return orderOf(tasks).names.flatMap((name) => all.find((handler) => handler.name === name) ?? []);
 }
 
 /** Compares two handler tasks by the order in which they run. `withResult` can change it during the step. */
 export function byHandlerOrder(tasks: readonly Task[]): (a: Task, b: Task) => number {
-  const { names } = mergeOrders(tasks.map(notifiedNames));
+  const { names } = orderOf(tasks);
   return (a, b) => names.indexOf(a.title) - names.indexOf(b.title);
 }
 
-function notifiedNames(task: Task): readonly string[] {
-  return notified(task).map(({ name }) => name);
+function orderOf(tasks: readonly Task[]): ReturnType<typeof mergeOrders> {
+  return mergeOrders(tasks.map((task) => notified(task).map(({ name }) => name)));
 }
 
 /** Adds a warning to each task whose `notify` list contradicts earlier lists. */
 function withOrderWarnings(tasks: readonly Task[], earlier: readonly Task[]): readonly Task[] {
-  const { contradictions } = mergeOrders([...earlier, ...tasks].map(notifiedNames));
+  const { contradictions } = orderOf([...earlier, ...tasks]);
   return tasks.map((task, index) => {
     const found = contradictions.find(({ list }) => list === earlier.length + index);
     // The lists of an undo come from records, which the user can't reorder.

@@ -15,9 +15,11 @@ export class Tally {
       case 'run':
         for (const { hosts } of event.plays) hosts.forEach((host) => void this.#of(host));
         break;
-      case 'applying':
-        this.#inProgress.set(event.id, event);
+      case 'applying': {
+        const { id, play, role, host, task } = event;
+        this.#inProgress.set(id, { id, play, role, host, task });
         break;
+      }
       case 'applied':
         this.#inProgress.delete(event.id);
         break;
@@ -39,13 +41,7 @@ export class Tally {
 
   /** The tasks that are being applied. */
   get inProgress(): readonly TaskRef[] {
-    return [...this.#inProgress.values()].map(({ id, play, role, host, task }) => ({
-      id,
-      play,
-      role,
-      host,
-      task,
-    }));
+    return [...this.#inProgress.values()];
   }
 
   recap(roundTrips: (host: string) => number): Record<string, HostRecap> {

@@ -28,7 +28,13 @@ export async function reassess(entry: Entry, step: HostStep): Promise<Assessment
 
 export function assessAnswer(answer: Answer, entry: Entry, step: HostStep): Assessment {
   const { task } = entry;
-  if (typeof answer !== 'object') throw unanswered(answer, task, step.shell(task.options.on).lookSeconds);
+  if (typeof answer !== 'object')
+    throw unanswered(
+      answer,
+      'the state',
+      step.shell(task.options.on).lookSeconds,
+      task.probe.script.toString(),
+    );
   refuseWithoutUser(answer, task, step.prediction.awaited(task) !== undefined);
   const reply = step.markers.visible(task, answer);
   if (task.continuation && isCondition(task)) entry.reply = reply;

@@ -1,7 +1,8 @@
 import { AFTER_FAILURE } from '../../model/results/events.ts';
 import type { BlockPart } from '../../model/task.ts';
 import { PlayError } from '../../util/errors.ts';
-import { skip } from './results.ts';
+import { skipped } from './outcome.ts';
+import { report } from './results.ts';
 import type { HostStep } from './step.ts';
 import type { Entry } from './task-list.ts';
 
@@ -74,7 +75,8 @@ async function runBlock(cursor: Cursor, path: readonly BlockPart[], block: symbo
 
 function skipPart(cursor: Cursor, path: readonly BlockPart[], reason: string): void {
   for (let entry = current(cursor, path); entry; entry = current(cursor, path)) {
-    if (cursor.step.list.lost === undefined) skip(entry, reason, cursor.step.list);
+    if (cursor.step.list.lost === undefined && entry.reported !== 'final')
+      report(entry, { ...skipped(reason), durationMs: 0 }, cursor.step.list);
     cursor.index += 1;
   }
 }

@@ -97,12 +97,9 @@ export function withPending(error: PlayError, handlers: readonly string[]): Play
 }
 
 /** The error for a probe that did not end. @param seconds the time limit of the look */
-export function unanswered(answer: Cut | undefined, task: Task, seconds: number): PlayError {
-  const how =
-    answer === 'died'
-      ? 'reading the state killed the shell on the host'
-      : `reading the state timed out after ${seconds} s`;
-  return failed(how, { why: task.probe.script.toString() });
+export function unanswered(cut: Cut | undefined, subject: string, seconds: number, why?: string): PlayError {
+  const how = cut === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
+  return failed(`reading ${subject} ${how}`, { why });
 }
 
 /**

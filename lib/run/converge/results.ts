@@ -1,5 +1,5 @@
 // Each task gets one result. The runs of a handler are combined, except in blocks and around failures, where their order matters.
-import { hasFailed, skipped, type TaskOutcome } from './outcome.ts';
+import { hasFailed, type TaskOutcome } from './outcome.ts';
 import type { Entry, TaskList } from './task-list.ts';
 
 /** @param as with `interim`, a later run of the handler gets its own result @returns false if the task failed */
@@ -16,11 +16,6 @@ export function report(
   if (hasRun || entry.reported !== 'interim') entry.progress.done(whole);
   if (entry.reported !== 'final') entry.reported = as;
   return !hasFailed(outcome);
-}
-
-/** Reports a task as skipped, unless its result was already reported. */
-export function skip(entry: Entry, reason: string, list: TaskList): void {
-  if (entry.reported !== 'final') report(entry, { ...skipped(reason), durationMs: 0 }, list);
 }
 
 /** Keeps the result of a handler for later, because it may have to run again. */

@@ -5,14 +5,6 @@ import { readMarkers } from '../../model/handler-marker.ts';
 import type { Task } from '../../model/task.ts';
 import { lines, quote, type Script } from '../../util/sh.ts';
 
-/** One step on one host, while it runs. */
-interface RunningStep {
-  readonly id: string;
-  /** Whether another step of this run had not ended when this one began. */
-  overlaps(id: string): boolean;
-  end(): void;
-}
-
 /** The order of a run's steps. They overlap on a machine in branches, and if it has several names. */
 export class StepOrder {
   readonly #prefix = `${randomBytes(6).toString('hex')}-`;
@@ -20,41 +12,46 @@ export class StepOrder {
   readonly #ended = new Map<string, number>();
   #begun = 0;
 
-  begin(): RunningStep {
-    this.#begun += 1;
-    const number = this.#begun;
-    const id = `${this.#prefix}${number}`;
-    return {
-      id,
-      overlaps: (other) =>
-        other !== id && other.startsWith(this.#prefix) && (this.#ended.get(other) ?? number) >= number,
-      end: () => void this.#ended.set(id, this.#begun),
-    };
+  /** @returns the id of the new step */
+  begin(): string {
+    return `${this.#prefix}${++this.#begun}`;
+  }
+
+  end(id: string): void {
+    this.#ended.set(id, this.#begun);
+  }
+
+  /** Whether another step of this run had not ended when this one began. */
+  overlaps(id: string, other: string): boolean {
+    const number = Number(id.slice(this.#prefix.length));
+    return other !== id && other.startsWith(this.#prefix) && (this.#ended.get(other) ?? number) >= number;
   }
 }
 
 /** The markers of one step's handlers. It leaves those of overlapping steps alone: their changes may not be complete. */
 export class StepMarkers {
   readonly #list: { readonly tasks: readonly Task[] };
-  readonly #step: RunningStep;
+  readonly #order: StepOrder;
+  readonly #id: string;
   readonly #warn: (text: string) => void;
   readonly #named = new Set<string>();
 
   constructor(list: { readonly tasks: readonly Task[] }, order: StepOrder, warn: (text: string) => void) {
     this.#list = list;
-    this.#step = order.begin();
+    this.#order = order;
+    this.#id = order.begin();
     this.#warn = warn;
   }
 
   /** The task's prelude, and the script that marks its handlers as pending. They must run before the task's change. */
   before(task: Task): Script | undefined {
-    const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#step.id));
+    const marks = this.#forHandlers(task, (handler) => handler.mark(task, this.#id));
     return marks ? lines(task.prelude?.(), marks) : task.prelude?.();
   }
 
   /** The script that takes back {@link StepMarkers.before}, for a task that turned out to change nothing. */
   withdraw(task: Task): Script | undefined {
-    return this.#forHandlers(task, (handler) => handler.unmark(this.#step.id));
+    return this.#forHandlers(task, (handler) => handler.unmark(this.#id));
   }
 
   #forHandlers(task: Task, scriptOf: (handler: HandlerTask) => Script): Script | undefined {
@@ -68,7 +65,7 @@ export class StepMarkers {
     if (!isHandlerTask(task)) return reply;
     const stdout = reply.stdout
       .split('\n')
-      .filter((line) => !readMarkers(line).some(({ step }) => this.#step.overlaps(step)))
+      .filter((line) => !readMarkers(line).some(({ step }) => this.#order.overlaps(this.#id, step)))
       .join('\n');
     for (const marker of readMarkers(stdout)) {
       if (task.owns(marker) || this.#named.has(marker.path)) continue;
@@ -81,6 +78,6 @@ export class StepMarkers {
   }
 
   end(): void {
-    this.#step.end();
+    this.#order.end(this.#id);
   }
 }

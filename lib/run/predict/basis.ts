@@ -9,14 +9,11 @@ import type { Apply, Assessment, Task } from '../../model/task.ts';
 export type BasisOf = (assessment: Assessment, task: Task) => Basis;
 
 /** A change that check mode predicts. */
-export interface PredictedChange {
-  readonly host: InventoryHost;
+export interface PredictedChange extends Target {
   readonly play: string;
   readonly role: string;
   readonly task: Task;
   readonly assessment: Assessment;
-  /** Who would make it. */
-  readonly user: string | undefined;
   /** From {@link basisOfChange}. */
   readonly basis: Basis;
 }

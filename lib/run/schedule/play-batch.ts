@@ -2,7 +2,7 @@ import { orAborted } from '../../connection/abort.ts';
 import type { InventoryHost } from '../../inventory/inventory.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Task } from '../../model/task.ts';
-import { asPlayError } from '../../util/errors.ts';
+import { asPlayError, type PlayError } from '../../util/errors.ts';
 import { getOrInsert } from '../../util/get-or-insert.ts';
 import { defaultCacheDir } from '../options.ts';
 import { ClaimBook } from '../predict/claims.ts';
@@ -17,7 +17,7 @@ import { PlayFacts } from './hosts/play-facts.ts';
 import { Shells } from './hosts/shells.ts';
 import { MadeChanges } from './made-changes.ts';
 import { FORKS, PlayHosts } from './play-hosts.ts';
-import { differingTasks, type OnUnread, readFact } from './read-facts.ts';
+import { differingTasks, readFact } from './read-facts.ts';
 import type { Running } from './running.ts';
 
 /**
@@ -147,8 +147,8 @@ export class PlayBatch {
     };
   }
 
-  /** The mode of a run: queries read the hosts, and a host of the batch that can't be read fails. */
-  mode(place: ReturnType<typeof placeOf>, shells: Shells, onUnread?: OnUnread): StepMode {
+  /** The mode of a run: queries read the hosts, and a host of the batch that can't be read fails. `unread` collects the errors. */
+  mode(place: ReturnType<typeof placeOf>, shells: Shells, unread?: Map<string, PlayError>): StepMode {
     const { emit, handoffs } = this.running;
     const read = async <T>(name: string, fact: Fact<T>) => {
       try {
@@ -157,7 +157,7 @@ export class PlayBatch {
         const error = asPlayError(thrown, 'failed', place);
         if (error.kind === 'aborted') throw error;
         this.hosts.drop(name, error);
-        onUnread?.(name, error);
+        unread?.set(name, error);
         return [];
       }
     };

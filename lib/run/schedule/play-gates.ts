@@ -37,7 +37,7 @@ export async function checkPlayGates(
   const batch = new PlayBatch(planned, [], running);
   const context = {
     ...handoffContext(running.handoffs),
-    query: batch.mode({ role: 'gates' }, batch.shells, (host, error) => unread.set(host, error)).query,
+    query: batch.mode({ role: 'gates' }, batch.shells, unread).query,
     moment,
     next: next.map((host) => views.of(host)),
     roles: roles.map(({ use }) => use.name),

@@ -1,13 +1,10 @@
 import type { Fact, Reply } from '../../model/fact.ts';
 import { notePrinted } from '../../model/slips/odd-texts.ts';
 import type { Task } from '../../model/task.ts';
-import { asPlayError, type PlayError } from '../../util/errors.ts';
-import { failed } from '../converge/failures.ts';
+import { asPlayError } from '../../util/errors.ts';
+import { unanswered } from '../converge/failures.ts';
 import type { StepMode } from '../prepare/steps/step-context.ts';
 import type { Shells } from './hosts/shells.ts';
-
-/** Receives the error of a host that a query could not read. */
-export type OnUnread = (host: string, error: PlayError) => void;
 
 /** The tasks that are not in their desired state on a host. Running them later reuses the answers. */
 export async function differingTasks(
@@ -36,8 +33,7 @@ export async function readFact<T>(shells: Shells, host: string, fact: Fact<T>): 
     const shell = await shells.of(host);
     const seconds = fact.timeLimit ?? shell.lookSeconds;
     const [reply] = await shell.ask([fact], { fresh: fact.fresh ?? false, seconds });
-    const how = reply === 'died' ? 'killed the shell on the host' : `timed out after ${seconds} s`;
-    if (typeof reply !== 'object') throw failed(`reading "${fact.name}" ${how}`);
+    if (typeof reply !== 'object') throw unanswered(reply, `"${fact.name}"`, seconds);
     notePrinted(reply);
     return fact.parse(reply);
   } catch (thrown) {

@@ -95,36 +95,21 @@ export function withRestoredSecrets<T extends object>(vars: T): T {
 
 /** The variables by which Ansible describes a play and its run. */
 export function runVars(planned: PlannedPlay, host: InventoryHost, { check = false }: RunOptions): Vars {
-  const { name } = planned;
-  const { all, batches } = getOrInsert(playNames, planned, () => namesOf(planned));
-  const batch = batches.get(host) ?? all;
-  return {
-    ansible_play_name: name,
-    ansible_play_hosts_all: all,
-    ansible_play_hosts: all,
-    ansible_play_batch: batch,
-    play_hosts: batch,
-    ansible_check_mode: check,
-  };
-}
-
-interface PlayNames {
-  readonly all: readonly string[];
-  /** For each host, its batch. */
-  readonly batches: ReadonlyMap<InventoryHost, readonly string[]>;
+  const { all, batches } = getOrInsert(playVars, planned, () => varsOfPlay(planned));
+  return { ...(batches.get(host) ?? all), ansible_check_mode: check };
 }
 
 /** Once for a play: for each host, the time would grow with the square of the hosts. */
-const playNames = new WeakMap<PlannedPlay, PlayNames>();
+const playVars = new WeakMap<PlannedPlay, ReturnType<typeof varsOfPlay>>();
 
-function namesOf(planned: PlannedPlay): PlayNames {
-  return {
-    all: planned.hosts.map(({ name }) => name),
-    batches: new Map(
-      planned.batches.flatMap((batch) => {
-        const own = batch.map(({ name }) => name);
-        return batch.map((host) => [host, own] as const);
-      }),
-    ),
-  };
+function varsOfPlay(planned: PlannedPlay): { all: Vars; batches: ReadonlyMap<InventoryHost, Vars> } {
+  const names = planned.hosts.map(({ name }) => name);
+  const play = { ansible_play_name: planned.name, ansible_play_hosts_all: names, ansible_play_hosts: names };
+  const withBatch = (batch: readonly string[]) => ({ ...play, ansible_play_batch: batch, play_hosts: batch });
+  const batches = new Map<InventoryHost, Vars>();
+  for (const batch of planned.batches) {
+    const vars = withBatch(batch.map(({ name }) => name));
+    for (const host of batch) batches.set(host, vars);
+  }
+  return { all: withBatch(names), batches };
 }

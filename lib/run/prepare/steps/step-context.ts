@@ -12,7 +12,7 @@ export interface StepView extends Pick<StepContext<unknown>, Visible> {
 /** What a step can do. It differs between a run, the look-ahead and a list of tasks. */
 export type StepMode = Omit<StepContext<CheckedVars>, keyof StepView>;
 
-/** Creates the context for a step. All modes use this function. */
+/** Creates the context for a step. */
 export function stepContext(view: StepView, mode: StepMode): StepContext<CheckedVars> {
   return {
     ...view,

@@ -1,5 +1,16 @@
 import assert from 'node:assert/strict';
-import { check, defineHandoff, defineRole, type Play, type Step, sh } from '../../../../lib/index.ts';
+import { fileURLToPath } from 'node:url';
+import {
+  check,
+  defineHandoff,
+  defineRole,
+  file,
+  type Play,
+  type Step,
+  sh,
+  template,
+} from '../../../../lib/index.ts';
+import { eachWorld } from '../../../undo/world.ts';
 import { names, role, Site } from '../../site.ts';
 import { thing, thingValue } from '../../things.ts';
 
@@ -84,6 +95,38 @@ describe('the reuse of tasks', () => {
       site.of('task').map(({ host }) => host),
       ['h1'],
     );
+  });
+
+  it('moves a task with once to the next host if the first host is unreachable', async () => {
+    const site = new Site(undefined, ['h1']);
+    await site.run([{ tasks: () => [thing({ name: 'a', value: 'new' }, { once: true })] }]);
+    assert.equal(site.host('h2').values.get('a'), 'new');
+  });
+
+  it('does not reuse a list with a template that was not rendered', async () => {
+    const { calls, tasks } = counted();
+    const excluded = template(
+      { source: fileURLToPath(import.meta.url), path: '/unused' },
+      { tags: ['never'] },
+    );
+    await new Site().run([{ tasks: (host) => [...tasks(host), excluded] }]);
+    assert.deepEqual(calls, [...names, ...names]);
+  });
+
+  describe('with gathered facts', () => {
+    const world = eachWorld();
+
+    it('discards the tasks that were built before the facts were read', async () => {
+      const tasks: Play['tasks'] = (host) => {
+        try {
+          return [file({ path: world().at('known'), content: host.facts.os.id })];
+        } catch {
+          return [file({ path: world().at('fallback'), content: '' })];
+        }
+      };
+      await world().run({ plays: [{ name: 'p', hosts: 'all', tasks }] });
+      assert.equal(world().sh('ls'), 'known');
+    });
   });
 
   const assigners: Readonly<Record<string, (assign: () => []) => Partial<Play>>> = {
