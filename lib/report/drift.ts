@@ -1,4 +1,4 @@
-import { AFTER_FAILURE, type EventError, NOT_CHECKED } from '../model/results/events.ts';
+import { AFTER_FAILURE, type EventError, NOT_CHECKED, type RunEvent } from '../model/results/events.ts';
 import { groupBy } from '../util/group-by.ts';
 import type { Reporter, ReporterOptions } from './options.ts';
 import { countTroubled, countUnknown, type RecapEvent, type TaskEvent, taskError } from './state.ts';
@@ -14,6 +14,15 @@ import { duration, oneLine, plural } from './text/text.ts';
 
 type Line = string | { readonly diff: string };
 
+/** How much of the playbook a run has checked. */
+interface Coverage {
+  /** The number of tasks whose state is not known. */
+  unchecked: number;
+  /** The hosts on which a role or a task has begun. */
+  readonly begun: Set<string>;
+  hasFailedGate: boolean;
+}
+
 /** Lists what differs on each host when the run has ended. Warnings, and errors that belong to no host, go to stderr. */
 export function driftReporter(options: ReporterOptions): Reporter {
   const stdout = new Sink(options.stdout, columnsOf(options.stdout));
@@ -22,7 +31,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
   const hosts = new Map<string, Line[]>();
   const waiting = new WaitingLine(options.stderr, options.clock, () => {});
   const alike = new AlikeErrors();
-  let unchecked = 0;
+  const coverage: Coverage = { unchecked: 0, begun: new Set(), hasFailedGate: false };
   const add = (host: string, lines: readonly Line[]) => {
     hosts.set(host, [...(hosts.get(host) ?? []), ...lines]);
   };
@@ -36,7 +45,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
       // In the order of the inventory.
       if (event.type === 'run') for (const host of event.plays.flatMap((play) => play.hosts)) add(host, []);
       if (event.type === 'task') add(event.host, taskLines(event, options, paint));
-      if (event.type === 'task' && (whyUnchecked(event) || event.reason === AFTER_FAILURE)) unchecked += 1;
+      trackCoverage(event, coverage);
       if (event.type === 'unreachable')
         add(event.host, errorLines('unreachable', alike.add(event.host, event.error).shown, paint));
       if (event.type === 'host-failed') add(event.host, errorLines('failed', event.error, paint));
@@ -54,7 +63,7 @@ export function driftReporter(options: ReporterOptions): Reporter {
       if (event.type !== 'recap') return;
       waiting.clear();
       for (const line of listed(hosts, paint)) stdout.line(line);
-      stdout.line(closingLine(event, unchecked, paint));
+      stdout.line(closingLine(event, coverage, paint));
     },
     async end() {
       waiting.end();
@@ -62,6 +71,13 @@ export function driftReporter(options: ReporterOptions): Reporter {
       await stderr.end();
     },
   };
+}
+
+function trackCoverage(event: RunEvent, coverage: Coverage): void {
+  if (event.type === 'task' && (whyUnchecked(event) || event.reason === AFTER_FAILURE))
+    coverage.unchecked += 1;
+  if (event.type === 'role' || event.type === 'task') coverage.begun.add(event.host);
+  if (event.type === 'gate' && event.reasons.length > 0) coverage.hasFailedGate = true;
 }
 
 /** The lines of each host. Of many hosts, those with equal lines share them. */
@@ -111,12 +127,17 @@ function errorLines(title: string, error: EventError, paint: Paint): readonly st
 }
 
 /** `3 hosts, 1 with drift, 1 unreachable, 0.8 s`. */
-function closingLine({ hosts, durationMs, exitCode }: RecapEvent, unchecked: number, paint: Paint): string {
+function closingLine({ hosts, durationMs, exitCode }: RecapEvent, coverage: Coverage, paint: Paint): string {
+  const { unchecked, begun, hasFailedGate } = coverage;
   const all = Object.values(hosts);
   const drifted = all.filter(({ changed, unknown }) => changed + unknown > 0).length;
   const { failed, unreachable } = countTroubled(all);
   const unknown = countUnknown(all);
   const hasFindings = drifted + failed + unreachable > 0;
+  // The failure of a host can stop a play before its later batches.
+  const omitted = Object.entries(hosts).filter(
+    ([name, own]) => !begun.has(name) && own.failed + own.unreachable === 0,
+  ).length;
   const verdict = unchecked === 0 ? paint('green', 'no drift') : '0 with drift';
   return [
     plural(all.length, 'host'),
@@ -125,7 +146,8 @@ function closingLine({ hosts, durationMs, exitCode }: RecapEvent, unchecked: num
     failed > 0 && paint('red', `${failed} failed`),
     unreachable > 0 && paint('red', `${unreachable} unreachable`),
     // A gate, an error or an interrupt can end the run without a finding.
-    !hasFindings && (exitCode === 0 ? verdict : paint('red', 'check incomplete')),
+    (!hasFindings || hasFailedGate) && (exitCode === 0 ? verdict : paint('red', 'check incomplete')),
+    failed + unreachable > 0 && omitted > 0 && paint('magenta', `${plural(omitted, 'host')} not checked`),
     unchecked > 0 && paint('magenta', `${plural(unchecked, 'task')} not checked`),
     duration(durationMs),
   ]

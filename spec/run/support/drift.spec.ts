@@ -3,6 +3,7 @@ import {
   action,
   block,
   debug,
+  fail,
   file,
   line,
   type Play,
@@ -13,6 +14,8 @@ import {
 } from '../../../lib/index.ts';
 import { driftReport } from '../../support/drift-report.ts';
 import { eachWorld } from '../../undo/world.ts';
+import { names, Site } from '../site.ts';
+import { thing } from '../things.ts';
 
 describe('the last line of drift', () => {
   const world = eachWorld();
@@ -49,6 +52,22 @@ describe('the last line of drift', () => {
   it('counts a rescued task and the rest of its block', async () => {
     const tasks = block({ tasks: [unreadable(false), missing()], rescue: [debug('rescued')] });
     assert.match(await report({ tasks }), /0 with drift, 2 tasks not checked,/);
+  });
+
+  it('counts the hosts of batches that a failure has prevented', async () => {
+    const site = new Site();
+    await site.run([{ serial: 1, tasks: [fail('no')] }], { drift: true });
+    assert.match(
+      await driftReport(site.events),
+      new RegExp(`1 failed, ${names.length - 1} hosts not checked,`),
+    );
+  });
+
+  it('says that a gate has ended the run after drift was found', async () => {
+    const site = new Site();
+    const gates = [{ name: 'closed', check: () => ['it is closed'] }];
+    await site.run([{ tasks: [thing({ name: 'a', value: 'new' })] }, { gates }], { drift: true });
+    assert.match(await driftReport(site.events), /with drift, check incomplete,/);
   });
 
   it('gives no all-clear if a gate has ended the run', async () => {
